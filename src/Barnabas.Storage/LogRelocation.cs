@@ -50,7 +50,7 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogRetenti
             {
                 CloseUnused();
                 // A reader may hold one file and wait to open the next, so it has to be let through between the attempts.
-                using InUseRetry.Scope scope = InUseRetry.Within(limit, beforeRetry: (Action)Block + CloseUnused, beforePause: Allow);
+                using InUseRetry.Scope scope = InUseRetry.Within(limit, beforeRetry: (Action)Block + CloseUnused, beforeBackoff: Allow);
                 state.Context.Disk.MoveDirectory(state.Directory, directory);
                 RelocateTo(directory);
                 state.Naming = state.Syncer.OnNameChanged();

@@ -472,5 +472,5 @@ public sealed class PartitionLog
     internal void GoOffline() => _state.GoOffline();
 
     /// <summary>Renames the directory of the log within the same parent. The next flush makes that durable.</summary>
-    internal void MoveTo(string directory) => Relocation.MoveTo(directory, InUseRetry.Longest);
+    internal void MoveTo(string directory) => Relocation.MoveTo(directory, InUseRetry.MaxWait);
 }

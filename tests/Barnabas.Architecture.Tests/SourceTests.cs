@@ -30,7 +30,7 @@ public sealed partial class SourceTests
     [Fact]
     public void Only_the_setup_of_a_node_asks_for_ZooKeeper_mode()
     {
-        string[] setup = ["/Node/Configuration/", "/Cluster/LogDirs/", "/Lifecycle/"];
+        string[] setup = ["/Node/Configuration/", "/Lifecycle/"];
         Assert.DoesNotContain(
             Sources.HandWrittenFiles("src/Barnabas.Broker").Where(path => !setup.Any(path.Contains)),
             path => Repository.Read(path).Contains("IsMode", StringComparison.Ordinal));

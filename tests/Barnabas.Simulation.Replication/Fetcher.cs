@@ -192,7 +192,7 @@ internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedClu
         }
         else
         {
-            _plan.Pause(followed, cluster.Events.Now);
+            _plan.BackOff(followed, cluster.Events.Now);
         }
     }
 }

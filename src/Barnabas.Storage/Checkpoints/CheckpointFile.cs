@@ -18,7 +18,7 @@ public static class CheckpointFile
     private const int Version = 0;
 
     /// <summary>An int and a long with their signs, two spaces and a line break.</summary>
-    private const int LongestNumbers = 11 + 20 + 3;
+    private const int MaxNumbers = 11 + 20 + 3;
 
     /// <summary>Reads <c>topic partition offset</c> entries. Returns none if there is no file, or it is empty, as Apache Kafka creates it at startup.</summary>
     /// <exception cref="InvalidDataException">The file does not have this format.</exception>
@@ -42,7 +42,7 @@ public static class CheckpointFile
     internal static void WriteOffsets(LogSyncer syncer, string path, IReadOnlyCollection<KeyValuePair<TopicPartition, long>> offsets)
     {
         // Pooled, because only a full collection frees a buffer for thousands of partitions.
-        byte[] text = ArrayPool<byte>.Shared.Rent(LongestNumbers + offsets.Sum(static pair => Encoding.UTF8.GetByteCount(pair.Key.Topic) + LongestNumbers));
+        byte[] text = ArrayPool<byte>.Shared.Rent(MaxNumbers + offsets.Sum(static pair => Encoding.UTF8.GetByteCount(pair.Key.Topic) + MaxNumbers));
         try
         {
             int length = Encoding.UTF8.GetBytes(Header(offsets.Count).ToString(), text);

@@ -1,7 +1,9 @@
+using Barnabas.Threading;
+
 namespace Barnabas.Storage.Disk;
 
 /// <summary>
-/// Retries an operation that Windows refuses because a file is open, usually in a virus scanner and only for a moment. Waits for up to <see cref="Longest"/>,
+/// Retries an operation that Windows refuses because a file is open, usually in a virus scanner and only for a moment. Waits for up to <see cref="MaxWait"/>,
 /// unless the calling thread has set another limit with <see cref="Within"/>. Thread-safe.
 /// </summary>
 /// <param name="sleep">Blocks the thread between two attempts.</param>
@@ -12,13 +14,13 @@ internal sealed class InUseRetry(Action<TimeSpan> sleep)
     public const int DirectoryNotEmpty = unchecked((int)0x80070091);
     private const int LockViolation = unchecked((int)0x80070021);
     private const int UserMappedFile = unchecked((int)0x800704C8);
-    private const int LongestPauseMs = 100;
+    private const int MaxBackoffMs = 100;
 
     [ThreadStatic]
     private static Limit? _limit;
 
     /// <summary>For work that cannot be deferred.</summary>
-    public static TimeSpan Longest { get; } = TimeSpan.FromSeconds(30);
+    public static TimeSpan MaxWait { get; } = TimeSpan.FromSeconds(30);
 
     /// <summary>For work that is retried later anyway.</summary>
     public static TimeSpan Brief { get; } = TimeSpan.FromMilliseconds(250);
@@ -26,11 +28,11 @@ internal sealed class InUseRetry(Action<TimeSpan> sleep)
     /// <summary>Sets the limit for each operation of this thread until the scope is disposed, which must happen on the same thread.</summary>
     /// <param name="limit">How long to retry.</param>
     /// <param name="beforeRetry">Closes this process's own files that may block the operation.</param>
-    /// <param name="beforePause">Releases locks that the users of those files may be waiting for.</param>
-    public static Scope Within(TimeSpan limit, Action? beforeRetry = null, Action? beforePause = null)
+    /// <param name="beforeBackoff">Releases locks that the users of those files may be waiting for.</param>
+    public static Scope Within(TimeSpan limit, Action? beforeRetry = null, Action? beforeBackoff = null)
     {
         var scope = new Scope(_limit);
-        _limit = new(limit, beforeRetry, beforePause);
+        _limit = new(limit, beforeRetry, beforeBackoff);
         return scope;
     }
 
@@ -51,9 +53,9 @@ internal sealed class InUseRetry(Action<TimeSpan> sleep)
 
     private T Run<T>(string path, Func<T> operation, Func<int, bool> isInUse)
     {
-        Limit limit = _limit ?? new(Longest, null);
+        Limit limit = _limit ?? new(MaxWait, null);
         TimeSpan waited = TimeSpan.Zero;
-        for (int pauseMs = 1; ; pauseMs = Math.Min(2 * pauseMs, LongestPauseMs))
+        for (int failures = 1; ; failures++)
         {
             try
             {
@@ -67,22 +69,22 @@ internal sealed class InUseRetry(Action<TimeSpan> sleep)
                 }
             }
 
-            var pause = TimeSpan.FromMilliseconds(pauseMs);
-            limit.BeforePause?.Invoke();
+            var backoff = TimeSpan.FromMilliseconds(ExponentialBackoff.After(failures, first: 1, MaxBackoffMs));
+            limit.BeforeBackoff?.Invoke();
             try
             {
-                sleep(pause);
+                sleep(backoff);
             }
             finally
             {
                 limit.BeforeRetry?.Invoke();
             }
 
-            waited += pause;
+            waited += backoff;
         }
     }
 
-    public readonly record struct Limit(TimeSpan Duration, Action? BeforeRetry, Action? BeforePause = null);
+    public readonly record struct Limit(TimeSpan Duration, Action? BeforeRetry, Action? BeforeBackoff = null);
 
     public readonly ref struct Scope(Limit? before)
     {

@@ -14,7 +14,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
     public const string FileName = ".metadata-reserve";
 
     private const string PartialSnapshot = ".checkpoint.part";
-    private const long LargestReserve = 16 << 20;
+    private const long MaxReserve = 16 << 20;
 
     private const int PartOfVolume = 32;
 
@@ -28,7 +28,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
     /// <exception cref="IOException">The disk has failed, or has filled up meanwhile.</exception>
     public void Replenish()
     {
-        if (disk.ReserveToFill(favoured, LargestReserve, PartOfVolume) is not { } size)
+        if (disk.ReserveToFill(favoured, MaxReserve, PartOfVolume) is not { } size)
         {
             return;
         }

@@ -7,7 +7,7 @@ namespace Barnabas.Storage.Loading;
 /// <summary>Reads the leader epochs of a log that is being loaded, and makes them agree with its batches. Stateless.</summary>
 internal static class EpochLoading
 {
-    /// <summary>Reads the checkpoint. A damaged one counts as empty, and <see cref="Settle"/> rebuilds it.</summary>
+    /// <summary>Reads the checkpoint. A damaged one counts as empty, and <see cref="FitToLog"/> rebuilds it.</summary>
     public static void Read(LeaderEpochCache epochs, PartitionLogOptions options)
     {
         try
@@ -26,7 +26,7 @@ internal static class EpochLoading
     /// </summary>
     /// <returns>Whether the epochs were repaired, and so should be saved.</returns>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static bool Settle(LeaderEpochCache epochs, PartitionLogOptions options, SegmentSet segments, long start, long end)
+    public static bool FitToLog(LeaderEpochCache epochs, PartitionLogOptions options, SegmentSet segments, long start, long end)
     {
         epochs.TruncateFromEnd(end);
         epochs.BeginAt(start);

@@ -15,7 +15,7 @@ internal static class Leftovers
     /// <param name="directory">Path of the partition directory.</param>
     /// <param name="names">The names of all files in the directory.</param>
     /// <returns>Whether files were deleted or renamed.</returns>
-    public static bool Settle(OpenFiles files, string directory, string[] names)
+    public static bool CleanUp(OpenFiles files, string directory, string[] names)
     {
         IDisk disk = files.Disk;
         bool changed = false;

@@ -72,16 +72,16 @@ internal sealed class LogLoader
         _options.UnlessDiskFull(_identity.Write);
         OpenFiles();
         int firstUnsealed = Recover();
-        long end = SettleEnd();
+        long end = FindEnd();
         long start = Math.Max(_options.LogStartOffset, _segments[0].BaseOffset);
         var segments = new SegmentSet([.. _segments]);
-        if (EpochLoading.Settle(_epochs, _options, segments, start, end))
+        if (EpochLoading.FitToLog(_epochs, _options, segments, start, end))
         {
             _options.UnlessDiskFull(() => _epochs.Save(end, _syncer));
         }
 
         LoadProducers(segments, start, end);
-        SettleNotes(start, end);
+        UpdateNotes(start, end);
         bool isAsClosed = _options.HadCleanShutdown && !_recovery.HasScanned;
         firstUnsealed = Math.Min(firstUnsealed, segments.Count - 1);
         long unsealedEnd = firstUnsealed + 1 < segments.Count ? segments[firstUnsealed + 1].BaseOffset : end;
@@ -127,10 +127,10 @@ internal sealed class LogLoader
     private string[] ListFiles()
     {
         string[] names = _disk.Files(_directory);
-        names = Leftovers.Settle(_context.OpenFiles, _directory, names) ? _disk.Files(_directory) : names;
+        names = Leftovers.CleanUp(_context.OpenFiles, _directory, names) ? _disk.Files(_directory) : names;
         while (OverflowedSegments.TrySplit(_context, _syncer, _directory, names))
         {
-            Leftovers.Settle(_context.OpenFiles, _directory, _disk.Files(_directory));
+            Leftovers.CleanUp(_context.OpenFiles, _directory, _disk.Files(_directory));
             names = _disk.Files(_directory);
         }
 
@@ -262,7 +262,7 @@ internal sealed class LogLoader
     }
 
     /// <summary>Returns the log end offset, and creates a segment to append to if there is none.</summary>
-    private long SettleEnd()
+    private long FindEnd()
     {
         long end = _options.LogStartOffset;
         if (_segments.Count > 0)
@@ -300,7 +300,7 @@ internal sealed class LogLoader
     }
 
     /// <summary>Leaves the notes that keep the next start from misreading the records that come now.</summary>
-    private void SettleNotes(long start, long end)
+    private void UpdateNotes(long start, long end)
     {
         if (_isNew)
         {

@@ -9,7 +9,7 @@ namespace Barnabas.Storage.Logs;
 /// </summary>
 internal static class DeclaredSize
 {
-    private const int LargestDeflateRatio = 1032;
+    private const int MaxDeflateRatio = 1032;
     private const uint ZstdMagic = 0xFD2FB528;
 
     /// <summary>Returns 0 if the batch declares no size, or only a small one. A producer can lie, so readers still need a limit of their own.</summary>
@@ -27,13 +27,13 @@ internal static class DeclaredSize
     /// <summary>RFC 1952: the last four bytes. An impossible value means that other bytes follow the stream, which decoders ignore.</summary>
     private static ulong OfGzip(ReadOnlySpan<byte> body) =>
         body.Length >= sizeof(uint)
-            && BinaryPrimitives.ReadUInt32LittleEndian(body[^sizeof(uint)..]) is var size && size <= (long)body.Length * LargestDeflateRatio ? size : 0;
+            && BinaryPrimitives.ReadUInt32LittleEndian(body[^sizeof(uint)..]) is var size && size <= (long)body.Length * MaxDeflateRatio ? size : 0;
 
     /// <summary>RFC 8878: the descriptor after the magic number says where the size is and how wide.</summary>
     private static ulong OfZstd(ReadOnlySpan<byte> body)
     {
-        const int LongestHeader = 18, SingleSegment = 0x20;
-        if (body.Length < LongestHeader || BinaryPrimitives.ReadUInt32LittleEndian(body) != ZstdMagic)
+        const int MaxHeader = 18, SingleSegment = 0x20;
+        if (body.Length < MaxHeader || BinaryPrimitives.ReadUInt32LittleEndian(body) != ZstdMagic)
         {
             return 0;
         }

@@ -17,8 +17,6 @@ namespace Barnabas.Storage.Logs;
 /// </summary>
 internal sealed class LogState
 {
-    private const long RepeatFailureMs = 60_000;
-
     private volatile SegmentSet _segments;
     private volatile LogConfig _config;
     private volatile string _directory;
@@ -36,7 +34,7 @@ internal sealed class LogState
     private int _truncations;
     private long _toldFullAt = -1;
     private string? _toldUnreadable;
-    private long _quietUntil;
+    private OnceAMinute? _failureReports;
 
     public LogState(PartitionLogOptions options, LoadedLog loaded)
     {
@@ -293,9 +291,8 @@ internal sealed class LogState
     /// <summary>Logs that periodic work has failed, at most once a minute, because it is retried every second.</summary>
     public void Report(string task, Exception failure)
     {
-        if (Context.Uptime >= Volatile.Read(ref _quietUntil))
+        if ((_failureReports ??= new OnceAMinute(Context.Time)).TryPass())
         {
-            Volatile.Write(ref _quietUntil, Context.UptimeAfter(RepeatFailureMs));
             StorageLog.PartitionTaskFailed(Context.Logger, failure, task, TopicPartition.ToString());
         }
     }

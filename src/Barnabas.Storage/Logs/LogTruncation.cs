@@ -168,7 +168,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
 
     private void Announced(LogNote note, Action change)
     {
-        using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Longest);
+        using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.MaxWait);
 
         // A reset to a higher offset does not cover what an unfinished change has made void.
         LogNote? earlier = state.Notes.Announcement;

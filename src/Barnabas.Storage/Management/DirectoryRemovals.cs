@@ -41,7 +41,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
             {
                 _pending.Add(removal);
                 StorageLog.RenameDeferred(context.Logger, removal.Source);
-                TryWithin(InUseRetry.Longest, () => Mark(removal));
+                TryWithin(InUseRetry.MaxWait, () => Mark(removal));
             }
         }
 
@@ -219,7 +219,7 @@ internal sealed class DirectoryRemovals(DeletedLogs deleted, StorageContext cont
             if (removal.IsStray)
             {
                 // It may be renamed back by hand.
-                using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Longest);
+                using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.MaxWait);
                 Disk.DeleteFile(Path.Combine(removal.Target, MarkerFile));
             }
 

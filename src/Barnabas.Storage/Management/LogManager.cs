@@ -223,7 +223,7 @@ public sealed class LogManager : IDisposable
 
     internal void CheckpointHighWatermarks(LogDirectory directory)
     {
-        using InUseRetry.Scope scope = InUseRetry.Within(_stopped ? InUseRetry.Longest : InUseRetry.Brief);
+        using InUseRetry.Scope scope = InUseRetry.Within(_stopped ? InUseRetry.MaxWait : InUseRetry.Brief);
         Checkpoints.Write(directory, LogDirectory.HighWatermarkFile);
     }
 
@@ -416,9 +416,9 @@ public sealed class LogManager : IDisposable
     internal void ClaimName(TopicPartition partition, Guid topicId, LogDirectory directory)
     {
         Removals.Vacate(directory, partition);
-        if (DirectoryNames.WhyUnusable(_context.Disk, directory, partition, topicId) is { } obstacle)
+        if (DirectoryNames.WhyUnusable(_context.Disk, directory, partition, topicId) is { } reason)
         {
-            throw new IOException($"{partition} cannot be stored in {directory.DirectoryPath}: {obstacle}");
+            throw new IOException($"{partition} cannot be stored in {directory.DirectoryPath}: {reason}");
         }
 
         foreach (LogDirectory other in _directories.Where(other => other != directory && other.IsOnline && Removals.IsUnsynced(other, partition)))

@@ -6,7 +6,7 @@ namespace Barnabas.Storage.Management;
 
 /// <summary>
 /// Logs found at startup whose partition name is taken by another log. That happens if a topic or a replica is removed and created again while a log directory
-/// is offline. Only the metadata tells which log is the current one, so these stay open but unused until <see cref="Settle"/>. Thread-safe.
+/// is offline. Only the metadata tells which log is the current one, so these stay open but unused until <see cref="KeepCurrent"/>. Thread-safe.
 /// </summary>
 internal sealed class Namesakes(LogManager manager, ConcurrentDictionary<TopicPartition, PartitionLog> logs, Lock creation)
 {
@@ -28,7 +28,7 @@ internal sealed class Namesakes(LogManager manager, ConcurrentDictionary<TopicPa
     }
 
     /// <summary>Leaves one log per partition, the current one if there is any. Returns those that it has set aside, with their new paths.</summary>
-    public List<(PartitionLog Log, string Path)> Settle(Func<PartitionLog, bool> isCurrent)
+    public List<(PartitionLog Log, string Path)> KeepCurrent(Func<PartitionLog, bool> isCurrent)
     {
         List<(PartitionLog, string)> strays = [];
         lock (creation)

@@ -40,7 +40,7 @@ internal sealed class SegmentRenames
 
     private void Undo()
     {
-        using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Longest);
+        using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.MaxWait);
         while (_done.TryPop(out (SegmentFile File, string Path) rename))
         {
             try

@@ -71,13 +71,13 @@ public sealed class FetchPlanTests
         _plan.Next(0);
         _plan.OnAnswer(new() { SessionId = 77 });
 
-        _plan.Pause(zero, 0);
+        _plan.BackOff(zero, 0);
         Assert.Equal([0], _plan.Next(0)!.ForgottenTopicsData.Single().Partitions);
         Assert.Equal(10, _plan.NextDueMs);
         _plan.OnAnswer(new() { SessionId = 77 });
         Assert.Equal([(0, 5L)], Named(_plan.Next(10)!));
 
-        _plan.Pause(zero, 10);
+        _plan.BackOff(zero, 10);
         Assert.Equal(30, _plan.NextDueMs);
     }
 

@@ -40,7 +40,7 @@ internal sealed class StorageProcess
             InitialTaskDelayMs = long.MaxValue,
         });
         int newest = Manager.Namesakes.All.Append(Log).Max(GenerationOf);
-        Manager.Namesakes.Settle(log => GenerationOf(log) == newest);
+        Manager.Namesakes.KeepCurrent(log => GenerationOf(log) == newest);
     }
 
     public LogManager Manager { get; }

@@ -36,7 +36,7 @@ public sealed class NamesakesTests : IDisposable
         Open("1", "2").Shutdown(1);
         using LogManager manager = Open("1", "2");
 
-        var (stray, path) = Assert.Single(manager.Namesakes.Settle(log => log.TopicId == IdOf(current)));
+        var (stray, path) = Assert.Single(manager.Namesakes.KeepCurrent(log => log.TopicId == IdOf(current)));
 
         Assert.Equal((IdOf(3 - current), true), (stray.TopicId, Directory.Exists(path)));
         Assert.Equal((IdOf(current), current), (manager.Get(Partition)!.TopicId, manager.Get(Partition)!.HighWatermark));
@@ -52,7 +52,7 @@ public sealed class NamesakesTests : IDisposable
         Create("full", IdOf(1), records: 1);
         using LogManager manager = Open(first, second);
 
-        Assert.Single(manager.Namesakes.Settle(static log => log.TopicId == IdOf(1)));
+        Assert.Single(manager.Namesakes.KeepCurrent(static log => log.TopicId == IdOf(1)));
 
         Assert.Equal(1, manager.Get(Partition)!.LogEndOffset);
     }

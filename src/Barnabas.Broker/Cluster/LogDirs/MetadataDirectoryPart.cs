@@ -15,7 +15,7 @@ internal sealed class MetadataDirectoryPart : NodePart
     public MetadataDirectoryPart(BrokerConfiguration configuration, StoragePart storage)
     {
         string path = LogDirectory.FullPath(configuration.MetadataLogDir);
-        if (configuration.ZooKeeper is { IsMode: true, IsMigrating: false } || storage.Logs.Directories.Any(directory => directory.DirectoryPath == path))
+        if (storage.Logs.Directories.Any(directory => directory.DirectoryPath == path))
         {
             return;
         }

@@ -13,7 +13,7 @@ internal static class StartRules
 
     public static StartDecision Decide(StartFacts facts)
     {
-        if ((FaultOfLayout(facts) ?? FaultOfFirstSettings(facts)) is { } fault)
+        if ((ErrorInLayout(facts) ?? ErrorInFirstSettings(facts)) is { } fault)
         {
             return new StartDecision.Refuse(fault);
         }
@@ -78,7 +78,7 @@ internal static class StartRules
             + "from log.dirs to create a cluster without it."
         : null;
 
-    private static string? FaultOfLayout(StartFacts facts)
+    private static string? ErrorInLayout(StartFacts facts)
     {
         DirectoryContents metadata = facts.MetadataDirectory;
         if (facts.Directories.FirstOrDefault(directory => directory.ClusterId is null && HoldsData(directory)) is { } used)
@@ -114,7 +114,7 @@ internal static class StartRules
             directory.HasOtherData || (directory.HasMetadataLog && !(directory == metadata && facts.Log is { IsBlank: true }));
     }
 
-    private static string? FaultOfFirstSettings(StartFacts facts)
+    private static string? ErrorInFirstSettings(StartFacts facts)
     {
         if (facts.IsFormatted)
         {

@@ -102,7 +102,7 @@ internal sealed class StoragePart : NodePart
             ProducerExpirationCheckIntervalMs = configuration.ProducerIdExpirationCheckIntervalMs,
             OnDirectoryFailure = directory =>
             {
-                if (configuration.ZooKeeper is not { IsMode: true, IsMigrating: false } && directory.DirectoryPath == LogDirectory.FullPath(configuration.MetadataLogDir))
+                if (configuration.ZooKeeper.HasMetadataLog && directory.DirectoryPath == LogDirectory.FullPath(configuration.MetadataLogDir))
                 {
                     _node.Fail(new IOException($"{directory.DirectoryPath}, which holds the metadata log, has failed."));
                 }

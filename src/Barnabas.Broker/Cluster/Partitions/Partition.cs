@@ -247,10 +247,10 @@ public sealed partial class Partition
     internal bool IsReadFromFollowers => _context.ReplicaNear is not null;
 
     /// <summary>Whether the bytes sent to followers count towards this broker's replication throttle.</summary>
-    internal bool IsThrottled => _context.Throttle?.Covers(Id) == true;
+    internal bool IsThrottled => _context.Throttle.Covers(Id);
 
     /// <summary>Whether a follower currently gets no records because the throttle is exceeded. In-sync replicas are never throttled.</summary>
-    internal bool HoldsUp(int brokerId) => _context.Throttle?.RestMs() > 0 && !_leadership.IsInSync(brokerId);
+    internal bool HoldsUp(int brokerId) => _context.Throttle.DelayMs() > 0 && !_leadership.IsInSync(brokerId);
 
     /// <inheritdoc cref="Leadership.IsInSync"/>
     internal bool IsInSync(int brokerId) => _leadership.IsInSync(brokerId);
@@ -282,7 +282,7 @@ public sealed partial class Partition
                 return result.ErrorCode;
             }
 
-            _context.Traffic?.OnCopied(result.SizeInBytes);
+            _context.Traffic.OnCopied(result.SizeInBytes);
         }
 
         if (!_leadership.TryTakeFromLeader(leaderEpoch, highWatermark, out bool moved))
@@ -419,12 +419,12 @@ public sealed partial class Partition
     {
         if (result.ErrorCode == ErrorCode.None && !result.IsDuplicate)
         {
-            _context.Traffic?.OnAppended(TopicId, result.SizeInBytes, result.LastOffset - result.BaseOffset + 1);
+            _context.Traffic.OnAppended(TopicId, result.SizeInBytes, result.LastOffset - result.BaseOffset + 1);
             _leadership.OnAppended(result.LastOffset + 1, result.SizeInBytes, result.LeaderEpoch);
         }
         else
         {
-            _context.History?.OnNotAppended(Id, batches, result);
+            _context.History.OnNotAppended(Id, batches, result);
             if (result.ErrorCode == ErrorCode.KafkaStorageError)
             {
                 _context.OnRefused(Log);

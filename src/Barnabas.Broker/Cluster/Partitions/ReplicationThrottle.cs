@@ -42,7 +42,7 @@ internal sealed class ReplicationThrottle(SampledRate rate, TimeProvider time)
     }
 
     /// <summary>Returns how long copying has to pause, in milliseconds; 0 if it may continue.</summary>
-    public long RestMs()
+    public long DelayMs()
     {
         long limit = Limit;
         if (limit == long.MaxValue)
@@ -52,7 +52,7 @@ internal sealed class ReplicationThrottle(SampledRate rate, TimeProvider time)
 
         lock (_gate)
         {
-            return rate.RestMs(limit, time.MonotonicMs);
+            return rate.DelayMs(limit, time.MonotonicMs);
         }
     }
 }

@@ -68,7 +68,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         if (partition.Offset != offset || partition.LastEpoch != lastEpoch || partition.LogStart != logStart)
         {
             (partition.Offset, partition.LastEpoch, partition.LogStart, partition.LastMove) = (offset, lastEpoch, logStart, ++_moves);
-            if (!partition.IsResting)
+            if (!partition.IsSuspended)
             {
                 Change(partition);
             }
@@ -76,7 +76,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     }
 
     /// <summary>Pauses a partition after an error. The others continue.</summary>
-    public void Pause(FollowedPartition partition, long nowMs)
+    public void BackOff(FollowedPartition partition, long nowMs)
     {
         LeaveSession(partition);
         long backoff = ExponentialBackoff.After(Math.Min(++partition.Failures, MaxCountedFailures), options.FirstBackoffMs, options.BackoffMs);
@@ -84,29 +84,29 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     }
 
     /// <summary>Suspends a throttled or withdrawn partition until <see cref="Next"/> finds that it may be fetched again.</summary>
-    public void Rest(FollowedPartition partition, long nowMs, long restMs)
+    public void Suspend(FollowedPartition partition, long nowMs, long delayMs)
     {
         LeaveSession(partition);
-        partition.IsResting = true;
-        _delayed.Enqueue(partition, nowMs + Math.Min(restMs, MaxDelayMs));
+        partition.IsSuspended = true;
+        _delayed.Enqueue(partition, nowMs + Math.Min(delayMs, MaxDelayMs));
     }
 
     /// <summary>
-    /// Returns the next request, or null if there is nothing to fetch. <paramref name="restMsOf"/> returns how much longer a suspended partition has to wait.
+    /// Returns the next request, or null if there is nothing to fetch. <paramref name="delayMsOf"/> returns how much longer a suspended partition has to wait.
     /// A fetch tells the leader that the records below its offset are stored, so it leaves out the partitions for which <paramref name="isFlushing"/> is true.
     /// </summary>
-    public FetchRequest? Next(long nowMs, Func<FollowedPartition, long>? restMsOf = null, Func<FollowedPartition, bool>? isFlushing = null)
+    public FetchRequest? Next(long nowMs, Func<FollowedPartition, long>? delayMsOf = null, Func<FollowedPartition, bool>? isFlushing = null)
     {
         while (_delayed.TryPeek(out var waiting, out long due) && due <= nowMs)
         {
             _delayed.Dequeue();
-            if (waiting.IsResting && IsFollowed(waiting) && restMsOf?.Invoke(waiting) is > 0 and var restMs)
+            if (waiting.IsSuspended && IsFollowed(waiting) && delayMsOf?.Invoke(waiting) is > 0 and var delayMs)
             {
-                Rest(waiting, nowMs, restMs);
+                Suspend(waiting, nowMs, delayMs);
             }
             else if (IsFollowed(waiting))
             {
-                waiting.IsResting = false;
+                waiting.IsSuspended = false;
                 Change(waiting);
             }
         }

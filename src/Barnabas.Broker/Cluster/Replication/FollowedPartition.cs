@@ -34,7 +34,7 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     public long? FlushingSinceMs { get; set; }
 
     /// <summary>Whether it is suspended because it is throttled or the replica is withdrawn.</summary>
-    public bool IsResting { get; set; }
+    public bool IsSuspended { get; set; }
 
     /// <summary>Until when it is suspended if the replica is withdrawn.</summary>
     public long WithdrawnUntilMs { get; set; }

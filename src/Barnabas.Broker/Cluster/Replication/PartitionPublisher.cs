@@ -70,7 +70,7 @@ internal sealed partial class PartitionPublisher(
 
         if (change.Delta.Cluster is not null || change.Delta.Topics is not null)
         {
-            fetchers.Settle(change.Image.Cluster);
+            fetchers.UpdateConnections(change.Image.Cluster);
         }
 
         _hasMetadata = true;

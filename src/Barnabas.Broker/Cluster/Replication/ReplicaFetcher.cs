@@ -32,19 +32,19 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     /// A withdrawn replica fetches only this often, to learn which records are deleted. Any fetch may make an Apache Kafka leader take it back into the ISR,
     /// where it holds up acks=all.
     /// </summary>
-    private const long WithdrawnPauseMs = 30_000;
+    private const long WithdrawnIntervalMs = 30_000;
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Keeps a repeated unexpected failure from flooding the log.</summary>
-    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FailureBackoff = TimeSpan.FromSeconds(1);
 
     /// <summary>A healthy disk flushes within this time, so that its partitions miss no request.</summary>
     private static readonly TimeSpan MaxFlushWait = TimeSpan.FromMilliseconds(20);
 
     private readonly BrokerLink _link;
     private readonly FetchPlan _plan;
-    private readonly ReplicationThrottle? _throttle;
+    private readonly ReplicationThrottle _throttle;
     private readonly Func<TopicPartition, bool> _isWithdrawn;
     private readonly int _brokerId;
     private readonly Threads _threads;
@@ -61,11 +61,11 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     /// <param name="link">The connection to the leader. The fetcher disposes it.</param>
     /// <param name="options">The settings of its requests.</param>
-    /// <param name="throttle">The replication throttle; null for none.</param>
+    /// <param name="throttle">The replication throttle.</param>
     /// <param name="predecessors">Completes when the fetchers that had its partitions before no longer write to them.</param>
     /// <param name="tasks">Owns its loop.</param>
     /// <param name="logger">For truncations and errors.</param>
-    public ReplicaFetcher(BrokerLink link, FetchPlanOptions options, ReplicationThrottle? throttle, Task predecessors, NodeTasks tasks, ILogger logger)
+    public ReplicaFetcher(BrokerLink link, FetchPlanOptions options, ReplicationThrottle throttle, Task predecessors, NodeTasks tasks, ILogger logger)
     {
         _link = link;
         _plan = new(options);
@@ -101,7 +101,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             var followed = FollowerLog.Begin(partition, leaderEpoch);
             _partitions.Add(followed, partition);
             _plan.Add(followed);
-            RestIfWithdrawn(partition, followed);
+            SuspendIfWithdrawn(partition, followed);
             _work.Complete();
         }
     }
@@ -140,7 +140,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     {
         await _threads.Share(predecessors).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         bool hasBegun = false;
-        Func<FollowedPartition, long> restMsOf = RestMsOf;
+        Func<FollowedPartition, long> delayMsOf = DelayMsOf;
         Func<FollowedPartition, bool> isFlushing = followed => FollowerLog.FlushIfDue(_partitions[followed], followed);
         while (!_stopping.IsCancellationRequested)
         {
@@ -155,7 +155,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 FetchRequest? request;
                 lock (_gate)
                 {
-                    request = _plan.Next(_time.MonotonicMs, restMsOf, isFlushing);
+                    request = _plan.Next(_time.MonotonicMs, delayMsOf, isFlushing);
                     _work = _work.Task.IsCompleted && !_stopping.IsCancellationRequested ? new(_threads) : _work;
                 }
 
@@ -181,34 +181,37 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                     LogNotAnswered(Leader, failure.Message);
                 }
 
-                await RetryAfterAsync(RetryPause).ConfigureAwait(false);
+                await RetryAfterAsync(RetryBackoff).ConfigureAwait(false);
             }
             catch (Exception failure)
             {
                 LogFailed(failure, Leader);
-                await RetryAfterAsync(FailurePause).ConfigureAwait(false);
+                await RetryAfterAsync(FailureBackoff).ConfigureAwait(false);
             }
         }
     }
 
-    private long RestMsOf(FollowedPartition followed)
+    private long DelayMsOf(FollowedPartition followed)
     {
         var id = _partitions[followed].Id;
-        return _isWithdrawn(id) ? followed.WithdrawnUntilMs - _time.MonotonicMs
-            : _throttle?.Covers(id) == true ? _throttle.RestMs()
-            : 0;
+        if (_isWithdrawn(id))
+        {
+            return followed.WithdrawnUntilMs - _time.MonotonicMs;
+        }
+
+        return _throttle.Covers(id) ? _throttle.DelayMs() : 0;
     }
 
     /// <summary>Called under the lock.</summary>
-    private bool RestIfWithdrawn(Partition partition, FollowedPartition followed)
+    private bool SuspendIfWithdrawn(Partition partition, FollowedPartition followed)
     {
         if (!_isWithdrawn(partition.Id))
         {
             return false;
         }
 
-        followed.WithdrawnUntilMs = _time.MonotonicMs + WithdrawnPauseMs;
-        _plan.Rest(followed, _time.MonotonicMs, WithdrawnPauseMs);
+        followed.WithdrawnUntilMs = _time.MonotonicMs + WithdrawnIntervalMs;
+        _plan.Suspend(followed, _time.MonotonicMs, WithdrawnIntervalMs);
         return true;
     }
 
@@ -302,9 +305,9 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                     ? await AlignAsync(partition, followed).ConfigureAwait(false)
                     : Take(partition, followed, data);
                 Proceed(partition, followed, error);
-                if (error == ErrorCode.None && _throttle?.Covers(partition.Id) == true)
+                if (error == ErrorCode.None && _throttle.Covers(partition.Id))
                 {
-                    Throttle(_throttle, partition, followed, data);
+                    Throttle(partition, followed, data);
                 }
 
                 if (followed.Flush.IsCompleted && FollowerLog.FlushIfDue(partition, followed))
@@ -321,15 +324,15 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     }
 
     /// <summary>Records the fetched bytes. If the throttle is exceeded, the partition is suspended, unless it has all committed records.</summary>
-    private void Throttle(ReplicationThrottle throttle, Partition partition, FollowedPartition followed, FetchResponse.PartitionData data)
+    private void Throttle(Partition partition, FollowedPartition followed, FetchResponse.PartitionData data)
     {
-        throttle.Record(data.Records.Length);
-        long restMs = data.HighWatermark <= partition.Log.LogEndOffset ? 0 : throttle.RestMs();
+        _throttle.Record(data.Records.Length);
+        long delayMs = data.HighWatermark <= partition.Log.LogEndOffset ? 0 : _throttle.DelayMs();
         lock (_gate)
         {
-            if (restMs > 0 && !followed.IsResting && _plan.Find(followed.TopicId, followed.Index) == followed)
+            if (delayMs > 0 && !followed.IsSuspended && _plan.Find(followed.TopicId, followed.Index) == followed)
             {
-                _plan.Rest(followed, _time.MonotonicMs, restMs);
+                _plan.Suspend(followed, _time.MonotonicMs, delayMs);
             }
         }
     }
@@ -421,15 +424,15 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             if (error == ErrorCode.None)
             {
                 FollowerLog.Proceed(_plan, partition, followed);
-                RestIfWithdrawn(partition, followed);
+                SuspendIfWithdrawn(partition, followed);
                 return;
             }
 
             // A replica on a full disk still deletes records, and DeleteRecords waits for it to report that.
             followed.LogStart = partition.Log.LogStartOffset;
-            if (!RestIfWithdrawn(partition, followed))
+            if (!SuspendIfWithdrawn(partition, followed))
             {
-                _plan.Pause(followed, _time.MonotonicMs);
+                _plan.BackOff(followed, _time.MonotonicMs);
             }
         }
 

@@ -70,7 +70,7 @@ internal sealed class ReplicaFetchers(ReplicaFetchersOptions options, NodeTasks 
     }
 
     /// <summary>Follows leaders that have moved to another address, and closes the connections that are no longer needed.</summary>
-    public void Settle(ClusterImage cluster)
+    public void UpdateConnections(ClusterImage cluster)
     {
         foreach (var partition in _withoutAddress.ToArray())
         {

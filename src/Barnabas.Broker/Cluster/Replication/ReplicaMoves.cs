@@ -179,7 +179,7 @@ internal sealed partial class ReplicaMoves(
                 }
 
                 lastError = error;
-                if (error != ErrorCode.None || throttle.RestMs() > 0)
+                if (error != ErrorCode.None || throttle.DelayMs() > 0)
                 {
                     // Do not wait for the whole delay, because the limit may change.
                     await tasks.DelayAsync(Pause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -221,7 +221,7 @@ internal sealed partial class ReplicaMoves(
     {
         var original = partition.Log;
         original.Relocation.PauseCompaction();
-        for (int chunks = 0; chunks < ChunksInARow && !tasks.IsStopping && throttle.RestMs() == 0; chunks++)
+        for (int chunks = 0; chunks < ChunksInARow && !tasks.IsStopping && throttle.DelayMs() == 0; chunks++)
         {
             var (error, bytes) = LogCopy.Next(original, copy, ChunkBytes);
             if (error != ErrorCode.None)

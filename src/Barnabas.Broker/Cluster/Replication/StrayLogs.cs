@@ -103,7 +103,7 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
             }
         }
 
-        foreach (var (log, directory) in logs.Namesakes.Settle(log => topics.Find(log.TopicId) is not null && !outdated.Contains(log)))
+        foreach (var (log, directory) in logs.Namesakes.KeepCurrent(log => topics.Find(log.TopicId) is not null && !outdated.Contains(log)))
         {
             OnSetAside(log, directory, isDoubled: outdated.Contains(log));
         }
