@@ -29,6 +29,9 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
     private readonly Dictionary<TopicPartition, PartitionWork> _partitions = [];
     private readonly Lock _gate = new();
 
+    /// <summary>Otherwise an outage would let the whole backlog use up its retries side by side, and become dead letters.</summary>
+    private readonly bool _keepsPlaceInBackoff = context.Service is { DeadLetters: true, Retries: < int.MaxValue };
+
     // Guarded by _gate.
     private readonly RecordSchedule<Delivery> _schedule = new(
         context.Service.Concurrency,
@@ -259,7 +262,11 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
     {
         lock (_gate)
         {
-            _schedule.Suspend();
+            if (!_keepsPlaceInBackoff)
+            {
+                _schedule.Suspend();
+            }
+
             _ = ResumeLaterAsync(entry, entry.Item!);
             return StartRecord();
         }
@@ -281,6 +288,11 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
         lock (_gate)
         {
             _failure ??= failure;
+            if (_keepsPlaceInBackoff)
+            {
+                _schedule.Suspend();
+            }
+
             _schedule.Resume(entry);
             if (delivery.Leaving.IsCancellationRequested)
             {
