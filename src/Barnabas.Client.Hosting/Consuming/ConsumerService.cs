@@ -1,14 +1,16 @@
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Health;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace Barnabas.Client.Hosting.Consuming;
 
 /// <summary>Ties the loop of a hosted consumer or a queue service to the lifetime of the host.</summary>
+/// <param name="services">The application's services.</param>
 /// <param name="name">Names the consumer in health checks.</param>
 /// <param name="create">Checks the options and creates the loop. Its token is cancelled when the host's shutdown timeout expires.</param>
-internal sealed class ConsumerService(string name, Func<CancellationToken, IServiceLoop> create)
+internal sealed class ConsumerService(IServiceProvider services, string name, Func<CancellationToken, IServiceLoop> create)
     : BackgroundService, IHostedLifecycleService, IConsumerServiceHealth
 {
     private readonly CancellationTokenSource _abort = new();
@@ -16,6 +18,10 @@ internal sealed class ConsumerService(string name, Func<CancellationToken, IServ
     /// <summary>Has no timer and is not disposed, because a host may be stopped after it was disposed.</summary>
     private readonly CancellationTokenSource _stopping = new();
     private IServiceLoop? _loop;
+
+    /// <summary>The service that the host stops right after this one, if that is a consumer too.</summary>
+    private ConsumerService? _next;
+    private bool _isHostStopping;
 
     public string Name => name;
 
@@ -35,17 +41,31 @@ internal sealed class ConsumerService(string name, Func<CancellationToken, IServ
         return base.StartAsync(cancellationToken);
     }
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        _next = services.GetServices<IHostedService>().TakeWhile(service => service != this).LastOrDefault() as ConsumerService;
+        return Task.CompletedTask;
+    }
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>The host stops its services in turn, within one timeout, so all of them stop taking records here.</summary>
-    public Task StoppingAsync(CancellationToken cancellationToken) => _stopping.CancelAsync();
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        _isHostStopping = true;
+        return Task.CompletedTask;
+    }
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
+        // Consumers in a row stop together, because they share one timeout. Any other service, such as a web server that
+        // finishes its requests, may still need the consumers that were registered before it.
+        for (ConsumerService? service = this; _isHostStopping && service is not null; service = service._next)
+        {
+            await service._stopping.CancelAsync().ConfigureAwait(false);
+        }
+
         await base.StopAsync(cancellationToken).ConfigureAwait(false);
         if (ExecuteTask is { IsCompleted: false } running)
         {

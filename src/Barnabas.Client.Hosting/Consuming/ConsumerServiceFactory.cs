@@ -20,7 +20,7 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
     private ConsumerService ForBatches<TKey, TValue>(HandlerTable<TKey, TValue> handlers, HandlerTable<TKey, TValue>.BatchRow batches)
     {
         string name = service.Name ?? batches.Name;
-        return new ConsumerService($"{name} of {service.Subscription}", abort =>
+        return new ConsumerService(services, $"{name} of {service.Subscription}", abort =>
         {
             ConsumerOptions options = Resolve();
             ConsumerServiceRules.CheckForBatches(service);
@@ -44,11 +44,11 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
 
         if (service.TransactionalProducer is null)
         {
-            return new ConsumerService($"{name} of {service.Subscription}", abort => RecordLoop(Prepare(abort), handlers));
+            return new ConsumerService(services, $"{name} of {service.Subscription}", abort => RecordLoop(Prepare(abort), handlers));
         }
 
         // A transaction for each record would be slow, so the records of a batch share one.
-        return new ConsumerService($"{name} of {service.Subscription}", abort =>
+        return new ConsumerService(services, $"{name} of {service.Subscription}", abort =>
         {
             ServiceContext context = Prepare(abort);
             var handler = new RecordByRecordHandler<TKey, TValue>(handlers, context);

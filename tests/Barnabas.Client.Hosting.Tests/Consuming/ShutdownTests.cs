@@ -41,4 +41,32 @@ public sealed class ShutdownTests(Cluster cluster)
         await stop;
         Assert.Equal(1, await _kafka.CommittedAsync($"{_group}-slow", topic));
     }
+
+    [Fact]
+    public async Task A_service_handles_records_until_the_applications_later_services_have_stopped()
+    {
+        string topic = await cluster.NewTopicAsync();
+        await using var instance = new Instance(_kafka, _group);
+        var requests = new LastRequest(async () =>
+        {
+            await _kafka.FillAsync(topic, 1);
+            await _kafka.CommittedIsAsync(_group, topic, 1);
+        });
+        await instance.StartAsync<string>(
+            Instance.Reading(topic),
+            static all => all.Handle(static (_, _, _) => Task.CompletedTask),
+            services => services.AddSingleton<IHostedService>(requests));
+
+        await instance.StopAsync();
+        Assert.Equal(1, await _kafka.CommittedAsync(_group, topic));
+    }
+
+    private sealed class LastRequest(Func<Task> finish) : IHostedService
+    {
+        private Task? _finished;
+
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => _finished ??= finish();
+    }
 }

@@ -25,7 +25,7 @@ internal static class QueueServiceFactory
             RetryIf = queue.RetryIf,
             DeadLetters = queue.DeadLetters,
         };
-        return new ConsumerService($"{name} of {service.Subscription}", abort =>
+        return new ConsumerService(services, $"{name} of {service.Subscription}", abort =>
         {
             ShareConsumerOptions options = consumerOptions();
             Check(queue, options);
