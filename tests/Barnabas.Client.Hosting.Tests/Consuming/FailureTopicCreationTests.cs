@@ -56,6 +56,21 @@ public sealed class FailureTopicCreationTests
     }
 
     [Fact]
+    public async Task A_low_size_limit_of_the_source_is_not_passed_on()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        var source = new NewTopic("orders");
+        (await kafka.Admin.CreateTopicsAsync([source with { Configs = source.Configs.Add("max.message.bytes", "10000") }])).EnsureSuccess();
+        await kafka.FillAsync("orders", 1);
+        await using var service = new Instance(kafka, "billing");
+        await service.StartAsync(Instance.Reading("orders") with { DeadLetters = true }, static (_, _) => throw new IOException("down"));
+        await kafka.CommittedIsAsync("billing", "orders", 1);
+
+        var letters = ConfigResource.Topic("orders.billing.dead-letter");
+        Assert.Equal("1048588", (await kafka.Admin.DescribeConfigsAsync([letters]))[letters].Value.Find("max.message.bytes")?.Value);
+    }
+
+    [Fact]
     public async Task A_deleted_dead_letter_topic_is_created_again()
     {
         const string Letters = "orders.billing.dead-letter";

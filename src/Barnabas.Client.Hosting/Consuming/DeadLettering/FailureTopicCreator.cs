@@ -20,6 +20,9 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
     /// <summary>Room for the <see cref="FailureHeaders"/>, and for what compression adds to bytes that it cannot shrink.</summary>
     private const int ExtraBytes = 16 * 1024;
 
+    /// <summary>Kafka's default limit. A record may have fitted under a lower one only with a better codec than ours.</summary>
+    private const int DefaultMaxBytes = 1_048_588;
+
     /// <summary>Lists the topics first, because a client that may not create topics is refused even if they exist.</summary>
     public async Task CreateMissingAsync(CancellationToken cancellation)
     {
@@ -51,7 +54,7 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
 
         if (long.TryParse(config.Value.Find(MaxMessageBytes)?.Value, CultureInfo.InvariantCulture, out long limit))
         {
-            string withHeaders = Math.Min(limit + ExtraBytes, int.MaxValue).ToString(CultureInfo.InvariantCulture);
+            string withHeaders = Math.Clamp(limit + ExtraBytes, DefaultMaxBytes, int.MaxValue).ToString(CultureInfo.InvariantCulture);
             like = like with { Configs = like.Configs.Add(MaxMessageBytes, withHeaders) };
         }
 
