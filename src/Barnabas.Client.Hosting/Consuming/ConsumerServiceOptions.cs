@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Transactions;
+using Barnabas.Threading;
 
 namespace Barnabas.Client.Hosting.Consuming;
 
@@ -79,6 +80,5 @@ public sealed record ConsumerServiceOptions
 
     internal bool IsWorthRetrying(Exception failure) => RetryIf?.Invoke(failure) ?? true;
 
-    internal TimeSpan PauseAfter(int failures) =>
-        TimeSpan.FromTicks((long)Math.Min(RetryPauseMax.Ticks, RetryPause.Ticks * Math.Pow(2, Math.Min(failures - 1, 62))));
+    internal TimeSpan PauseAfter(int failures) => ExponentialBackoff.After(failures, RetryPause, RetryPauseMax);
 }

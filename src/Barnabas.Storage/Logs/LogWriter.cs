@@ -257,7 +257,9 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         {
             if (exception.IsDiskFull())
             {
-                state.Guarded(() => state.Home?.Room.OnRefused(batches.Length));
+                // Capturing the parameter would allocate in every append.
+                int refused = batches.Length;
+                state.Guarded(() => state.Home?.Room.OnRefused(refused));
             }
 
             return AppendResult.Failed(state.Fail(exception), exception.Message);

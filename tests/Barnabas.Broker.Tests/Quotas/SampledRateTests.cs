@@ -7,17 +7,17 @@ public sealed class SampledRateTests
     private readonly SampledRate _rate = new(samples: 11, sampleMs: 1000);
 
     [Fact]
-    public void Nothing_has_been_copied_yet() => Assert.Equal(0, _rate.DelayMs(0, 5_000_000));
+    public void Nothing_has_been_copied_yet() => Assert.Equal(0, _rate.WaitMs(0, 5_000_000));
 
     [Fact]
     public void Limit_is_an_average_of_ten_seconds()
     {
         _rate.Record(1000, 0);
-        Assert.Equal(0, _rate.DelayMs(100, 0));
+        Assert.Equal(0, _rate.WaitMs(100, 0));
         _rate.Record(1, 0);
-        Assert.Equal(11_000, _rate.DelayMs(100, 0));
-        Assert.Equal(0, _rate.DelayMs(101, 0));
-        Assert.Equal(0, _rate.DelayMs(100, 11_000));
+        Assert.Equal(11_000, _rate.WaitMs(100, 0));
+        Assert.Equal(0, _rate.WaitMs(101, 0));
+        Assert.Equal(0, _rate.WaitMs(100, 11_000));
     }
 
     [Theory]
@@ -30,7 +30,7 @@ public sealed class SampledRateTests
         long copied = 0;
         for (long now = 0; now < 600_000; now += 10)
         {
-            if (_rate.DelayMs(Limit, now) == 0)
+            if (_rate.WaitMs(Limit, now) == 0)
             {
                 _rate.Record(chunk, now);
                 copied += chunk;

@@ -156,6 +156,9 @@ public sealed class SingleVoterQuorumTests : IDisposable
             File.WriteAllBytes(file, []);
         }
 
+        // As if the records had never been flushed.
+        Array.ForEach(Directory.GetFiles(MetadataLog.PathIn(_directory.Path), "*.flushed.deleted"), File.Delete);
+
         using SingleVoterQuorum second = Open();
         var listener = new Listener();
         second.Start(listener);

@@ -52,7 +52,7 @@ internal sealed class ReplicationThrottle(SampledRate rate, TimeProvider time)
 
         lock (_gate)
         {
-            return rate.DelayMs(limit, time.MonotonicMs);
+            return rate.WaitMs(limit, time.MonotonicMs);
         }
     }
 }

@@ -32,7 +32,7 @@ internal sealed class SampledRate(int samples, long sampleMs) : IUsage
     }
 
     /// <summary>Returns how long to pause, in whole samples, until the rate is within the limit; 0 if it is now.</summary>
-    public long DelayMs(long perSecond, long nowMs)
+    public long WaitMs(long perSecond, long nowMs)
     {
         long rest = 0;
         while (DelayMs(perSecond, nowMs + rest) > 0)
