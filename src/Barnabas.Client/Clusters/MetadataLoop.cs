@@ -19,7 +19,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
     private const long LongSilenceMs = 10_000;
 
     private readonly CancellationTokenSource _closing = new();
-    private readonly Wakeup _wake = new(options.Time);
+    private readonly LoopSignal _wake = new(options.Time);
     private readonly Lock _gate = new();
 
     // Guarded by _gate.

@@ -11,7 +11,7 @@ namespace Barnabas.Client.Consuming;
 /// Commits in the background, one after the other, so that a later commit cannot overtake an earlier one. Each may take <c>request.timeout.ms</c>. Their
 /// callbacks are queued for the application's thread, which is also the thread that calls this class.
 /// </summary>
-internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOptions options, Wakeup poll, Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>>? onCommitted) : IAsyncDisposable
+internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOptions options, LoopSignal poll, Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>>? onCommitted) : IAsyncDisposable
 {
     private readonly ConcurrentQueue<Action> _callbacks = new();
     private CancellationTokenSource _abandoning = new();

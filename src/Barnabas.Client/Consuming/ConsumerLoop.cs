@@ -28,14 +28,14 @@ internal sealed class ConsumerLoop(
     CommittedOffsets committed,
     Func<MemberIdentity> member,
     ConsumerMetrics metrics,
-    Wakeup poll,
+    LoopSignal poll,
     ILogger logger) : IAsyncDisposable
 {
     /// <summary>Later versions identify topics by id only.</summary>
     private const short LastFetchVersionWithNames = 12;
 
     private readonly CancellationTokenSource _closing = new();
-    private readonly Wakeup _wake = new(options.Time, "Kafka consumer");
+    private readonly LoopSignal _wake = new(options.Time, "Kafka consumer");
     private readonly HashSet<Task> _underWay = [];
     private readonly Lock _underWayGate = new();
     private Task? _loop;

@@ -6,7 +6,7 @@ namespace Barnabas.Client.Consuming;
 internal static class ConsumerOptionRules
 {
     /// <summary>The same limit as for topic names, because brokers use the id in file and metric names.</summary>
-    private const int LongestInstanceId = 249;
+    private const int MaxInstanceIdLength = 249;
 
     /// <summary>Checks names, and options that depend on each other. The table of keys checks each value separately.</summary>
     /// <exception cref="ClientConfigurationException">A value cannot be used, or two of them conflict.</exception>
@@ -19,7 +19,7 @@ internal static class ConsumerOptionRules
 
         if (options.GroupInstanceId is { } instance && !IsInstanceId(instance))
         {
-            throw Refuse("group.instance.id", instance, $"up to {LongestInstanceId} ASCII letters, digits, '.', '_' and '-', and neither '.' nor '..'");
+            throw Refuse("group.instance.id", instance, $"up to {MaxInstanceIdLength} ASCII letters, digits, '.', '_' and '-', and neither '.' nor '..'");
         }
 
         if (options.GroupId is null)
@@ -40,7 +40,7 @@ internal static class ConsumerOptionRules
     }
 
     private static bool IsInstanceId(string id) =>
-        id.Length is > 0 and <= LongestInstanceId && id is not ("." or "..") && id.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
+        id.Length is > 0 and <= MaxInstanceIdLength && id is not ("." or "..") && id.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
 
     private static ClientConfigurationException Refuse<T>(string key, T value, string allowed) => new($"{key} is '{value}'; allowed is {allowed}.");
 }

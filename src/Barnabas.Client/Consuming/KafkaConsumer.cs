@@ -35,8 +35,8 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     private readonly RecordReader<TKey, TValue> _reader;
     private readonly RecordSource<TKey, TValue> _records;
     private readonly TopicLister _topics;
-    private readonly Wakeup _poll;
-    private readonly Wakeups _wakeups;
+    private readonly LoopSignal _poll;
+    private readonly CallInterrupts _wakeups;
     private readonly ConcurrentUseGuard _user = new();
     private readonly ConsumerTelemetry _telemetry;
     private readonly ConsumerMetrics _metrics;
@@ -268,7 +268,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         // Interrupts a poll in progress.
         _poll.Signal();
         using var bound = _options.Time.Limit(options.Timeout);
-        using CancellationTokenRegistration end = bound.Token.UnsafeRegister(static wakeups => ((Wakeups)wakeups!).End(), _wakeups);
+        using CancellationTokenRegistration end = bound.Token.UnsafeRegister(static wakeups => ((CallInterrupts)wakeups!).End(), _wakeups);
         bool isAlone = await _user.EnterAsync(bound.Token).ConfigureAwait(false);
         try
         {

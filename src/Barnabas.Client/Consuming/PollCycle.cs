@@ -11,8 +11,8 @@ namespace Barnabas.Client.Consuming;
 internal sealed class PollCycle(
     ConsumerOptions options,
     ConcurrentUseGuard user,
-    Wakeups wakeups,
-    Wakeup poll,
+    CallInterrupts wakeups,
+    LoopSignal poll,
     GroupParticipation group,
     PartitionHandover handover,
     AssignmentControl assignment,

@@ -7,7 +7,7 @@ namespace Barnabas.Client.Consuming;
 internal sealed class RecordSource<TKey, TValue>(
     ConsumerOptions options,
     ConcurrentUseGuard user,
-    Wakeup poll,
+    LoopSignal poll,
     PollCycle cycle,
     RecordReader<TKey, TValue> reader,
     AutoCommit autoCommit,
@@ -16,7 +16,7 @@ internal sealed class RecordSource<TKey, TValue>(
     ConsumerMetrics metrics)
 {
     /// <summary>Longest time that a <c>ReadAllAsync</c> loop runs on fetched records before it attends to commits and the group.</summary>
-    private const int LongestRunMs = 1000;
+    private const int MaxRunMs = 1000;
 
     private readonly Func<ConsumerRecords<TKey, TValue>?> _read = reader.Read;
     private readonly Func<ConsumerRecord<TKey, TValue>?> _next = reader.Next;
@@ -101,7 +101,7 @@ internal sealed class RecordSource<TKey, TValue>(
         long start = options.Time.GetTimestamp();
         ConsumerRecord<TKey, TValue>? record = await cycle.RunAsync(_next, Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(false);
         given.Begin(start);
-        cycle.Schedule(LongestRunMs);
+        cycle.Schedule(MaxRunMs);
         return record!;
     }
 
@@ -114,5 +114,5 @@ internal sealed class RecordSource<TKey, TValue>(
         return use;
     }
 
-    private CancellationTokenRegistration WakeOn(CancellationToken cancellation) => cancellation.UnsafeRegister(static poll => ((Wakeup)poll!).Signal(), poll);
+    private CancellationTokenRegistration WakeOn(CancellationToken cancellation) => cancellation.UnsafeRegister(static poll => ((LoopSignal)poll!).Signal(), poll);
 }

@@ -55,7 +55,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
         _serializer = new(options);
         _interceptors = new(options.Interceptors, _logger);
         Partitioner = options.Partitioner ?? (options.PartitionerIgnoreKeys ? new UniformStickyPartitioner() : new DefaultPartitioner());
-        var wakeup = new Wakeup(_time, "Kafka producer");
+        var wakeup = new LoopSignal(_time, "Kafka producer");
         long NowMs() => _time.MonotonicMs;
         _accumulator = new(options, new Random(random.Next()), NowMs, wakeup.Signal);
         // A few more requests than allowed for records: those for metadata and a producer id share the connections, and must not take the place of records.

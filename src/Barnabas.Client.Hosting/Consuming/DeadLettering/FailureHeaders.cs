@@ -22,7 +22,7 @@ internal static class FailureHeaders
     public const string FailedAt = "barnabas-failed-at";
     public const string RedriveTopic = "barnabas-redrive-topic";
 
-    private const int LongestMessage = 1000;
+    private const int MaxMessageLength = 1000;
 
     /// <summary>The record's own headers, followed by those about the failure, which replace any about an earlier one.</summary>
     public static Headers Of(
@@ -37,7 +37,7 @@ internal static class FailureHeaders
             .Set(Group, group)
             .Set(Reason, failure.Reason)
             .Set(ExceptionType, cause.GetType().ToString())
-            .Set(ExceptionMessage, cause.Message[..Math.Min(cause.Message.Length, LongestMessage)])
+            .Set(ExceptionMessage, cause.Message[..Math.Min(cause.Message.Length, MaxMessageLength)])
             .Set(Attempts, Text(attempts))
             .Set(FailedAt, now.UtcDateTime.ToString("O", CultureInfo.InvariantCulture))
             .Set(RedriveTopic, redriveTopic);

@@ -9,7 +9,7 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 /// </summary>
 internal sealed class FailureTopics
 {
-    private const int LongestName = 249;
+    private const int MaxNameLength = 249;
 
     private readonly string _group;
     private readonly IReadOnlyList<TimeSpan> _delays;
@@ -33,11 +33,11 @@ internal sealed class FailureTopics
         }
 
         All = [.. _stages.Keys, .. originals.Select(DeadLetterTopicOf)];
-        if (All.FirstOrDefault(static name => name.Length > LongestName || !name.All(IsAllowed)) is { } invalid)
+        if (All.FirstOrDefault(static name => name.Length > MaxNameLength || !name.All(IsAllowed)) is { } invalid)
         {
             throw new ClientConfigurationException(
                 $"DeadLetters needs the topic '{invalid}', which is not a valid name. "
-                + $"Choose a group.id that consists of ASCII letters, digits, '.', '_' and '-', and keeps the name within {LongestName} characters.");
+                + $"Choose a group.id that consists of ASCII letters, digits, '.', '_' and '-', and keeps the name within {MaxNameLength} characters.");
         }
     }
 

@@ -14,7 +14,7 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 internal sealed class FailureWriter(FailureTopics topics, HandlingContext context) : IAsyncDisposable
 {
     /// <summary>The topic's <c>max.message.bytes</c> should decide what is too large, not the producer.</summary>
-    private const int LargestRecord = Redrive.MaxRecordBytes;
+    private const int MaxRecordBytes = Redrive.MaxRecordBytes;
 
     /// <summary>A producer that gets no time to close warns of lost records, even if it has none.</summary>
     private static readonly TimeSpan CloseTime = TimeSpan.FromSeconds(5);
@@ -24,7 +24,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
 
     // The original may have fitted into its topic only because it was compressed.
     private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(Connect(
-        new ProducerOptions { LingerMs = 0, CompressionType = CompressionCodec.Lz4, MaxRequestSize = LargestRecord, BufferMemory = LargestRecord },
+        new ProducerOptions { LingerMs = 0, CompressionType = CompressionCodec.Lz4, MaxRequestSize = MaxRecordBytes, BufferMemory = MaxRecordBytes },
         context.Client));
 
     private bool _isRecreating;

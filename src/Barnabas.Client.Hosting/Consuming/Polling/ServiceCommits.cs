@@ -11,7 +11,7 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> consumer, ServiceTransactions? transactions, ServiceContext context)
 {
     /// <summary>Commits are sent one at a time, so they pile up if batches finish faster. Beyond this number, a later commit covers the batch.</summary>
-    private const int MostInFlight = 100;
+    private const int MaxInFlight = 100;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -66,7 +66,7 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
         if (transactions is null)
         {
             await work().ConfigureAwait(false);
-            if (_inFlight < MostInFlight)
+            if (_inFlight < MaxInFlight)
             {
                 Begin(offsets);
             }

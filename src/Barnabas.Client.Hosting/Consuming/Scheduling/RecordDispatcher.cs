@@ -23,7 +23,7 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
     /// <summary>While the loop waits for room in one partition it does not poll, which delays the others by this much.</summary>
     private static readonly TimeSpan RoomWait = TimeSpan.FromMilliseconds(10);
 
-    private static readonly TimeSpan LongestHandover = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxHandover = TimeSpan.FromSeconds(30);
 
     private readonly bool _isByKey = context.Service is { Concurrency: > 1, Ordering: RecordOrdering.ByKey };
     private readonly Dictionary<TopicPartition, PartitionWork> _partitions = [];
@@ -132,7 +132,7 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
     public async Task DrainAsync(IReadOnlyCollection<TopicPartition> partitions, DrainReason reason, Action onProgress)
     {
         TopicPartition[] busy = [.. partitions.Where(_partitions.ContainsKey)];
-        TimeSpan limit = context.MaxPollInterval / 2 < LongestHandover ? context.MaxPollInterval / 2 : LongestHandover;
+        TimeSpan limit = context.MaxPollInterval / 2 < MaxHandover ? context.MaxPollInterval / 2 : MaxHandover;
         long start = context.Time.GetTimestamp();
         while (true)
         {

@@ -13,7 +13,7 @@ internal sealed class ClassicRequests(ConsumerOptions options, IReadOnlyList<ICo
     private const short FirstSyncWithProtocol = 5;
     private const short FirstLeaveOfMany = 3;
     private const short FirstLeaveWithReason = 5;
-    private const int LongestReason = 255;
+    private const int MaxReasonLength = 255;
 
     /// <summary>
     /// Contains the subscription, the partitions that the member owns, those it was last assigned and in which generation, and the reason for joining
@@ -76,7 +76,7 @@ internal sealed class ClassicRequests(ConsumerOptions options, IReadOnlyList<ICo
         }
         : new() { GroupId = options.GroupId!, MemberId = memberId };
 
-    private static string Short(string reason) => reason.Length > LongestReason ? reason[..LongestReason] : reason;
+    private static string Short(string reason) => reason.Length > MaxReasonLength ? reason[..MaxReasonLength] : reason;
 
     private ConsumerProtocolSubscription SubscriptionFor(
         IConsumerAssignor assignor, GroupSubscription subscription, IReadOnlyCollection<TopicPartition> owned, (IReadOnlyCollection<TopicPartition> Partitions, int Generation) last) => new()

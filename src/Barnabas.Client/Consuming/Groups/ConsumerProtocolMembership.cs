@@ -22,7 +22,7 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
     /// How long a static member waits for the session of its previous incarnation to time out before it reports an error: the longest session that brokers
     /// allow by default (<c>group.consumer.max.session.timeout.ms</c>).
     /// </summary>
-    private const int LongestSessionMs = 60_000;
+    private const int MaxSessionMs = 60_000;
 
     private readonly HeldPartitions _partitions = new();
     private readonly Dictionary<Guid, int[]> _target = [];
@@ -397,7 +397,7 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
     private void AwaitInstance(ConsumerGroupHeartbeatResponse refusal, long nowMs)
     {
         _heldSinceMs ??= nowMs;
-        if (nowMs - _heldSinceMs > LongestSessionMs)
+        if (nowMs - _heldSinceMs > MaxSessionMs)
         {
             _complaint = FailureOf(refusal);
             _heldSinceMs = nowMs;

@@ -15,13 +15,13 @@ namespace Barnabas.Client.Consuming.Groups;
 /// subscription until the consumer is closed. <see cref="Gate"/> guards the membership.
 /// </summary>
 internal sealed class GroupLoop(
-    ConsumerOptions options, ClusterClient cluster, WantedTopics wanted, IGroupMembership membership, Backoff backoff, Wakeup poll, ILogger logger) : IAsyncDisposable
+    ConsumerOptions options, ClusterClient cluster, WantedTopics wanted, IGroupMembership membership, Backoff backoff, LoopSignal poll, ILogger logger) : IAsyncDisposable
 {
     /// <summary>
     /// Timeout for leaving the group. It is enough to find a coordinator that has moved; one that cannot be reached removes the member when its session times
     /// out.
     /// </summary>
-    private const int LongestLeaveMs = 5000;
+    private const int MaxLeaveMs = 5000;
 
     /// <summary>
     /// Extra time to wait for a JoinGroup response, for which the coordinator may need the whole rebalance timeout (<c>max.poll.interval.ms</c>).
@@ -29,7 +29,7 @@ internal sealed class GroupLoop(
     private const int JoinSlackMs = 5000;
 
     private readonly CancellationTokenSource _closing = new();
-    private readonly Wakeup _wake = new(options.Time);
+    private readonly LoopSignal _wake = new(options.Time);
     private readonly TimeSpan _joinTimeout = TimeSpan.FromMilliseconds(Math.Max(options.RequestTimeoutMs, options.MaxPollIntervalMs + (long)JoinSlackMs));
     private Task? _loop;
     private volatile Exception? _failure;
@@ -73,7 +73,7 @@ internal sealed class GroupLoop(
     /// </summary>
     public async Task LeaveAsync(GroupMembershipOperation operation, string reason, CancellationToken cancellation)
     {
-        using var bound = new CancellationTokenSource(TimeSpan.FromMilliseconds(LongestLeaveMs), options.Time);
+        using var bound = new CancellationTokenSource(TimeSpan.FromMilliseconds(MaxLeaveMs), options.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(bound.Token, cancellation);
         await WaitForMemberIdAsync(either.Token).ConfigureAwait(false);
         MembershipStep.Ask? leave;

@@ -14,7 +14,7 @@ namespace Barnabas.Client.Consuming.Groups;
 /// Manages a subscription's whole lifetime: chooses the group protocol, keeps a client-side pattern up to date, and applies each rebalance. For the
 /// application's thread, except for its background loop.
 /// </summary>
-internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient cluster, WantedTopics wantedTopics, Backoff backoff, Wakeup poll, ILogger logger)
+internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient cluster, WantedTopics wantedTopics, Backoff backoff, LoopSignal poll, ILogger logger)
     : IAsyncDisposable
 {
     private readonly ProtocolChoice _choice = new(options, cluster, poll);

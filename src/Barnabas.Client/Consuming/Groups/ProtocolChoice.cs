@@ -8,7 +8,7 @@ namespace Barnabas.Client.Consuming.Groups;
 /// Chooses the protocol by which a consumer joins its group (<c>group.protocol</c>). That may need a slow request to a broker, so this happens in the
 /// background while polls check for the result. For the application's thread.
 /// </summary>
-internal sealed class ProtocolChoice(ConsumerOptions options, ClusterClient cluster, Wakeup poll) : IAsyncDisposable
+internal sealed class ProtocolChoice(ConsumerOptions options, ClusterClient cluster, LoopSignal poll) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _closing = new();
     private Task? _asking;

@@ -5,7 +5,7 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Client.Consuming.Offsets;
 
 /// <summary>The application's offset lookups, for assigned and other partitions alike. For the application's thread.</summary>
-internal sealed class OffsetLookups(ConsumerOptions options, OffsetFinder finder, Wakeups wakeups, WantedTopics wanted)
+internal sealed class OffsetLookups(ConsumerOptions options, OffsetFinder finder, CallInterrupts wakeups, WantedTopics wanted)
 {
     /// <summary>The first record of each partition at or after a time; null if there is none.</summary>
     /// <exception cref="KafkaException">A partition's leader returned an error.</exception>

@@ -21,7 +21,7 @@ internal sealed class ProducerLoop : IDisposable
     private readonly SenderMachine _machine;
     private readonly DeliveryReporter _reporter;
     private readonly ProducerMetrics _metrics;
-    private readonly Wakeup _wakeup;
+    private readonly LoopSignal _wakeup;
     private readonly Func<long> _nowMs;
     private readonly ILogger _logger;
     private readonly SenderActions _actions = new();
@@ -35,7 +35,7 @@ internal sealed class ProducerLoop : IDisposable
     private volatile KafkaException? _abortion;
 
     public ProducerLoop(
-        ProducerOptions options, ClusterClient cluster, RecordAccumulator accumulator, SenderMachine machine, DeliveryReporter reporter, ProducerMetrics metrics, Wakeup wakeup, Func<long> nowMs, ILogger logger)
+        ProducerOptions options, ClusterClient cluster, RecordAccumulator accumulator, SenderMachine machine, DeliveryReporter reporter, ProducerMetrics metrics, LoopSignal wakeup, Func<long> nowMs, ILogger logger)
     {
         _options = options;
         _cluster = cluster;

@@ -27,7 +27,7 @@ internal sealed class HeartbeatLoop(
 
     private readonly string _group = options.GroupId!;
     private readonly Lock _gate = new();
-    private readonly Wakeup _wake = new(options.Time);
+    private readonly LoopSignal _wake = new(options.Time);
     private readonly CancellationTokenSource _closing = new();
     private readonly CancellationTokenSource _abort = new();
     private volatile KafkaException? _failure;

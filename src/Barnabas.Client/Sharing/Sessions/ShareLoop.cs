@@ -19,7 +19,7 @@ internal sealed class ShareLoop : IAsyncDisposable
     private readonly ClusterClient _cluster;
     private readonly ShareMachine _machine;
     private readonly TopicErrors _topicErrors;
-    private readonly Wakeup _wake;
+    private readonly LoopSignal _wake;
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _abort = new();
     private Task? _loop;

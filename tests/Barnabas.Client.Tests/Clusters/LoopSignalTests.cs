@@ -2,14 +2,14 @@ using Barnabas.Client.Clusters;
 
 namespace Barnabas.Client.Tests.Clusters;
 
-public sealed class WakeupTests
+public sealed class LoopSignalTests
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
 
     [Fact]
     public async Task What_waits_goes_on_at_a_signal_on_its_own_thread_or_when_the_time_has_come()
     {
-        using var wakeup = new Wakeup(TimeProvider.System, "own");
+        using var wakeup = new LoopSignal(TimeProvider.System, "own");
         Task<string?> bySignal = NextThreadAsync(wakeup, long.MaxValue);
         wakeup.Signal();
         Assert.Equal("own", await bySignal.WaitAsync(Bound));
@@ -20,8 +20,8 @@ public sealed class WakeupTests
     public async Task No_signal_is_lost_between_threads()
     {
         int count = Tier.Choose(2000, 20_000, 20_000);
-        using var ping = new Wakeup(TimeProvider.System, "ping");
-        using var pong = new Wakeup(TimeProvider.System, "pong");
+        using var ping = new LoopSignal(TimeProvider.System, "ping");
+        using var pong = new LoopSignal(TimeProvider.System, "pong");
         int sent = 0, received = 0;
         Task sending = Task.Run(async () =>
         {
@@ -55,7 +55,7 @@ public sealed class WakeupTests
     [Fact]
     public async Task Own_thread_that_is_held_up_by_what_it_went_on_with_holds_up_no_later_wait()
     {
-        using var wakeup = new Wakeup(TimeProvider.System, "own");
+        using var wakeup = new LoopSignal(TimeProvider.System, "own");
         using var release = new ManualResetEventSlim();
         var isHeld = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Task held = HoldAsync();
@@ -77,7 +77,7 @@ public sealed class WakeupTests
         }
     }
 
-    private static async Task<string?> NextThreadAsync(Wakeup wakeup, long ms)
+    private static async Task<string?> NextThreadAsync(LoopSignal wakeup, long ms)
     {
         await wakeup.WaitAsync(ms).ConfigureAwait(false);
         return Thread.CurrentThread.Name;

@@ -7,7 +7,7 @@ namespace Barnabas.Client.Consuming;
 /// Implements <c>Wakeup</c> and the timeout of calls. A wakeup interrupts the waiting call, or the next one that would wait, and is consumed by it.
 /// Thread-safe.
 /// </summary>
-internal sealed class Wakeups(ConsumerOptions options, Wakeup poll, ClusterClient cluster)
+internal sealed class CallInterrupts(ConsumerOptions options, LoopSignal poll, ClusterClient cluster)
 {
     private readonly Lock _gate = new();
     private bool _isSet;

@@ -6,7 +6,7 @@ namespace Barnabas.Client.Clusters;
 /// Lets one loop or poll wait for a signal or a timeout, without allocating. Any thread may signal. A signal that arrives while the waiter works is kept for
 /// its next wait. Waits may end without either, so the waiter must check for itself whether there is work.
 /// </summary>
-internal sealed class Wakeup : IValueTaskSource, IDisposable
+internal sealed class LoopSignal : IValueTaskSource, IDisposable
 {
     private const int Working = 0;
     private const int Waiting = 1;
@@ -23,7 +23,7 @@ internal sealed class Wakeup : IValueTaskSource, IDisposable
     /// If set, the waiter continues on a dedicated thread of this name, which pays off if it wakes up constantly. If null, or if <paramref name="time"/> is not
     /// the system's clock, the only one that such a thread can use, the waiter continues on the thread pool.
     /// </param>
-    public Wakeup(TimeProvider time, string? threadName = null)
+    public LoopSignal(TimeProvider time, string? threadName = null)
     {
         if (threadName is not null && time == TimeProvider.System)
         {
@@ -31,7 +31,7 @@ internal sealed class Wakeup : IValueTaskSource, IDisposable
         }
         else
         {
-            _timer = time.CreateTimer(static wakeup => ((Wakeup)wakeup!).Signal(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _timer = time.CreateTimer(static wakeup => ((LoopSignal)wakeup!).Signal(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
     }
 
