@@ -257,9 +257,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         {
             if (exception.IsDiskFull())
             {
-                // Capturing the parameter would allocate in every append.
-                int refused = batches.Length;
-                state.Guarded(() => state.Home?.Room.OnRefused(refused));
+                OnDiskFull(batches.Length);
             }
 
             return AppendResult.Failed(state.Fail(exception), exception.Message);
@@ -278,6 +276,9 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
 
         return maxTimestamp;
     }
+
+    /// <summary>A method of its own, so that other appends allocate no closure.</summary>
+    private void OnDiskFull(int bytes) => state.Guarded(() => state.Home?.Room.OnRefused(bytes));
 
     private void AssignEpochs(ReadOnlySpan<byte> batches)
     {

@@ -16,7 +16,7 @@ internal static class LogFileNames
 
     private const int OffsetDigits = 20;
 
-    public static string Of(long baseOffset, string suffix) => baseOffset.ToString("D20", CultureInfo.InvariantCulture) + suffix;
+    public static string Of(long baseOffset, string suffix) => string.Create(CultureInfo.InvariantCulture, $"{baseOffset:D20}{suffix}");
 
     public static string Of(string directory, long baseOffset, string suffix) => Path.Combine(directory, Of(baseOffset, suffix));
 
