@@ -242,6 +242,9 @@ public abstract class GroupSuite(TargetCluster target) : ClusterSuite(target)
         Assert.Equal("cooperative-sticky", await AssignorAsync());
         await UntilAsync(() => all.Sum(static member => member.Records.Count) >= 80);
         await members[0].DisposeAsync();
+
+        // A member that closes during a rebalance cannot commit.
+        await UntilAsync(() => members[1].Assignment.Count == 4);
         await members[1].DisposeAsync();
         var read = all.SelectMany(static member => member.Records).ToList();
         Assert.Equal(80, read.Count);
