@@ -47,6 +47,9 @@ public sealed class SimulatedNodesTests
         static seed => AssertPassed(SimulatedCluster.Run(seed, home: seed % 2 == 0 ? MetadataHome.ZooKeeper : MetadataHome.KRaft, onWindows: true)));
 
     [Fact]
+    public void Seed_77100039_stops_a_node_that_cannot_sync_a_snapshot() => AssertPassed(SimulatedCluster.Run(77100039));
+
+    [Fact]
     public void A_lost_topic_is_noticed() =>
         Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => SimulatedCluster.Run(seed, NodeMistake.ForgetfulDisks).Failure is not null);
 

@@ -7,6 +7,7 @@ using Barnabas.Raft;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
+using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Metadata;
@@ -148,6 +149,11 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
                 quorum.CompleteSnapshot(id);
                 ControllerLog.SnapshotWritten(logger, id.Offset, id.Epoch);
             });
+        }
+        catch (SyncFailedException failure)
+        {
+            // The metadata log is on the same disk, so this stops the node as a failure of its own sync would.
+            post(() => throw new IOException($"A snapshot of the metadata could not be written: {failure.Message}", failure));
         }
         catch (Exception e)
         {
