@@ -46,6 +46,9 @@ public sealed class LogDirectory
 
     public bool IsOnline => Volatile.Read(ref _offline) == 0;
 
+    /// <summary>Whether a call to the disk has not returned in time.</summary>
+    internal bool IsOverdue => _context.Watch.Of(DirectoryPath).IsOverdue;
+
     /// <summary>Whether the last broker that used this directory shut down cleanly.</summary>
     public bool HadCleanShutdown { get; private set; }
 

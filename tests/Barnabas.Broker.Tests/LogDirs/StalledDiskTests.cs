@@ -123,6 +123,25 @@ public sealed class StalledDiskTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Compaction_goes_on_while_one_hangs_on_the_other_disk()
+    {
+        await StartAsync([1], "log.cleaner.backoff.ms=20");
+        PartitionLog cold = LogOf(Cold)!;
+        PartitionLog warm = LogOf(Warm)!;
+        Assert.All([cold.Roll(), cold.Flush(), warm.Roll(), warm.Flush()], static error => Assert.Equal(ErrorCode.None, error));
+        LogConfig compacted = cold.Config with { CleanupPolicy = CleanupPolicy.Compact };
+
+        _disk.HoldSyncs();
+        cold.UpdateConfig(compacted);
+        await QuorumSite.UntilAsync(() => cold.Activity.IsOverdue);
+        warm.UpdateConfig(compacted);
+
+        await QuorumSite.UntilAsync(() => warm.CleanedUpTo == 1);
+        _disk.Thaw();
+        await QuorumSite.UntilAsync(() => cold.CleanedUpTo == 1);
+    }
+
+    [Fact]
     public async Task Follower_goes_on_replicating_to_its_other_disk()
     {
         var leader = await _site.StartBrokerAsync(2, settings: LongLag);

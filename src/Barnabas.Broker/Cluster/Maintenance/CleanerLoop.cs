@@ -18,15 +18,22 @@ internal sealed class CleanerLoop(LogManager logs, TombstoneHolds holds, Current
     /// <summary>About 25 days. A much longer delay would exceed the limit of a timer.</summary>
     private const long MaxBackoffMs = int.MaxValue;
 
-    public void Start() => tasks.StartLoop("compacting the logs", () => tasks.Threads.Run(RunAsync));
+    public void Start() => tasks.StartLoop("scheduling the log cleaner", () => tasks.Threads.Run(RunAsync));
 
     private async Task RunAsync()
     {
+        List<Task> rounds = [];
         while (!tasks.IsStopping)
         {
             long backoff = Math.Clamp(configuration.Value.LogCleanerBackoffMs, ShortestBackoffMs, MaxBackoffMs);
             await tasks.DelayAsync(TimeSpan.FromMilliseconds(backoff)).ConfigureAwait(false);
-            await CompactAsync(configuration.Value).ConfigureAwait(false);
+
+            // Each disk that hangs may hold one round. A further round skips its logs.
+            rounds.RemoveAll(static round => round.IsCompleted);
+            if (rounds.Count <= logs.Directories.Count(static directory => directory.IsOverdue))
+            {
+                rounds.Add(tasks.RunAsync("compacting the logs", () => CompactAsync(configuration.Value)));
+            }
         }
     }
 
