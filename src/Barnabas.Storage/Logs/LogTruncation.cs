@@ -54,6 +54,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
         state.Notes.MakeOf(state.Segments.Active.TimeIndex.File, new LogNote(NoteKind.Reset, state.LogEndOffset));
         try
         {
+            LeaveEndOffset();
             Empty(state.LogEndOffset, () => state.Snapshots.Take(state.Producers));
         }
         finally
@@ -71,6 +72,31 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
         for (int i = segments.Count - 1; i >= first; i--)
         {
             segments[i].Delete();
+        }
+    }
+
+    /// <summary>
+    /// Makes the file of the next segment out of an index. Software that reads no notes would begin again at an earlier
+    /// offset if it found no segment.
+    /// </summary>
+    private void LeaveEndOffset()
+    {
+        if (state.Notes.Announcement is not { Kind: NoteKind.Reset } reset)
+        {
+            return;
+        }
+
+        OffsetIndex index = state.Segments.Active.OffsetIndex;
+        string next = Path.Combine(Path.GetDirectoryName(index.File.Path)!, LogFileNames.Of(reset.Offset, LogFileNames.Log));
+        try
+        {
+            index.TruncateTo(index.BaseOffset);
+            index.File.SetLength(0);
+            index.File.TryReuseAs(next);
+        }
+        catch (IOException failure) when (failure.IsTransient())
+        {
+            // The note has the offset too, and freeing the disk matters more.
         }
     }
 

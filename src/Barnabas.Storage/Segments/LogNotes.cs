@@ -60,23 +60,13 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
         Remember(note);
     }
 
-    /// <summary>Adds a note by renaming a file that the note makes obsolete, which works on a full disk. Closes the file.</summary>
+    /// <summary>Adds a note by renaming a file that the note makes obsolete, which works on a full disk.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public void MakeOf(SegmentFile obsolete, LogNote note)
     {
-        obsolete.BlockOpening();
-        try
+        if (obsolete.TryReuseAs(PathOf(note)))
         {
-            if (obsolete.Exists)
-            {
-                disk.MoveFile(obsolete.Path, PathOf(note));
-                obsolete.Close();
-                Remember(note);
-            }
-        }
-        finally
-        {
-            obsolete.AllowOpening();
+            Remember(note);
         }
     }
 

@@ -190,6 +190,22 @@ internal sealed class SegmentFile
         }
     }
 
+    /// <summary>Gives the file to a new owner under another name, and closes it. Returns false if it does not exist.</summary>
+    public bool TryReuseAs(string path)
+    {
+        lock (_changing)
+        {
+            if (!Exists)
+            {
+                return false;
+            }
+
+            _files.Disk.MoveFile(_path, path);
+            Close();
+            return true;
+        }
+    }
+
     /// <summary>Makes other threads wait before they open the file, until this thread calls <see cref="AllowOpening"/>.</summary>
     public void BlockOpening() => _changing.Enter();
 

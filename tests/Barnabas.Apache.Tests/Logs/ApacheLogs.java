@@ -48,8 +48,8 @@ public class ApacheLogs {
                 return "took a directory offline";
             }
 
-            // If only the copy of a move is left, the broker puts it in the log's place.
-            var log = manager.getLog(PARTITION).or(() -> manager.getLog(PARTITION, true));
+            // The copy of a move does not count: a broker adopts it only if the metadata names its directory.
+            var log = manager.getLog(PARTITION);
             return log.isPresent() ? read(log.get()) : "found";
         } finally {
             scheduler.shutdown();

@@ -20,16 +20,17 @@ public sealed class RollbackTests
         await JavaProgram.RequireAsync(Version);
         string program = Path.Combine(Repository.Root, "tests", "Barnabas.Apache.Tests", "Logs", "ApacheLogs.java");
 
-        await CheckAsync("java", await JavaCommand.DescribeAsync(Version, "512m", program), Samples.Where(static sample => !ApacheLimits.StopsApacheKafka(sample)));
+        await CheckAsync("java", await JavaCommand.DescribeAsync(Version, "512m", program), ApacheLimits.MayStopApacheKafka);
     }
 
     [Fact]
-    public async Task Earlier_release_opens_our_directories() => await CheckAsync("dotnet", [await EarlierRelease.BuildAsync()], Samples);
+    public async Task Earlier_release_opens_our_directories() =>
+        await CheckAsync("dotnet", [await EarlierRelease.BuildAsync()], mayRefuse: static _ => false);
 
-    private static async Task CheckAsync(string program, string[] arguments, IEnumerable<CrashSample> states)
+    private static async Task CheckAsync(string program, string[] arguments, Func<CrashSample, bool> mayRefuse)
     {
         using var directory = new TemporaryDirectory();
-        CrashSample[] samples = [.. states];
+        CrashSample[] samples = [.. Samples];
         string input = string.Concat(samples.Select((sample, index) => LineOf(sample, Path.Combine(directory.Path, $"{index}"))));
 
         string[] answers = (await Tool.RunAsync(program, arguments, input, bound: Bound)).Succeeded().Lines;
@@ -38,12 +39,14 @@ public sealed class RollbackTests
         string[] failures =
         [
             .. samples.Zip(answers)
-                .Where(static pair => !pair.Second.StartsWith("found", StringComparison.Ordinal) || !pair.First.IsKeptBy(BatchesOf(pair.Second)))
+                .Where(pair => IsOpened(pair.Second) ? !pair.First.IsKeptBy(BatchesOf(pair.Second)) : !mayRefuse(pair.First))
                 .Select(static pair => $"{pair.First.Name}\n  {pair.Second}\n  expected {pair.First.Ledger}\n  in {pair.First.Disk}"),
         ];
-        TestContext.Current.TestOutputHelper?.WriteLine($"{samples.Length} states, {answers.Sum(static answer => answer.Count(':') / 2)} batches");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{samples.Length} states, {answers.Count(IsOpened)} opened");
         Assert.True(failures.Length == 0, $"{failures.Length} of {samples.Length} states:\n{string.Join('\n', failures.Take(20))}");
     }
+
+    private static bool IsOpened(string answer) => answer.StartsWith("found", StringComparison.Ordinal);
 
     private static string LineOf(CrashSample sample, string directory)
     {

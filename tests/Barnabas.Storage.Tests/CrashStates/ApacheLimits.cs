@@ -1,9 +1,16 @@
+using Barnabas.Storage.Management.Moving;
+
 namespace Barnabas.Storage.Tests.CrashStates;
 
-/// <summary>The crash states that we recover, and Apache Kafka does not.</summary>
+/// <summary>The crash states in which Apache Kafka may refuse a directory until we have recovered it.</summary>
 internal static class ApacheLimits
 {
-    public static bool StopsApacheKafka(CrashSample sample) => HasTornTopicId(sample.Disk.Files()) || RebuildsAfterTornSegment(sample.Disk.Files());
+    public static bool MayStopApacheKafka(CrashSample sample) =>
+        IsWithinMove(sample.Disk) || HasTornTopicId(sample.Disk.Files()) || RebuildsAfterTornSegment(sample.Disk.Files());
+
+    private static bool IsWithinMove(DiskState disk) => disk.Inodes.OfType<FolderInode>()
+        .SelectMany(static folder => folder.Entries)
+        .Any(static entry => entry.Name.StartsWith(MoveGuards.Prefix, StringComparison.Ordinal));
 
     /// <summary>The topic id of a new log gets its final name before it is synced, and Apache Kafka cannot load a directory in which one is torn.</summary>
     private static bool HasTornTopicId(Dictionary<string, FileInode> files) =>

@@ -23,6 +23,12 @@ internal sealed record CrashSample(string Name, Scenario Scenario, DiskState Dis
                     yield return new CrashSample(name, scenario, AnyCrashState(moment.Disk, random), moment.Ledger);
                 }
 
+                // Few of a move's steps are between its renames, so chance would miss them.
+                foreach (Machine.Moment moment in operation == Operation.Move ? moments : [])
+                {
+                    yield return new CrashSample($"{scenario.Name}: a kill after {moment.After}", scenario, moment.Disk, moment.Ledger);
+                }
+
                 var stopped = new Machine(scenario);
                 stopped.Run(operation);
                 stopped.Stop();

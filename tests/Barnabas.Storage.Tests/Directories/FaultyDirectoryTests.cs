@@ -62,7 +62,10 @@ public sealed class FaultyDirectoryTests : IDisposable
             manager.Tick(Batch.Time);
 
             Assert.Equal((5, 5, 0), (log.LogStartOffset, log.LogEndOffset, log.Epochs.LatestEpoch));
-            Assert.Empty(Directory.GetFiles(log.DirectoryPath, "*.log*"));
+
+            // Apache Kafka takes the next offset from this name.
+            FileInfo segment = Assert.Single(new DirectoryInfo(log.DirectoryPath).GetFiles("*.log*"));
+            Assert.Equal(("00000000000000000005.log", 0), (segment.Name, segment.Length));
         }
 
         _disk.Free = long.MaxValue;

@@ -20,6 +20,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
     private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _preferred = [];
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _copies = [];
+    private readonly MoveGuards _guards = new(manager, context);
 
     /// <summary>The moves between their first rename and their end. Guarded by the creation lock.</summary>
     private readonly HashSet<TopicPartition> _decided = [];
@@ -61,6 +62,8 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                     });
                 }
             }
+
+            _guards.RemoveLeftovers(directory, children);
         }
     }
 
@@ -191,7 +194,10 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
         try
         {
-            error = copy.Relocation.WhileMoving(() => TakeOver(original, copy, onReplaced));
+            error = _guards.During(
+                manager.DirectoryOf(original),
+                manager.DirectoryOf(copy),
+                () => copy.Relocation.WhileMoving(() => TakeOver(original, copy, onReplaced)));
             return (error, error == ErrorCode.None);
         }
         finally
