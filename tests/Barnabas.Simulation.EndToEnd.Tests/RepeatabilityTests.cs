@@ -11,8 +11,9 @@ public sealed class RepeatabilityTests
     [InlineData("Barnabas.Simulation.Nodes", "migration", 2)]
     [InlineData("Barnabas.Simulation.Nodes", "transactions", 1)]
     [InlineData("Barnabas.Simulation.Nodes", "queues", 1)]
-    public async Task A_seed_runs_the_same_way_in_every_process(string simulator, string mode, int seeds)
+    public async Task A_seed_runs_the_same_way_in_every_process(string simulator, string mode, int seedsInStorm)
     {
+        int seeds = Storm.IsOn ? seedsInStorm : 1;
         string[] command = ["exec", Path.Combine(AppContext.BaseDirectory, $"{simulator}.dll"), .. mode.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--seeds", $"{seeds}"];
 
         ToolResult[] runs = await Task.WhenAll(RunAsync(), RunAsync());

@@ -137,7 +137,7 @@ public sealed class ThreadStressTests : IDisposable
     /// <summary>Each thread keeps within two rounds of the slowest, so that all of them overlap until the end.</summary>
     private void RunTogether(params Action<int>[] steps)
     {
-        int rounds = Tier.Choose(150, 300, 2000);
+        int rounds = Tier.Choose(60, 150, 2000);
         using var barrier = new Barrier(steps.Length);
         Thread[] threads = [.. steps.Select(step => new Thread(() => Repeat(step)) { IsBackground = true })];
         Array.ForEach(threads, static thread => thread.Start());

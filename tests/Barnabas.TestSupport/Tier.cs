@@ -9,4 +9,7 @@ public static class Tier
     /// <param name="all">For <c>./test.sh --all</c>.</param>
     /// <param name="storm">For <c>./test.sh --storm</c>.</param>
     public static T Choose<T>(T quick, T all, T storm) => Storm.IsOn ? storm : IsAll ? all : quick;
+
+    /// <summary>Skips a test that is too slow for the first tier.</summary>
+    public static void RequireAll() => Assert.SkipUnless(IsAll || Storm.IsOn, "Runs with ./test.sh --all.");
 }

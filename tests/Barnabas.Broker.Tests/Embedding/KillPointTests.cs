@@ -18,6 +18,7 @@ public sealed class KillPointTests
     [Fact]
     public async Task Killed_between_any_two_changes_of_files_a_broker_starts_again()
     {
+        Tier.RequireAll();
         int changes = MoreThanALife - await LiveAsync(MoreThanALife);
         Assert.InRange(changes, 50, 1000);
         await Parallel.ForAsync(0, changes, new ParallelOptions { MaxDegreeOfParallelism = 8 }, static async (kill, _) => await LiveAsync(kill));

@@ -31,6 +31,7 @@ public sealed class RollingSecurityTests : IAsyncDisposable
     [Fact]
     public async Task Cluster_goes_from_plaintext_to_tls_sasl_and_acls_while_clients_run()
     {
+        Tier.RequireAll();
         _files.Write("node.pem", _files.Authority.Issue("node", "127.0.0.1"));
         await Task.WhenAll(Ids.Select(id => Task.Run(() => StartAsync(id, round: 0))));
         await using (var admin = new AdminClient(As(null, new AdminOptions())))

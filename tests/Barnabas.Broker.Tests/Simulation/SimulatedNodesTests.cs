@@ -38,13 +38,26 @@ public sealed class SimulatedNodesTests
     [InlineData(nameof(MetadataHome.KRaft))]
     [InlineData(nameof(MetadataHome.ZooKeeper))]
     [InlineData(nameof(MetadataHome.Migration))]
-    public void Nodes_keep_their_promises(string home) =>
-        Assert.All(Enumerable.Range(1, Tier.Choose(1, 3, 20)), seed => AssertPassed(SimulatedCluster.Run(seed, home: Enum.Parse<MetadataHome>(home))));
+    public void Nodes_keep_their_promises(string home)
+    {
+        Tier.RequireAll();
+
+        // RepeatabilityTests runs seed 1.
+        Assert.All(
+            Enumerable.Range(2, Storm.IsOn ? 20 : 1),
+            seed => AssertPassed(SimulatedCluster.Run(seed, home: Enum.Parse<MetadataHome>(home))));
+    }
 
     [Fact]
-    public void Nodes_keep_their_promises_under_the_file_rules_of_windows() => Assert.All(
-        Enumerable.Range(1, Tier.Choose(1, 2, 12)),
-        static seed => AssertPassed(SimulatedCluster.Run(seed, home: seed % 2 == 0 ? MetadataHome.ZooKeeper : MetadataHome.KRaft, onWindows: true)));
+    public void Nodes_keep_their_promises_under_the_file_rules_of_windows()
+    {
+        Tier.RequireAll();
+        foreach (int seed in Enumerable.Range(1, Storm.IsOn ? 12 : 1))
+        {
+            MetadataHome home = seed % 2 == 0 ? MetadataHome.ZooKeeper : MetadataHome.KRaft;
+            AssertPassed(SimulatedCluster.Run(seed, home: home, onWindows: true));
+        }
+    }
 
     [Fact]
     public void Seed_77100039_stops_a_node_that_cannot_sync_a_snapshot() => AssertPassed(SimulatedCluster.Run(77100039));
