@@ -63,7 +63,7 @@ public sealed class WhyQueueTests
             ],
         });
         await StartQueueAsync(cluster, "mail", 1, ("errors.deadletterqueue.topic.name", "dlq.mail"));
-        await UntilToldAsync(cluster, $"group {Group} {As("admin")}", "dead letters are discarded.*share.version");
+        await UntilToldAsync(cluster, $"group {Group} {As("admin")}", "dead letters need share.version");
         (await OurTool.RunAsync("features", $"--bootstrap-server {cluster.BootstrapServers} {As("admin")} upgrade --feature share.version=2")).Succeeded();
         await using var consumer = Join(cluster, "mail", "worker");
         (await consumer.ReadAllAsync().FirstAsync()).Reject();

@@ -71,6 +71,10 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     public void Add(HistoryEvent decision) =>
         Of(HistoryKind.Topic).Add(decision.Topic!, decision.Partition, decision with { Text = HistoryText.Printable(decision.Text) }, sort: null);
 
+    /// <summary>A share group's give-ups have a ring of their own, so that its rebalances do not push them out.</summary>
+    public void OnGivenUp(string group, TopicPartition id, string text) =>
+        Of(HistoryKind.Group).Add(group, 0, Now(text) with { Topic = id.Topic, Partition = id.Partition }, sort: null);
+
     /// <summary>Records a batch that a partition refused or already had, both for the partition and for its producer.</summary>
     public void OnNotAppended(TopicPartition id, ReadOnlySpan<byte> batch, in AppendResult result)
     {

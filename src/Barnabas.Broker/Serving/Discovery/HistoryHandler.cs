@@ -86,9 +86,9 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
         }
 
         events.AddRange(await pending.ConfigureAwait(false));
-        if (query is { Kind: HistoryKind.Producer, IsLocal: false })
+        if (query is { Kind: HistoryKind.Producer or HistoryKind.Group, IsLocal: false })
         {
-            events.RemoveAll(happened => !context.Has(Right.DescribeTopic, happened.Topic!));
+            events.RemoveAll(happened => happened.Topic is { } topic && !context.Has(Right.DescribeTopic, topic));
         }
 
         events = Newest(events);
