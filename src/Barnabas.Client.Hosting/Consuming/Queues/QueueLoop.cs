@@ -10,7 +10,12 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 /// exactly what can be handled at once. Owns the consumer, the processor and the context.
 /// </summary>
 internal sealed class QueueLoop<TKey, TValue>(
-    KafkaShareConsumer<byte[]?, byte[]?> consumer, string[] topics, int concurrency, DeliveryProcessor<TKey, TValue> processor, HandlingContext context)
+    KafkaShareConsumer<byte[]?, byte[]?> consumer,
+    string[] topics,
+    int concurrency,
+    DeliveryProcessor<TKey, TValue> processor,
+    QueueWatch watch,
+    HandlingContext context)
     : IServiceLoop
 {
     /// <summary>The consumer repeats a refusal while it lasts, and says nothing when it is over. This is how long one counts without a repeat.</summary>
@@ -18,12 +23,21 @@ internal sealed class QueueLoop<TKey, TValue>(
 
     private Refusal? _refusal;
 
-    public Trouble? Trouble =>
-        context.Waits.Failing
-        ?? (Volatile.Read(ref _refusal) is { } refusal && IsRecent(refusal) ? new($"cannot read: {refusal.Failure.Message.TrimEnd('.')}", refusal.Failure)
-            : consumer.MembershipFailure is { } reason ? new($"cannot reach its group: {reason.TrimEnd('.')}")
-            : processor.Trouble)
-        ?? context.Waits.Overdue;
+    public Trouble? Trouble => context.Waits.Failing ?? ReadTrouble ?? processor.Trouble ?? context.Waits.Overdue ?? watch.Trouble;
+
+    private Trouble? ReadTrouble
+    {
+        get
+        {
+            if (Volatile.Read(ref _refusal) is { } refusal && IsRecent(refusal))
+            {
+                return new Trouble($"cannot read: {refusal.Failure.Message.TrimEnd('.')}", refusal.Failure);
+            }
+
+            string? reason = consumer.MembershipFailure is { } failure ? $"cannot reach its group: {failure}" : consumer.Loop.Stall;
+            return reason is null ? null : new Trouble(reason.TrimEnd('.'));
+        }
+    }
 
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -33,9 +47,11 @@ internal sealed class QueueLoop<TKey, TValue>(
         try
         {
             await processor.StartAsync(stopping).ConfigureAwait(false);
+            consumer.Loop.Rejected += (partition, range) =>
+                context.Outcomes.Skipped(partition, range.First, range.Last, range.Last - range.First + 1, SkipReason.Corrupt);
             consumer.Subscribe(topics);
             workers = Task.WhenAll(Enumerable.Range(0, concurrency).Select(_ => Task.Run(() => WorkAsync(ending), CancellationToken.None)));
-            await Task.Delay(Timeout.InfiniteTimeSpan, context.Time, ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await watch.RunAsync(ending.Token).ConfigureAwait(false);
             ConsumerServiceLog.Stopping(context.Logger, context.Service.Subscription);
             await workers.WaitAsync(context.Abort).ConfigureAwait(false);
         }
