@@ -51,8 +51,14 @@ internal sealed class WhyTool : Tool
 
         await using var admin = new AdminClient(options);
         var queues = await QueueEvents.FindAsync(admin, query, report, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
-        Show(run, $"Events of {kind} {name}", [.. report.Events, .. queues]);
-        if (report.Events.Count + queues.Count == 0)
+        var (lags, gap) = await LagEvents.FindAsync(admin, query, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
+        Show(run, $"Events of {kind} {name}", [.. report.Events, .. queues, .. lags]);
+        if (gap is not null)
+        {
+            run.Context.Error.WriteLine(gap);
+        }
+
+        if (report.Events.Count + queues.Count + lags.Count == 0)
         {
             run.Context.Error.WriteLine($"No events of {kind} {name} are known. Check the name; brokers also forget their events when they restart.");
         }

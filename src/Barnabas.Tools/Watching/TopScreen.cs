@@ -83,7 +83,7 @@ internal sealed class TopScreen : IDisposable
             [topic.Name, Number(topic.Partitions), Rate(topic.In, "green"), Rate(topic.Out, "blue"), Bytes(topic.Bytes)]);
         Table(console, "Groups", ["Group", "State", "Members", "Lag", "Out/s"], activity.Groups.Take(rows), static group =>
         [
-            group.Name, State(group.State), Number(group.Members), group.Lag == 0 ? "[grey]0[/]" : $"[yellow]{Number(group.Lag)}[/]", Rate(group.Out, "blue"),
+            group.Name, State(group.State), Number(group.Members), Lag(group), Rate(group.Out, "blue"),
         ]);
         Table(console, "Partitions", ["Partition", "Leader", "End", "Size"], activity.Partitions.Take(rows), static partition =>
             [partition.Partition.ToString(), partition.Leader is { } leader ? Number(leader) : "[red]none[/]", Number(partition.End), Bytes(partition.Bytes)]);
@@ -139,6 +139,14 @@ internal sealed class TopScreen : IDisposable
             .Select(kept => $"{string.Concat(letters[..(kept - (kept / 2))])}…{string.Concat(letters[^(kept / 2)..])}")
             .First(shortened => shortened.GetCellWidth() <= width);
     }
+
+    /// <summary>There is room for one reason. <c>barnabas why</c> has them all.</summary>
+    private static string Lag(GroupActivity group) => group switch
+    {
+        { Reason: { } reasons } => $"[yellow]({reasons.Split(',')[0]}) {Number(group.Lag)}[/]",
+        { Lag: 0 } => "[grey]0[/]",
+        _ => $"[yellow]{Number(group.Lag)}[/]",
+    };
 
     private static string Number(long? number) => number?.ToString("N0", CultureInfo.InvariantCulture) ?? "[grey]-[/]";
 
