@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Barnabas.Schemas.Languages;
 
@@ -42,6 +43,10 @@ internal abstract class ParsedSchema
     /// <param name="json">Holds a part of the value if this throws.</param>
     /// <exception cref="InvalidPayloadException">The payload does not fit.</exception>
     public abstract void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json);
+
+    /// <summary>A record with placeholders for a user to edit, as <see cref="Encode"/> takes it.</summary>
+    /// <exception cref="InvalidPayloadException">The schema has no such message.</exception>
+    public abstract JsonNode? Example(string? messageName);
 
     /// <summary>The reverse of <see cref="Decode"/>.</summary>
     /// <param name="value">The record as JSON.</param>

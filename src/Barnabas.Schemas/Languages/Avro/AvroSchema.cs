@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Barnabas.Schemas.Languages.Avro;
 
@@ -17,6 +18,8 @@ internal sealed class AvroSchema : ParsedSchema
     }
 
     public override SchemaType Type => SchemaType.Avro;
+
+    public override JsonNode? Example(string? messageName) => new ExampleRecord().Of(_root);
 
     public override string Text { get; }
 

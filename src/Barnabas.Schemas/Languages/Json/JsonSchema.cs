@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Barnabas.Schemas.Languages.Json;
 
@@ -26,6 +27,8 @@ internal sealed class JsonSchema : ParsedSchema
     }
 
     public override SchemaType Type => SchemaType.Json;
+
+    public override JsonNode? Example(string? messageName) => new ExampleRecord().Of(_root);
 
     public override string Text { get; }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Barnabas.Schemas.Languages.Protobuf;
 
@@ -17,6 +18,8 @@ internal sealed class ProtobufSchema : ParsedSchema
     }
 
     public override SchemaType Type => SchemaType.Protobuf;
+
+    public override JsonNode? Example(string? messageName) => new ExampleRecord().Of(_pool.FindMessage(messageName));
 
     public override string Text { get; }
 
