@@ -107,6 +107,9 @@ public record ConsumerOptions : ClientOptions
     /// <summary>Receives the bytes of each record that a poll has deserialized, so that a hosted consumer can read it again.</summary>
     internal Action<ConsumerRecord<byte[]?, byte[]?>>? OnRead { get; init; }
 
+    /// <summary>Replaces the decompression of batches, for a consumer that runs within a node's limits.</summary>
+    internal Fetching.FetchedRecords.BatchOpener? OpenBatch { get; init; }
+
     internal AutoOffsetReset ResetOf(TopicPartition partition, ResetCause cause) =>
         EarliestTopics.Contains(partition.Topic) ? AutoOffsetReset.Earliest : ResetPolicy?.PlaceOf(partition, cause) ?? AutoOffsetReset;
 

@@ -2,6 +2,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Consuming.Fetching;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Protocol.Errors;
@@ -31,8 +32,8 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     /// <summary>A plan or a run ends early when it has this many records or bytes.</summary>
     public (long Records, long Bytes) Limit { get; init; } = (long.MaxValue, long.MaxValue);
 
-    /// <summary>The maximum decompressed size of a batch; null for the consumer's own.</summary>
-    public int? MaxBatchBytes { get; init; }
+    /// <summary>Decompresses each batch, and may refuse it before a record is copied. Null for the consumer's own way.</summary>
+    public FetchedRecords.BatchOpener? OpenBatch { get; init; }
 
     /// <summary>The number of records whose transactions have committed. It stays valid after a failure.</summary>
     public long Copied { get; private set; }
@@ -201,7 +202,10 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         FetchMaxBytes = FetchBytes,
         FetchMaxWaitMs = 20,
         DefaultApiTimeoutMs = options.DefaultApiTimeoutMs,
-        MaxBatchBytes = MaxBatchBytes,
+        OpenBatch = OpenBatch,
+
+        // A poll copies all its records before any of them counts towards the limit.
+        MaxPollRecords = 1,
     });
 
     private T WithConnection<T>(T own)

@@ -45,8 +45,21 @@ internal static class ProduceApi
     {
         var found = await registry.GetVersionAsync(call["subject"], call.Number("version") ?? RegistryClient.Latest, call.Aborted);
         var schema = (await registry.GetAsync(found, call.Aborted)).Parsed;
-        return new { found.Subject, found.Version, found.Id, schema.Type, schema = schema.Text };
+        return new { found.Subject, found.Version, found.Id, schema.Type, schema = schema.Text, example = ExampleOf(schema, call.Text("message")) };
     });
+
+    private static string? ExampleOf(ParsedSchema schema, string? message)
+    {
+        try
+        {
+            return schema.Example(message)?.ToJsonString();
+        }
+        catch (InvalidPayloadException)
+        {
+            // The user is still typing the message's name. Producing says so if it stays wrong.
+            return null;
+        }
+    }
 
     private static async Task<byte[]?> EncodeAsync(ApiCall call, byte[]? json, SchemaChoice? choice, List<FoundRecord.Header> headers, bool isKey)
     {

@@ -39,7 +39,7 @@ internal sealed class AcquiredRecords
     /// <summary>Describes the first corrupt batch, if there is one.</summary>
     public RecordDeserializationException? Failure { get; private set; }
 
-    private int MaxBatchBytes => _options.MaxBatchBytes ?? FetchedRecords.MaxBatchBytes;
+    private static int MaxBatchBytes => FetchedRecords.MaxBatchBytes;
 
     private void ReadAll(ReadOnlyMemory<byte> bytes)
     {

@@ -67,6 +67,22 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
         return known;
     }
 
+    /// <summary>
+    /// Whether the id belongs to no subject that a serializer would use for this topic, by any naming strategy. False if
+    /// the registry has failed, so that its error is shown.
+    /// </summary>
+    public bool IsForeign(SchemaId id, bool isKey)
+    {
+        var schema = Find(id, isKey);
+        if (OriginOf(schema, isKey) is not { Subject: var subject })
+        {
+            return registry is null || _halt is null;
+        }
+
+        bool isOfRecord = schema.Parsed?.Name is { } name && (subject == name || subject == $"{topic}-{name}");
+        return !isOfRecord && subject != (isKey ? _keys : _values).Name;
+    }
+
     /// <summary>A version that has the schema, preferably of the topic's own subject. Null if the registry names none.</summary>
     public Origin? OriginOf(KnownSchema schema, bool isKey)
     {
