@@ -132,9 +132,8 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
 
         // Check the space first, because reading the log is slow and would be wasted.
         CheckSpace(SizeOf(SegmentGroups.Of(segments, dirty.End, state.Config).FirstOrDefault() ?? []));
-        var run = new CompactionRun(state, segments, dirty, options, stopped);
         using var keys = new KeyOffsets(options.KeyTableBytes, options.LoadFactor, dirty.End - dirty.Start, state.Context.Jitter(long.MaxValue)) { End = dirty.Start };
-        run.ReadKeys(keys);
+        new CompactionRun(state, segments, dirty, options, stopped).ReadKeys(keys);
         Dictionary<long, ProducerLastBatch> producers = LastOfProducers();
         if (flusher.FlushUpTo(state.LogEndOffset) != ErrorCode.None)
         {
@@ -142,6 +141,9 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
             throw new OperationCanceledException("The records that replace older ones could not be flushed.");
         }
 
+        // Retention may have deleted the first segments meanwhile. In a large log it always has, and no run would finish.
+        segments = SegmentsOf(dirty);
+        var run = new CompactionRun(state, segments, dirty, options, stopped);
         long before = 0;
         long after = 0;
         using (BatchFilter filter = run.FilterBy(keys, producers))

@@ -215,6 +215,27 @@ public sealed class CompactionEdgeCasesTests : IDisposable
     }
 
     [Fact]
+    public void Run_finishes_although_retention_deletes_a_segment_while_the_keys_are_read()
+    {
+        Log.Put(Batch.Time, ("old", "1"));
+        Log.Roll();
+        Log.Put(Batch.Time, ("a", "1"), ("a", "2"));
+        var options = new CompactionOptions
+        {
+            OnBytes = (_, _) =>
+            {
+                Log.DeleteRecords(1);
+                Log.DeleteOldSegments(_fixture.Now);
+                Log.DeleteDueFiles(_fixture.Now + KeyedLog.Config.FileDeleteDelayMs);
+            },
+        };
+
+        Assert.True(Log.RollAndCompact(_fixture.Now, options));
+
+        Assert.Equal([(2, "a", "2")], Log.Committed());
+    }
+
+    [Fact]
     public void One_resume_ends_any_number_of_pauses()
     {
         Log.Fill(20);
