@@ -18,43 +18,62 @@ internal sealed class CleanerLoop(LogManager logs, TombstoneHolds holds, Current
     /// <summary>About 25 days. A much longer delay would exceed the limit of a timer.</summary>
     private const long MaxBackoffMs = int.MaxValue;
 
+    private readonly Throttle _throttle = new(() => configuration.Value.LogCleanerIoMaxBytesPerSecond, tasks.Threads, tasks.Time);
+
+    /// <summary>The threads that are compacting a log, or looking for one.</summary>
+    private int _busy;
+
+    /// <summary>Each disk that hangs may hold all the threads. Further ones skip its logs.</summary>
+    private int AllowedThreads =>
+        configuration.Value.LogCleanerThreads * (1 + logs.Directories.Count(static directory => directory.IsOverdue));
+
     public void Start() => tasks.StartLoop("scheduling the log cleaner", () => tasks.Threads.Run(RunAsync));
 
     private async Task RunAsync()
     {
-        List<Task> rounds = [];
         while (!tasks.IsStopping)
         {
             long backoff = Math.Clamp(configuration.Value.LogCleanerBackoffMs, ShortestBackoffMs, MaxBackoffMs);
             await tasks.DelayAsync(TimeSpan.FromMilliseconds(backoff)).ConfigureAwait(false);
-
-            // Each disk that hangs may hold one round. A further round skips its logs.
-            rounds.RemoveAll(static round => round.IsCompleted);
-            if (rounds.Count <= logs.Directories.Count(static directory => directory.IsOverdue))
+            for (int missing = AllowedThreads - Volatile.Read(ref _busy); missing > 0; missing--)
             {
-                rounds.Add(tasks.RunAsync("compacting the logs", () => CompactAsync(configuration.Value)));
+                tasks.Start("compacting the logs", () => tasks.Threads.Run("log cleaner", CompactAll));
             }
         }
     }
 
-    private Task CompactAsync(BrokerConfiguration now)
+    private void CompactAll()
     {
-        int count = now.LogCleanerThreads;
-        var throttle = new Throttle(now.LogCleanerIoMaxBytesPerSecond, tasks.Threads, tasks.Time);
-        var options = new CompactionOptions
+        while (!tasks.IsStopping && TryCompactNext())
         {
-            KeyTableBytes = now.LogCleanerDedupeBufferSize / Math.Max(count, 1),
+        }
+    }
+
+    /// <summary>Reads the settings for each log, because a cleaner that is behind never runs out of logs.</summary>
+    private bool TryCompactNext()
+    {
+        int busy = Interlocked.Increment(ref _busy);
+        try
+        {
+            return busy <= AllowedThreads && logs.CompactNext(OptionsOf(configuration.Value), tasks.Stopping);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _busy);
+        }
+    }
+
+    private CompactionOptions OptionsOf(BrokerConfiguration now)
+    {
+        int count = Math.Max(now.LogCleanerThreads, 1);
+        return new CompactionOptions
+        {
+            KeyTableBytes = now.LogCleanerDedupeBufferSize / count,
             LoadFactor = now.LogCleanerIoBufferLoadFactor,
-            BufferBytes = Math.Max(now.LogCleanerIoBufferSize / Math.Max(count, 1), 1),
-            OnBytes = throttle.Add,
+            BufferBytes = Math.Max(now.LogCleanerIoBufferSize / count, 1),
+            OnBytes = _throttle.Add,
             MayExpire = holds.MayExpire,
             OnExpiredKept = holds.OnKept,
         };
-        return Task.WhenAll(Enumerable.Range(0, count).Select(_ => tasks.Threads.Run("log cleaner", () =>
-        {
-            while (!tasks.IsStopping && logs.CompactNext(options, tasks.Stopping))
-            {
-            }
-        })));
     }
 }
