@@ -1,8 +1,11 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Broker.Tests.Topics;
 
@@ -34,6 +37,60 @@ public sealed class SmallClusterReplicasTests
         Assert.Equal(
             expected,
             $"{node.OffsetsTopicReplicationFactor} {node.TransactionStateLogReplicationFactor} {node.TransactionStateLogMinInSync}");
+    }
+
+    [Fact]
+    public void Wait_begins_again_with_each_broker_that_registers()
+    {
+        var time = new FakeTimeProvider();
+        var arrivals = new BrokerArrivals(time);
+        time.Advance(TimeSpan.FromMinutes(1));
+
+        foreach (MetadataChange change in new[] { WithOneReplica(brokers: 1), WithOneReplica(brokers: 2) })
+        {
+            Assert.Equal(TimeSpan.Zero, arrivals.QuietTimeOf(change.Image.Cluster));
+            arrivals.OnMetadataChange(change);
+            time.Advance(TimeSpan.FromSeconds(20));
+            arrivals.OnMetadataChange(change);
+            Assert.Equal(TimeSpan.FromSeconds(20), arrivals.QuietTimeOf(change.Image.Cluster));
+        }
+    }
+
+    [Theory]
+    [InlineData(1, 3, 0)]
+    [InlineData(3, 1, 0)]
+    [InlineData(3, 3, 1)]
+    public void Topic_that_was_created_for_fewer_brokers_is_reported_once(int brokers, int wanted, int warnings)
+    {
+        var lines = new LogLines();
+        Dictionary<string, string> properties = new() { ["node.id"] = "1", ["offsets.topic.replication.factor"] = $"{wanted}" };
+        var outgrown = new OutgrownTopics(new CurrentConfiguration(BrokerConfiguration.Unchecked(properties)), lines);
+
+        outgrown.OnMetadataChange(WithOneReplica(brokers));
+        outgrown.OnMetadataChange(WithOneReplica(brokers));
+
+        Assert.Equal(warnings, lines.Texts.Count);
+    }
+
+    private static MetadataChange WithOneReplica(int brokers)
+    {
+        var partition = new PartitionRegistration
+        {
+            Replicas = [1],
+            Directories = [Guid.Empty],
+            Isr = [1],
+            Leader = 1,
+            LeaderEpoch = 0,
+            PartitionEpoch = 0,
+        };
+        var topic = new TopicImage("__consumer_offsets", Guid.Empty, [partition]);
+        var registered = Enumerable.Range(1, brokers).ToImmutableSortedDictionary(static id => id, Fenced);
+        MetadataImage image = MetadataImage.Empty with
+        {
+            Cluster = ClusterImage.Empty with { Brokers = registered },
+            Topics = TopicsImage.Empty with { ByName = TopicsImage.Empty.ByName.Add(topic.Name, topic) },
+        };
+        return new MetadataChange(new MetadataDelta(image), image);
     }
 
     private static BrokerRegistration Fenced(int id) =>

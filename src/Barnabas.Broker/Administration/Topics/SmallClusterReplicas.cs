@@ -1,5 +1,6 @@
 using System.Globalization;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Metadata.Images;
 using Microsoft.Extensions.Logging;
@@ -10,9 +11,9 @@ namespace Barnabas.Broker.Topics;
 /// Lets a cluster of one or two brokers without configuration files create its internal topics, which have three
 /// replicas by Kafka's defaults. Anything that hints at a larger cluster keeps those defaults. Thread-safe.
 /// </summary>
-internal sealed partial class SmallClusterReplicas(NodeContext context, Func<MetadataImage> image)
+internal sealed partial class SmallClusterReplicas(NodeContext context, MetadataPart metadata)
 {
-    /// <summary>How long after its start a broker expects further ones to register.</summary>
+    /// <summary>How long after the last broker has registered a further one is expected.</summary>
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);
 
     private const int UsualReplicas = 3;
@@ -30,7 +31,8 @@ internal sealed partial class SmallClusterReplicas(NodeContext context, Func<Met
             return node;
         }
 
-        BrokerConfiguration small = Apply(node, image().Cluster, context.Time.GetElapsedTime(context.StartedAt));
+        ClusterImage cluster = metadata.Image().Cluster;
+        BrokerConfiguration small = Apply(node, cluster, metadata.Arrivals.QuietTimeOf(cluster));
         short replicas = InternalTopicSettings.Find(topic, small)!.ReplicationFactor;
         if (replicas < usual.ReplicationFactor && !Interlocked.Exchange(ref _hasWarned, true))
         {
@@ -41,9 +43,9 @@ internal sealed partial class SmallClusterReplicas(NodeContext context, Func<Met
     }
 
     /// <summary>Returns the configuration with a replica for each broker, in the keys that are not set.</summary>
-    public static BrokerConfiguration Apply(BrokerConfiguration node, ClusterImage cluster, TimeSpan uptime)
+    public static BrokerConfiguration Apply(BrokerConfiguration node, ClusterImage cluster, TimeSpan quiet)
     {
-        if (!node.ExpectsOtherNodes || !IsComplete(node, cluster, uptime))
+        if (!node.ExpectsOtherNodes || !IsComplete(node, cluster, quiet))
         {
             return node;
         }
@@ -56,7 +58,7 @@ internal sealed partial class SmallClusterReplicas(NodeContext context, Func<Met
         return node.WithDefault(lowered, "1").WithDefault(SingleNodeReplicas.Keys.Except(minimums), replicas);
     }
 
-    private static bool IsComplete(BrokerConfiguration node, ClusterImage cluster, TimeSpan uptime)
+    private static bool IsComplete(BrokerConfiguration node, ClusterImage cluster, TimeSpan quiet)
     {
         // Brokers that are down stay registered, so an outage never lowers the number.
         int brokers = cluster.Brokers.Count;
@@ -70,7 +72,7 @@ internal sealed partial class SmallClusterReplicas(NodeContext context, Func<Met
 
         int[] wanted = [node.DefaultReplicationFactor, .. SingleNodeReplicas.Keys.Select(key => NumberOf(node.TextOf(key)))];
         bool isPair = node.QuorumVoters.Count == 2 && node.QuorumVoters.All(voter => cluster.Broker(voter.Id) is not null);
-        return wanted.Max() <= brokers && (isPair || uptime >= Wait);
+        return wanted.Max() <= brokers && (isPair || quiet >= Wait);
     }
 
     private static int NumberOf(string? text) => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : 0;

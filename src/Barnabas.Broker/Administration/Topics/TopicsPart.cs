@@ -8,11 +8,16 @@ namespace Barnabas.Broker.Topics;
 /// <summary>Describes, creates and deletes topics, and moves their replicas and leaders.</summary>
 internal sealed class TopicsPart(NodeContext node, MetadataPart metadata) : NodePart
 {
+    private readonly OutgrownTopics _outgrown = new(node.Current, node.Logging.CreateLogger<OutgrownTopics>());
+
     public AutoTopicCreation Creation { get; } = new(
         metadata.Source.ActiveController,
-        new SmallClusterReplicas(node, metadata.Image).For,
+        new SmallClusterReplicas(node, metadata).For,
         node.Time,
         node.Logging.CreateLogger<AutoTopicCreation>());
+
+    public override IEnumerable<IMetadataPublisher> Subscribers =>
+        node.Configuration.IsBroker && !node.Options.HasConfigurationFile ? [metadata.Hosting.Before(_outgrown)] : [];
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
     [

@@ -28,6 +28,7 @@ internal sealed class MetadataPart : BackgroundPart
         Image = () => source.Image;
         Own = new(node.Id, incarnation, node.Fail);
         Hosting = new(Own, waits: node.Configuration.IsBroker);
+        Arrivals = new BrokerArrivals(node.Time);
         storage.DirectoryLost += source.ReportLostDirectory;
     }
 
@@ -38,13 +39,15 @@ internal sealed class MetadataPart : BackgroundPart
 
     public OwnRegistration Own { get; }
 
+    public BrokerArrivals Arrivals { get; }
+
     /// <summary>For the subscribers that act on the replicas of this broker.</summary>
     public RegistrationGate Hosting { get; }
 
     /// <summary>Whether a subscriber has failed and waits for the next change.</summary>
     public bool IsSubscriberBehind => _guards.Exists(static guard => guard.IsBehind);
 
-    public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_metrics.OnChange)];
+    public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_metrics.OnChange), Arrivals];
 
     /// <summary>Subscribes the parts in their order.</summary>
     public void Subscribe(IEnumerable<NodePart> parts)

@@ -43,9 +43,6 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
 
     public MemoryBudget Memory { get; } = MemoryBudget.OfHeap(options.HeapBytes, options.Threads, options.Time);
 
-    /// <summary>A timestamp of <see cref="Time"/>.</summary>
-    public long StartedAt { get; } = options.Time.GetTimestamp();
-
     public ILoggerFactory Logging => options.Logging;
 
     public Instruments Instruments { get; } = new(

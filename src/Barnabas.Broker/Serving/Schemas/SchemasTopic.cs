@@ -16,7 +16,7 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
 {
     public const string Name = InternalTopicSettings.Schemas;
 
-    private readonly SmallClusterReplicas _replicas = new(node, metadata.Image);
+    private readonly SmallClusterReplicas _replicas = new(node, metadata);
     private volatile Settings? _settings;
 
     /// <summary>Null if this broker knows no such topic.</summary>

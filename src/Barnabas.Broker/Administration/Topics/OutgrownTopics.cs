@@ -1,0 +1,44 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Metadata;
+using Barnabas.Metadata;
+using Barnabas.Metadata.Images;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Topics;
+
+/// <summary>
+/// Warns of internal topics that were created for a smaller cluster, once in each run of a broker. The warning at their
+/// creation is in the log of one container, which may be long gone. Runs on the metadata loop.
+/// </summary>
+internal sealed partial class OutgrownTopics(CurrentConfiguration configuration, ILogger logger) : IMetadataPublisher
+{
+    private readonly List<string> _unreported =
+        [TopicName.ConsumerOffsets, TopicName.TransactionState, TopicName.ShareGroupState, InternalTopicSettings.Schemas];
+
+    public void OnMetadataChange(MetadataChange change) => _unreported.RemoveAll(topic => TryReport(topic, change.Image));
+
+    private bool TryReport(string topic, MetadataImage image)
+    {
+        if (image.Topics.Find(topic) is not { Partitions.IsEmpty: false } found
+            || InternalTopicSettings.Find(topic, configuration.Value) is not { } usual)
+        {
+            return false;
+        }
+
+        int replicas = found.Partitions.Min(static partition => partition.Replicas.Length);
+        int brokers = image.Cluster.Brokers.Count;
+        if (replicas >= Math.Min(usual.ReplicationFactor, brokers))
+        {
+            return false;
+        }
+
+        LogOutgrown(topic, replicas, brokers);
+        return true;
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Topic} has the replication factor {Replicas}, although the cluster now has {Brokers} brokers. "
+            + "Add replicas with kafka-reassign-partitions, and then check its min.insync.replicas")]
+    private partial void LogOutgrown(string topic, int replicas, int brokers);
+}
