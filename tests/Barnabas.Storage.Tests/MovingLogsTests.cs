@@ -120,6 +120,35 @@ public sealed class MovingLogsTests : IDisposable
     }
 
     [Fact]
+    public void Start_without_the_target_keeps_the_original_of_an_interrupted_move()
+    {
+        string renamed;
+        using (LogManager manager = Open())
+        {
+            PartitionLog original = Fill(manager, 5);
+            PartitionLog copy = manager.Moving.Begin(original, Other(manager));
+            CopyAll(original, copy);
+            renamed = _root.Combine("a", Path.GetFileName(copy.DirectoryPath).Replace("-future", "-delete", StringComparison.Ordinal));
+        }
+
+        Directory.Move(_root.Combine("a", "t.x-y-3"), renamed);
+        Directory.Move(_root.Combine("b"), _root.Combine("away"));
+        SharedFile.WriteAllBytes(_root.Combine("b"), []);
+        using (LogManager manager = Open())
+        {
+            manager.Tick(Batch.Time);
+            Assert.Equal((false, true), (Other(manager).IsOnline, Directory.Exists(renamed)));
+        }
+
+        File.Delete(_root.Combine("b"));
+        Directory.Move(_root.Combine("away"), _root.Combine("b"));
+        using LogManager repaired = Open();
+        repaired.Tick(Batch.Time);
+
+        Assert.Equal((5, false), (repaired.Get(Partition)!.LogEndOffset, Directory.Exists(renamed)));
+    }
+
+    [Fact]
     public void Copy_drops_its_records_in_a_gap_with_which_the_original_started_over()
     {
         using LogManager manager = Open();

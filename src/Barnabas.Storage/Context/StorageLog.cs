@@ -74,6 +74,12 @@ internal static partial class StorageLog
     [LoggerMessage(15, LogLevel.Information, "Deleted directory {Directory}")]
     public static partial void DeletedDirectory(ILogger logger, string directory);
 
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Directory} is kept, because it may be the last whole log of a move to {Offline}, which is offline. "
+            + "If it is not, you can delete it. A start with all log directories online deletes it too")]
+    public static partial void DeletionPostponed(ILogger logger, string directory, string offline);
+
     [LoggerMessage(17, LogLevel.Warning, "{Directory} holds records that were set aside. It is not read and can be deleted by hand")]
     public static partial void StrayDirectory(ILogger logger, string directory);
 

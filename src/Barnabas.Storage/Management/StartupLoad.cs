@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 
 namespace Barnabas.Storage.Management;
@@ -9,6 +10,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
     private readonly ConcurrentDictionary<TopicPartition, long> _highWatermarks = [];
     private readonly ConcurrentDictionary<LogDirectory, Dictionary<TopicPartition, long>> _checkpoints = [];
     private readonly ConcurrentQueue<PartitionLog> _loaded = new();
+    private readonly ConcurrentQueue<string> _toDelete = new();
 
     private IEnumerable<LogDirectory> Online => manager.Directories.Where(static directory => directory.IsOnline);
 
@@ -33,6 +35,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         Register();
         ChooseHighWatermarks();
         LoadUnreportedMoves();
+        ResumeDeletions();
         return Online.Any() ? _highWatermarks : throw new IOException("None of the log directories is usable.");
     }
 
@@ -51,12 +54,32 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
                 }
             }
 
-            loader.Deleted.ForEach(path => deleted.Add(path, due: long.MinValue));
+            loader.Deleted.ForEach(_toDelete.Enqueue);
         }
         catch (IOException exception)
         {
             // Applies to a full disk too, because a directory that was not loaded must not be mistaken for one without these logs.
             manager.OnFailure(directory.DirectoryPath, exception);
+        }
+    }
+
+    /// <summary>
+    /// One of these may be the original of a move to a directory that is offline. It is the last whole log if that disk is
+    /// lost, and proves that the copy is complete if the disk returns.
+    /// </summary>
+    private void ResumeDeletions()
+    {
+        LogDirectory? offline = manager.Directories.FirstOrDefault(static directory => !directory.IsOnline);
+        foreach (string path in _toDelete)
+        {
+            if (offline is null)
+            {
+                deleted.Add(path, due: long.MinValue);
+            }
+            else
+            {
+                StorageLog.DeletionPostponed(context.Logger, path, offline.DirectoryPath);
+            }
         }
     }
 
