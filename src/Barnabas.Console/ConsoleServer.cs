@@ -44,7 +44,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
     {
         var tls = address.HasTls ? new HttpsLayer(configuration, broker, time, logging.CreateLogger<HttpsLayer>()) : null;
         ConsoleServer server = new(address, tls, configuration, broker, time, logging);
-        server._port = await HttpPort.OpenAsync(address, tls, server.ServeAsync, time, logging);
+        server._port = await HttpPort.OpenAsync(address, tls, server.ServeAsync, time, logging, () => broker()?.Memory);
         return server;
     }
 

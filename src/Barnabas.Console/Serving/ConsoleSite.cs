@@ -110,7 +110,7 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time, boo
     private static Task WriteAsync(HttpContext http, object answer)
     {
         http.Response.ContentType = "application/json; charset=utf-8";
-        return JsonSerializer.SerializeAsync(http.Response.Body, answer, ApiCall.Json, http.RequestAborted);
+        return http.Response.WriteJsonAsync(answer);
     }
 
     private static async Task ServeFileAsync(HttpContext http)
@@ -126,6 +126,6 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time, boo
             ".svg" => "image/svg+xml",
             _ => "text/plain; charset=utf-8",
         };
-        await file.CopyToAsync(http.Response.Body, http.RequestAborted);
+        await file.CopyToAsync(http.Response.Body, HttpTransfer.PieceBytes, http.RequestAborted);
     }
 }

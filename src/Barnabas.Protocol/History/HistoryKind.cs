@@ -16,4 +16,7 @@ internal enum HistoryKind : sbyte
 
     /// <summary>No events, but the busy share partitions of one group or, if the name is empty, of all groups.</summary>
     Queues = 4,
+
+    /// <summary>Who holds how much of the brokers' memory budgets now. A name selects one user or address.</summary>
+    Memory = 5,
 }

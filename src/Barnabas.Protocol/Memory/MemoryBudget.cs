@@ -18,8 +18,16 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
 
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
-    private const int HeldPerFree = 3;
-    private const int SmallHeldPerFree = 15;
+    public static readonly TimeSpan ShortageInterval = TimeSpan.FromSeconds(2);
+
+    // How many bytes may be held for each byte that stays free.
+    private const int OwnerWeight = 3;
+    private const int StateUseWeight = 7;
+    private const int SmallWorkWeight = 7;
+
+    /// <summary>Work that cannot wait has usually begun, so new work must leave it room to finish.</summary>
+    private const int BegunWorkWeight = 31;
+
     private const int UseCount = (int)MemoryUse.Heartbeats + 1;
     private const int PoolCount = (int)BudgetPool.Reserve + 1;
 
@@ -29,11 +37,22 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     private Account _all;
     private long _waits;
     private long _refusals;
+    private long _lastShortage;
+    private ITimer? _shortageTimer;
+
+    /// <summary>
+    /// Raised at every <see cref="ShortageInterval"/> while <see cref="IsShort"/>, so that servers take memory back from
+    /// slow peers. Handlers must not throw.
+    /// </summary>
+    public event Action? Shortage;
 
     /// <summary>The limit of the heap, which the runtime derives from the container's or the machine's memory.</summary>
     public static long HeapOfProcess => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     public long Limit => limit;
+
+    /// <summary>Whether work has recently waited or been refused because of other work.</summary>
+    public bool IsShort => Volatile.Read(ref _shortageTimer) is not null;
 
     /// <summary>How many reservations have had to wait.</summary>
     public long Waits => Volatile.Read(ref _waits);
@@ -55,6 +74,9 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     public static string NameOf(Enum value) =>
         value is MemoryUse.ZooKeeper ? "zookeeper" : JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString());
 
+    /// <summary>A number of bytes in messages.</summary>
+    public static string Size(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576.0:0.###} MiB");
+
     public long LimitOf(BudgetPool pool) => pool switch
     {
         BudgetPool.Work => limit / 2,
@@ -65,7 +87,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     public long UsedOf(BudgetPool pool) => Volatile.Read(ref _all.Pools[(int)pool]);
 
     /// <summary>The share of an owner that has the pool to itself.</summary>
-    public long MaxShare(MemoryUse use) => LimitOf(PoolOf(use)) / (HeldPerFree + 1) * HeldPerFree;
+    public long MaxShare(MemoryUse use) => LimitOf(PoolOf(use)) / (OwnerWeight + 1) * OwnerWeight;
 
     /// <summary>Returns an empty lease.</summary>
     public MemoryLease Open(string owner, MemoryUse use) => new(this, owner, use);
@@ -90,7 +112,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     {
         lock (_gate)
         {
-            return Fits(owner, use, bytes, leased: 0);
+            return Fits(owner, use, bytes, leased: 0, SmallWorkWeight);
         }
     }
 
@@ -107,8 +129,6 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         string advice = bytes > MaxShare(use) ? "Ask for less at once" : "Try again later";
         return $"The node's memory budget has no room for {Size(bytes)} ({NameOf(use)}): {Size(UsedOf(pool))} of "
             + $"{Size(LimitOf(pool))} are in use, {Size(held)} of them by {owner}. {advice}, or give the node more memory.";
-
-        static string Size(long size) => string.Create(CultureInfo.InvariantCulture, $"{size / 1048576.0:0.###} MiB");
     }
 
     /// <summary>Who holds how much, largest first.</summary>
@@ -144,8 +164,9 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
                 return growth == 0;
             }
 
-            if (!isForced && !Fits(lease.Owner, lease.Use, growth, lease.Bytes))
+            if (!isForced && !Fits(lease.Owner, lease.Use, growth, lease.Bytes, BegunWorkWeight))
             {
+                NoteShortage(lease, growth);
                 _refusals++;
                 return false;
             }
@@ -166,7 +187,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         LinkedListNode<Waiter> place;
         lock (_gate)
         {
-            if (!lease.IsDisposed && Fits(lease.Owner, lease.Use, bytes, lease.Bytes))
+            if (!lease.IsDisposed && Fits(lease.Owner, lease.Use, bytes, lease.Bytes, SmallWorkWeight))
             {
                 Count(lease, bytes);
                 return Task.CompletedTask;
@@ -178,6 +199,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
             }
 
             _waits++;
+            NoteShortage(lease, bytes);
             place = _waiting.AddLast(new Waiter(lease, bytes, new Completion(threads)));
         }
 
@@ -222,7 +244,33 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         return new MemoryLimitException(Refusal(lease.Owner, lease.Use, bytes));
     }
 
-    private bool Fits(string owner, MemoryUse use, long bytes, long leased)
+    private void NoteShortage(MemoryLease lease, long bytes)
+    {
+        if (PoolOf(lease.Use) == BudgetPool.Work && lease.Bytes + bytes <= MaxShare(lease.Use))
+        {
+            _lastShortage = time.GetTimestamp();
+            _shortageTimer ??= time.CreateTimer(_ => OnShortageTimer(), null, ShortageInterval, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    /// <summary>The timer is set anew each time, so that a late call is never followed by another one at once.</summary>
+    private void OnShortageTimer()
+    {
+        Shortage?.Invoke();
+        lock (_gate)
+        {
+            if (time.GetElapsedTime(_lastShortage) < MaxWait)
+            {
+                _shortageTimer!.Change(ShortageInterval, Timeout.InfiniteTimeSpan);
+                return;
+            }
+
+            _shortageTimer!.Dispose();
+            _shortageTimer = null;
+        }
+    }
+
+    private bool Fits(string owner, MemoryUse use, long bytes, long leased, int smallWeight)
     {
         if (bytes <= 0)
         {
@@ -240,10 +288,10 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         if (pool == BudgetPool.State)
         {
             // State may stay for good, so no kind of it may displace the others either.
-            return (Math.Max(held, _all.Uses[(int)use]) + bytes) / HeldPerFree <= free;
+            return (held + bytes) / OwnerWeight <= free && (_all.Uses[(int)use] + bytes) / StateUseWeight <= free;
         }
 
-        return (held + bytes) / (leased + bytes <= SmallBytes ? SmallHeldPerFree : HeldPerFree) <= free;
+        return (held + bytes) / (leased + bytes <= SmallBytes ? smallWeight : OwnerWeight) <= free;
     }
 
     private long HeldBy(string owner, BudgetPool pool)
@@ -272,7 +320,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         {
             next = place.Next;
             (MemoryLease lease, long bytes, Completion granted) = place.Value;
-            if (!lease.IsDisposed && Fits(lease.Owner, lease.Use, bytes, lease.Bytes))
+            if (!lease.IsDisposed && Fits(lease.Owner, lease.Use, bytes, lease.Bytes, SmallWorkWeight))
             {
                 Count(lease, bytes);
                 _waiting.Remove(place);

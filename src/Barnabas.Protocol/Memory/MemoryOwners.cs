@@ -8,6 +8,9 @@ internal static class MemoryOwners
     /// <summary>The node itself, for work and caches that belong to no single client.</summary>
     public const string Node = "node";
 
+    /// <summary>The other brokers, which may have the same user or address as clients.</summary>
+    public const string Followers = "followers";
+
     /// <summary>The principal, such as <c>User:alice</c>, or the address of a client that has not logged in.</summary>
     public static string Of(string? principal, IPAddress? address)
     {

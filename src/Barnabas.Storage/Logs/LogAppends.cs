@@ -132,7 +132,8 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
 
         if (isMisnumbered || (origin != AppendOrigin.RaftLeader && BatchRecompression.IsNeeded(batches.Span, config)))
         {
-            if (BatchRecompression.Rebuild(batches, config, state.Context.Batches, out result) is not { } rebuilt)
+            var memory = origin == AppendOrigin.Client ? state.Context.Batches.Memory : null;
+            if (BatchRecompression.Rebuild(batches, config, memory, out result) is not { } rebuilt)
             {
                 return true;
             }

@@ -30,20 +30,26 @@ internal sealed class WhyTool : Tool
 
     private Connection Connection { get; } = new();
 
-    private Argument<string?> Kind { get; } = new("kind") { Description = $"One of {Kinds}.", Arity = ArgumentArity.ZeroOrOne };
+    private Argument<string?> Kind { get; } = new("kind") { Description = $"One of {Kinds}; or memory, for who holds the brokers' memory.", Arity = ArgumentArity.ZeroOrOne };
 
     private Argument<string?> Subject { get; } = new("name")
     {
-        Description = "The topic, topic-partition, group id, producer id or transactional id.",
+        Description = "The topic, topic-partition, group id, producer id or transactional id. For memory, optionally a user or address.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     internal override async Task<int> RunAsync(Invocation run)
     {
         var (kind, name) = (run.Parsed.GetValue(Kind), run.Parsed.GetValue(Subject));
+        name ??= kind == "memory" ? "" : null;
         var query = QueryOf(kind, name ?? throw new UsageException($"Name a {Kinds}, for example: barnabas why group billing."));
         var options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
         var report = await AskAsync(run, options, query).ConfigureAwait(false);
+        if (report.Error == ErrorCode.InvalidRequest)
+        {
+            throw new ToolException($"The broker runs an older Barnabas, which does not know '{kind}'.");
+        }
+
         if (report.Error != ErrorCode.None)
         {
             throw new ToolException($"The events of {kind} {name} were refused with {ErrorTable.Get(report.Error).Name}; reading them needs the Describe permission.");
@@ -110,6 +116,7 @@ internal sealed class WhyTool : Tool
         "partition" => name.LastIndexOfAny(['-', ':']) is > 0 and var end && int.TryParse(name.AsSpan(end + 1), out int index)
             ? new(HistoryKind.Topic, name[..end], index)
             : throw new UsageException($"'{name}' is not a partition: write its topic and number, for example orders-0."),
+        "memory" => new(HistoryKind.Memory, name),
         "group" => new(HistoryKind.Group, name),
         "producer" => long.TryParse(name, out long id) ? new(HistoryKind.Producer, $"{id}") : new(HistoryKind.Transaction, name),
         "transaction" => new(HistoryKind.Transaction, name),

@@ -1,6 +1,7 @@
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
+using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
@@ -161,6 +162,15 @@ public sealed class WhyToolTests
         Assert.Contains("keeps no events", (await WhyAsync(cluster, "topic orders")).Failed().Error);
         Assert.Contains("for example orders-0", (await WhyAsync(cluster, "partition orders")).Failed().Error);
         Assert.Contains("Name a topic", (await WhyAsync(cluster, "")).Failed().Error);
+    }
+
+    [Fact]
+    public async Task Memory_names_who_holds_it()
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        using var held = cluster.Broker.Memory.TryReserve("User:alice", MemoryUse.FetchSessions, 3 << 20);
+        Assert.Contains("User:alice holds 3 MiB for fetch_sessions", (await WhyAsync(cluster, "memory")).Succeeded().Out);
+        Assert.DoesNotContain("alice", (await WhyAsync(cluster, "memory User:bob")).Succeeded().Out);
     }
 
     private static Task<ToolResult> WhyAsync(KafkaCluster cluster, string arguments) => OurTool.RunAsync("why", $"{arguments} --bootstrap-server {cluster.BootstrapServers}");

@@ -41,7 +41,12 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
 
         request.Topics = existing;
         var origin = OriginOf(context);
-        var answer = await groups.AskLoadedAsync<OffsetCommitResponse>(request.GroupId, (shard, decision, reply) => shard.Offsets.Commit(decision, origin, request, reply)).ConfigureAwait(false);
+        var decide = groups.WithinBudget<OffsetCommitResponse>(
+            context.Connection.MemoryOwner,
+            request.GroupId,
+            shard => GroupGrowth.By(request, shard),
+            (shard, decision, reply) => shard.Offsets.Commit(decision, origin, request, reply));
+        var answer = await groups.AskLoadedAsync(request.GroupId, decide).ConfigureAwait(false);
 
         // The coordinator got the topics' ids in every version, but the response has them only if the request had.
         bool byId = context.ApiVersion >= FirstVersionWithTopicIds;

@@ -24,7 +24,11 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>Describes the stalls of the disks that hold a topic's replicas. Set before the node starts.</summary>
     public Func<HistoryQuery, IEnumerable<HistoryEvent>>? DiskStatus { get; set; }
 
-    public List<HistoryEvent> Find(HistoryQuery query) => query.Kind == HistoryKind.Queues ? [] : Of(query.Kind).Find(query.Name, query.Partition);
+    /// <summary>Describes the memory budget for one owner or, if the name is empty, for all.</summary>
+    public Func<string, Task<List<string>>>? MemoryStatus { get; set; }
+
+    public List<HistoryEvent> Find(HistoryQuery query) =>
+        query.Kind is HistoryKind.Queues or HistoryKind.Memory ? [] : Of(query.Kind).Find(query.Name, query.Partition);
 
     /// <summary>The share partitions on this broker that a query concerns.</summary>
     public IEnumerable<QueueStatus> FindQueues(HistoryQuery query)
@@ -48,6 +52,7 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     public async Task<IEnumerable<HistoryEvent>> FindPendingAsync(HistoryQuery query) => query.Kind switch
     {
         HistoryKind.Group when GroupStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
+        HistoryKind.Memory when MemoryStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
         HistoryKind.Topic when DiskStatus is { } status => status(query),
         _ => [],
     };

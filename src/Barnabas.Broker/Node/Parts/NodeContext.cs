@@ -41,7 +41,7 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
 
     public TimeProvider Time => options.Time;
 
-    public MemoryBudget Memory { get; } = MemoryBudget.OfHeap(options.HeapBytes, options.Threads, options.Time);
+    public required MemoryBudget Memory { get; init; }
 
     public ILoggerFactory Logging => options.Logging;
 

@@ -261,7 +261,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         }
 
         var batches = data.Records.IsNull ? Memory<byte>.Empty : MemoryMarshal.AsMemory(data.Records.Memory);
-        var refusal = ProducedRecords.Admit(version, ref batches);
+        var refusal = ProducedRecords.Admit(version, ref batches, context.Memory);
         if (refusal.Error != ErrorCode.None)
         {
             return Refused(data.Index, refusal.Error, refusal.Message);
@@ -290,7 +290,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         var answer = new ProduceResponse.PartitionProduceResponse { Index = data.Index };
         if (partition.SchemaRules is not null && !batches.IsEmpty && ValidatedBatches.RefusalOf(admission.Validated, data, partition) is { } invalid)
         {
-            ProducedBatches.Refuse(answer, partition, invalid);
+            produced.Refuse(answer, partition, invalid);
             return answer;
         }
 
