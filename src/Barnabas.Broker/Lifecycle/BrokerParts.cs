@@ -115,7 +115,8 @@ internal sealed class BrokerParts
             parts.Add(new TelemetryPart(node, pushed.Instances));
         }
 
-        parts.Add(new MemoryReport(node, groups.Coordinator.Memory!.RefreshAsync, transactions.Coordinator.Memory!.RefreshAsync));
+        parts.Add(new MemoryReport(
+            node, producing.Memory.RefreshAsync, groups.Coordinator.Memory!.RefreshAsync, transactions.Coordinator.Memory!.RefreshAsync));
         Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, pushed.Instances, _clients, _controllers));
 
         metadata.Subscribe(parts.Parts);

@@ -278,7 +278,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         }
 
         BudgetPool pool = PoolOf(use);
-        long free = LimitOf(pool) - _all.Pools[(int)pool] - bytes;
+        long free = LimitOf(pool) - (pool == BudgetPool.State ? CountedState() : _all.Pools[(int)pool]) - bytes;
         if (free < 0)
         {
             return false;
@@ -292,6 +292,19 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         }
 
         return (held + bytes) / (leased + bytes <= SmallBytes ? smallWeight : OwnerWeight) <= free;
+    }
+
+    /// <summary>Stored state may be far above its limit, and must not keep the other kinds from growing at all.</summary>
+    private long CountedState()
+    {
+        long maxOfUse = LimitOf(BudgetPool.State) / (StateUseWeight + 1) * StateUseWeight;
+        long counted = 0;
+        for (var use = MemoryUse.FetchSessions; use < MemoryUse.Cluster; use++)
+        {
+            counted += Math.Min(_all.Uses[(int)use], maxOfUse);
+        }
+
+        return counted;
     }
 
     private long HeldBy(string owner, BudgetPool pool)

@@ -16,6 +16,7 @@ internal enum MemoryUse
     ShareSessions,
     Groups,
     Transactions,
+    Producers,
     Telemetry,
     Registry,
     RegistryCaches,

@@ -1,7 +1,9 @@
+using Barnabas.Broker.Producing;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 
 namespace Barnabas.Broker.Tests.Requests;
 
@@ -27,7 +29,7 @@ public sealed class FullBudgetTests : IAsyncLifetime
         await Wait.UntilAsync(async () => await CommitAsync("old", "") == ErrorCode.None);
         Assert.Contains(Memory.Holdings(), static held => held is { Owner: "127.0.0.1", Use: MemoryUse.Groups });
 
-        using MemoryLease others = UseUp(MemoryUse.Registry);
+        using MemoryLease others = UseUpState();
         Assert.Equal(ErrorCode.None, await CommitAsync("old", ""));
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, await CommitAsync("old", "longer"));
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, await CommitAsync("new", ""));
@@ -48,7 +50,7 @@ public sealed class FullBudgetTests : IAsyncLifetime
         await _broker.CallAsync(new FindCoordinatorRequest { Key = "old", KeyType = 1 }, 3);
         await Wait.UntilAsync(async () => await StartAsync("old") == ErrorCode.None);
 
-        using MemoryLease others = UseUp(MemoryUse.Registry);
+        using MemoryLease others = UseUpState();
         Assert.Equal(ErrorCode.None, await StartAsync("old"));
         await Wait.UntilAsync(async () => await StartAsync("new") == ErrorCode.CoordinatorNotAvailable);
 
@@ -67,7 +69,7 @@ public sealed class FullBudgetTests : IAsyncLifetime
         more.SessionId = (await _broker.CallAsync(full, 12)).SessionId;
         Assert.Contains(Memory.Holdings(), static held => held.Use == MemoryUse.FetchSessions);
 
-        using MemoryLease others = UseUp(MemoryUse.Registry);
+        using MemoryLease others = UseUpState();
         Assert.Equal(ErrorCode.FetchSessionIdNotFound, (await _broker.CallAsync(more, 12)).ErrorCode);
         FetchResponse response = await _broker.CallAsync(full, 12);
         Assert.Equal(0, response.SessionId);
@@ -85,6 +87,39 @@ public sealed class FullBudgetTests : IAsyncLifetime
 
         await Assert.ThrowsAnyAsync<IOException>(() => _broker.CallAsync(new DescribeGroupsRequest { Groups = [.. Enumerable.Repeat("", 500)] }, 5));
         Assert.Equal(1, Memory.Refusals);
+    }
+
+    [Fact]
+    public async Task Known_producers_go_on_and_a_new_one_waits_in_order()
+    {
+        MemoryLease others = UseUpState();
+        int id = 0;
+        while (id < 100 && await ProduceAsync(id, 0) == ErrorCode.None)
+        {
+            id++;
+        }
+
+        Assert.Equal(ProducerMemory.MinProducers, id);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, await ProduceAsync(id, 0));
+        Assert.Equal(ErrorCode.None, await ProduceAsync(0, 1));
+
+        others.Dispose();
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, await ProduceAsync(id, 1));
+        Assert.Equal(ErrorCode.None, await ProduceAsync(id, 0));
+
+        async Task<ErrorCode> ProduceAsync(long producer, int sequence)
+        {
+            var options = new RecordBatchOptions { ProducerId = producer, ProducerEpoch = 0, BaseSequence = sequence };
+            var request = EmbeddedBroker.ProduceRequestOf("orders", _broker.Time.GetUtcNow().ToUnixTimeMilliseconds(), options, "a");
+            return (await _broker.CallAsync(request, 9)).Responses[0].PartitionResponses[0].ErrorCode;
+        }
+    }
+
+    /// <summary>One kind of state alone cannot do that, even beyond its limit.</summary>
+    private MemoryLease UseUpState()
+    {
+        UseUp(MemoryUse.Registry);
+        return UseUp(MemoryUse.ShareSessions);
     }
 
     private MemoryLease UseUp(MemoryUse use)

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Json;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Apis;
@@ -99,8 +100,12 @@ internal sealed class LimitedNode : IAsyncDisposable
     public async Task RegisterAsync(string subject, int bytes)
     {
         string schema = $$"""{"type":"record","name":"Order","doc":"{{subject}}{{new string('x', bytes)}}","fields":[]}""";
-        using HttpResponseMessage response = await Http.PostAsJsonAsync($"/subjects/{subject}/versions", new { schema });
-        Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
+        await Poll.UntilAsync("the registry has started", Bound, async () =>
+        {
+            using HttpResponseMessage response = await Http.PostAsJsonAsync($"/subjects/{subject}/versions", new { schema });
+            Assert.True(response.StatusCode is HttpStatusCode.OK or HttpStatusCode.ServiceUnavailable, await response.Content.ReadAsStringAsync());
+            return response.IsSuccessStatusCode;
+        });
     }
 
     /// <summary>The lines of the memory budget's metrics.</summary>

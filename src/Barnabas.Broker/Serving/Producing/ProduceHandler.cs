@@ -52,6 +52,9 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     /// <inheritdoc cref="SchemaValidator.Validate"/>
     internal delegate Task? ValidateSchemas(RequestContext context, ValidatedBatches batches, int timeoutMs);
 
+    /// <summary>Null outside a node.</summary>
+    internal ProducerMemory? Producers { get; init; }
+
     /// <summary>Also needs WRITE on each topic: see <see cref="TakeRefused"/>.</summary>
     private protected override ProduceResponse? Authorize(RequestContext context, ProduceRequest request) =>
         request.TransactionalId is { } id && IsTransactional(request) && !context.May(Right.WriteTransactionalId, id)
@@ -294,6 +297,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             return answer;
         }
 
+        Producers?.BeforeAppend(partition);
         var appended = Append(context, partition, batches, mayWait, request.TimeoutMs);
         produced.Add(answer, partition, appended, mustBeCommitted: request.Acks == AcksAll && partition.IsReplicated);
         return answer;

@@ -132,7 +132,7 @@ internal sealed class SchemaValidator(SchemasPart schemas)
                 schemas.Metrics.OnRefusedBatch();
             }
 
-            KeepOrder(connection, batch, isPostponed);
+            KeepOrder(connection, batch, isPostponed || batch.Refusal?.ErrorCode == DecompressionMemory.Busy);
         }
     }
 
