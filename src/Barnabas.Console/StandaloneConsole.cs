@@ -52,11 +52,11 @@ internal sealed class StandaloneConsole : IAsyncDisposable
 
             try
             {
-                console._port = await HttpPort.OpenAsync(address, null, console.ServeAsync, time, logging);
+                console._port = await HttpPort.OpenAsync(address, null, console.ServeAsync, time, logging, () => memory);
             }
             catch (BrokerStartException) when (address.IsDefault)
             {
-                console._port = await HttpPort.OpenAsync(address with { Port = 0 }, null, console.ServeAsync, time, logging);
+                console._port = await HttpPort.OpenAsync(address with { Port = 0 }, null, console.ServeAsync, time, logging, () => memory);
             }
 
             return console;

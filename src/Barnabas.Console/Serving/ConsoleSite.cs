@@ -82,6 +82,7 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time, boo
         async Task<object> AskAsync()
         {
             var call = sessions.BeginCall(http);
+            HttpTransfer.Of(http).Owner = call.Owner;
             try
             {
                 return await (tail?.NextAsync(call) ?? _routes.AnswerAsync(route, call));

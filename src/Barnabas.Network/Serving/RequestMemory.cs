@@ -83,11 +83,15 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
             return false;
         }
 
-        if (!fits || _lease is { Use: MemoryUse.Requests })
+        if (!fits)
         {
             MemoryLease response = Budget.Open(Owner, MemoryUse.Responses);
             response.ForceGrow(bytes);
             Replace(response, bytes);
+        }
+        else if (_lease is { Use: MemoryUse.Requests } lease)
+        {
+            Budget.Relabel(lease, MemoryUse.Responses);
         }
 
         return true;

@@ -220,6 +220,18 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         }
     }
 
+    /// <summary>Counts a lease under another use of the same pool.</summary>
+    public void Relabel(MemoryLease lease, MemoryUse use)
+    {
+        lock (_gate)
+        {
+            long bytes = lease.Bytes;
+            Count(lease, -bytes);
+            lease.Use = use;
+            Count(lease, bytes);
+        }
+    }
+
     private async Task WaitAsync(LinkedListNode<Waiter> place, CancellationToken cancellation)
     {
         (MemoryLease lease, long bytes, Completion granted) = place.Value;

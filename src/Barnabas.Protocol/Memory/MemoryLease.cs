@@ -8,7 +8,8 @@ internal sealed class MemoryLease(MemoryBudget budget, string owner, MemoryUse u
 {
     public string Owner => owner;
 
-    public MemoryUse Use => use;
+    /// <summary>Set only by the budget.</summary>
+    public MemoryUse Use { get; set; } = use;
 
     /// <summary>Set only by the budget.</summary>
     public long Bytes { get; set; }
@@ -23,7 +24,7 @@ internal sealed class MemoryLease(MemoryBudget budget, string owner, MemoryUse u
     {
         if (!TryGrow(bytes))
         {
-            throw new MemoryLimitException(budget.Refusal(owner, use, bytes));
+            throw new MemoryLimitException(budget.Refusal(owner, Use, bytes));
         }
     }
 

@@ -34,7 +34,12 @@ internal static partial class LargeRequests
             {
                 yield return With(list, AdmittedElements, 1)!;
                 yield return With(list, 100, MaxString)!;
-                yield return With(list, 999_000, 0)!;
+
+                // The same code refuses these for every API.
+                if (Storm.IsOn || api.Key is ApiKey.Produce or ApiKey.DescribeGroups)
+                {
+                    yield return With(list, 999_000, 0)!;
+                }
             }
         }
 
