@@ -29,6 +29,7 @@ internal static class RequestBody
         };
         request.Decode(ref reader, version);
         reader.ReserveRest();
+        RepeatedNames.Limit(request);
         return request;
     }
 }
