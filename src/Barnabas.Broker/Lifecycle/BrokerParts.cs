@@ -106,7 +106,7 @@ internal sealed class BrokerParts
         parts.Add(new MaintenancePart(node, checks, storage, metadata, replication));
         if (node.Configuration.ZooKeeper.Endpoint is { } address)
         {
-            parts.Add(new ZnodeEndpoint(node.Options, address, node.Identity));
+            parts.Add(new ZnodeEndpoint(node.Options, address, node.Identity, node.Memory));
         }
 
         var pushed = parts.Add(new ClientMetricsPart(node));
