@@ -58,7 +58,7 @@ internal sealed class NodeSessions(
     private ConsoleListener ListenerFor(HttpContext http)
     {
         // Only the running node knows an id that ZooKeeper has generated.
-        var listener = ConsoleListener.Choose(Node.Monitor.Configuration, Node.Image.Cluster);
+        var listener = ConsoleListener.Choose(Node.Monitor.Configuration, Node.Image.Cluster, SiteRules.PeerOf(http));
         SiteRules.CheckPeer(http, listener.HasLogin, hasTls);
         return listener;
     }
