@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Memory;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Telemetry;
 
 namespace Barnabas.Broker.Telemetry;
@@ -94,9 +95,7 @@ internal sealed class ClientInstance
         }
     }
 
-    private static string Shortened(string text) =>
-        SeriesKey.Printable(
-            text.Length <= MaxLabelLength ? text : text[..(char.IsHighSurrogate(text[MaxLabelLength - 1]) ? MaxLabelLength - 1 : MaxLabelLength)]);
+    private static string Shortened(string text) => SeriesKey.Printable(PrintableText.Truncate(text, MaxLabelLength));
 
     private void Remove(Predicate<Series> isGone)
     {
