@@ -38,7 +38,7 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
     /// <summary>See <see cref="ConnectRequest.HasReadOnlyFlag"/>.</summary>
     public required bool ExpectsReadOnlyFlag { private get; init; }
 
-    public required ConnectionMemory Memory { get; init; }
+    public required ClientMemory Memory { get; init; }
 
     public EndPoint? Peer => accepted.Transport.RemoteEndPoint;
 

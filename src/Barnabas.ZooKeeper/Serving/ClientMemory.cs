@@ -3,7 +3,7 @@ using Barnabas.Memory;
 namespace Barnabas.ZooKeeper.Serving;
 
 /// <summary>What one connection holds of the server's memory budget. Thread-safe.</summary>
-internal sealed class ConnectionMemory(MemoryBudget budget, string owner) : IDisposable
+internal sealed class ClientMemory(MemoryBudget budget, string owner) : IDisposable
 {
     /// <summary>So much of each kind is not counted, so pings keep a session alive even if the budget is used up.</summary>
     private const int FreeBytes = 8 << 10;
