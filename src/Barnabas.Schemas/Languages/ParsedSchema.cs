@@ -18,6 +18,9 @@ internal abstract class ParsedSchema
     /// <summary>The full name of the record or the first message, or the title, from which a subject can be named.</summary>
     public abstract string? Name { get; }
 
+    /// <summary>An estimate of the memory that the length of its text does not show.</summary>
+    public virtual long GraphBytes => 0;
+
     /// <summary>The schema as the API's parameter <c>format</c> asks for it, or null if the language does not know that format.</summary>
     public virtual string? Format(string format) => null;
 
@@ -29,6 +32,21 @@ internal abstract class ParsedSchema
 
     /// <summary>Like <see cref="ValidateAsNew"/>, but accepts the mistakes that Confluent's registry refuses only when it normalizes.</summary>
     public virtual void ValidateLeniently() => ValidateAsNew();
+
+    /// <summary>Validates a subject's next version, which may keep the mistakes that it cannot compatibly correct.</summary>
+    /// <param name="previous">Parses the latest version. Returns null if there is none, or it cannot be parsed.</param>
+    /// <param name="isStrict">Chooses between <see cref="ValidateAsNew"/> and <see cref="ValidateLeniently"/>.</param>
+    public virtual void ValidateAfter(Func<ParsedSchema?> previous, bool isStrict)
+    {
+        if (isStrict)
+        {
+            ValidateAsNew();
+        }
+        else
+        {
+            ValidateLeniently();
+        }
+    }
 
     /// <summary>Why a reader with this schema cannot read what was written with <paramref name="writer"/>, which has the same type. Empty if it can.</summary>
     /// <exception cref="InvalidSchemaException">The comparison would take too long.</exception>

@@ -5,7 +5,7 @@ namespace Barnabas.Schemas.Languages;
 /// <param name="exhausted">Makes the exception that ends it.</param>
 internal sealed class WorkBudget(long steps, Func<Exception> exhausted)
 {
-    private long _left = steps;
+    public long Spent { get; private set; }
 
     public static WorkBudget ForComparison() => new(
         SchemaLimits.MaxComparisonSteps,
@@ -17,7 +17,8 @@ internal sealed class WorkBudget(long steps, Func<Exception> exhausted)
 
     public void Spend(long count = 1)
     {
-        if ((_left -= count) < 0)
+        Spent += count;
+        if (Spent > steps)
         {
             throw exhausted();
         }

@@ -22,6 +22,8 @@ internal sealed record Catalog
 
     private VersionIndex Identities { get; init; } = VersionIndex.Empty;
 
+    private VersionIndex Outlines { get; init; } = VersionIndex.Empty;
+
     private VersionIndex Referrers { get; init; } = VersionIndex.Empty;
 
     /// <summary>The ids that an earlier registry gave to more than one schema.</summary>
@@ -43,8 +45,7 @@ internal sealed record Catalog
 
     public VersionIndex.Matches WithIdentity(string context, UInt128 identity) => Identities.Find(context, identity);
 
-    /// <summary>One version for each id of the context. Unlike the other look-ups, this visits every version.</summary>
-    public IEnumerable<SchemaVersion> OnePerId(string context) => Ids.OnePerNumber(context);
+    public VersionIndex.Matches WithOutline(string context, UInt128 outline) => Outlines.Find(context, outline);
 
     public IEnumerable<SchemaVersion> ReferrersOf(SchemaVersion version) => Referrers.Find(version.Subject.ToString(), (uint)version.Version).All();
 
@@ -94,6 +95,7 @@ internal sealed record Catalog
             Ids = ids,
             SchemaCount = SchemaCount - (ids.Find(name.Context, (uint)version.Id).First is null ? 1 : 0),
             Guids = Guids.Remove("", SchemaGuid.ToNumber(version.Schema.Guid), version),
+            Outlines = Outlines.Remove(name.Context, version.Schema.Outline, version),
             Identities = Identities.Remove(name.Context, version.Schema.Identity, version),
             Referrers =
                 version.Content.References.Aggregate(Referrers, (index, to) => index.Remove(to.SubjectIn(name.Context).ToString(), (uint)to.Version, version)),
@@ -117,6 +119,7 @@ internal sealed record Catalog
             SchemaCount = SchemaCount + (sibling is null ? 1 : 0),
             AmbiguousIds = ambiguous ? AmbiguousIds.Add((context, version.Id)) : AmbiguousIds,
             Guids = Guids.Add("", SchemaGuid.ToNumber(version.Schema.Guid), version),
+            Outlines = Outlines.Add(context, version.Schema.Outline, version),
             Identities = Identities.Add(context, version.Schema.Identity, version),
             Referrers = version.Content.References.Aggregate(Referrers, (index, to) => index.Add(to.SubjectIn(context).ToString(), (uint)to.Version, version)),
         };

@@ -29,6 +29,12 @@ internal sealed class CompatibilityCheck(RegistryState state, SchemaParser parse
             return [$"SCHEMA_TYPE_CHANGED: version {old.Version} is {old.Content.TypeName}, but the new schema is {proposal.Sent.TypeName}."];
         }
 
+        // This holds even for a schema that was taken over and cannot be parsed.
+        if (old.Content.Text == proposal.Sent.Text && old.Content.References.SequenceEqual(proposal.Sent.References))
+        {
+            return [];
+        }
+
         ParsedSchema parsed;
         try
         {

@@ -7,8 +7,6 @@ internal sealed class SchemaParser(long maxBytes = SchemaParser.DefaultMaxBytes)
 {
     public const long DefaultMaxBytes = 64 << 20;
 
-    public const int MaxReferenceDepth = 100;
-
     // An estimate of the trees and prints that a parsed schema holds.
     private const int BytesPerCharacter = 24;
     private const int BytesPerSchema = 2048;
@@ -30,10 +28,10 @@ internal sealed class SchemaParser(long maxBytes = SchemaParser.DefaultMaxBytes)
             return known;
         }
 
-        List<(string, StoredSchema)>? references = null;
+        IReadOnlyList<ResolvedReference>? references = null;
         try
         {
-            references = Resolve(catalog, schema.Content);
+            references = ReferencesOf(catalog, schema.Content).Resolve();
             var parsed = parser?.Parse(schema.Content, references) ?? ParseNow(schema.Content, references);
             return schema.Parsed =
                 new(schema.Content.IdentifyPrint(parsed, normalize: false), schema.Content.IdentifyPrint(parsed, normalize: true), parsed.Name);
@@ -67,12 +65,28 @@ internal sealed class SchemaParser(long maxBytes = SchemaParser.DefaultMaxBytes)
     }
 
     /// <exception cref="InvalidSchemaException">The schema or one of its references is invalid or missing.</exception>
-    public ParsedSchema Parse(Catalog catalog, SchemaContent schema) => Parse(schema, Resolve(catalog, schema));
+    public ParsedSchema Parse(Catalog catalog, SchemaContent schema) => Parse(schema, ReferencesOf(catalog, schema).Resolve());
 
-    private ParsedSchema Parse(SchemaContent schema, List<(string Name, StoredSchema Schema)> references)
+    /// <exception cref="InvalidSchemaException">A reference is missing, or there are too many.</exception>
+    public static ReferenceResolver ReferencesOf(Catalog catalog, SchemaContent schema)
+    {
+        var resolver = new ReferenceResolver(schema.Type, new SubjectName(schema.Context, "").ToString(), schema.References);
+        while (resolver.Missing is { } reference)
+        {
+            var target = catalog[SubjectName.Parse(reference.Subject)].Find(reference.Version, includeDeleted: true)
+                ?? throw new InvalidSchemaException(
+                    $"Reference '{reference.Name}' needs version {reference.Version} of subject '{reference.Subject}', which does not exist.");
+            resolver.Supply(target.Content.Text, target.Content.References);
+        }
+
+        return resolver;
+    }
+
+    private ParsedSchema Parse(SchemaContent schema, IReadOnlyList<ResolvedReference> references)
     {
         // The key is the content and not the id, because a deletion or an import can change what a version stands for.
-        var key = Fingerprint.Of([schema.TypeName, schema.Text, .. references.SelectMany(to => new[] { to.Name, to.Schema.Identity.ToString() })]);
+        var parts = references.SelectMany(to => new[] { to.Name, to.Text, $"{to.IsIndirect} {string.Join(',', to.References)}" });
+        var key = Fingerprint.Of([schema.TypeName, schema.Text, .. parts]);
         lock (_lock)
         {
             if (_cached.TryGetValue(key, out var node))
@@ -84,7 +98,8 @@ internal sealed class SchemaParser(long maxBytes = SchemaParser.DefaultMaxBytes)
         }
 
         var parsed = ParseNow(schema, references);
-        Keep(new Cached(key, parsed, BytesPerSchema + (BytesPerCharacter * (schema.Text.Length + references.Sum(to => (long)to.Schema.Content.Text.Length)))));
+        long characters = schema.Text.Length + references.Sum(to => (long)to.Text.Length);
+        Keep(new Cached(key, parsed, BytesPerSchema + (BytesPerCharacter * characters) + parsed.GraphBytes));
         return parsed;
     }
 
@@ -109,40 +124,10 @@ internal sealed class SchemaParser(long maxBytes = SchemaParser.DefaultMaxBytes)
         }
     }
 
-    private static ParsedSchema ParseNow(SchemaContent schema, List<(string Name, StoredSchema Schema)> references) => SchemaLanguages.Parse(
+    private static ParsedSchema ParseNow(SchemaContent schema, IReadOnlyList<ResolvedReference> references) => SchemaLanguages.Parse(
         schema.Type ?? throw new InvalidSchemaException("The schemaType must be AVRO, JSON or PROTOBUF."),
         schema.Text,
-        [.. references.Select(to => new ResolvedReference(to.Name, to.Schema.Content.Text))]);
-
-    /// <summary>All references, dependencies first. The first one with a name wins, which also ends cycles.</summary>
-    private static List<(string Name, StoredSchema Schema)> Resolve(Catalog catalog, SchemaContent root)
-    {
-        List<(string, StoredSchema)> resolved = [];
-        HashSet<string> names = [];
-        long characters = 0;
-        Visit(root, depth: 1);
-        return resolved;
-
-        void Visit(SchemaContent schema, int depth)
-        {
-            foreach (var reference in schema.References.Where(reference => names.Add(reference.Name)))
-            {
-                var target = catalog[reference.SubjectIn(schema.Context)].Find(reference.Version, includeDeleted: true)
-                    ?? throw new InvalidSchemaException(
-                        $"Reference '{reference.Name}' needs version {reference.Version} of subject '{reference.Subject}', which does not exist.");
-                characters += target.Content.Text.Length;
-                if (names.Count > SchemaLimits.MaxReferences || depth > MaxReferenceDepth || characters > SchemaLimits.MaxTotalSize)
-                {
-                    throw new InvalidSchemaException(
-                        $"A schema may refer to at most {SchemaLimits.MaxReferences} others, at most {MaxReferenceDepth} deep, " +
-                        $"with {SchemaLimits.MaxTotalSize} characters in all.");
-                }
-
-                Visit(target.Content, depth + 1);
-                resolved.Add((reference.Name, target.Schema));
-            }
-        }
-    }
+        references);
 
     private sealed record Cached(UInt128 Key, ParsedSchema Schema, long Bytes);
 }

@@ -9,7 +9,7 @@ internal sealed class RemoteSchema(SchemaSource source, IReadOnlyList<ResolvedRe
 
     public SchemaSource Source { get; } = source;
 
-    /// <summary>Transitive, with dependencies first.</summary>
+    /// <summary>Includes indirect references. In Avro and Protobuf, dependencies come first.</summary>
     public IReadOnlyList<ResolvedReference> Resolved { get; } = resolved;
 
     /// <summary>Parsed on first use.</summary>

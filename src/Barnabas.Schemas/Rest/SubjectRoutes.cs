@@ -58,8 +58,8 @@ internal static class SubjectRoutes
     {
         bool includeDeleted = call.Target.Flag("deleted");
         var subject = Existing(call, Allowed(call, name, RegistryOperation.Describe), includeDeleted);
-        return call.Version(Propose(call, subject.Name, call.ReadBody()).Matches(includeDeleted).FirstOrDefault()
-            ?? throw new RegistryException(RegistryErrorCode.SchemaNotFound, "Schema not found"));
+        var proposal = Propose(call, subject.Name, call.ReadBody());
+        return call.Version(proposal.Matches(includeDeleted).FirstOrDefault() ?? throw proposal.NotFound());
     }
 
     public static RegistryDecision Register(Exchange call, string name)

@@ -23,6 +23,7 @@ internal sealed class JsonSchema : ParsedSchema
         (_flaw, _patterns) = (parser.Flaw, parser.Patterns);
         Text = new StringBuilder().AppendJson(document, sorted: false).ToString();
         NormalizedText = new StringBuilder().AppendJson(document, sorted: true).ToString();
+        GraphBytes = parser.Bytes;
         Name = JsonText.TextOf(document, "title");
     }
 
@@ -35,6 +36,8 @@ internal sealed class JsonSchema : ParsedSchema
     public override string NormalizedText { get; }
 
     public override string? Name { get; }
+
+    public override long GraphBytes { get; }
 
     public static JsonSchema Parse(string text, IReadOnlyList<ResolvedReference> references) =>
         new(JsonText.ParseSchema(text, JsonCommentHandling.Disallow), references);

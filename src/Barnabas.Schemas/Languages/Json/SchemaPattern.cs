@@ -10,13 +10,19 @@ internal sealed class SchemaPattern(string text)
     /// <summary>Of one match, apart from backtracking. A step may keep a few bytes until the match ends.</summary>
     private const int MaxSteps = 5_000_000;
 
+    /// <summary>The longest pattern for which an automaton is built, because that has no timeout.</summary>
+    private const int MaxLinearLength = 500;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(500);
 
-    private readonly Lazy<double> _cost = new(() => text.Length > MaxLength ? double.PositiveInfinity : PatternCost.Of(text));
-    private Regex? _regex;
+    private Translation? _plain;
+    private Translation? _forPairs;
     private string? _prefix;
 
     public string Text => text;
+
+    /// <summary>An estimate of its memory once it has been used.</summary>
+    public long CompiledBytes => 2048 + (64L * Math.Min(text.Length, MaxLength));
 
     /// <summary>What every match begins with.</summary>
     private string Prefix => _prefix ??= FindPrefix();
@@ -25,11 +31,26 @@ internal sealed class SchemaPattern(string text)
     /// <exception cref="RegexMatchTimeoutException">It backtracks for too long.</exception>
     public bool? IsMatch(string input)
     {
+        if (text.Length > MaxLength)
+        {
+            return null;
+        }
+
         try
         {
-            return _cost.Value * (input.Length + 1) > MaxSteps ? null : (_regex ??= Compile()).IsMatch(input);
+            if (input.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF'))
+            {
+                _forPairs ??= new Translation(PatternDialect.Translate(text, forPairs: true));
+                if (_forPairs.CanRun(input))
+                {
+                    return _forPairs.Regex.IsMatch(input);
+                }
+            }
+
+            _plain ??= new Translation(PatternDialect.Translate(text, forPairs: false));
+            return _plain.CanRun(input) ? _plain.Regex.IsMatch(input) : MatchLong(_plain, input);
         }
-        catch (RegexParseException)
+        catch (Exception error) when (error is RegexParseException or NotSupportedException)
         {
             return null;
         }
@@ -40,7 +61,7 @@ internal sealed class SchemaPattern(string text)
     {
         try
         {
-            _ = _cost.Value > MaxSteps ? null : Compile();
+            _ = text.Length > MaxLength || PatternCost.Of(text) > MaxSteps ? null : new Translation(text).Regex;
             return null;
         }
         catch (RegexParseException error)
@@ -70,10 +91,22 @@ internal sealed class SchemaPattern(string text)
         return text.Substring(1, isLastOptional ? length - 1 : length);
     }
 
-    private Regex Compile()
+    /// <summary>
+    /// An automaton needs no memory for each character, but is too large to keep. Its word boundaries are not JavaScript's.
+    /// </summary>
+    private bool? MatchLong(Translation pattern, string input) =>
+        Math.Max(text.Length, pattern.Cost) > MaxLinearLength || text.Contains(@"\b", StringComparison.OrdinalIgnoreCase)
+            ? null
+            : new Regex(pattern.Text, RegexOptions.NonBacktracking, 4 * Timeout).IsMatch(input);
+
+    private sealed class Translation(string text)
     {
-        // In .NET, $ also matches before a final line break.
-        bool isAnchored = text.EndsWith('$') && (text.Length - 1 - text.AsSpan(..^1).TrimEnd('\\').Length) % 2 == 0;
-        return new Regex(isAnchored ? text[..^1] + @"\z" : text, RegexOptions.ECMAScript, Timeout);
+        public string Text => text;
+
+        public double Cost { get; } = PatternCost.Of(text);
+
+        public Regex Regex => field ??= new Regex(text, RegexOptions.ECMAScript, Timeout);
+
+        public bool CanRun(string input) => Cost * (input.Length + 1) <= MaxSteps;
     }
 }

@@ -25,6 +25,8 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     public override string NormalizedText { get; }
 
+    public override long GraphBytes => _pool.Bytes + (2L * (Text.Length + NormalizedText.Length));
+
     public override string? Name => _pool.Root.Messages.FirstOrDefault()?.FullName;
 
     /// <exception cref="InvalidSchemaException">The schema is invalid, or exceeds one of the <see cref="ProtobufLimits"/>.</exception>
