@@ -52,6 +52,9 @@ internal abstract class ParsedSchema
     /// <exception cref="InvalidSchemaException">The comparison would take too long.</exception>
     public abstract IReadOnlyList<Incompatibility> CheckReading(ParsedSchema writer);
 
+    /// <summary>The same, but tells <paramref name="reserve"/> the total of its memory as that grows. An exception from it ends the check.</summary>
+    public virtual IReadOnlyList<Incompatibility> CheckReading(ParsedSchema writer, Action<long> reserve) => CheckReading(writer);
+
     /// <summary>The full name of a Protobuf record's message, as <see cref="Encode"/> takes it. Null in the other languages.</summary>
     /// <exception cref="InvalidPayloadException">The payload's indexes point to no message.</exception>
     public virtual string? MessageOf(ReadOnlySpan<byte> payload) => null;

@@ -13,6 +13,8 @@ internal sealed record Catalog
     /// <summary>The ids of all contexts.</summary>
     public int SchemaCount { get; private init; }
 
+    public CatalogSize Size { get; private init; } = CatalogSize.Empty;
+
     private ImmutableSortedSet<Subject> Subjects { get; init; } =
         ImmutableSortedSet.Create<Subject>(Comparer<Subject>.Create((a, b) => a.Name.CompareTo(b.Name)));
 
@@ -93,6 +95,7 @@ internal sealed record Catalog
         return Replace(subject, subject.Remove(version)) with
         {
             Ids = ids,
+            Size = Size.Remove(version),
             SchemaCount = SchemaCount - (ids.Find(name.Context, (uint)version.Id).First is null ? 1 : 0),
             Guids = Guids.Remove("", SchemaGuid.ToNumber(version.Schema.Guid), version),
             Outlines = Outlines.Remove(name.Context, version.Schema.Outline, version),
@@ -116,6 +119,7 @@ internal sealed record Catalog
         return Replace(subject, subject.Add(version)) with
         {
             Ids = Ids.Add(context, (uint)version.Id, version),
+            Size = Size.Add(version),
             SchemaCount = SchemaCount + (sibling is null ? 1 : 0),
             AmbiguousIds = ambiguous ? AmbiguousIds.Add((context, version.Id)) : AmbiguousIds,
             Guids = Guids.Add("", SchemaGuid.ToNumber(version.Schema.Guid), version),

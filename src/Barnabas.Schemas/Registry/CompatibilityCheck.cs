@@ -45,8 +45,8 @@ internal sealed class CompatibilityCheck(RegistryState state, SchemaParser parse
             return [$"Version {old.Version} cannot be parsed, so nothing can be checked against it. Delete it, or set the level to NONE. {failure.Message}"];
         }
 
-        var backward = Level.Backward ? proposal.Parsed.CheckReading(parsed) : [];
-        var forward = Level.Forward ? parsed.CheckReading(proposal.Parsed) : [];
+        var backward = Level.Backward ? parser.CheckReading(proposal.Parsed, parsed) : [];
+        var forward = Level.Forward ? parser.CheckReading(parsed, proposal.Parsed) : [];
         return
         [
             .. Describe(backward, $"The new schema cannot read data of version {old.Version}"),

@@ -2,20 +2,13 @@ using Barnabas.Schemas.Languages;
 
 namespace Barnabas.Schemas.Registry;
 
-/// <summary>Parses schemas together with their references, and keeps the recently used ones within a bound on memory. Thread-safe.</summary>
-internal sealed class SchemaParser(long maxBytes = SchemaParser.DefaultMaxBytes)
+/// <summary>Parses schemas together with their references, and compares them, for one call.</summary>
+/// <param name="cache">Shared by all calls.</param>
+/// <param name="memory">Null if there is no budget.</param>
+internal sealed class SchemaParser(SchemaCache cache, CallMemory? memory = null)
 {
-    public const long DefaultMaxBytes = 64 << 20;
-
-    // An estimate of the trees and prints that a parsed schema holds.
-    private const int BytesPerCharacter = 24;
-    private const int BytesPerSchema = 2048;
-
-    private readonly Lock _lock = new();
-    private readonly Dictionary<UInt128, LinkedListNode<Cached>> _cached = [];
-    private readonly LinkedList<Cached> _newestFirst = [];
-
-    public long CachedBytes { get; private set; }
+    public IReadOnlyList<Incompatibility> CheckReading(ParsedSchema reader, ParsedSchema writer) =>
+        reader.CheckReading(writer, bytes => memory?.Borrow(reader.GraphBytes + writer.GraphBytes + bytes));
 
     /// <summary>What look-ups need of a stored schema. It is parsed only the first time.</summary>
     /// <param name="catalog">Has its references.</param>
@@ -36,6 +29,11 @@ internal sealed class SchemaParser(long maxBytes = SchemaParser.DefaultMaxBytes)
             return schema.Parsed =
                 new(schema.Content.IdentifyPrint(parsed, normalize: false), schema.Content.IdentifyPrint(parsed, normalize: true), parsed.Name);
         }
+        catch (RegistryException refusal) when (refusal.Code == RegistryErrorCode.TooLarge)
+        {
+            // One version that is too large for this node must not keep the others from being found.
+            return StoredSchema.Summary.Unparsable;
+        }
         catch (InvalidSchemaException)
         {
             // A missing reference may still arrive, but a text that we cannot parse stays so.
@@ -55,7 +53,7 @@ internal sealed class SchemaParser(long maxBytes = SchemaParser.DefaultMaxBytes)
         try
         {
             var inlined = schema.Content with { Text = Parse(catalog, schema.Content).Format("resolved")!, References = [] };
-            return schema.Inlined = Summarize(catalog, new StoredSchema(inlined, schema.Guid), parser: null);
+            return schema.Inlined = Summarize(catalog, new StoredSchema(inlined, schema.Guid), this);
         }
         catch (InvalidSchemaException)
         {
@@ -87,47 +85,19 @@ internal sealed class SchemaParser(long maxBytes = SchemaParser.DefaultMaxBytes)
         // The key is the content and not the id, because a deletion or an import can change what a version stands for.
         var parts = references.SelectMany(to => new[] { to.Name, to.Text, $"{to.IsIndirect} {string.Join(',', to.References)}" });
         var key = Fingerprint.Of([schema.TypeName, schema.Text, .. parts]);
-        lock (_lock)
+        if (cache.Find(key) is { } known)
         {
-            if (_cached.TryGetValue(key, out var node))
-            {
-                _newestFirst.Remove(node);
-                _newestFirst.AddFirst(node);
-                return node.Value.Schema;
-            }
+            return known;
         }
 
+        memory?.Borrow(SchemaFootprint.OfParsing(schema.Text, references));
         var parsed = ParseNow(schema, references);
-        long characters = schema.Text.Length + references.Sum(to => (long)to.Text.Length);
-        Keep(new Cached(key, parsed, BytesPerSchema + (BytesPerCharacter * characters) + parsed.GraphBytes));
+        cache.Add(key, parsed, SchemaFootprint.OfParsed(parsed, schema.Text, references));
         return parsed;
-    }
-
-    private void Keep(Cached entry)
-    {
-        lock (_lock)
-        {
-            if (entry.Bytes > maxBytes || _cached.ContainsKey(entry.Key))
-            {
-                return;
-            }
-
-            _cached.Add(entry.Key, _newestFirst.AddFirst(entry));
-            CachedBytes += entry.Bytes;
-            while (CachedBytes > maxBytes)
-            {
-                var oldest = _newestFirst.Last!.Value;
-                _newestFirst.RemoveLast();
-                _cached.Remove(oldest.Key);
-                CachedBytes -= oldest.Bytes;
-            }
-        }
     }
 
     private static ParsedSchema ParseNow(SchemaContent schema, IReadOnlyList<ResolvedReference> references) => SchemaLanguages.Parse(
         schema.Type ?? throw new InvalidSchemaException("The schemaType must be AVRO, JSON or PROTOBUF."),
         schema.Text,
         references);
-
-    private sealed record Cached(UInt128 Key, ParsedSchema Schema, long Bytes);
 }

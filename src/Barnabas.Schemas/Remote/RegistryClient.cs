@@ -58,6 +58,20 @@ internal sealed class RegistryClient(RegistryCall call, int maxCachedSchemas = 1
     public Task<RemoteVersion> GetVersionAsync(string subject, int version, bool deleted, CancellationToken cancellation) =>
         SendAsync("GET", VersionPath(subject, version) + (deleted ? "?deleted=true" : ""), null, json => ReadVersion(subject, json), cancellation);
 
+    /// <summary>The numbers of the live versions. Empty if the subject does not exist.</summary>
+    public async Task<int[]> ListVersionsAsync(string subject, CancellationToken cancellation)
+    {
+        try
+        {
+            var path = $"/subjects/{Escape(subject)}/versions";
+            return await SendAsync("GET", path, null, json => json.AsArray().GetValues<int>().ToArray(), cancellation).ConfigureAwait(false);
+        }
+        catch (RegistryException e) when (e.IsNotFound)
+        {
+            return [];
+        }
+    }
+
     /// <summary>Registers a schema, unless the subject has it already.</summary>
     public Task<(int Id, Guid? Guid)> RegisterAsync(string subject, SchemaSource schema, bool normalize, CancellationToken cancellation) =>
         SendAsync("POST", $"/subjects/{Escape(subject)}/versions{Normalize(normalize)}", schema.ToJson(), ReadIds, cancellation);

@@ -10,9 +10,10 @@ internal sealed class AvroCompatibility
     private readonly List<Incompatibility> _found = [];
     private readonly WorkBudget _budget = WorkBudget.ForComparison();
 
-    public static IReadOnlyList<Incompatibility> Check(AvroType reader, AvroType writer)
+    public static IReadOnlyList<Incompatibility> Check(AvroType reader, AvroType writer, Action<long>? reserve = null)
     {
         AvroCompatibility check = new();
+        check._budget.Reserve = reserve;
         check.Enqueue(reader, writer, FieldPath.Root);
         while (check._found.Count < SchemaLimits.MaxIncompatibilities && check._pending.TryDequeue(out (AvroType Reader, AvroType Writer, FieldPath Path) pair))
         {

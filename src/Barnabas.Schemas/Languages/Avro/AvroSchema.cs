@@ -83,6 +83,9 @@ internal sealed class AvroSchema : ParsedSchema
 
     public override IReadOnlyList<Incompatibility> CheckReading(ParsedSchema writer) => AvroCompatibility.Check(Root, ((AvroSchema)writer).Root);
 
+    public override IReadOnlyList<Incompatibility> CheckReading(ParsedSchema writer, Action<long> reserve) =>
+        AvroCompatibility.Check(Root, ((AvroSchema)writer).Root, reserve);
+
     public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => AvroDecoder.Decode(Root, _unions, payload, json);
 
     public override void Encode(JsonElement value, string? messageName, IBufferWriter<byte> payload) => AvroEncoder.Encode(Root, value, payload);

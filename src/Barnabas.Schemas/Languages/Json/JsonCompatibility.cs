@@ -33,9 +33,10 @@ internal sealed class JsonCompatibility
 
     public SchemaEquality Equality { get; } = new();
 
-    public static IReadOnlyList<Incompatibility> Check(SchemaNode reader, SchemaNode writer)
+    public static IReadOnlyList<Incompatibility> Check(SchemaNode reader, SchemaNode writer, Action<long>? reserve = null)
     {
         JsonCompatibility check = new();
+        check.Budget.Reserve = reserve;
         try
         {
             return [.. check.Compare(reader, check.Written([writer])).All.Select(static reason => reason.ToIncompatibility()).Distinct()];

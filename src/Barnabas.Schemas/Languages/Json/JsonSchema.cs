@@ -62,6 +62,9 @@ internal sealed class JsonSchema : ParsedSchema
 
     public override IReadOnlyList<Incompatibility> CheckReading(ParsedSchema writer) => JsonCompatibility.Check(_root, ((JsonSchema)writer)._root);
 
+    public override IReadOnlyList<Incompatibility> CheckReading(ParsedSchema writer, Action<long> reserve) =>
+        JsonCompatibility.Check(_root, ((JsonSchema)writer)._root, reserve);
+
     /// <summary>Does not validate: serializers need not, and a record that breaks its schema is one that people want to see.</summary>
     public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json)
     {

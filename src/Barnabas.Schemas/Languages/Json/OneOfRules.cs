@@ -16,8 +16,9 @@ internal sealed class OneOfRules(JsonCompatibility check)
     public void Compare(IReadOnlyList<SchemaNode> alternatives, int fitting, WrittenValues writer, Reasons reasons)
     {
         IReadOnlyList<SchemaNode>[] choices = [.. writer.Parts.Select(static part => part.OneOf).Where(static list => list.Count > 0)];
-        if (choices.Length == 0)
+        if (choices.Length == 0 && writer.Parts.Count > 0)
         {
+            // The writer's schema has become an alternative, so all the others are new.
             return;
         }
 

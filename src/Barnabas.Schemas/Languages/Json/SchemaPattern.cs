@@ -10,13 +10,14 @@ internal sealed class SchemaPattern(string text)
     /// <summary>Of one match, apart from backtracking. A step may keep a few bytes until the match ends.</summary>
     private const int MaxSteps = 5_000_000;
 
-    /// <summary>The longest pattern for which an automaton is built, because that has no timeout.</summary>
-    private const int MaxLinearLength = 500;
+    /// <summary>The same, including the steps that keep nothing.</summary>
+    private const int MaxScanSteps = 100_000_000;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(500);
 
-    private Translation? _plain;
-    private Translation? _forPairs;
+    private PatternCost? _cost;
+    private Regex? _plain;
+    private Regex? _forPairs;
     private string? _prefix;
 
     public string Text => text;
@@ -36,21 +37,20 @@ internal sealed class SchemaPattern(string text)
             return null;
         }
 
+        _cost ??= PatternCost.Of(PatternDialect.Translate(text, forPairs: false));
+        bool hasPairs = input.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF');
+        if ((_cost.InLoops + (hasPairs ? 1 : 0)) * (input.Length + 1) > MaxSteps || _cost.Total * (input.Length + 1) > MaxScanSteps)
+        {
+            return null;
+        }
+
         try
         {
-            if (input.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF'))
-            {
-                _forPairs ??= new Translation(PatternDialect.Translate(text, forPairs: true));
-                if (_forPairs.CanRun(input))
-                {
-                    return _forPairs.Regex.IsMatch(input);
-                }
-            }
-
-            _plain ??= new Translation(PatternDialect.Translate(text, forPairs: false));
-            return _plain.CanRun(input) ? _plain.Regex.IsMatch(input) : MatchLong(_plain, input);
+            ref Regex? regex = ref hasPairs ? ref _forPairs : ref _plain;
+            regex ??= Compile(PatternDialect.Translate(text, hasPairs));
+            return regex.IsMatch(input);
         }
-        catch (Exception error) when (error is RegexParseException or NotSupportedException)
+        catch (RegexParseException)
         {
             return null;
         }
@@ -61,7 +61,7 @@ internal sealed class SchemaPattern(string text)
     {
         try
         {
-            _ = text.Length > MaxLength || PatternCost.Of(text) > MaxSteps ? null : new Translation(text).Regex;
+            _ = text.Length > MaxLength || PatternCost.Of(text).Total > MaxSteps ? null : Compile(text);
             return null;
         }
         catch (RegexParseException error)
@@ -91,22 +91,5 @@ internal sealed class SchemaPattern(string text)
         return text.Substring(1, isLastOptional ? length - 1 : length);
     }
 
-    /// <summary>
-    /// An automaton needs no memory for each character, but is too large to keep. Its word boundaries are not JavaScript's.
-    /// </summary>
-    private bool? MatchLong(Translation pattern, string input) =>
-        Math.Max(text.Length, pattern.Cost) > MaxLinearLength || text.Contains(@"\b", StringComparison.OrdinalIgnoreCase)
-            ? null
-            : new Regex(pattern.Text, RegexOptions.NonBacktracking, 4 * Timeout).IsMatch(input);
-
-    private sealed class Translation(string text)
-    {
-        public string Text => text;
-
-        public double Cost { get; } = PatternCost.Of(text);
-
-        public Regex Regex => field ??= new Regex(text, RegexOptions.ECMAScript, Timeout);
-
-        public bool CanRun(string input) => Cost * (input.Length + 1) <= MaxSteps;
-    }
+    private static Regex Compile(string pattern) => new(pattern, RegexOptions.ECMAScript, Timeout);
 }

@@ -49,6 +49,9 @@ public sealed class JsonCompatibilityPropertyTests
         {
             string choice = Pick("oneOf", "oneOf", "anyOf", "allOf");
             string before = JsonOf($"{{'{choice}':[{Join(_random.Next(2, 4), _ => Schema(depth: 2, isNested: false))}]}}").Text;
+
+            // A reference to the root would be a oneOf in a place that had none, and so has new alternatives.
+            before = choice == "oneOf" ? before.Replace("$ref", "$comment") : before;
             string after = WithoutOneMember(before);
             foreach (var (reader, writer) in new[] { (after, before), (before, after) })
             {
@@ -62,7 +65,7 @@ public sealed class JsonCompatibilityPropertyTests
             }
         }
 
-        Assert.InRange(compatible, rounds / 3, 3 * rounds / 2);
+        Assert.InRange(compatible, rounds, 2 * rounds * 9 / 10);
     }
 
     private static HashSet<string> Accepted(string schema, IEnumerable<string> values)

@@ -29,6 +29,7 @@ public sealed class JsonCompatibilityTests
     [InlineData("'items':[true]", "'prefixItems':[true,{'type':'null'}]", "ITEM_ADDED_TO_OPEN_CONTENT_MODEL $[1]")]
     [InlineData("'items':[true,true],'additionalItems':false", "'prefixItems':[true],'items':false", "ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL $[1]")]
     [InlineData("'items':[true]", "'items':[true],'unevaluatedItems':false", "ADDITIONAL_ITEMS_REMOVED $[]")]
+    [InlineData("", "'properties':{'a':{'oneOf':[{},{'type':'null'}]}}", "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL a")]
     [InlineData(A, AB, "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL b")]
     [InlineData(AB + "," + Closed, A + "," + Closed, "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL b")]
     [InlineData(A, A + "," + Closed, "ADDITIONAL_PROPERTIES_REMOVED $")]
