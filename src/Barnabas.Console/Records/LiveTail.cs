@@ -20,6 +20,7 @@ internal sealed class LiveTail(ReadBudget budget)
         _query ??= await call.ReadAsync<RecordQuery>() with { From = RecordQuery.Origin.Newest, Rest = null, Until = null };
         if (_schemas is null || budget.Now > _schemasExpire)
         {
+            _schemas?.Release();
             (_schemas, _schemasExpire) = (TopicSchemas.Of(call), budget.Now + SchemaLifetime);
         }
 

@@ -77,8 +77,14 @@ internal static class RecordApi
     }
 
     /// <summary>Takes the turn of a search, so that large schemas cannot occupy the node's threads.</summary>
-    private static Task ParseAsync(PastedSchema? schema, string part, ReadBudget budget, ApiCall call) =>
-        schema is { IsParsed: false } ? budget.RunAsync(call.Owner, () => schema.Parse(part), call.Aborted) : Task.CompletedTask;
+    private static async Task ParseAsync(PastedSchema? schema, string part, ReadBudget budget, ApiCall call)
+    {
+        if (schema is { IsParsed: false })
+        {
+            await call.SchemaMemory.GrowAsync(schema.EstimateBytes(), call.Aborted);
+            await budget.RunAsync(call.Owner, () => schema.Parse(part), call.Aborted);
+        }
+    }
 
     public static PartitionFacts Pick(PartitionFacts[] all, int index) =>
         all.ElementAtOrDefault(index) ?? throw new Refusal($"There is no partition {index}: the topic has 0 to {all.Length - 1}.");

@@ -41,6 +41,9 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
     /// <summary>Counts what the request holds until its response has been sent. The events of a stream share it.</summary>
     public MemoryLease Memory => (MemoryLease)(http.Items[typeof(ApiCall)] ??= OpenLease());
 
+    /// <summary>Counts the request's parsed schemas, which outlive the pages of a stream.</summary>
+    public MemoryLease SchemaMemory => (MemoryLease)(http.Items[nameof(SchemaMemory)] ??= OpenLease());
+
     public CancellationToken Aborted => http.RequestAborted;
 
     /// <summary>A required parameter. Names travel in the query, since a group may be called "a/b" or "..".</summary>

@@ -41,7 +41,8 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
 
     public TimeProvider Time => time;
 
-    public static TopicSchemas Of(ApiCall call) => new(call.Registry, call["topic"], call.Session.Options.Time, call.Aborted);
+    public static TopicSchemas Of(ApiCall call) =>
+        new(call.Registry, call["topic"], call.Session.Options.Time, call.Aborted) { Memory = call.SchemaMemory };
 
     public KnownSchema Find(SchemaId id, bool isKey)
     {

@@ -25,7 +25,7 @@ internal sealed class AvroSchema : ParsedSchema
 
     public override SchemaType Type => SchemaType.Avro;
 
-    public override JsonNode? Example(string? messageName) => new ExampleRecord().Of(_root);
+    public override JsonNode? Example(string? messageName) => new ExampleRecord().Of(Root);
 
     public override string Text { get; }
 
