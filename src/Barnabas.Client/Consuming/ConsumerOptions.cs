@@ -101,6 +101,9 @@ public record ConsumerOptions : ClientOptions
     /// <summary>Decides instead of <see cref="AutoOffsetReset"/>, if there is one.</summary>
     internal IResetPolicy? ResetPolicy { get; init; }
 
+    /// <summary>Narrows a subscription by pattern, for a hosted consumer with dead letters.</summary>
+    internal Func<string, bool>? TopicFilter { get; init; }
+
     /// <summary>Topics that always start at their oldest record. Earlier releases of the hosting package set this, and accept any later client.</summary>
     internal IReadOnlyCollection<string> EarliestTopics { get; init; } = [];
 

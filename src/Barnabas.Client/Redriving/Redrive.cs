@@ -5,6 +5,7 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Consuming.Fetching;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
+using Barnabas.Client.Records;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using DeadLetter = Barnabas.Client.Consuming.ConsumerRecord<byte[]?, byte[]?>;
@@ -84,13 +85,12 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     {
         await CheckTargetAsync(target, cancellation).ConfigureAwait(false);
 
-        // The broker decides how large a record may be. A dead letter may have fitted only because its service compressed it.
+        // The broker decides how large a record may be.
         ProducerOptions producing = WithConnection(new ProducerOptions
         {
             TransactionalId = Id,
             MaxRequestSize = int.MaxValue,
             BufferMemory = MaxRecordBytes,
-            CompressionType = CompressionCodec.Lz4,
         });
         await using KafkaProducer<byte[]?, byte[]?> producer = new(producing);
         await producer.InitTransactionsAsync(cancellation).ConfigureAwait(false);
@@ -121,6 +121,10 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         await CopyAsync(producer, batch, target, offsets).ConfigureAwait(false);
     }
 
+    /// <summary>A dead letter may have fitted only with its codec. A large one without a codec may need one for its target.</summary>
+    private static CompressionCodec CodecOf(DeadLetter record) =>
+        record.Codec == CompressionCodec.None && SizeOf(record) > BytesPerTransaction ? CompressionCodec.Lz4 : record.Codec;
+
     private static long SizeOf(DeadLetter record) =>
         (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0) + record.Headers.Sum(static header => 2L + header.Key.Length + (header.Value?.Length ?? 0));
 
@@ -140,7 +144,10 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
 
             // The offsets go first, so that nothing is written for a user who may not commit them.
             await transaction.SendOffsetsAsync(offsets, new(Id)).ConfigureAwait(false);
-            await Task.WhenAll(batch.Select(record => producer.SendAsync(new(target, null, null, record.Key, record.Value, new(record.Headers)))))
+            CompressionCodec codec = CodecOf(batch.MaxBy(SizeOf)!);
+            var copies = batch.Select(
+                record => new ProducerRecord<byte[]?, byte[]?>(target, null, null, record.Key, record.Value, new Headers(record.Headers)));
+            await Task.WhenAll(copies.Select(copy => ((ICopyingProducer)producer).CopyAsync(copy, codec, CancellationToken.None)))
                 .ConfigureAwait(false);
             await transaction.CommitAsync().ConfigureAwait(false);
         }

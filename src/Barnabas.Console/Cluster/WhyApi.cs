@@ -23,6 +23,7 @@ internal static class WhyApi
         Failure.ThrowIf(report.Error);
         var queues = await QueueEvents.FindAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
         var (lags, gap) = await LagEvents.FindAsync(call.Admin, query, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
+        report = await SkipEvents.AddAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
         return new
         {
             gaps = report.UnknownNodes.Select(static node => $"The events of node {node} are unknown.").Append(gap).OfType<string>(),

@@ -58,6 +58,7 @@ internal sealed class WhyTool : Tool
         await using var admin = new AdminClient(options);
         var queues = await QueueEvents.FindAsync(admin, query, report, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
         var (lags, gap) = await LagEvents.FindAsync(admin, query, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
+        report = await SkipEvents.AddAsync(admin, query, report, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
         Show(run, $"Events of {kind} {name}", [.. report.Events, .. queues, .. lags]);
         if (gap is not null)
         {
@@ -130,7 +131,12 @@ internal sealed class WhyTool : Tool
         foreach (var happened in events)
         {
             string time = DateTimeOffset.FromUnixTimeMilliseconds(happened.TimeMs).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
-            string source = happened.NodeId == HistoryEvent.Controller ? "controller" : $"broker {happened.NodeId}";
+            string source = happened.NodeId switch
+            {
+                HistoryEvent.Controller => "controller",
+                HistoryEvent.Client => "client",
+                _ => $"broker {happened.NodeId}",
+            };
             string? partition = happened.Partition < 0 ? null : $"{happened.Topic}-{happened.Partition}";
             listing.Add(time, source, partition, happened.Text, happened.Count);
             lines.Add($"{time}  {source,-10}  {(partition is null ? "" : $"{partition}: ")}{happened.Text}{(happened.Count > 1 ? $" (the last of {happened.Count})" : "")}");

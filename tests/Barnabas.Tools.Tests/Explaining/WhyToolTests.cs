@@ -38,6 +38,25 @@ public sealed class WhyToolTests
     }
 
     [Fact]
+    public async Task A_group_and_its_partition_tell_what_a_service_has_skipped()
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        await cluster.CreateTopicAsync("orders", 2);
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = new()
+        {
+            [new TopicPartition("orders", 0)] = new(0, "barnabas later=1 skipped.expired=17@1760000000000"),
+            [new TopicPartition("orders", 1)] = new(0, "barnabas skipped.handler=1@999999999999999999 skipped.handler=x@1 old=99999999999"),
+        };
+        (await cluster.Admin.AlterConsumerGroupOffsetsAsync("billing", offsets)).EnsureSuccess();
+
+        foreach (string subject in new[] { "group billing", "topic orders", "partition orders-0" })
+        {
+            var told = await UntilToldAsync(cluster, subject, "client      orders-0: group billing has skipped 17 records so far: deleted");
+            Assert.Single(told.Lines, static line => line.Contains("skipped"));
+        }
+    }
+
+    [Fact]
     public async Task A_partition_tells_where_its_records_went()
     {
         await using var cluster = await KafkaCluster.StartAsync(("log.initial.task.delay.ms", "0"), ("log.retention.check.interval.ms", "100"));
