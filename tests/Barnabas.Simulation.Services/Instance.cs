@@ -46,7 +46,7 @@ internal sealed class Instance(World world, string name) : IBrokerDialer
         services.AddSingleton<IHostLifetime, NoSignals>();
         services.AddHealthChecks().AddKafkaConsumers().AddKafkaOutbox<ShopDb>();
         services.AddScoped(_ => _isDead ? throw new IOException("The process is dead.") : world.OpenDatabase());
-        services.AddKafkaOutboxRelay<ShopDb>(new OutboxRelayOptions { LeaseTimeout = TimeSpan.FromSeconds(5), Producer = Connect });
+        services.AddKafkaOutboxRelay<ShopDb>(new OutboxRelayOptions { LeaseTimeout = TimeSpan.FromMilliseconds(world.SessionMs), Producer = Connect });
         services.AddKafkaProducer<string, string>(options => Connect(options) with { TransactionalId = $"archive-{name}" });
         AddConsumer(services, new ConsumerServiceOptions { Name = "billing", Topics = ["orders", "late", "audit"], Concurrency = 4 });
         AddConsumer(services, new ConsumerServiceOptions
@@ -112,7 +112,7 @@ internal sealed class Instance(World world, string name) : IBrokerDialer
         .Handle((record, _, cancellation) => HandleAsync(service.Name!, record.Value, cancellation));
 
     private ConsumerOptions WithProtocol(ConsumerOptions options) => world.HasClassicGroups
-        ? options with { GroupProtocol = GroupProtocol.Classic, SessionTimeoutMs = World.SessionMs, HeartbeatIntervalMs = World.HeartbeatMs }
+        ? options with { GroupProtocol = GroupProtocol.Classic, SessionTimeoutMs = world.SessionMs, HeartbeatIntervalMs = world.HeartbeatMs }
         : options with { GroupProtocol = GroupProtocol.Consumer };
 
     private void AddQueue(IServiceCollection services, QueueServiceOptions queue) => services

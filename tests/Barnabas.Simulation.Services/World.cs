@@ -9,11 +9,8 @@ using Barnabas.Testing;
 namespace Barnabas.Simulation.Services;
 
 /// <summary>Three brokers, a database, and the instances of an application with their supervisor.</summary>
-internal sealed class World(int seed, TextWriter trace) : IAsyncDisposable
+internal sealed class World(int seed, int slowdown, TextWriter trace) : IAsyncDisposable
 {
-    public const int SessionMs = 6000;
-    public const int HeartbeatMs = 500;
-
     /// <summary>Below the clients' own timeouts, so that a service that waits for one of them fails the run.</summary>
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(55);
 
@@ -24,6 +21,10 @@ internal sealed class World(int seed, TextWriter trace) : IAsyncDisposable
     private KafkaConsumer<string, string> _deadLetters = null!;
 
     public Random Random { get; } = new(seed);
+
+    public int SessionMs => 6000 * slowdown;
+
+    public int HeartbeatMs => 500 * slowdown;
 
     public bool HasClassicGroups => seed % 2 == 0;
 
@@ -44,7 +45,15 @@ internal sealed class World(int seed, TextWriter trace) : IAsyncDisposable
 
     public async Task StartAsync()
     {
-        Dictionary<string, string> settings = new() { ["auto.create.topics.enable"] = "false", ["group.consumer.assignment.interval.ms"] = "0" };
+        Dictionary<string, string> settings = new()
+        {
+            ["auto.create.topics.enable"] = "false",
+            ["group.consumer.assignment.interval.ms"] = "0",
+            // Brokers only stop cleanly here, so a busy machine should not look like a failed one.
+            ["broker.session.timeout.ms"] = "60000",
+            ["controller.quorum.fetch.timeout.ms"] = $"{SessionMs}",
+            ["controller.quorum.request.timeout.ms"] = $"{SessionMs}",
+        };
         foreach (string prefix in new[] { "group.consumer", "group.consumer.min", "group.share", "group.share.min" })
         {
             settings[$"{prefix}.session.timeout.ms"] = $"{SessionMs}";
@@ -124,7 +133,7 @@ internal sealed class World(int seed, TextWriter trace) : IAsyncDisposable
     /// <exception cref="BrokenRuleException">It stays wrong, or a service has stopped.</exception>
     public async Task UntilAsync(Func<Task<string?>> findError, TimeSpan? bound = null)
     {
-        TimeSpan deadline = _clock.Elapsed + (bound ?? Bound);
+        TimeSpan deadline = _clock.Elapsed + ((bound ?? Bound) * slowdown);
         while (true)
         {
             await SuperviseAsync();
@@ -138,7 +147,7 @@ internal sealed class World(int seed, TextWriter trace) : IAsyncDisposable
                 throw new BrokenRuleException($"{error}. The health checks say: [{await ComplaintsAsync()}]");
             }
 
-            foreach (var letter in await _deadLetters.PollAsync(TimeSpan.FromMilliseconds(250)))
+            foreach (var letter in await _deadLetters.PollAsync(TimeSpan.FromMilliseconds(HeartbeatMs)))
             {
                 Ledger[letter.Value].SettledBy[letter.Headers.GetText("barnabas-group")!] = true;
             }
