@@ -85,9 +85,11 @@ internal static class RecordTable
     /// <summary>Reads the next records by id, leaving out held and refused ones, and the keys of the latter.</summary>
     public static async Task<List<OutboxRow>> ReadAsync(DbContext context, RowFilter filter, int count, CancellationToken cancellation)
     {
+        // The lower bound excludes nothing, but a closed range keeps a database without statistics from scanning the table.
         IQueryable<Row> rows = Sendable(context, filter);
         return await LastOfBatchAsync(rows, count, cancellation).ConfigureAwait(false) is { } last
-            ? await LoadAsync(First(rows.Where(row => EF.Property<long>(row, Id) <= last), count), cancellation).ConfigureAwait(false)
+            ? await LoadAsync(First(rows.Where(row => EF.Property<long>(row, Id) > long.MinValue && EF.Property<long>(row, Id) <= last), count), cancellation)
+                .ConfigureAwait(false)
             : [];
     }
 
@@ -149,9 +151,10 @@ internal static class RecordTable
     {
         IQueryable<long> blocked = Refused(context).Select(static row => EF.Property<long>(row, KeyHash)).Where(static hash => hash != Unordered);
 
-        // Without statistics, PostgreSQL takes "= 0" to be rare. It would use the index, and sort the whole backlog for each batch.
-        IQueryable<Row> rows = Of(context)
-            .Where(row => Math.Abs(EF.Property<int>(row, Code)) < 1 && !blocked.Contains(EF.Property<long>(row, KeyHash)));
+        // Without statistics, PostgreSQL expects few rows to pass a plain condition, and sorts the whole backlog for each batch.
+        // It expects nearly all to pass "not equal", and then walks the primary key.
+        IQueryable<Row> rows = Of(context).Where(row =>
+            (EF.Property<int>(row, Code) == 0 && !blocked.Contains(EF.Property<long>(row, KeyHash)) ? EF.Property<int>(row, Code) : 1) != 1);
         return filter switch
         {
             { Only: { } topic } => rows.Where(row => EF.Property<string>(row, Topic) == topic),
