@@ -139,12 +139,12 @@ internal sealed class Instance(World world, string name) : IBrokerDialer
         }
 
         // The work takes a moment, so that faults find handlers running.
-        await Task.Delay(_isDead ? Timeout.Infinite : 5, cancellation);
-        if (!_isDead)
-        {
-            entry.SettledBy[group] = true;
-            Interlocked.Add(ref _jobs, group == "workers" ? 1 : 0);
-        }
+        await Task.Delay(5, cancellation);
+
+        // Returning would acknowledge the record, over a connection that the kill has yet to close.
+        await Task.Delay(_isDead ? Timeout.Infinite : 0, cancellation);
+        entry.SettledBy[group] = true;
+        Interlocked.Add(ref _jobs, group == "workers" ? 1 : 0);
     }
 
     /// <summary>The default lifetime would keep Ctrl+C from ending the simulator.</summary>
