@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Health;
+using Barnabas.Client.Hosting.Telemetry;
 using Barnabas.Client.Sharing;
 
 namespace Barnabas.Client.Hosting.Consuming.Queues;
@@ -21,6 +23,8 @@ internal sealed class QueueLoop<TKey, TValue>(
     /// <summary>The consumer repeats a refusal while it lasts, and says nothing when it is over. This is how long one counts without a repeat.</summary>
     private readonly TimeSpan _refusalLifetime = TimeSpan.FromMilliseconds(2000 + (2.0 * context.Client.RetryBackoffMaxMs));
 
+    /// <summary>The timestamps of the jobs that the workers have.</summary>
+    private readonly ConcurrentDictionary<Delivery<byte[]?, byte[]?>, long> _unfinished = [];
     private Refusal? _refusal;
 
     public Trouble? Trouble => context.Waits.Failing ?? ReadTrouble ?? processor.Trouble ?? context.Waits.Overdue ?? watch.Trouble;
@@ -43,6 +47,8 @@ internal sealed class QueueLoop<TKey, TValue>(
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         using ITimer stalls = context.LogStalls(() => stopping.IsCancellationRequested ? null : Trouble);
+        using var threads = new ThreadReserve(concurrency);
+        using var age = new WaitingAge(context.Group, context.Time, () => _unfinished.Min(static job => (long?)job.Value));
         Task workers = Task.CompletedTask;
         try
         {
@@ -77,7 +83,9 @@ internal sealed class QueueLoop<TKey, TValue>(
             {
                 if (await ReceiveAsync(stopping).ConfigureAwait(false) is { } delivery)
                 {
+                    _unfinished[delivery] = delivery.Record.Timestamp;
                     await processor.ProcessAsync(delivery, stopping).ConfigureAwait(false);
+                    _unfinished.TryRemove(delivery, out _);
                 }
             }
         }
