@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
@@ -401,6 +402,33 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
 
         Assert.Equal(2, _log.Log.Count(static line => line.Contains("It is released")));
         Assert.Single(_log.Log, static line => line.Contains("Skipped 1 records, because their last delivery"));
+    }
+
+    [Fact]
+    public async Task The_age_of_the_oldest_job_is_published_until_it_is_done()
+    {
+        await FillAsync(1);
+        TaskCompletionSource proceed = new();
+        await StartAsync(new(), (_, _) => proceed.Task);
+        await AttemptsAsync(1);
+        List<double> ages = [];
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = static (instrument, all) =>
+        {
+            if (instrument.Name == "barnabas.service.oldest_waiting.age")
+            {
+                all.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<double>((_, age, tags, _) => ages.AddRange(_group.Equals(tags[0].Value) ? [age] : []));
+        listener.Start();
+
+        listener.RecordObservableInstruments();
+        proceed.SetResult();
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        listener.RecordObservableInstruments();
+
+        Assert.Equal([1, 0], ages.Select(Math.Sign));
     }
 
     [Fact]

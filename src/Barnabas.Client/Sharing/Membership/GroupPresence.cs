@@ -34,8 +34,10 @@ internal sealed class GroupPresence : IAsyncDisposable
         _context = context;
         _cluster = cluster;
         _loop = loop;
-        _first = NewMember(context.MemberId);
-        _second = NewMember(secondMemberId);
+        _first = NewMember(context.MemberId, loop.Report);
+
+        // A group that has no room for it must not stop the reading. Failure shows the refusal.
+        _second = NewMember(secondMemberId, static _ => { });
         loop.Activated += Review;
     }
 
@@ -70,10 +72,10 @@ internal sealed class GroupPresence : IAsyncDisposable
         await _second.DisposeAsync().ConfigureAwait(false);
     }
 
-    private HeartbeatLoop NewMember(string id)
+    private HeartbeatLoop NewMember(string id, Action<KafkaException> onRefused)
     {
         var membership = new ShareMembership(_context.Group, id, _context.Options.ClientRack, _context.Backoff);
-        return new HeartbeatLoop(_context.Options, _cluster, membership, Review, _loop.Report, _context.Logger);
+        return new HeartbeatLoop(_context.Options, _cluster, membership, Review, onRefused, _context.Logger);
     }
 
     /// <summary>Runs after each heartbeat, and when the application subscribes or returns.</summary>

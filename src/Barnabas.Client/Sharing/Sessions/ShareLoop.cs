@@ -45,9 +45,6 @@ internal sealed class ShareLoop : IAsyncDisposable
     /// <inheritdoc cref="ShareMachine.FindStall"/>
     public string? Stall => Read(() => _machine.FindStall(Now));
 
-    /// <inheritdoc cref="ShareMachine.Oldest"/>
-    public List<(TopicPartition Partition, long Timestamp)> Oldest => Read(() => _machine.Oldest.ToList());
-
     private long Now => _context.Options.Time.MonotonicMs;
 
     public void Subscribe(IReadOnlySet<string> topics) => Change(() =>

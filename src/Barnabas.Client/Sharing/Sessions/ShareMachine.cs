@@ -28,12 +28,6 @@ internal sealed class ShareMachine(ShareContext context)
     /// <summary>Whether the consumer should be out of its group, because the application has stopped reading.</summary>
     public bool IsInactive { get; private set; }
 
-    /// <summary>The timestamp of the oldest record that the consumer holds, for each partition in which it holds any.</summary>
-    public IEnumerable<(TopicPartition Partition, long Timestamp)> Oldest => OpenLocks
-        .Where(static held => held.Record.Timestamp >= 0)
-        .GroupBy(static held => held.Partition.Name, static held => held.Record.Timestamp)
-        .Select(static partition => (partition.Key, partition.Min()));
-
     private IEnumerable<RecordLock> OpenLocks => _sessions.Values
         .SelectMany(static session => session.Partitions)
         .SelectMany(static partition => partition.Locks)
