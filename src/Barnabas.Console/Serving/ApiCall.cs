@@ -21,7 +21,7 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        Converters = { new JsonStringEnumConverter(allowIntegerValues: false) },
+        Converters = { new JsonStringEnumConverter(allowIntegerValues: false), new LongStringConverter() },
         TypeInfoResolver = JsonTypeInfoResolver.Combine(FirstPageJson.Default, new DefaultJsonTypeInfoResolver()),
     };
 

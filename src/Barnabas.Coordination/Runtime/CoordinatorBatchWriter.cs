@@ -10,9 +10,11 @@ internal sealed class CoordinatorBatchWriter(CoordinatorRecordCodec codec, Compr
     /// <summary>The records of a compressed batch may be this many times as large as the batch may be.</summary>
     private const int MaxCompressionRatio = 64;
 
+    private const int MaxKeptBytes = 64 * 1024;
+
     private readonly RecordBatchOptions _options = new() { Codec = compression };
-    private readonly RecordBatchBuilder _builder = new();
-    private readonly MessageWriter _bytes = new();
+    private RecordBatchBuilder _builder = new();
+    private MessageWriter _bytes = new();
 
     /// <summary>
     /// Encodes the batch, which stays valid until the next call. Returns null as soon as it cannot fit the log, because
@@ -45,6 +47,17 @@ internal sealed class CoordinatorBatchWriter(CoordinatorRecordCodec codec, Compr
         }
 
         return MemoryMarshal.AsMemory(_builder.Build());
+    }
+
+    /// <summary>Gives up large buffers, or each shard would keep those of its largest decision.</summary>
+    public void Trim()
+    {
+        if (_builder.UncompressedSize > MaxKeptBytes || _bytes.Position > MaxKeptBytes)
+        {
+            Dispose();
+            _builder = new RecordBatchBuilder();
+            _bytes = new MessageWriter();
+        }
     }
 
     public void Dispose()

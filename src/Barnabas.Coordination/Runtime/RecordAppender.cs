@@ -29,6 +29,10 @@ internal sealed class RecordAppender(ICoordinatorLog log, CoordinatorBatchWriter
             CoordinatorLog.EventFailed(logger, failure, log.Name);
             return (ErrorCode.UnknownServerError, -1);
         }
+        finally
+        {
+            writer.Trim();
+        }
 
         if (appended.Error != ErrorCode.None)
         {
