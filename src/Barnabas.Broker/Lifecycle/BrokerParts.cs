@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Background;
+using Barnabas.Broker.Balancing;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Credentials;
 using Barnabas.Broker.Discovery;
@@ -107,6 +108,11 @@ internal sealed class BrokerParts
         if (node.Configuration.ZooKeeper.Endpoint is { } address)
         {
             parts.Add(new ZnodeEndpoint(node.Options, address, node.Identity, node.Memory));
+        }
+
+        if (isBroker)
+        {
+            parts.Add(new BalancerPart(node, links, metadata));
         }
 
         var pushed = parts.Add(new ClientMetricsPart(node));

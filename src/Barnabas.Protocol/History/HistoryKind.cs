@@ -19,4 +19,7 @@ internal enum HistoryKind : sbyte
 
     /// <summary>Who holds how much of the brokers' memory budgets now. A name selects one user or address.</summary>
     Memory = 5,
+
+    /// <summary>The balancer's state on each broker that runs it and, if the name is empty, its events.</summary>
+    Balancer = 6,
 }

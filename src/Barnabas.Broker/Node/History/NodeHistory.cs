@@ -15,6 +15,11 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>By <see cref="HistoryKind"/>. Each has its own budget, so that short-lived groups do not push out the partitions.</summary>
     private readonly EventRings[] _rings = [new(8 * MiB), new(4 * MiB), new(MiB), new(MiB)];
 
+    private readonly EventRings _ofBalancer = new(MiB);
+
+    /// <summary>Describes what the balancer is doing, if it runs on this broker.</summary>
+    public Func<IEnumerable<string>>? BalancerStatus { get; set; }
+
     /// <summary>Describes what a group is waiting for now. Set before the node starts.</summary>
     public Func<string, Task<List<string>>>? GroupStatus { get; set; }
 
@@ -53,6 +58,7 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     {
         HistoryKind.Group when GroupStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
         HistoryKind.Memory when MemoryStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
+        HistoryKind.Balancer when BalancerStatus is { } status => status().Select(Now),
         HistoryKind.Topic when DiskStatus is { } status => status(query),
         _ => [],
     };
@@ -71,6 +77,16 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>Records an event for a replica on this broker. Of consecutive events of one sort, only the last is kept.</summary>
     public void Add(TopicPartition id, string text, string sort) =>
         Of(HistoryKind.Topic).Add(id.Topic, id.Partition, Now(text) with { Topic = id.Topic, Partition = id.Partition }, sort);
+
+    /// <summary>Records an event of the balancer, also for its partition if it has one.</summary>
+    public void AddOfBalancer(string? topic, int partition, string text)
+    {
+        _ofBalancer.Add("", -1, Now(text) with { Topic = topic, Partition = partition }, $"{topic} {partition} {text}");
+        if (topic is not null)
+        {
+            Add(new TopicPartition(topic, partition), $"{text} (balancer)", text);
+        }
+    }
 
     /// <summary>Records a decision of the controller.</summary>
     public void Add(HistoryEvent decision) =>
@@ -94,7 +110,7 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
         }
     }
 
-    private EventRings Of(HistoryKind kind) => _rings[(int)kind];
+    private EventRings Of(HistoryKind kind) => kind == HistoryKind.Balancer ? _ofBalancer : _rings[(int)kind];
 
     private HistoryEvent Now(string text) => new(time.GetUtcNow().ToUnixTimeMilliseconds(), nodeId, HistoryText.Printable(text));
 }

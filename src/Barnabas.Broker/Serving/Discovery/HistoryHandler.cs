@@ -37,6 +37,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
         _ when !Enum.IsDefined(query.Kind) => ErrorCode.InvalidRequest,
         _ when query.IsLocal => context.May(Right.ClusterAction) ? ErrorCode.None : ErrorCode.ClusterAuthorizationFailed,
         HistoryKind.Memory when !context.May(Right.DescribeCluster) => ErrorCode.ClusterAuthorizationFailed,
+        HistoryKind.Balancer when !context.May(Right.DescribeCluster) => ErrorCode.ClusterAuthorizationFailed,
         HistoryKind.Topic when !context.May(Right.DescribeTopic, query.Name) => ErrorCode.TopicAuthorizationFailed,
         HistoryKind.Group when !context.May(Right.DescribeGroup, query.Name) => ErrorCode.GroupAuthorizationFailed,
         HistoryKind.Queues when query.Name.Length > 0 && !context.May(Right.DescribeGroup, query.Name) => ErrorCode.GroupAuthorizationFailed,
@@ -87,7 +88,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
         }
 
         events.AddRange(await pending.ConfigureAwait(false));
-        if (query is { Kind: HistoryKind.Producer or HistoryKind.Group, IsLocal: false })
+        if (query is { Kind: HistoryKind.Producer or HistoryKind.Group or HistoryKind.Balancer, IsLocal: false })
         {
             events.RemoveAll(happened => happened.Topic is { } topic && !context.Has(Right.DescribeTopic, topic));
         }
