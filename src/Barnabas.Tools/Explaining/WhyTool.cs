@@ -16,7 +16,7 @@ namespace Barnabas.Tools.Explaining;
 /// <summary><c>barnabas why</c>: shows the latest events of a topic, partition, group or producer, and what its queues wait for.</summary>
 internal sealed class WhyTool : Tool
 {
-    private const string Kinds = "topic, partition, group, producer or transaction";
+    private const string Kinds = "topic, partition, group, producer, transaction or balancer";
 
     internal override string Name => "why";
 
@@ -41,7 +41,7 @@ internal sealed class WhyTool : Tool
     internal override async Task<int> RunAsync(Invocation run)
     {
         var (kind, name) = (run.Parsed.GetValue(Kind), run.Parsed.GetValue(Subject));
-        name ??= kind == "memory" ? "" : null;
+        name ??= kind is "memory" or "balancer" ? "" : null;
         var query = QueryOf(kind, name ?? throw new UsageException($"Name a {Kinds}, for example: barnabas why group billing."));
         var options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
         var report = await AskAsync(run, options, query).ConfigureAwait(false);
@@ -67,7 +67,9 @@ internal sealed class WhyTool : Tool
 
         if (report.Events.Count + queues.Count + lags.Count == 0)
         {
-            run.Context.Error.WriteLine($"No events of {kind} {name} are known. Check the name; brokers also forget their events when they restart.");
+            run.Context.Error.WriteLine(query.Kind == HistoryKind.Balancer
+                ? "The brokers have balanced nothing since they started, and barnabas.balancer.mode is off."
+                : $"No events of {kind} {name} are known. Check the name; brokers also forget their events when they restart.");
         }
 
         foreach (int node in report.UnknownNodes)
@@ -118,6 +120,7 @@ internal sealed class WhyTool : Tool
             ? new(HistoryKind.Topic, name[..end], index)
             : throw new UsageException($"'{name}' is not a partition: write its topic and number, for example orders-0."),
         "memory" => new(HistoryKind.Memory, name),
+        "balancer" => new(HistoryKind.Balancer, ""),
         "group" => new(HistoryKind.Group, name),
         "producer" => long.TryParse(name, out long id) ? new(HistoryKind.Producer, $"{id}") : new(HistoryKind.Transaction, name),
         "transaction" => new(HistoryKind.Transaction, name),
