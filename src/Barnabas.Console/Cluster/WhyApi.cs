@@ -16,9 +16,10 @@ internal static class WhyApi
             "group" => HistoryKind.Group,
             "producer" => HistoryKind.Producer,
             "transaction" => HistoryKind.Transaction,
-            _ => throw new Refusal("The parameter kind must be topic, group, producer or transaction."),
+            "balancer" => HistoryKind.Balancer,
+            _ => throw new Refusal("The parameter kind must be topic, group, producer, transaction or balancer."),
         };
-        var query = new HistoryQuery(kind, call["name"], call.Number("partition") ?? -1);
+        var query = new HistoryQuery(kind, kind == HistoryKind.Balancer ? "" : call["name"], call.Number("partition") ?? -1);
         var report = await call.Session.Brokers.HistoryAsync(query) ?? throw new Refusal("This broker keeps no events. Open the console of a Barnabas broker.");
         Failure.ThrowIf(report.Error);
         var queues = await QueueEvents.FindAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);

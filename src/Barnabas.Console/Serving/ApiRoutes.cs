@@ -67,6 +67,8 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled)
         "GET /quotas" => AccessApi.ListQuotasAsync(call),
         "PUT /quotas" => ChangeAsync(call, AccessApi.AlterQuotaAsync),
         "GET /cluster" => ClusterApi.DescribeAsync(call),
+        "GET /cluster/balance" => BalanceApi.PlanAsync(call),
+        "POST /cluster/balance" => ChangeAsync(call, BalanceApi.StartAsync),
         "GET /cluster/drain" => ClusterApi.PlanDrainAsync(call),
         "POST /cluster/moves" => ChangeAsync(call, ClusterApi.MoveAsync),
         "GET /broker/config" => ConfigApi.DescribeBrokerAsync(call),

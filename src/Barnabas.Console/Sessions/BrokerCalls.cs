@@ -79,6 +79,8 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         return HistoryReport.Of(answer.Response);
     }
 
+    public Tools.Balancing.ClientRequests ForBalancer(CancellationToken cancellation) => new(_cluster, options.Time, cancellation);
+
     /// <summary>Describes these topics, or, if null, all topics that the user may see.</summary>
     public async Task<MetadataResponse> MetadataAsync(string[]? topics) =>
         await SendAsync(own?.Answers(ApiKey.Metadata) == true ? nodeId : await NearestAsync(), TopicMetadata.RequestFor(topics, short.MaxValue));
