@@ -111,9 +111,15 @@ internal sealed class MoveWatch
             round.Elections.Add(move.Partition);
         }
 
+        // A broker that is behind shows an entry once more after it has been erased.
+        bool isNews = _moves[move.Key] is { IsOwn: true } or { Copied: >= 0 } || !IsResting(move.Partition);
         _lastEnds[move.Partition] = (round.NowMs, null);
-        round.Completed++;
-        round.Events.Add(new Remark(move.Partition, $"has moved {move.Route}"));
+        if (isNews)
+        {
+            round.Completed++;
+            round.Events.Add(new Remark(move.Partition, $"has moved {move.Route}"));
+        }
+
         return true;
     }
 

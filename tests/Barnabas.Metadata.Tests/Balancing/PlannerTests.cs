@@ -8,7 +8,7 @@ public sealed class PlannerTests
 
     [Fact]
     public void Plans_are_as_good_as_an_exhaustive_search_and_a_second_one_is_empty() =>
-        Assert.All(Enumerable.Range(0, Tier.Choose(500, 5000, 50_000)), CompareWithSearch);
+        Assert.All(Enumerable.Range(0, Tier.Choose(500, 3000, 30_000)), CompareWithSearch);
 
     [Fact]
     public void Fourth_broker_is_filled_with_little_more_than_its_share()

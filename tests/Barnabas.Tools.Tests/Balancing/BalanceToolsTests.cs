@@ -114,7 +114,7 @@ public sealed class BalanceToolsTests
         string[] disks = [Path.Combine(directory.Path, "one"), Path.Combine(directory.Path, "two")];
         string address = $"127.0.0.1:{Ports.Next()}";
         Dictionary<string, string> file = new() { ["node.id"] = "1", ["listeners"] = $"PLAINTEXT://{address}", ["log.dirs"] = string.Join(',', disks) };
-        await using var broker = await KafkaBroker.StartAsync(new BrokerOptions { Configuration = BrokerConfiguration.Parse(file) });
+        await using var broker = await KafkaBroker.StartAsync(new() { Configuration = BrokerConfiguration.Parse(file) });
         (await OurTool.RunAsync("topics", $"--bootstrap-server {address} --create --topic a --partitions 4")).Succeeded();
         string[] drain = ["--bootstrap-server", address, "--broker", "1", "--log-dir"];
         Assert.Contains($"It has {disks[0]}", (await OurTool.RunAsync("drain", [.. drain, "/typo"])).Failed().Error);
