@@ -28,7 +28,7 @@ public sealed class BalancingTests
         await using BrokerProcess second = NewBroker(cluster, 2, even);
         await using BrokerProcess third = NewBroker(cluster, 3, odd);
         await using BrokerProcess fourth = NewBroker(cluster, 4, even);
-        await using var apache = await ToolSession.StartAsync("4.4");
+        await using var apache = await ToolSession.StartAsync("3.9");
         await Task.WhenAll(StartAsync(second), StartAsync(third));
         await ApacheAsync("topics", "--create --topic orders --partitions 12 --replication-factor 3 --config min.insync.replicas=2");
         await OursAsync("producer-perf-test --topic orders --num-records 1200 --record-size 20000 --throughput -1");
