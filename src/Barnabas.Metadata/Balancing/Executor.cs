@@ -109,7 +109,7 @@ internal sealed class Executor
 
         if (partition.IsMoving || partition.Leader < 0 || !partition.Replicas.SequenceEqual(move.Partition.Replicas)
             || (move.Goal is not (Goal.Drain or Goal.Factor) && round.Goals.IsExcluded(name.Topic))
-            || NextStep(round.Goals, move, partition) is not { } step)
+            || NextStep(move, partition) is not { } step)
         {
             return null;
         }
@@ -141,19 +141,12 @@ internal sealed class Executor
     }
 
     /// <summary>Replaces one replica at a time, those that are out of sync first.</summary>
-    private static MoveEntry? NextStep(Goals goals, PlannedMove move, PartitionSnapshot partition)
+    private static MoveEntry? NextStep(PlannedMove move, PartitionSnapshot partition)
     {
         int[] present = partition.Replicas;
         int[] adding = [.. move.Target.Except(present)];
         int[] removing = [.. present.Except(move.Target).OrderBy(id => partition.Isr.Contains(id))];
         var step = new MoveEntry(partition.Name, present, move.Target, move.Goal);
-        if (present[0] == goals.DrainedBroker && present[0] == partition.Leader && removing.Contains(present[0])
-            && !partition.Topic.IsInternal && present.Except(removing).Intersect(partition.Isr).ToArray() is [int heir, ..])
-        {
-            // The copies may take hours, but the leadership can leave now.
-            return step with { To = [heir, .. present.Where(id => id != heir)] };
-        }
-
         if (adding.Length > 0 && removing.Length > 0 && adding.Length + removing.Length > 2)
         {
             return step with { To = Array.ConvertAll(present, id => id == removing[0] ? adding[0] : id) };

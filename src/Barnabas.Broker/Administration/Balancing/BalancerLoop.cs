@@ -16,11 +16,12 @@ internal sealed class BalancerLoop(NodeContext node, Func<MetadataImage> image, 
     private const long BusyIntervalMs = 2000;
     private const long IdleIntervalMs = 30_000;
 
+    private readonly long _startedAt = node.Time.GetTimestamp();
     private (Balancer Balancer, Autopilot Pilot)? _active;
     private (BrokerConfiguration? Configuration, ClusterImage? Cluster) _seen;
     private long _dueMs;
 
-    private long NowMs => (long)node.Time.GetElapsedTime(node.StartedAt).TotalMilliseconds;
+    private long NowMs => (long)node.Time.GetElapsedTime(_startedAt).TotalMilliseconds;
 
     /// <summary>Makes a round if one is due, or if the settings or the brokers have changed.</summary>
     public async Task TickAsync()
