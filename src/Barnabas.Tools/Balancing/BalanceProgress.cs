@@ -1,4 +1,5 @@
 using Barnabas.Metadata.Balancing;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
@@ -47,7 +48,7 @@ internal sealed class BalanceProgress(Invocation run) : IDisposable
     {
         if (HasBar)
         {
-            run.Out.Write("\r\e[K");
+            run.Context.Screen.Write("\r\e[K");
             run.Out.Flush();
         }
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Clusters;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Replicas;
 using Barnabas.Tools.Running;

@@ -120,7 +120,7 @@ public sealed class BalanceToolsTests
         Assert.Contains($"It has {disks[0]}", (await OurTool.RunAsync("drain", [.. drain, "/typo"])).Failed().Error);
 
         string output = (await OurTool.RunAsync("drain", [.. drain, disks[0]], isTerminal: true)).Succeeded().Out;
-        Assert.Contains("█ 100 %", output);
+        Assert.Contains("█ 100 %  0 partitions, 0 B to go\r\e[K", output);
         Assert.Contains("still holds the metadata log", output);
         Assert.Equal(4, Directory.GetDirectories(disks[1], "a-?").Length);
     }

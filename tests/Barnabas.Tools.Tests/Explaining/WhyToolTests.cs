@@ -1,3 +1,4 @@
+using Barnabas.Client;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
