@@ -84,12 +84,12 @@ internal sealed class BalancerLoop(NodeContext node, Func<MetadataImage> image, 
             return ClusterReader.SampleMs;
         }
 
-        string mode = configuration.Get(BalancerConfigs.Mode);
-        long healAfterMs = mode == BalancerConfigs.Off ? -1 : configuration.Get(BalancerConfigs.HealAfterMs);
+        string mode = configuration.Get(BalancerConfigs.BalancerMode);
+        long healAfterMs = mode == BalancerConfigs.Off ? -1 : configuration.Get(BalancerConfigs.BalancerHealAfterMs);
         var settings = new Goals(LastGoalOf(mode))
         {
-            Throttle = configuration.Get(BalancerConfigs.Throttle),
-            IsExcluded = Goals.Exclusion(configuration.Get(BalancerConfigs.ExcludeTopics)),
+            Throttle = configuration.Get(BalancerConfigs.BalancerThrottle),
+            IsExcluded = Goals.Exclusion(configuration.Get(BalancerConfigs.BalancerExcludeTopics)),
         };
         Round round = await balancer.StepAsync(cluster, pilot.GoalsFor(cluster, settings, healAfterMs, NowMs)).ConfigureAwait(false);
         round.Refusals.InsertRange(0, pilot.Refusal is { } refusal ? [refusal] : []);

@@ -56,7 +56,7 @@ internal sealed class BalancerPart(NodeContext node, NodeLinks links, MetadataPa
     private bool IsWanted()
     {
         var journal = _settings.Keys.Select(JournalEntry.Parse).OfType<JournalEntry>();
-        return node.Current.Value.Get(BalancerConfigs.Mode) != BalancerConfigs.Off
+        return node.Current.Value.Get(BalancerConfigs.BalancerMode) != BalancerConfigs.Off
             || (journal.Any(static entry => entry is not RateEntry { Broker.Length: > 0 }) && !journal.OfType<CommandEntry>().Any());
     }
 
