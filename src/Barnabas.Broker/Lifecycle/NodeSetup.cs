@@ -41,7 +41,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         var current = new CurrentConfiguration(configuration);
         current.Changed += ConfigurationLog.WarnOfDynamicKeysWithoutEffect(logger);
         var tls = new NodeTls(current, options.Logging.CreateLogger<NodeTls>(), new(options.SystemProperties));
-        var links = new NodeLinks(options, tls);
+        var links = new NodeLinks(options, tls, () => prepared?.Identity.ClusterId);
         var random = new Random(options.Seed);
         var history = new NodeHistory(configuration.NodeId, options.Time);
         var directories = configuration.LogDirs.Append(configuration.MetadataLogDir).Select(LogDirectory.FullPath);
