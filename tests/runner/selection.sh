@@ -5,7 +5,7 @@ projects_of() {
     local all part
     all=$(sed -nE 's#.*/([^/]+\.Tests)\.csproj".*#\1#p' "$1")
     {
-        for part in Interop Platforms EndToEnd Apache Broker Differential Tools ZooKeeper Samples Client; do grep "\.$part\." <<<"$all"; done
+        for part in Interop Broker Samples Packages Storage Platforms EndToEnd Apache Differential Tools ZooKeeper Client; do grep "\.$part\." <<<"$all"; done
         echo "$all"
     } | awk '!seen[$0]++'
 }
