@@ -11,6 +11,7 @@
 #   migration       the same on their way to KRaft
 #   transactions    transactions on whole nodes    docs/design/simulated-transactions.md
 #   queues          share groups on whole nodes    docs/design/simulated-queues.md
+#   services        hosted services, the outbox    docs/design/simulated-services.md
 #
 #        ./simulate.sh all [--minutes N] [--first SEED] [--jobs N]
 #                   all of them on all cores, with new seeds, for 10 minutes by default
@@ -19,7 +20,7 @@
 
 cd "$(dirname "${BASH_SOURCE[0]}")" || exit
 configuration=${CONFIGURATION:-Release}
-kinds=(quorum replication moves nodes zookeeper migration transactions queues)
+kinds=(quorum replication moves nodes zookeeper migration transactions queues services)
 
 usage() { sed -n '2,/^$/s/^# \{0,1\}//p' simulate.sh; }
 
@@ -32,6 +33,7 @@ project_of() {
     case $1 in
         replication | moves) echo Barnabas.Simulation.Replication ;;
         nodes | zookeeper | migration | transactions | queues) echo Barnabas.Simulation.Nodes ;;
+        services) echo Barnabas.Simulation.Services ;;
         *) echo Barnabas.Simulation ;;
     esac
 }
@@ -56,7 +58,7 @@ begin_work() {
 
 # Builds the simulators and copies them to $work/bin, so that another build does not change them while they run.
 build_simulators() {
-    local project projects=(Barnabas.Simulation Barnabas.Simulation.Replication Barnabas.Simulation.Nodes)
+    local project projects=(Barnabas.Simulation Barnabas.Simulation.Replication Barnabas.Simulation.Nodes Barnabas.Simulation.Services)
     {
         echo '<Solution>'
         for project in "${projects[@]}"; do echo "  <Project Path=\"../../tests/$project/$project.csproj\" />"; done

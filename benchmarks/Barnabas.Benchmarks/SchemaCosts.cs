@@ -10,13 +10,15 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
+using Barnabas.Schemas.Registry;
 using Barnabas.Schemas.Rest;
 using Barnabas.Testing;
 
 namespace Barnabas.Benchmarks;
 
 /// <summary>
-/// Measures a look-up in the schema registry, and produce requests with and without validation, on a broker in this process. The cases take turns, so that the
+/// Measures a look-up and a registration in the schema registry, and produce requests with and without validation, on a broker in this process.
+/// The cases take turns, so that the
 /// load of the machine affects all alike. Requests go over loopback one at a time, and their figures include the sender.
 /// </summary>
 internal static class SchemaCosts
@@ -42,6 +44,7 @@ internal static class SchemaCosts
         await using var connection = await KafkaConnection.ConnectAsync("127.0.0.1", cluster.Broker.Listeners[0].Port, new(), TimeProvider.System);
         RegistryRequest[] lookUps = [.. Enumerable.Range(1, Schemas).Select(static id => new RegistryRequest("GET", $"/schemas/ids/{id}"))];
         List<Case> cases = [new($"look-up by id among {Schemas} schemas, without HTTP", 100_000, i => CallAsync(cluster.Broker, lookUps[i % Schemas]))];
+        cases.AddRange(Registering(1000), Registering(10_000));
         foreach (var codec in (CompressionCodec[])[CompressionCodec.None, CompressionCodec.Lz4])
         {
             foreach (string topic in (string[])["plain", "validated"])
@@ -62,6 +65,30 @@ internal static class SchemaCosts
         Console.WriteLine("| operation | time, µs | CPU, µs | allocated, bytes |");
         Console.WriteLine("|---|---|---|---|");
         cases.ForEach(static measured => Console.WriteLine(measured.Row()));
+    }
+
+    /// <summary>Decides on new schemas without appending them, so the registry keeps its size and the disk does not count.</summary>
+    private static Case Registering(int stored)
+    {
+        var api = new RegistryApi("benchmark");
+        var state = RegistryState.Empty;
+        int next = 0;
+        while (next < stored)
+        {
+            var record = Register();
+            state = state.Apply(record.Key, record.Value, out _);
+        }
+
+        return new Case($"decide on a new Avro schema of 10 fields among {stored}", 300, _ => Task.FromResult(Register()));
+
+        RegistryRecord Register()
+        {
+            next++;
+            string fields = string.Join(',', Enumerable.Range(0, 10).Select(static n => $$"""{"name":"f{{n}}","type":"string"}"""));
+            string schema = $$"""{"type":"record","name":"Value","namespace":"db.table{{next}}","fields":[{{fields}}]}""";
+            byte[] body = Encoding.UTF8.GetBytes(new JsonObject { ["schema"] = schema }.ToJsonString());
+            return api.Decide(state, new RegistryRequest("POST", $"/subjects/table-{next}-value/versions", body), FullAccess.Instance).Records[0];
+        }
     }
 
     private static async Task CallAsync(KafkaBroker broker, RegistryRequest request)

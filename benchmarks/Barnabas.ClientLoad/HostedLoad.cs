@@ -20,11 +20,6 @@ internal sealed class HostedLoad(string servers, int partitions, int keys, bool 
 
     public async Task<string> RunAsync(int concurrency)
     {
-        if (blocks)
-        {
-            ThreadPool.SetMinThreads(concurrency + Environment.ProcessorCount, 1);
-        }
-
         await using var admin = new AdminClient(new() { BootstrapServers = servers });
         (await admin.CreateTopicsAsync([new(_topic, partitions)])).EnsureSuccess();
         try

@@ -110,4 +110,21 @@ var root = new RootCommand("Puts loads on a cluster with our client; librdkafka/
 {
     produce, consume, latency, transact, service, hosted,
 };
+var queue = new Command("queue", "Measures the bytes that a queue service receives for each byte of its jobs.") { bootstrap, codec };
+queue.SetAction(async (parsed, _) =>
+{
+    double worst = 0;
+    foreach (int perBatch in (int[])[1, 4, 100, 10_000])
+    {
+        foreach (int handlers in (int[])[1, 16])
+        {
+            double ratio = await new QueueBytesLoad(parsed.GetValue(bootstrap)!, parsed.GetValue(codec), perBatch).RunAsync(handlers);
+            Console.WriteLine($"{perBatch} jobs in a batch, Concurrency {handlers}: {ratio:0.0}");
+            worst = Math.Max(worst, ratio);
+        }
+    }
+
+    return worst <= QueueBytesLoad.MaxRatio ? 0 : 1;
+});
+root.Add(queue);
 return await root.Parse(args).InvokeAsync();

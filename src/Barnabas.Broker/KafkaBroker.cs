@@ -9,6 +9,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Broker.Schemas;
 using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Sharing.DeadLetters;
+using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Transports;
@@ -59,6 +60,9 @@ public sealed class KafkaBroker : IAsyncDisposable
 
     /// <summary>The node's metrics, history and readiness.</summary>
     internal NodeMonitor Monitor => _parts.Monitor;
+
+    /// <summary>Counts the bytes that the node holds for its clients.</summary>
+    internal MemoryBudget Memory => _parts.Node.Memory;
 
     /// <summary>Serves requests from this process without a connection.</summary>
     internal LocalRequests Local => _parts.Local;

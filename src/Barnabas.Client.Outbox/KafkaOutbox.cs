@@ -19,8 +19,6 @@ namespace Barnabas.Client.Outbox;
 /// </summary>
 public sealed class KafkaOutbox<TKey, TValue>
 {
-    private const string IdHeader = "outbox.id";
-
     private readonly ISerializer _keys;
     private readonly ISerializer _values;
 
@@ -56,7 +54,7 @@ public sealed class KafkaOutbox<TKey, TValue>
             headers = RecordTraceContext.Write(activity, headers);
         }
 
-        headers.Set(IdHeader, Guid.CreateVersion7(now).ToString());
+        headers.Set(SavePlace.IdHeader, SavePlace.NextId(context, now).ToString());
         byte[]? key = await SerializeAsync(_keys, record.Key, new(record.Topic, RecordPart.Key, headers), cancellation).ConfigureAwait(false);
         byte[]? value = await SerializeAsync(_values, record.Value, new(record.Topic, RecordPart.Value, headers), cancellation).ConfigureAwait(false);
         long nowMs = now.ToUnixTimeMilliseconds();

@@ -14,6 +14,8 @@ namespace Microsoft.Extensions.DependencyInjection;
 /// <summary>Registers the relay of an outbox and its health check.</summary>
 public static class KafkaOutboxServiceExtensions
 {
+    private const string CheckName = "kafka-outbox";
+
     /// <summary>
     /// Runs a relay that sends the records of <typeparamref name="TContext"/>'s outbox and then deletes them. Any number of instances may run one: a single
     /// relay is active, and the others stand by.
@@ -45,21 +47,24 @@ public static class KafkaOutboxServiceExtensions
     /// failure; unhealthy if that relay is not running. Instances without a relay can use it too.
     /// </summary>
     /// <param name="builder">The application's health checks.</param>
-    /// <param name="name">Name of the check.</param>
+    /// <param name="name">Name of the check. If the default is taken, the context's name is appended to it.</param>
     /// <param name="maxDelay">How long a record may wait before it is overdue; 30 seconds if null.</param>
     /// <param name="tags">Tags for selecting checks.</param>
     public static IHealthChecksBuilder AddKafkaOutbox<TContext>(
-        this IHealthChecksBuilder builder, string name = "kafka-outbox", TimeSpan? maxDelay = null, IEnumerable<string>? tags = null)
-        where TContext : DbContext =>
-        builder.Add(new HealthCheckRegistration(
-            name,
+        this IHealthChecksBuilder builder, string name = CheckName, TimeSpan? maxDelay = null, IEnumerable<string>? tags = null)
+        where TContext : DbContext
+    {
+        builder.Services.Configure<HealthCheckServiceOptions>(checks => checks.Registrations.Add(new HealthCheckRegistration(
+            name == CheckName && checks.Registrations.Any(static check => check.Name == CheckName) ? $"{name}-{typeof(TContext).Name}" : name,
             provider => new OutboxHealthCheck(
                 DatabaseOf<TContext>(provider),
                 provider.GetKeyedService<RelayService>(typeof(TContext)),
                 maxDelay ?? TimeSpan.FromSeconds(30),
                 provider.GetService<TimeProvider>() ?? TimeProvider.System),
             failureStatus: null,
-            tags));
+            tags)));
+        return builder;
+    }
 
     private static OutboxDatabase DatabaseOf<TContext>(IServiceProvider provider) => new(provider.GetRequiredService<IServiceScopeFactory>(), typeof(TContext));
 }

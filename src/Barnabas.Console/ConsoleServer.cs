@@ -18,6 +18,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
     private readonly ConsoleSite _site;
     private readonly RegistryPages _registry;
     private readonly bool _isDefault;
+    private readonly bool _isOnLoopback;
     private HttpPort _port = null!;
 
     private ConsoleServer(
@@ -28,6 +29,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
         _site = new(_sessions, time);
         _registry = new(broker, IsNameOfServer, logger);
         _isDefault = address.IsDefault;
+        _isOnLoopback = BrowserRules.IsLoopback(address.Host);
         Monitoring = new(logging.CreateLogger<MonitoringPages>());
 
         bool IsNameOfServer(string host) => host.Equals(address.Host, StringComparison.OrdinalIgnoreCase) || tls?.Covers(host) == true;
@@ -44,7 +46,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
     {
         var tls = address.HasTls ? new HttpsLayer(configuration, broker, time, logging.CreateLogger<HttpsLayer>()) : null;
         ConsoleServer server = new(address, tls, configuration, broker, time, logging);
-        server._port = await HttpPort.OpenAsync(address, tls, server.ServeAsync, time, logging);
+        server._port = await HttpPort.OpenAsync(address, tls, server.ServeAsync, time, logging, () => broker()?.Memory);
         return server;
     }
 
@@ -63,8 +65,10 @@ internal sealed class ConsoleServer : IAsyncDisposable
             return;
         }
 
-        // Nobody asked for the default port, so no web site may read its metrics by DNS rebinding. The site refuses such a name, and says why.
-        bool mayBeRebound = _isDefault && !SiteRules.IsOwnHost(http.Request, name => name == BrowserRules.DockerHost || _sessions.IsOwnName(name));
+        // No web site may read the metrics of a port on loopback by DNS rebinding. The site refuses such a name, and says why.
+        // Scrapers and probes may call a port that the operator chose by any name.
+        bool checksHost = _isDefault || (_isOnLoopback && http.Request.Path == "/metrics" && SiteRules.IsFromBrowser(http.Request));
+        bool mayBeRebound = checksHost && !SiteRules.IsOwnHost(http.Request, name => name == BrowserRules.DockerHost || _sessions.IsOwnName(name));
         if (!mayBeRebound && await Monitoring.TryServeAsync(http))
         {
             return;

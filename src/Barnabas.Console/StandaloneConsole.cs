@@ -1,67 +1,127 @@
 using System.Security.Cryptography;
 using Barnabas.Broker.Lifecycle;
-using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
+using Barnabas.Memory;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.History;
-using Barnabas.Schemas.Rest;
+using Barnabas.Threading;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.WebConsole;
 
-/// <summary>The console for any Kafka cluster, without a node in this process.</summary>
+/// <summary>
+/// The console for any Kafka clusters, without a node in this process. Each is served under <c>/clusters/NAME/</c>, and
+/// the first also at the root.
+/// </summary>
 internal sealed class StandaloneConsole : IAsyncDisposable
 {
     private const int NoNode = -1;
 
-    private readonly ConsoleSite _site;
-    private readonly HttpPort _port;
+    private readonly List<(string? Name, ConsoleSite Site)> _sites = [];
+    private readonly string? _token;
+    private HttpPort? _port;
 
-    private StandaloneConsole(ConsoleSite site, HttpPort port, string? token) =>
-        (_site, _port, Url) = (site, port, token is null ? $"{port.Address}" : $"{port.Address}/?{OwnerSession.TokenParameter}={token}");
+    private StandaloneConsole(string? token) => _token = token;
 
     /// <summary>The address to open in a browser, with its token if it needs one.</summary>
-    public string Url { get; }
+    public string Url => _token is null ? $"{_port!.Address}" : $"{_port!.Address}/?{OwnerSession.TokenParameter}={_token}";
 
-    /// <summary>Connects to the cluster, and then opens the port.</summary>
+    /// <summary>Connects to the clusters, and then opens the port.</summary>
     /// <param name="address">On loopback. If it is the default and taken, a free port is used instead.</param>
-    /// <param name="client">The cluster's address and the user's credentials.</param>
-    /// <param name="registry">The cluster's schema registry, if any.</param>
+    /// <param name="clusters">At least one.</param>
     /// <param name="needsToken">Whether the console can do more than other users of this machine could do without it.</param>
     /// <param name="logging">Receives the web server's failures. Those of the cluster are shown on the pages.</param>
     /// <exception cref="KafkaException">The cluster cannot be reached, or refuses the login.</exception>
     /// <exception cref="BrokerStartException">The address cannot be bound.</exception>
     public static async Task<StandaloneConsole> StartAsync(
-        HttpAddress address, AdminOptions client, RegistryCall? registry, bool needsToken, ILoggerFactory logging)
+        HttpAddress address, IReadOnlyList<ShownCluster> clusters, bool needsToken, ILoggerFactory logging)
     {
-        Session session = new(null, NoNode, client with { Logging = NullLoggerFactory.Instance }) { Registry = registry };
+        var console = new StandaloneConsole(needsToken ? RandomNumberGenerator.GetHexString(32, lowercase: true) : null);
+        var time = clusters[0].Client.Time;
+        var memory = MemoryBudget.OfHeap(MemoryBudget.HeapOfProcess, Threads.System, time);
         try
         {
-            string? token = needsToken ? RandomNumberGenerator.GetHexString(32, lowercase: true) : null;
-            ConsoleSite site = new(new OwnerSession(session, await HasHistoryAsync(session.Brokers), token), client.Time);
+            foreach (var cluster in clusters)
+            {
+                await console.AddAsync(cluster, [.. clusters.Select(static one => one.Name).OfType<string>()], memory);
+            }
+
             try
             {
-                return new(site, await HttpPort.OpenAsync(address, null, site.ServeAsync, client.Time, logging), token);
+                console._port = await HttpPort.OpenAsync(address, null, console.ServeAsync, time, logging, () => memory);
             }
             catch (BrokerStartException) when (address.IsDefault)
             {
-                return new(site, await HttpPort.OpenAsync(address with { Port = 0 }, null, site.ServeAsync, client.Time, logging), token);
+                console._port = await HttpPort.OpenAsync(address with { Port = 0 }, null, console.ServeAsync, time, logging, () => memory);
             }
+
+            return console;
         }
         catch
         {
-            await session.DisposeAsync();
+            await console.DisposeAsync();
             throw;
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _port.DisposeAsync();
-        await _site.DisposeAsync();
+        await (_port?.DisposeAsync() ?? default);
+        foreach (var (_, site) in _sites)
+        {
+            await site.DisposeAsync();
+        }
+    }
+
+    private async Task AddAsync(ShownCluster cluster, string[] names, MemoryBudget memory)
+    {
+        Session session = new(null, NoNode, cluster.Client with { Logging = NullLoggerFactory.Instance }) { Registry = cluster.Registry };
+        var status = new SessionStatus
+        {
+            Cluster = cluster.Client.BootstrapServers,
+            ClusterName = cluster.Name,
+            Clusters = names,
+            HasRegistry = cluster.Registry is not null,
+            IsReadOnly = cluster.IsReadOnly,
+        };
+        var owner = new OwnerSession(session, status, _token, memory);
+        _sites.Add((cluster.Name, new ConsoleSite(owner, cluster.Client.Time, isThrottled: false)));
+        try
+        {
+            status.HasHistory = await HasHistoryAsync(session.Brokers);
+        }
+        catch (KafkaException e) when (cluster.Name is not null)
+        {
+            throw e.Told($"Cluster {cluster.Name}: {e.Message}");
+        }
+    }
+
+    private Task ServeAsync(HttpContext http)
+    {
+        foreach (var (name, site) in _sites)
+        {
+            if (name is null || !http.Request.Path.StartsWithSegments($"/clusters/{name}", StringComparison.Ordinal, out var root, out var rest))
+            {
+                continue;
+            }
+
+            if (!rest.HasValue)
+            {
+                // The app's links are relative.
+                http.Response.Redirect($"{root}/{http.Request.QueryString}");
+                return Task.CompletedTask;
+            }
+
+            http.Request.PathBase = root;
+            http.Request.Path = rest;
+            return site.ServeAsync(http);
+        }
+
+        return _sites[0].Site.ServeAsync(http);
     }
 
     /// <summary>This also reaches a broker at the address that it advertises, which is where a first connection often fails.</summary>

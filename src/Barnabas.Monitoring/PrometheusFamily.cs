@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Diagnostics.Metrics;
+using Barnabas.Protocol.Diagnostics;
 using Prometheus;
 
 namespace Barnabas.Monitoring;
@@ -8,9 +8,6 @@ namespace Barnabas.Monitoring;
 internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry registry)
 {
     private static readonly double[] DefaultBuckets = [1, 10, 100, 1000, 10_000];
-
-    /// <summary>The text format escapes the line feed, but none of these.</summary>
-    private static readonly SearchValues<char> Controls = SearchValues.Create([.. Enumerable.Range(0, 0xA0).Select(static code => (char)code).Where(char.IsControl).Except("\n")]);
 
     private Collector? _collector;
 
@@ -21,7 +18,8 @@ internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry 
         var labels = tags.Length <= few.Length ? few[..tags.Length] : new string[tags.Length];
         for (int i = 0; i < labels.Length; i++)
         {
-            labels[i] = Visible(tags[i].Value?.ToString() ?? "");
+            // The text format escapes the line feed itself, but no other control character.
+            labels[i] = PrintableText.Escape(tags[i].Value?.ToString() ?? "", kept: "\n");
         }
 
         // Threads that race here get the same collector from the registry.
@@ -38,10 +36,6 @@ internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry 
                 break;
         }
     }
-
-    /// <summary>Escapes characters that would control the terminal on which the page is shown.</summary>
-    private static string Visible(string label) =>
-        label.ContainsAny(Controls) ? string.Concat(label.Select(static letter => Controls.Contains(letter) ? $"\\u{(int)letter:x4}" : $"{letter}")) : label;
 
     private Collector Create(string[] labels)
     {

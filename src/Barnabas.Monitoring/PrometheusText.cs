@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Barnabas.Broker.Monitoring;
+using Barnabas.Memory;
 using Microsoft.Extensions.Logging;
 using Prometheus;
 
@@ -65,11 +66,11 @@ internal sealed partial class PrometheusText : IDisposable
             // The refresh may complete on a thread that serves connections.
             await _node.RefreshMetricsAsync().ConfigureAwait(false);
             await Task.Yield();
-            using var text = new MemoryStream();
+            using var text = new LeasedStream(_node.Memory.Open(MemoryOwners.Node, MemoryUse.Metrics));
             await Observe().CollectAndExportAsTextAsync(text).ConfigureAwait(false);
             await _counted.CollectAndExportAsTextAsync(text).ConfigureAwait(false);
             ClientMetricsText.Write(_node.Clients.Collect(), text);
-            return text.GetBuffer().AsMemory(0, (int)text.Length);
+            return text.Written;
         }
         finally
         {

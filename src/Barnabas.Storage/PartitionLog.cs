@@ -447,6 +447,19 @@ public sealed class PartitionLog
         }
     }
 
+    /// <summary>How many producers the log remembers. Read without the lock, so it may be slightly out of date.</summary>
+    internal int ProducerCount => _state.Producers.Producers.Count;
+
+    /// <summary>Set by the node: how many producers its memory budget has counted.</summary>
+    internal int CountedProducers { get; set; }
+
+    /// <inheritdoc cref="ProducerStateManager.NewProducerRefusal"/>
+    internal string? NewProducerRefusal
+    {
+        get => _state.Producers.NewProducerRefusal;
+        set => _state.Producers.NewProducerRefusal = value;
+    }
+
     /// <summary>Forgets producers that have been idle for <c>producer.id.expiration.ms</c>.</summary>
     public void ExpireProducers(long now)
     {

@@ -1,4 +1,5 @@
 using Barnabas.Tools.Acls;
+using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.Configs;
 using Barnabas.Tools.Consuming;
@@ -68,6 +69,9 @@ public static class ToolCatalog
         "verifiable-share-consumer",
         "top",
         "why",
+        "balance",
+        "drain",
+        "can-stop",
         "redrive",
         "schemas",
     ];
@@ -110,6 +114,9 @@ public static class ToolCatalog
         "verifiable-share-consumer" => new VerifiableShareConsumerTool(),
         "top" => new TopTool(),
         "why" => new WhyTool(),
+        "balance" => new BalanceTool(),
+        "drain" => new DrainTool(),
+        "can-stop" => new CanStopTool(),
         "redrive" => new RedriveTool(),
         "schemas" => new SchemasTool(),
         _ => null,

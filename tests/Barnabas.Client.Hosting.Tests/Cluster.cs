@@ -33,7 +33,8 @@ public sealed class Cluster : IAsyncLifetime
         return builder;
     }
 
-    public async ValueTask InitializeAsync() => Kafka = await KafkaCluster.StartAsync();
+    public async ValueTask InitializeAsync() =>
+        Kafka = OtherBrokers.Address is { } address ? KafkaCluster.Attach(address) : await KafkaCluster.StartAsync();
 
     public ValueTask DisposeAsync() => Kafka.DisposeAsync();
 }

@@ -1,5 +1,8 @@
+using System.Collections.Concurrent;
+using Barnabas.Client.Outbox.Tables;
 using Barnabas.Client.Outbox.Tests.Scenarios;
 using Microsoft.EntityFrameworkCore;
+using Npgsql;
 
 namespace Barnabas.Client.Outbox.EndToEnd.Tests;
 
@@ -60,6 +63,26 @@ public sealed class PostgresTests(PostgresServer server) : DatabaseScenarios
         await exempt.Database.EnsureCreatedAsync();
         await Outbox.AddAsync(exempt, new("orders", "key", "value"));
         Assert.Equal(1, await exempt.SaveChangesAsync());
+    }
+
+    [Fact]
+    public async Task Batch_does_not_read_the_whole_backlog_of_a_table_without_statistics()
+    {
+        await ExecuteAsync("""
+            ALTER TABLE kafka_outbox SET (autovacuum_enabled = false);
+            INSERT INTO kafka_outbox (topic, record_timestamp, record_value, record_headers, key_hash, added_at, error_code)
+            SELECT 'orders', 0, repeat('x', 200)::bytea, '', 0, 0, 0 FROM generate_series(1, 30000)
+            """);
+        ConcurrentQueue<string> plans = [];
+        await using ShopDb db = Open();
+        await db.Database.OpenConnectionAsync();
+        ((NpgsqlConnection)db.Database.GetDbConnection()).Notice += (_, notice) => plans.Enqueue(notice.Notice.MessageText);
+        await db.Database.ExecuteSqlRawAsync("LOAD 'auto_explain'; SET auto_explain.log_min_duration = 0; SET auto_explain.log_level = notice");
+
+        Assert.Equal(500, (await RecordTable.ReadAsync(db, new RowFilter([]), 500, CancellationToken.None)).Count);
+        Assert.DoesNotContain("Sort", plans.First());
+        Assert.All(plans, static plan => Assert.Contains("PK_kafka_outbox", plan));
+        Assert.All(plans, static plan => Assert.DoesNotContain("Seq Scan", plan));
     }
 
     protected override void UseDatabase(DbContextOptionsBuilder options) => options.UseNpgsql(_database);

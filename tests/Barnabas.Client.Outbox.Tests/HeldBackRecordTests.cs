@@ -50,7 +50,7 @@ public sealed class HeldBackRecordTests : OutboxFixture
     }
 
     [Fact]
-    public async Task Refused_records_within_a_partition_are_found_by_halves()
+    public async Task Refused_records_within_a_partition_cost_the_others_no_further_transactions()
     {
         await Kafka.CreateTopicAsync("halves", 1, ("cleanup.policy", "compact"));
         string[] values = Numbers(0, 256);
@@ -63,32 +63,45 @@ public sealed class HeldBackRecordTests : OutboxFixture
         var records = await ReadAsync("halves");
         Assert.Equal(values.Except(bad), records.Select(static record => record.Value));
         int markers = records.Zip(records.Skip(1)).Count(static pair => pair.Second.Offset > pair.First.Offset + 1);
-        Assert.InRange(markers, 1, 32);
+        Assert.InRange(markers, 0, 1);
     }
 
-    [Fact]
-    public async Task Offline_partition_holds_back_only_its_topic_until_it_has_a_leader()
+    [Theory]
+    [InlineData(false, "audit-0 has no leader")]
+    [InlineData(true, "audit-0 has fewer replicas in sync than min.insync.replicas")]
+    public async Task Partition_that_takes_no_writes_holds_back_only_its_own_records(bool keepsLeader, string reason)
     {
         await StartClusterAsync(new KafkaClusterOptions { Brokers = 3 });
-        KafkaNode node = Kafka.Nodes[2];
-        (await Kafka.Admin.CreateTopicsAsync([new NewTopic("audit") { Assignments = [[node.Id], [Kafka.Nodes[0].Id]] }])).EnsureSuccess();
-        string key = Numbers(0, 10).First(static key => Murmur2.Partition([(byte)key[0]], 2) == 0);
-        await SaveRecordsAsync(new Saved("audit", key, "1"));
-        await using Instance instance = await StartAsync(Steady);
-        await RowsLeftAsync(0);
-        Assert.Equal(["1"], await ValuesAsync("audit"));
+        KafkaNode node = Kafka.Node(3);
+        var audit = new NewTopic("audit") { Assignments = keepsLeader ? [[1, 3], [1, 2]] : [[3], [1]] };
+        (await Kafka.Admin.CreateTopicsAsync([audit])).EnsureSuccess();
+        string[] keys = [.. Numbers(0, 10).OrderBy(static key => Murmur2.Partition([(byte)key[0]], 2))];
+        await SaveRecordsAsync(new Saved("audit", keys[0], "1"));
+        // With old metadata, the partition joins a transaction, which then cannot end.
+        await using (Instance first = await StartAsync(Steady with { Producer = static options => options with { MetadataMaxAgeMs = 300_000 } }))
+        {
+            await RowsLeftAsync(0);
+            Assert.Equal(["1"], await ValuesAsync("audit"));
 
-        await node.StopAsync();
-        await SaveRecordsAsync(
-            new Saved("audit", null, "anywhere"), new Saved("audit", key, "2"), new Saved("orders", key, "flows"), new Saved("audit", key, "3"));
-        await instance.BecomesAsync(HealthStatus.Degraded, "audit-0 has no leader");
+            await node.StopAsync();
+            await SaveRecordsAsync(
+                new Saved("audit", null, "anywhere"),
+                new Saved("audit", keys[0], "2"),
+                new Saved("orders", keys[0], "flows"),
+                new Saved("audit", keys[^1], "beside"));
+            await first.BecomesAsync(HealthStatus.Degraded, reason);
+            await RowsLeftAsync(1);
+            Assert.Equal(["flows"], await ValuesAsync());
+            Assert.Equal(["anywhere", "beside"], (await ReadAsync("audit", 1)).Select(static record => record.Value));
+        }
+
+        await SaveRecordsAsync(new Saved("audit", keys[0], "3"), new Saved("orders", keys[0], "still flows"));
+        await using Instance second = await StartAsync(Steady);
         await RowsLeftAsync(2);
-        Assert.Equal(["flows"], await ValuesAsync());
-
         await node.StartAgainAsync();
         await RowsLeftAsync(0);
         Assert.Equal(Numbers(1, 3), await ValuesAsync("audit"));
-        await instance.BecomesAsync(HealthStatus.Healthy);
+        await second.BecomesAsync(HealthStatus.Healthy);
     }
 
     [Fact]
@@ -113,7 +126,7 @@ public sealed class HeldBackRecordTests : OutboxFixture
         UseDatabase(options.LogTo(statements.Add));
         await using var db = new ShopDb(options.Options);
 
-        Assert.Equal(5, (await RecordTable.ReadAsync(db, 500, [], CancellationToken.None)).Count);
+        Assert.Equal(5, (await RecordTable.ReadAsync(db, new RowFilter([]), 500, CancellationToken.None)).Count);
         Assert.Contains(statements, static sql => sql.Contains("length(\"k\".\"record_value\")"));
     }
 

@@ -1,4 +1,5 @@
 using Barnabas.Client.Outbox.Tests.Scenarios;
+using Barnabas.Testing;
 using Microsoft.EntityFrameworkCore;
 
 namespace Barnabas.Client.Outbox.Tests;
@@ -14,4 +15,17 @@ public sealed class SqliteTests : DatabaseScenarios
     }
 
     protected override void UseDatabase(DbContextOptionsBuilder options) => _file.Use(options);
+
+    protected override async Task StartClusterAsync(KafkaClusterOptions options)
+    {
+        if (OtherBrokers.Address is not { } address)
+        {
+            await base.StartClusterAsync(options);
+            return;
+        }
+
+        Kafka = KafkaCluster.Attach(address);
+        (await Kafka.Admin.DeleteTopicsAsync([.. (await Kafka.Admin.ListTopicsAsync()).Select(static topic => topic.Name)])).EnsureSuccess();
+        await Kafka.CreateTopicAsync("orders");
+    }
 }

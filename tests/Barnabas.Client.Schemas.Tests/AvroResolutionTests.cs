@@ -1,6 +1,9 @@
 using Avro;
 using Avro.Generic;
+using Barnabas.Client.Schemas.AvroRecords;
 using Barnabas.Client.Serialization;
+using Barnabas.Schemas.Languages;
+using Barnabas.Schemas.Remote;
 using Shop;
 using static Barnabas.Client.Schemas.Tests.TestRegistry;
 
@@ -83,6 +86,35 @@ public sealed class AvroResolutionTests : IAsyncDisposable
         byte[] bytes = await WriteAsync(Serializers.Avro<GenericRecord>(_registry.Options), record);
 
         Assert.Equal(new AvroDecimal(1.25m), (await ReadAsync(Deserializers.Avro<GenericRecord>(_registry.Options), bytes))!["n"]);
+    }
+
+    [Fact]
+    public async Task A_class_with_nested_collections_reads_another_namespace_and_its_own_records()
+    {
+        byte id = await _registry.RegisterAsync("s", """{"type":"record","name":"db.shop.Ledger","fields":[]}""");
+        var deserializer = Deserializers.Avro<Ledger>(_registry.Options);
+        Ledger defaults = (await ReadAsync(deserializer, [0, 0, 0, 0, id]))!;
+        Ledger again = (await ReadAsync(deserializer, await WriteAsync(Serializers.Avro<Ledger>(_registry.Options), defaults)))!;
+
+        Assert.All([defaults, again], static ledger => Assert.Equal(
+            (1, Level.Gold, 1.25m, null), (ledger.Rows![0]["a"], ledger.Cube!["x"]["y"]["z"], (decimal)ledger.Sum, ledger.Note)));
+    }
+
+    [Theory]
+    [InlineData("{'name':'order-id','type':'int'}", "02")]
+    [InlineData("{'name':'a','type':{'type':'enum','name':'E-1','symbols':['1st']}}", "00")]
+    [InlineData("{'name':'a','type':{'type':'int','logicalType':'timestamp-millis'}},{'name':'b','type':['null','Account']}", "0200")]
+    [InlineData("{'name':'a','type':{'type':'bytes','logicalType':'decimal'}}", "00")]
+    [InlineData("{'name':'a','type':{'type':'array','items':'int','logicalType':'set'}}", "00")]
+    [InlineData("{'name':'a','type':{'type':'fixed','name':'U','size':16,'logicalType':'uuid'}}", "00112233445566778899AABBCCDDEEFF")]
+    [InlineData("{'name':'a','type':'F'},{'name':'b','type':{'type':'fixed','name':'F','size':0}}", "")]
+    [InlineData("{'name':'a','type':'int','aliases':['last']}", "02")]
+    public void A_generic_record_is_read_even_if_the_library_refuses_its_schema(string fields, string hex)
+    {
+        SchemaSource source = new(SchemaType.Avro, RecordOf(fields + ",{'name':'last','type':'int'}"));
+        var read = new AvroReading<GenericRecord>().ReaderOf(new RemoteSchema(source, []));
+
+        Assert.Equal(7, read([], Convert.FromHexString(hex + "0E"))["last"]);
     }
 
     private static string RecordOf(string fields) => $"{{'type':'record','name':'Account','namespace':'Shop','fields':[{fields}]}}".Replace('\'', '"');

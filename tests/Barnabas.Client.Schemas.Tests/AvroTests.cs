@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Avro;
 using Avro.Generic;
 using Avro.Specific;
@@ -36,7 +37,7 @@ public sealed class AvroTests : IAsyncDisposable
         Assert.All(
             [.. written, await WriteAsync(serializer, Ann)], static bytes => Assert.Equal("0000000001" + "06616E6E" + "06" + "00", Convert.ToHexString(bytes)));
         Assert.All(await Task.WhenAll(written.Select(bytes => ReadAsync(deserializer, bytes))), static order => Assert.Equal(Ann, order));
-        Assert.Equal(["POST /subjects/orders-value/versions", "GET /schemas/ids/1"], _registry.Requests);
+        Assert.Equal(["POST /subjects/orders-value/versions", "GET /schemas/ids/1?subject=orders-value"], _registry.Requests);
     }
 
     [Fact]
@@ -172,5 +173,35 @@ public sealed class AvroTests : IAsyncDisposable
         byte[] bytes = [0, 0, 0, 0, id, .. Convert.FromHexString(string.Concat(Enumerable.Repeat(hex, times)))];
 
         Assert.Contains(reason, (await Assert.ThrowsAnyAsync<Exception>(() => ReadAsync(Deserializers.Avro<GenericRecord>(Options), bytes))).Message);
+    }
+
+    [Fact]
+    public async Task One_id_is_read_in_the_context_of_each_topic()
+    {
+        await _registry.RegisterAsync("stock-value", Order.Text.Replace("Order", "Stock", StringComparison.Ordinal));
+        JsonObject alias = new() { ["alias"] = ":.prod:orders-value" };
+        await _registry.Client.SendAsync("PUT", "/config/orders-value", alias, static json => json, default);
+        byte[] bytes = await WriteAsync(Serializers.Avro<Order>(Options), Ann);
+        var deserializer = Deserializers.Avro<GenericRecord>(Options);
+
+        SerializationContext stock = new("stock", RecordPart.Value, null);
+        Assert.Equal("Stock", (await deserializer.DeserializeAsync(bytes, false, stock))!.Schema.Name);
+        Assert.Equal("Order", (await ReadAsync(deserializer, bytes))!.Schema.Name);
+    }
+
+    [Fact]
+    public async Task Without_registration_a_file_is_found_although_the_library_drops_some_of_its_attributes()
+    {
+        const string Text = """
+            {"type":"record","name":"R","fields":[{"name":"a","order":"ignore","type":{"type":"array","items":"int","java-class":"Set"}}]}
+            """;
+        await _registry.RegisterAsync("orders-value", Text);
+        await _registry.RegisterAsync("orders-value", Text.Replace("int", "long", StringComparison.Ordinal));
+        GenericRecord record = new((RecordSchema)Schema.Parse(Text));
+        record.Add("a", Array.Empty<int>());
+        var serializer = Serializers.Avro<GenericRecord>(Options with { AutoRegisterSchemas = false });
+
+        Assert.Equal([0, 0, 0, 0, 1, 0], await WriteAsync(serializer, record));
+        await Assert.ThrowsAsync<KafkaException>(() => WriteAsync(Serializers.Avro<Order>(Options with { AutoRegisterSchemas = false }), Ann));
     }
 }

@@ -152,7 +152,7 @@ public sealed class ClientTests(ClientTests.Cluster cluster) : IClassFixture<Cli
     {
         _registry.Failure = 503;
         await host.StartAsync();
-        await Poll.UntilAsync("three attempts", Bound, () => _registry.Requests.Count(static request => request == "GET /schemas/ids/1") >= 3);
+        await Poll.UntilAsync("three attempts", Bound, () => _registry.Requests.Count(static request => request.Split('?')[0] == "GET /schemas/ids/1") >= 3);
         _registry.Failure = 0;
     }
 

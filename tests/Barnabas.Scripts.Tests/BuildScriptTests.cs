@@ -193,6 +193,7 @@ public sealed class BuildScriptTests
         clone.Release("compiled");
 
         Assert.Equal(0, (await ScriptedClone.FinishAsync(install)).ExitCode);
+        Assert.Equal(Repository.Read("packaging/NOTICE"), await File.ReadAllTextAsync(clone.PathOf("installed/NOTICE")));
         Assert.Equal(new CommandResult(0, "compiled one", ""), await clone.RunAsync("installed/bin/barnabas"));
         Assert.Equal("compiled one", (await clone.RunAsync("artifacts/server/barnabas")).Output);
         Assert.Equal(["plain", "compiled"], clone.Publishes);

@@ -5,7 +5,7 @@ namespace Barnabas.Simulation.Nodes;
 /// <summary>Writes what a node logs into the trace, if that is printed. A logged exception that only a bug can cause fails the run, although the node survives it.</summary>
 internal sealed class SimulatedLog(World world, string node) : ILoggerFactory, ILogger
 {
-    public ILogger CreateLogger(string categoryName) => this;
+    public ILogger CreateLogger(string categoryName) => world.Listeners.GetValueOrDefault(categoryName, this);
 
     public void AddProvider(ILoggerProvider provider)
     {

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace Barnabas.Simulation.Nodes;
 
 /// <summary>
@@ -19,6 +21,9 @@ internal sealed class World(Trace trace)
 
     /// <summary>The first broken promise; null if there is none.</summary>
     public string? Failure { get; private set; }
+
+    /// <summary>Loggers that take the place of the nodes' own for some categories, so that a check can read them.</summary>
+    public Dictionary<string, ILogger> Listeners { get; } = [];
 
     /// <summary>Runs a simulation on a thread of its own. A deep stack keeps the runtime from continuing elsewhere.</summary>
     public static T OnOwnThread<T>(Func<T> simulation)

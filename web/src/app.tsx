@@ -8,7 +8,7 @@ import { Group } from "./groups/group";
 import { Groups } from "./groups/groups";
 import { call, messageOf } from "./page/api";
 import { Field, submitting, type Values } from "./page/forms";
-import { Heading, Notice } from "./page/layout";
+import { Badge, Heading, Notice } from "./page/layout";
 import { page, parameter } from "./page/route";
 import { remember, type Session } from "./page/session";
 import { Subject } from "./subjects/subject";
@@ -39,6 +39,23 @@ function whereabouts({ user, node, cluster }: Session) {
     if (node === null) return [user, cluster].filter(Boolean).join(" on ");
     return user ? `${user} on node ${node}` : `Node ${node}`;
 }
+
+const ClusterMenu = ({ names, shown }: { names: string[]; shown: string }) => (
+    <select
+        aria-label="Shown cluster"
+        autocomplete="off"
+        value={shown}
+        onChange={({ currentTarget: menu }) => {
+            location.assign(`/clusters/${menu.value}/`);
+            // The back button may restore this page as it is now.
+            menu.value = shown;
+        }}
+    >
+        {names.map((name) => (
+            <option value={name}>{name}</option>
+        ))}
+    </select>
+);
 
 const NotFound = () => <Heading title="There is no such page" />;
 
@@ -79,6 +96,8 @@ function App() {
                     </nav>
                 )}
                 <div class="row">
+                    {session?.isReadOnly && <Badge>Read-only</Badge>}
+                    {session?.clusterName && <ClusterMenu names={session.clusters} shown={session.clusterName} />}
                     {session && <span class="muted">{whereabouts(session)}</span>}
                     {session?.user && <button onClick={() => ask("DELETE")}>Sign out</button>}
                 </div>

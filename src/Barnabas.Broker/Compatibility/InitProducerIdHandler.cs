@@ -7,7 +7,7 @@ public sealed partial class InitProducerIdHandler
 {
     /// <summary>Creates a handler that refuses transactional producers.</summary>
     public InitProducerIdHandler(ProducerIdAllocator ids)
-        : this(ids, static _ => Task.FromResult(new ProducerAnswer(ErrorCode.UnsupportedVersion)))
+        : this(ids, static (_, _) => Task.FromResult(new ProducerAnswer(ErrorCode.UnsupportedVersion)))
     {
     }
 }

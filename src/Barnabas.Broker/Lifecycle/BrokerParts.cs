@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Background;
+using Barnabas.Broker.Balancing;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Credentials;
 using Barnabas.Broker.Discovery;
@@ -106,7 +107,12 @@ internal sealed class BrokerParts
         parts.Add(new MaintenancePart(node, checks, storage, metadata, replication));
         if (node.Configuration.ZooKeeper.Endpoint is { } address)
         {
-            parts.Add(new ZnodeEndpoint(node.Options, address, node.Identity));
+            parts.Add(new ZnodeEndpoint(node.Options, address, node.Identity, node.Memory));
+        }
+
+        if (isBroker)
+        {
+            parts.Add(new BalancerPart(node, links, metadata));
         }
 
         var pushed = parts.Add(new ClientMetricsPart(node));
@@ -115,6 +121,8 @@ internal sealed class BrokerParts
             parts.Add(new TelemetryPart(node, pushed.Instances));
         }
 
+        parts.Add(new MemoryReport(
+            node, producing.Memory.RefreshAsync, groups.Coordinator.Memory!.RefreshAsync, transactions.Coordinator.Memory!.RefreshAsync));
         Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, pushed.Instances, _clients, _controllers));
 
         metadata.Subscribe(parts.Parts);

@@ -8,11 +8,13 @@ using Barnabas.Broker.Peers;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tls;
 using Barnabas.Broker.ZooKeeperMode.Membership;
+using Barnabas.Memory;
 using Barnabas.Raft.Log;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.WriteBehind;
 using Microsoft.Extensions.Logging;
 
@@ -39,15 +41,17 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         var current = new CurrentConfiguration(configuration);
         current.Changed += ConfigurationLog.WarnOfDynamicKeysWithoutEffect(logger);
         var tls = new NodeTls(current, options.Logging.CreateLogger<NodeTls>(), new(options.SystemProperties));
-        var links = new NodeLinks(options, tls);
+        var links = new NodeLinks(options, tls, () => prepared?.Identity.ClusterId);
         var random = new Random(options.Seed);
         var history = new NodeHistory(configuration.NodeId, options.Time);
         var directories = configuration.LogDirs.Append(configuration.MetadataLogDir).Select(LogDirectory.FullPath);
         var watch = new DiskWatch(options.Disk, directories, options.Threads, options.Time);
         var diskThreads = new ThreadsWithSpares(options.Threads, watch);
         var disk = new ReserveDisk(new WatchedDisk(options.Disk, watch), MetadataLog.PathIn(LogDirectory.FullPath(configuration.MetadataLogDir)));
+        var memory = MemoryBudget.OfHeap(options.HeapBytes, options.Threads, options.Time);
         var storage = new StorageContext(options.Time, new Random(random.Next()))
         {
+            Batches = BatchOpener.Within(memory),
             Disk = disk,
             Watch = watch,
             Logger = options.Logging.CreateLogger<LogManager>(),
@@ -62,7 +66,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
                 options.Threads.Pool("disk sync", () => current.Value.BackgroundThreads)),
         };
         prepared ??= await new LogDirectoryPreparation(options, storage, new Random(random.Next()), logger).PrepareAsync(cancellation).ConfigureAwait(false);
-        var node = new NodeContext(options, current, prepared.Identity, history, random) { DiskThreads = diskThreads };
+        var node = new NodeContext(options, current, prepared.Identity, history, random) { DiskThreads = diskThreads, Memory = memory };
         return new(node, tls, links, disk, storage, prepared);
     }
 

@@ -7,7 +7,7 @@ namespace Barnabas.Cli.Completion;
 /// <summary><c>barnabas completion</c>: prints the script that lets a shell complete the tools' command lines. Kafka has no counterpart.</summary>
 internal sealed class CompletionTool : Tool
 {
-    private static readonly string[] WithoutScript = ["top", "why", "redrive", "schemas", "completion"];
+    private static readonly string[] WithoutScript = ["top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "completion"];
 
     internal override string Name => "completion";
 

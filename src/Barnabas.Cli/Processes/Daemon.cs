@@ -52,6 +52,9 @@ internal sealed class Daemon : IDisposable
         : Environment.GetEnvironmentVariable("BARNABAS_HOME") is { Length: > 0 } home ? Path.Combine(home, "logs")
         : UserDirectory("logs"));
 
+    /// <summary>The file that gets this process's output, if it is a daemon or a service.</summary>
+    public static string? OwnLog { get; private set; }
+
     public int Id { get; }
 
     /// <summary>The daemon's output so far, without log entries, which begin with a timestamp in brackets.</summary>
@@ -84,6 +87,7 @@ internal sealed class Daemon : IDisposable
     public static void Detach(string log)
     {
         Environment.SetEnvironmentVariable(LogVariable, null);
+        OwnLog = log;
         if (OperatingSystem.IsWindows())
         {
             Win32.WriteOutputTo(log);

@@ -31,10 +31,23 @@ internal sealed class StartOptions(ServerKind kind)
     /// <param name="file">The full path of the configuration file, if there is one.</param>
     /// <param name="serve">Runs the server in this process until the token is cancelled, and returns the exit code.</param>
     /// <param name="cancellation">Stops a server in the foreground.</param>
-    public Task<int> RunAsync(ParseResult parsed, string? file, Func<CancellationToken, Task<int>> serve, CancellationToken cancellation) =>
-        parsed.GetValue(_service) ? Task.FromResult(RunService(parsed, file, serve))
-        : parsed.GetValue(_daemon) ? StartDaemonAsync(parsed, cancellation)
-        : serve(cancellation);
+    public Task<int> RunAsync(ParseResult parsed, string? file, Func<CancellationToken, Task<int>> serve, CancellationToken cancellation)
+    {
+        if (parsed.GetValue(_service))
+        {
+            return Task.FromResult(RunService(parsed, file, stop => ServeAsync(serve, stop)));
+        }
+
+        return parsed.GetValue(_daemon) ? StartDaemonAsync(parsed, cancellation) : ServeAsync(serve, cancellation);
+    }
+
+    private static async Task<int> ServeAsync(Func<CancellationToken, Task<int>> serve, CancellationToken cancellation)
+    {
+        Console.SetOut(new ForgivingWriter(Console.Out));
+        Console.SetError(new ForgivingWriter(Console.Error));
+        using IDisposable? rotation = Daemon.OwnLog is { } log ? LogRotation.Start(log, TimeProvider.System) : null;
+        return await serve(cancellation);
+    }
 
     private int RunService(ParseResult parsed, string? file, Func<CancellationToken, Task<int>> serve)
     {

@@ -12,6 +12,12 @@ internal sealed class StopCommand(ServerKind kind)
         Arity = ArgumentArity.ZeroOrOne,
     };
 
+    private readonly Option<bool> _noConfig = new("--no-config")
+    {
+        Description = "Stops only brokers that were started without a configuration file.",
+        Arity = ArgumentArity.Zero,
+    };
+
     private readonly Option<string?> _nodeId = new("--node-id") { Description = "Stops only brokers with this node.id.", HelpName = "id" };
 
     private readonly Option<string?> _roles = new("--process-role") { Description = "Stops only nodes with exactly these process.roles.", HelpName = "roles" };
@@ -34,6 +40,7 @@ internal sealed class StopCommand(ServerKind kind)
         };
         if (kind == ServerKind.Broker)
         {
+            command.Add(_noConfig);
             command.Add(_nodeId);
             command.Add(_roles);
         }
@@ -97,7 +104,8 @@ internal sealed class StopCommand(ServerKind kind)
             roles = null;
         }
 
-        return [.. ProcessTable.OfThisMachine.All().Where(server =>
+        var servers = ProcessTable.OfThisMachine.All().Where(server => server.File is null || !parsed.GetValue(_noConfig));
+        return [.. servers.Where(server =>
             server.Kind == kind && (file is null || server.HasFile(file)) && Matches(server, "node.id", nodeId) && Matches(server, "process.roles", roles))];
     }
 }

@@ -4,12 +4,12 @@ using System.Security.Cryptography;
 namespace Barnabas.Cli.Processes;
 
 /// <summary>
-/// Lets the server in this process be found and stopped cleanly: by SIGTERM, by Ctrl-C, and by a named event on Windows, where one process cannot send a
+/// Lets the server in this process be found and stopped cleanly: by SIGTERM, SIGHUP or Ctrl-C, and by a named event on Windows, where one process cannot send a
 /// signal to another. Lives as long as the server.
 /// </summary>
 internal sealed class StopListener : IDisposable
 {
-    private readonly PosixSignalRegistration _terminated, _interrupted;
+    private readonly PosixSignalRegistration[] _signals;
     private readonly EventWaitHandle? _event;
     private readonly RegisteredWaitHandle? _wait;
     private readonly bool _isRegistered;
@@ -17,8 +17,9 @@ internal sealed class StopListener : IDisposable
     /// <param name="stop">Begins the stop. If it returns false, a signal kills the process.</param>
     public StopListener(Func<bool> stop)
     {
-        _terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => signal.Cancel = stop());
-        _interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = stop());
+        // The runtime leaves a signal alone that is ignored, as SIGHUP is in a daemon or under nohup.
+        PosixSignal[] signals = [PosixSignal.SIGTERM, PosixSignal.SIGINT, PosixSignal.SIGHUP];
+        _signals = [.. signals.Select(signal => PosixSignalRegistration.Create(signal, context => context.Cancel = stop()))];
         string? name = null;
         if (OperatingSystem.IsWindows())
         {
@@ -33,8 +34,7 @@ internal sealed class StopListener : IDisposable
 
     public void Dispose()
     {
-        _terminated.Dispose();
-        _interrupted.Dispose();
+        Array.ForEach(_signals, static signal => signal.Dispose());
         _wait?.Unregister(null);
         _event?.Dispose();
         if (_isRegistered)

@@ -37,7 +37,7 @@ internal sealed class WindowsService : ServiceBase
     {
         Environment.CurrentDirectory = _directory;
         string logs = Directory.CreateDirectory(Environment.GetEnvironmentVariable("LOG_DIR") is { Length: > 0 } named ? named : "logs").FullName;
-        Win32.WriteOutputTo(Path.Combine(logs, _logName));
+        Daemon.Detach(Path.Combine(logs, _logName));
         _serving = Task.Run(ServeAsync);
     }
 

@@ -6,7 +6,6 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
 using Barnabas.Network.Serving;
 using Barnabas.Schemas.Remote;
-using Barnabas.Schemas.Rest;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -21,6 +20,8 @@ internal sealed class ConsoleTool : Tool
     /// <summary>Not the port of a broker's own console, which may start later.</summary>
     private const int DefaultPort = 9070;
 
+    private const string ServersKey = "bootstrap.servers";
+
     private static readonly string[] RegistryPrefixes = ["schema.registry.", "basic.auth.", "bearer.auth."];
 
     internal override string Name => "console";
@@ -33,9 +34,10 @@ internal sealed class ConsoleTool : Tool
     [
         "--bootstrap-server localhost:9092",
         "--bootstrap-server kafka:9093 --command-config client.properties --schema-registry https://registry:8081",
+        "--cluster test=localhost:9092 --cluster production=production.properties --read-only",
     ];
 
-    internal override IEnumerable<Option> Options => [.. Connection.All, Listen, SchemaRegistry];
+    internal override IEnumerable<Option> Options => [.. Connection.All, Listen, SchemaRegistry, Cluster, ReadOnly];
 
     private Connection Connection { get; } = new();
 
@@ -45,29 +47,41 @@ internal sealed class ConsoleTool : Tool
     private Option<string?> SchemaRegistry { get; } =
         Flags.Text("--schema-registry", "url", "The cluster's schema registry. Its credentials go into --command-config, such as basic.auth.user.info.");
 
+    private Option<string[]> Cluster { get; } = Flags.Texts(
+        "--cluster", "name=source", "One of several clusters: its brokers as host:port, or a file like that of --command-config. Repeat it for each.");
+
+    private Option<bool> ReadOnly { get; } = Flags.Switch("--read-only", "Refuses every change.");
+
     internal override async Task<int> RunAsync(Invocation run)
     {
+        List<HttpRegistry> registries = [];
         try
         {
             var address = AddressOf(run.Get(Listen));
-            var properties = Connection.PropertiesOf(run.Parsed);
-            if (run.Get(SchemaRegistry) is { } url)
+            List<ShownCluster> clusters = [];
+            bool holdsCredentials = false;
+            foreach (var (name, properties) in run.Has(Cluster) ? NamedClusters(run) : [(null, PropertiesOf(run))])
             {
-                properties[RegistrySettings.UrlKey] = url;
+                var cluster = new ShownCluster(name, ClientOf(run, properties)) { IsReadOnly = run.Has(ReadOnly) };
+                if (RegistryOf(properties, run.Context.Time) is { } registry)
+                {
+                    registries.Add(registry);
+                    cluster = cluster with { Registry = registry.CallAsync };
+                }
+
+                clusters.Add(cluster);
+                holdsCredentials |= cluster.Client.SecurityProtocol != SecurityProtocol.Plaintext
+                    || properties.Any(static pair => pair.Key == RegistrySettings.UrlKey ? pair.Value.Contains('@') : IsOfRegistry(pair.Key));
             }
 
-            var client = ClientOf(run, properties);
-            using var registry = RegistryOf(properties, run.Context.Time);
             WebFramework.Require("The console", "use an archive of Barnabas, which includes it");
-            await BrokerProbe.RequireAsync(client, "", run.Cancellation);
-            if (registry is not null)
+            await Task.WhenAll(clusters.Select(cluster => BrokerProbe.RequireAsync(cluster.Client, "", run.Cancellation)));
+            foreach (var registry in registries)
             {
                 await CheckAsync(registry, run);
             }
 
-            bool holdsCredentials = client.SecurityProtocol != SecurityProtocol.Plaintext
-                || properties.Any(static pair => pair.Key == RegistrySettings.UrlKey ? pair.Value.Contains('@') : IsOfRegistry(pair.Key));
-            await ServeAsync(run, address, client, registry is null ? null : registry.CallAsync, holdsCredentials);
+            await ServeAsync(run, address, clusters, holdsCredentials);
             return 0;
         }
         catch (BrokerStartException e)
@@ -77,6 +91,10 @@ internal sealed class ConsoleTool : Tool
         catch (KafkaException e) when (e is KafkaTimeoutException || e.IsRetriable)
         {
             throw new ToolException($"{e.Message.TrimEnd('.')}. Check that this machine can reach the addresses in the brokers' advertised.listeners.");
+        }
+        finally
+        {
+            registries.ForEach(static registry => registry.Dispose());
         }
     }
 
@@ -109,15 +127,15 @@ internal sealed class ConsoleTool : Tool
     // It mentions a type that needs ASP.NET Core, so it must not be compiled before that is found.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static async Task<(IAsyncDisposable Console, string Url)> OpenAsync(
-        HttpAddress address, AdminOptions client, RegistryCall? registry, bool needsToken, ToolContext context)
+        HttpAddress address, List<ShownCluster> clusters, bool needsToken, ToolContext context)
     {
-        var console = await StandaloneConsole.StartAsync(address, client, registry, needsToken, context.Logging);
+        var console = await StandaloneConsole.StartAsync(address, clusters, needsToken, context.Logging);
         return (console, console.Url);
     }
 
-    private static async Task ServeAsync(Invocation run, HttpAddress address, AdminOptions client, RegistryCall? registry, bool needsToken)
+    private static async Task ServeAsync(Invocation run, HttpAddress address, List<ShownCluster> clusters, bool needsToken)
     {
-        var (console, url) = await OpenAsync(address, client, registry, needsToken, run.Context);
+        var (console, url) = await OpenAsync(address, clusters, needsToken, run.Context);
         await using (console)
         {
             string line = HttpService.IsAt + url;
@@ -146,13 +164,58 @@ internal sealed class ConsoleTool : Tool
                 $"From another machine, use a tunnel: ssh -L {address.Port}:127.0.0.1:{address.Port} HOST. A container needs --network host.");
     }
 
-    private AdminOptions ClientOf(Invocation run, Dictionary<string, string> properties)
+    private Dictionary<string, string> PropertiesOf(Invocation run)
+    {
+        var properties = Connection.PropertiesOf(run.Parsed);
+        if (run.Get(SchemaRegistry) is { } url)
+        {
+            properties[RegistrySettings.UrlKey] = url;
+        }
+
+        if (run.Has(Connection.BootstrapServer) || !properties.ContainsKey(ServersKey))
+        {
+            properties[ServersKey] = Connection.ServersOf(run.Parsed);
+        }
+
+        return properties;
+    }
+
+    private List<(string? Name, Dictionary<string, string> Properties)> NamedClusters(Invocation run)
+    {
+        // Shared flags would send one cluster's credentials to another.
+        if (Connection.All.Append(SchemaRegistry).FirstOrDefault(run.Has) is { } other)
+        {
+            throw new UsageException($"{other.Name} cannot be combined with {Cluster.Name}. Put each cluster's settings into its own file.");
+        }
+
+        List<(string? Name, Dictionary<string, string> Properties)> clusters = [];
+        foreach (string given in run.Parsed.GetValue(Cluster)!)
+        {
+            if (given.Split('=', 2) is not [[_, ..] name, [_, ..] source]
+                || !name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
+                || clusters.Exists(cluster => cluster.Name == name))
+            {
+                throw new UsageException(
+                    $"{Cluster.Name} is '{given}'; write name=host:port or name=file, with a unique name of letters, digits, - and _.");
+            }
+
+            var properties = source.Split(':') is [_, .., var port] && ushort.TryParse(port, out _)
+                ? new Dictionary<string, string> { [ServersKey] = source }
+                : PropertiesText.Load(Cluster.Name, source);
+            if (!properties.ContainsKey(ServersKey))
+            {
+                throw new UsageException($"{source} has no {ServersKey}. Add the brokers of cluster {name} there.");
+            }
+
+            clusters.Add((name, properties));
+        }
+
+        return clusters;
+    }
+
+    private static AdminOptions ClientOf(Invocation run, Dictionary<string, string> properties)
     {
         var own = properties.Where(static pair => !IsOfRegistry(pair.Key) && pair.Key != "bootstrap.controllers").ToDictionary();
-        if (run.Has(Connection.BootstrapServer) || !own.ContainsKey("bootstrap.servers"))
-        {
-            own["bootstrap.servers"] = Connection.ServersOf(run.Parsed);
-        }
 
         // As in a node's console, a page does not wait a minute for a broker.
         own.TryAdd("client.id", "barnabas-console");

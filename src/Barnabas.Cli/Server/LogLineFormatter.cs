@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
@@ -19,7 +20,9 @@ internal sealed class LogLineFormatter(TimeProvider time) : ConsoleFormatter(For
         textWriter.Write($"[{now}] {NameOf(logEntry.LogLevel)} {logEntry.Formatter(logEntry.State, logEntry.Exception)} ({logEntry.Category})\n");
         if (logEntry.Exception is { } exception)
         {
-            textWriter.Write($"{exception}\n");
+            // Its message may quote a client, so no further line may begin like an entry.
+            string lines = PrintableText.Lines(exception.ToString()).ReplaceLineEndings("\n\t");
+            textWriter.Write($"{lines}\n");
         }
     }
 

@@ -20,8 +20,15 @@ internal static class ServerHealthCommand
     {
         try
         {
-            string address = AddressOf(read());
-            await BrokerProbe.RequireAsync(address, TimeProvider.System, cancellation);
+            Dictionary<string, string> properties = read();
+            string address = AddressOf(properties);
+            bool hasTls = HasTls(properties);
+            await BrokerProbe.RequireAsync(address, TimeProvider.System, cancellation, hasTls);
+            if (hasTls)
+            {
+                await BrokerProbe.RequireHangUpAsync(address, TimeProvider.System, cancellation);
+            }
+
             Console.WriteLine($"A broker answers at {address}.");
             return 0;
         }
@@ -33,18 +40,36 @@ internal static class ServerHealthCommand
     }
 
     /// <summary>
-    /// The address of the first client listener, as this machine reaches it. The rest of the configuration does not matter: in a container some of it may be
+    /// The address of the listener to ask, as this machine reaches it. The rest of the configuration does not matter: in a container some of it may be
     /// known to the broker's process alone.
     /// </summary>
     internal static string AddressOf(IReadOnlyDictionary<string, string> properties)
     {
-        string[] controllers = Split(properties.GetValueOrDefault("controller.listener.names"));
-        string listener = Split(properties.GetValueOrDefault("listeners") ?? "PLAINTEXT://:9092").FirstOrDefault(listener => !controllers.Contains(listener.Split("://")[0], StringComparer.OrdinalIgnoreCase))
-            ?? throw new ConfigurationException("listeners has no listener for clients.");
+        string listener = ListenerOf(properties);
         string address = listener[(listener.IndexOf("://", StringComparison.Ordinal) + 3)..];
         string host = address[..Math.Max(0, address.LastIndexOf(':'))];
         return host is "" or "0.0.0.0" or "[::]" ? "localhost" + address[host.Length..] : address;
     }
+
+    internal static bool HasTls(IReadOnlyDictionary<string, string> properties)
+    {
+        string name = NameOf(ListenerOf(properties));
+        string protocol = Split(properties.GetValueOrDefault("listener.security.protocol.map"))
+            .Select(static entry => entry.Split(':', StringSplitOptions.TrimEntries))
+            .FirstOrDefault(entry => entry[0].Equals(name, StringComparison.OrdinalIgnoreCase))?[^1] ?? name;
+        return protocol.ToUpperInvariant() is "SSL" or "SASL_SSL";
+    }
+
+    /// <summary>The first listener for clients. A controller has none, and is asked on its own.</summary>
+    private static string ListenerOf(IReadOnlyDictionary<string, string> properties)
+    {
+        string[] controllers = Split(properties.GetValueOrDefault("controller.listener.names"));
+        return Split(properties.GetValueOrDefault("listeners") ?? "PLAINTEXT://:9092")
+            .MinBy(listener => controllers.Contains(NameOf(listener), StringComparer.OrdinalIgnoreCase))
+            ?? throw new ConfigurationException("listeners is empty.");
+    }
+
+    private static string NameOf(string listener) => listener.Split("://")[0];
 
     private static string[] Split(string? list) => (list ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Barnabas.Metadata.Records;
+using Barnabas.Network.Sasl.Scram;
 using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Tools.Running;
 
@@ -15,7 +16,6 @@ internal static class ScramArgument
 {
     private const int MinIterations = 4096;
     private const int MaxIterations = 16_384;
-    private const int SaltBytes = 26;
 
     private static readonly string[] Known = ["name", "salt", "iterations", "password", "saltedpassword"];
 
@@ -106,7 +106,7 @@ internal static class ScramArgument
     private static byte[] SaltedPassword(Dictionary<string, string> parts, HashAlgorithmName hash, int iterations, out byte[] salt)
     {
         byte[]? given = parts.TryGetValue("salt", out string? saltText) ? Base64(saltText, "salt") : null;
-        salt = given ?? RandomNumberGenerator.GetBytes(SaltBytes);
+        salt = given ?? ScramSalt.New();
         if (parts.TryGetValue("password", out string? password))
         {
             int length = hash == HashAlgorithmName.SHA256 ? SHA256.HashSizeInBytes : SHA512.HashSizeInBytes;

@@ -4,6 +4,7 @@ using System.Text;
 using Barnabas.Cli.Processes;
 using Barnabas.Cli.Server;
 using Barnabas.Raft;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 using Barnabas.ZooKeeper.Configuration;
 using Barnabas.ZooKeeper.Serving;
@@ -37,7 +38,7 @@ internal static class ZooKeeperCommand
         var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         using var input = new StreamReader(Console.OpenStandardInput(), utf8);
         await using StreamWriter output = new(Console.OpenStandardOutput(), utf8) { AutoFlush = true }, error = new(Console.OpenStandardError(), utf8) { AutoFlush = true };
-        var shell = new ZooKeeperShell(input, output, error)
+        var shell = new ZooKeeperShell(input, new PrintableWriter(output), new PrintableWriter(error))
         {
             IsTerminal = !Console.IsInputRedirected && !Console.IsOutputRedirected,
             JavaOptions = Environment.GetEnvironmentVariable("KAFKA_OPTS") ?? "",
@@ -67,6 +68,7 @@ internal static class ZooKeeperCommand
             }
 
             ServiceManager.TellReady(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"));
+            using var trimming = NativeHeap.KeepTrimmed(TimeProvider.System);
             await await Task.WhenAny(signalled.Task, server.Stopped);
             return 0;
         }

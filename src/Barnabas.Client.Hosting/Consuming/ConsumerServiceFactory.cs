@@ -5,6 +5,8 @@ using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Consuming.Handling;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Consuming.Scheduling;
+using Barnabas.Client.Producing;
+using Barnabas.Client.Producing.Transactions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -51,6 +53,11 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         return new ConsumerService(services, $"{name} of {service.Subscription}", abort =>
         {
             ServiceContext context = Prepare(abort);
+            if (service.DeadLetters)
+            {
+                return DeadLetteringLoop(context, handlers);
+            }
+
             var handler = new RecordByRecordHandler<TKey, TValue>(handlers, context);
             return BatchLoop<TKey, TValue>(context, _ => handler, remedy: null, timesBatches: false);
         });
@@ -62,28 +69,56 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
         ServiceTransactions? transactions = service.TransactionalProducer is { } producer ? new(producer(services), context) : null;
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
         var bytes = new PolledBytes();
-        var resets = new ServiceResets([], context);
+        var topics = new FailureTopics(service, context.Group);
+        var resets = new ServiceResets(topics, context);
         var consumer = new KafkaConsumer<TKey, TValue>(context.Consumer with { OnRead = bytes.Keep, ResetPolicy = resets });
         var commits = new ServiceCommits<TKey, TValue>(consumer, transactions, context);
         var dispatcher = new BatchDispatcher<TKey, TValue>(consumer, bytes, commits, transactions, handler, remedy, timesBatches, context);
-        return new(consumer, dispatcher, commits, resets, [], listener, context);
+        return new(consumer, dispatcher, commits, resets, topics, listener, context);
     }
 
     private PollLoop<byte[]?, byte[]?> RecordLoop<TKey, TValue>(ServiceContext context, HandlerTable<TKey, TValue> handlers)
     {
         var topics = new FailureTopics(service, context.Consumer.GroupId!);
-        ConsumerOptions options = context.Consumer;
-        var deserializer = new RecordDeserializer<TKey, TValue>(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options.Time);
+        var deserializer = DeserializerOf<TKey, TValue>(context.Consumer);
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
-        var resets = new ServiceResets(topics.Read, context);
-        // Dead letters need the original bytes, so records are deserialized after the poll.
-        var consumer = new KafkaConsumer<byte[]?, byte[]?>(
-            context.Consumer with { KeyDeserializer = null, ValueDeserializer = null, ResetPolicy = resets });
+        var resets = new ServiceResets(topics, context);
+        var consumer = new KafkaConsumer<byte[]?, byte[]?>(ForBytes(context.Consumer, topics, resets));
         var commits = new ServiceCommits<byte[]?, byte[]?>(consumer, transactions: null, context);
-        var processor = new RecordProcessor<TKey, TValue>(
-            new(handlers, deserializer, context), topics, service.DeadLetters ? new(topics, context) : null, context);
-        return new(consumer, new RecordDispatcher(processor, topics, context), commits, resets, topics.Read, listener, context);
+        FailureWriter? writer = service.DeadLetters ? new(topics, context) { Reader = consumer.Cluster } : null;
+        var attempts = new RecordAttempts<TKey, TValue>(handlers, deserializer, context);
+        var processor = new RecordProcessor<TKey, TValue>(attempts, topics, writer, context);
+        return new(consumer, new RecordDispatcher(processor, topics, context), commits, resets, topics, listener, context);
     }
+
+    private PollLoop<byte[]?, byte[]?> DeadLetteringLoop<TKey, TValue>(ServiceContext context, HandlerTable<TKey, TValue> handlers)
+    {
+        ITransactionalProducer producer = service.TransactionalProducer!(services);
+        ICopyingProducer copier = producer as ICopyingProducer ?? throw new ClientConfigurationException(
+            "DeadLetters needs a KafkaProducer as its TransactionalProducer, and not a wrapper, to write the original bytes.");
+        var topics = new FailureTopics(service, context.Group);
+        var deserializer = DeserializerOf<TKey, TValue>(context.Consumer);
+        IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
+        var bytes = new PolledBytes();
+        var resets = new ServiceResets(topics, context);
+        var consumer = new KafkaConsumer<byte[]?, byte[]?>(ForBytes(context.Consumer, topics, resets) with { OnRead = bytes.Keep });
+        var transactions = new ServiceTransactions(producer, context);
+        var commits = new ServiceCommits<byte[]?, byte[]?>(consumer, transactions, context);
+        var writer = new FailureWriter(topics, context) { Reader = consumer.Cluster };
+        var handler = new DeadLetteringHandler<TKey, TValue>(handlers, deserializer, topics, writer, copier, context);
+        var dispatcher = new BatchDispatcher<byte[]?, byte[]?>(consumer, bytes, commits, transactions, _ => handler, null, timesBatches: false, context)
+        {
+            DeadLetters = handler,
+        };
+        return new(consumer, dispatcher, commits, resets, topics, listener, context);
+    }
+
+    private static RecordDeserializer<TKey, TValue> DeserializerOf<TKey, TValue>(ConsumerOptions options) =>
+        new(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options.Time);
+
+    /// <summary>Dead letters need the original bytes, so records are deserialized after the poll.</summary>
+    private static ConsumerOptions ForBytes(ConsumerOptions options, FailureTopics topics, ServiceResets resets) =>
+        options with { KeyDeserializer = null, ValueDeserializer = null, ResetPolicy = resets, TopicFilter = topics.IsSubscribed };
 
     private ConsumerOptions Resolve()
     {

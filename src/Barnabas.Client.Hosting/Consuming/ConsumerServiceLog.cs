@@ -13,6 +13,9 @@ internal static partial class ConsumerServiceLog
     [LoggerMessage(3, LogLevel.Warning, "These offsets were not committed: {Offsets}. The records before them may be delivered again.")]
     public static partial void CommitFailed(ILogger logger, Exception failure, string offsets);
 
+    [LoggerMessage(40, LogLevel.Warning, "The brokers' offset.metadata.max.bytes is too low, so barnabas why does not show this service's skips.")]
+    public static partial void NotesRefused(ILogger logger);
+
     [LoggerMessage(4, LogLevel.Information, "The consumer of {Topics} is stopping.")]
     public static partial void Stopping(ILogger logger, string topics);
 

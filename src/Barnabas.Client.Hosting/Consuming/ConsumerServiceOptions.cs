@@ -69,7 +69,8 @@ public sealed record ConsumerServiceOptions
     /// <summary>
     /// How long one call of a handler may take, for a record or for a batch; no limit by default. Then its token is cancelled,
     /// and the call fails with a <see cref="TimeoutException"/>, even if the handler returns normally. To keep the order, the
-    /// service waits for a handler that ignores its token, and is degraded meanwhile.
+    /// service waits for a handler that ignores its token, and is degraded meanwhile. Without a limit, it is degraded once a
+    /// record has taken 10 seconds, or a batch 20.
     /// </summary>
     public TimeSpan HandlerTimeout { get; init; } = Timeout.InfiniteTimeSpan;
 

@@ -49,18 +49,14 @@ internal static class ConsumerServiceRules
             service.RetryTopicDelays.Count > 0 && !service.DeadLetters,
             "RetryTopicDelays needs DeadLetters = true, for the records that fail in the last retry topic.");
         Refuse(
-            service.DeadLetters && service.Pattern is not null,
-            "DeadLetters needs Topics instead of a Pattern, because the service creates and reads further topics for each of them.");
-        Refuse(
             isTransactional && service.Concurrency > 1,
             "Concurrency cannot be combined with a TransactionalProducer, because a producer has one transaction at a time. "
             + "Add the service several times instead, each with a producer of its own.");
         Refuse(
-            isTransactional && service.DeadLetters,
-            "DeadLetters cannot be combined with a TransactionalProducer, because dead letters are written outside its transactions. "
-            + "Catch the failure in the handler, and send the record with the transactional producer.");
+            isTransactional && service.RetryTopicDelays.Count > 0,
+            "RetryTopicDelays cannot be combined with a TransactionalProducer. Use Retries and DeadLetters.");
         Refuse(
-            !isTransactional && !consumer.Interceptors.IsDefaultOrEmpty,
+            (!isTransactional || service.DeadLetters) && !consumer.Interceptors.IsDefaultOrEmpty,
             "Interceptors need a handler of batches. For handlers of single records the consumer reads bytes, which are deserialized after the poll.");
     }
 

@@ -11,8 +11,15 @@ public sealed record QueueServiceOptions
     /// <summary>Names the service in the log and in health checks.</summary>
     public string? Name { get; init; }
 
-    /// <summary>How many records are handled at a time. The service acquires no more records than it has free handlers.</summary>
+    /// <summary>How many records are handled at a time. The service acquires no more records than it has free handlers, plus <see cref="Prefetch"/>.</summary>
     public int Concurrency { get; init; } = 1;
+
+    /// <summary>
+    /// How many more records a fetch acquires, within <c>max.poll.records</c>. Apache Kafka sends a whole batch with
+    /// each fetch, so this saves bandwidth there. Other instances cannot take these records, and a stop or a crash
+    /// costs each of them a delivery.
+    /// </summary>
+    public int Prefetch { get; init; }
 
     /// <summary>
     /// How long a handler may take. Then its token is cancelled, and the record fails with a <see cref="TimeoutException"/>, whatever the handler does next.
@@ -43,7 +50,8 @@ public sealed record QueueServiceOptions
 
     /// <summary>
     /// The delivery whose failure moves a record to the <see cref="DeadLetters"/>. Keep it below the group's <c>share.delivery.count.limit</c>, 5 by default,
-    /// so that the record comes back if the service stops before its dead letter is written. If that limit is lower when the service starts, it applies.
+    /// because a record that has crashed the service is moved at its next delivery, without running the handler.
+    /// If that limit is lower when the service starts, it applies.
     /// </summary>
     public int DeadLetterAfter { get; init; } = 4;
 }

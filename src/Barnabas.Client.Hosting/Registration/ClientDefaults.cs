@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Barnabas.Client.Hosting.Registration;
 
 /// <summary>Creates client options from what the application already has: its configuration, logging and time provider. Stateless.</summary>
-internal static partial class ClientDefaults
+internal static class ClientDefaults
 {
     public static ProducerOptions Producer(IServiceProvider services, IConfiguration? section, object? serviceKey = null) =>
         WithTime(ProducerOptions.FromProperties(Properties(ClientKind.Producer, services, section, serviceKey), Logging(services)), services);
@@ -70,13 +70,9 @@ internal static partial class ClientDefaults
         Func<TimerCallback, object?, TimeSpan, TimeSpan, ITimer> createTimer = time.CreateTimer;
         if (time != TimeProvider.System && createTimer.Method.DeclaringType != typeof(TimeProvider))
         {
-            ClockHasOwnTimers(options.Logging.CreateLogger(typeof(ClientDefaults)), time.GetType().Name);
+            time = new UnstoppableTime(time, TimeProvider.System);
         }
 
         return (TOptions)((ClientOptions)options with { Time = time });
     }
-
-    [LoggerMessage(1, LogLevel.Warning, "Kafka clients take their timers from the application's {Clock}, unless their options set "
-        + "Time = TimeProvider.System. While that clock stands still, sends and polls neither finish nor time out.")]
-    private static partial void ClockHasOwnTimers(ILogger logger, string clock);
 }

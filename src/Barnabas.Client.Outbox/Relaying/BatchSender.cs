@@ -2,8 +2,6 @@ using System.Runtime.ExceptionServices;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Outbox.Tables;
-using Barnabas.Client.Producing;
-using Barnabas.Client.Producing.Partitioning;
 using Barnabas.Protocol.Errors;
 using Record = Barnabas.Client.Records.ProducerRecord<byte[]?, byte[]?>;
 
@@ -11,40 +9,58 @@ namespace Barnabas.Client.Outbox.Relaying;
 
 /// <summary>
 /// Sends rows in a new transaction, and finds out which of them keep it from committing. It does not wait for a partition
-/// without a leader, because an open transaction holds up the <c>read_committed</c> consumers of all its topics.
+/// that takes no writes, because an open transaction holds up the <c>read_committed</c> consumers of all its topics.
 /// </summary>
-internal sealed class BatchSender(KafkaProducer<byte[]?, byte[]?> producer, TimeProvider time)
+internal sealed class BatchSender(RelayProducer producer, PartitionWatch watch, TimeProvider time)
 {
-    /// <summary>How often the leaders are checked while sends wait.</summary>
+    /// <summary>How often the partitions are checked while sends wait.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
+
+    /// <summary>After this many checks, a write counts as stalled.</summary>
+    private const int MaxQuietChecks = 3;
+
+    /// <summary>
+    /// The topics of the transactions that the brokers may not have ended yet, each with the partitions that were left out.
+    /// </summary>
+    private readonly Dictionary<string, HashSet<TopicPartition>> _joined = [];
+
+    private ClusterClient Cluster => producer.Current.Cluster;
 
     /// <summary>Returns null if the transaction is ready to commit. After any other result, no transaction is open.</summary>
     /// <exception cref="KafkaException">The failure concerns the whole relay.</exception>
-    public async Task<BatchFailure?> SendAsync(List<OutboxRow> batch, CancellationToken cancellation)
+    public async Task<BatchFailure?> SendAsync(List<OutboxRow> batch, ClusterView view, CancellationToken cancellation)
     {
-        ClusterView view = producer.Cluster.View;
         List<Record> records = [];
         if (Prepare(batch, view, records) is { } unsendable)
         {
             return unsendable;
         }
 
-        producer.BeginTransaction();
+        string[] topics = [.. batch.Select(static row => row.Topic).Distinct()];
+        Join(topics, view);
+        producer.Current.BeginTransaction();
         List<Task<Exception?>> sends = records.ConvertAll(record => OutcomeAsync(record, cancellation));
-        Task all = Task.WhenAll([.. sends, producer.FlushAsync(cancellation)]);
-        BatchFailure? failure = await WatchLeadersAsync(all, batch, view).ConfigureAwait(false);
-        if (failure is null)
+        Task all = Task.WhenAll([.. sends, producer.Current.FlushAsync(cancellation)]);
+        if (await WatchAsync(all, topics, view).ConfigureAwait(false) is { } outage)
         {
-            await all.ConfigureAwait(false);
-            failure = FindSuspects(batch, await Task.WhenAll(sends).ConfigureAwait(false));
+            // The abort comes first, because it frees the readers of the other partitions.
+            Task aborting = producer.Current.AbortTransactionAsync(cancellation);
+            await LeaveAsync(aborting, outage, cancellation).ConfigureAwait(false);
+            return new BatchFailure(outage, []);
         }
 
-        if (failure is not null)
+        await all.ConfigureAwait(false);
+        if (FindSuspects(batch, await Task.WhenAll(sends).ConfigureAwait(false)) is { } failure)
         {
-            await producer.AbortTransactionAsync(cancellation).ConfigureAwait(false);
+            Task aborting = producer.Current.AbortTransactionAsync(cancellation);
+            await LeaveAsync(aborting, await WatchAsync(aborting, [], view).ConfigureAwait(false), cancellation).ConfigureAwait(false);
+            return failure;
         }
 
-        return failure;
+        // A transaction takes records only after all earlier ones have ended.
+        _joined.Clear();
+        Join(topics, view);
+        return null;
     }
 
     private static bool LacksPartition(OutboxRow row, ClusterView view) =>
@@ -53,20 +69,9 @@ internal sealed class BatchSender(KafkaProducer<byte[]?, byte[]?> producer, Time
     private static KafkaException NoPartition(OutboxRow row) =>
         new(ErrorCode.InvalidPartitions, $"{row.Topic} has no partition {row.Partition}.");
 
-    private static KafkaException NoLeader(TopicPartition partition) => new(ErrorCode.LeaderNotAvailable, $"{partition} has no leader.");
-
-    private static int[] OnlinePartitions(TopicView topic) =>
-        [.. Enumerable.Range(0, topic.Partitions.Length).Where(partition => topic.Partitions[partition].LeaderId >= 0)];
-
-    private static IEnumerable<TopicView> TopicsOf(List<OutboxRow> batch, ClusterView view) =>
-        batch.Select(static row => row.Topic).Distinct().Select(name => view.FindTopic(name)).OfType<TopicView>();
-
     /// <summary>Fills <paramref name="records"/>, unless a row is known to fail without being sent.</summary>
-    private BatchFailure? Prepare(List<OutboxRow> batch, ClusterView view, List<Record> records)
+    private static BatchFailure? Prepare(List<OutboxRow> batch, ClusterView view, List<Record> records)
     {
-        Dictionary<string, int[]> partlyOffline = TopicsOf(batch, view)
-            .Where(static topic => topic.Partitions.Any(static partition => partition.LeaderId < 0))
-            .ToDictionary(static topic => topic.Name, OnlinePartitions);
         foreach (OutboxRow row in batch)
         {
             // Sent alone, the row waits for newer metadata, which may have its partition.
@@ -75,20 +80,9 @@ internal sealed class BatchSender(KafkaProducer<byte[]?, byte[]?> producer, Time
                 return new(NoPartition(row), [row]);
             }
 
-            int? partition = row.Partition;
-            if (partlyOffline.TryGetValue(row.Topic, out int[]? online))
-            {
-                partition ??= ChoosePartition(row, view, online);
-                var target = new TopicPartition(row.Topic, partition.Value);
-                if (view.FindPartition(target) is { LeaderId: < 0 })
-                {
-                    return new(NoLeader(target), [row]);
-                }
-            }
-
             try
             {
-                records.Add(row.ToRecord(partition));
+                records.Add(row.ToRecord());
             }
             catch (KafkaException damaged)
             {
@@ -99,31 +93,37 @@ internal sealed class BatchSender(KafkaProducer<byte[]?, byte[]?> producer, Time
         return null;
     }
 
-    private int ChoosePartition(OutboxRow row, ClusterView view, int[] online)
+    private void Join(string[] topics, ClusterView view)
     {
-        int chosen = producer.Partitioner.Partition(new PartitionerInput
+        foreach (string topic in topics)
         {
-            Topic = view.FindTopic(row.Topic)!,
-            Cluster = view,
-            HasKey = row.Key is not null,
-            Key = row.Key,
-            HasValue = row.Value is not null,
-            Value = row.Value,
-        });
-        if (chosen != IPartitioner.Any)
+            HashSet<TopicPartition> leftOut = [.. watch.Unwritable([topic], view)];
+            if (!_joined.TryAdd(topic, leftOut))
+            {
+                _joined[topic].IntersectWith(leftOut);
+            }
+        }
+    }
+
+    /// <summary>Waits for an abort, unless a partition has failed and the relay can go on with another producer.</summary>
+    private async Task LeaveAsync(Task aborting, KafkaException? outage, CancellationToken cancellation)
+    {
+        if (outage is { Code: ErrorCode.LeaderNotAvailable } && await producer.TryReplaceAsync(cancellation).ConfigureAwait(false))
         {
-            return chosen;
+            // The brokers abort the old transaction at its timeout, if they have not yet.
+            _joined.Clear();
+            await aborting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return;
         }
 
-        // The producer would keep to its sticky partition, even if that is the one without a leader.
-        return online.Length == 0 ? 0 : online[Math.Abs(row.Id % online.Length)];
+        await aborting.ConfigureAwait(false);
     }
 
     private async Task<Exception?> OutcomeAsync(Record record, CancellationToken cancellation)
     {
         try
         {
-            await producer.SendAsync(record, cancellation).ConfigureAwait(false);
+            await producer.Current.SendAsync(record, cancellation).ConfigureAwait(false);
             return null;
         }
         catch (Exception failure)
@@ -132,37 +132,38 @@ internal sealed class BatchSender(KafkaProducer<byte[]?, byte[]?> producer, Time
         }
     }
 
-    /// <summary>Waits for the sends, or until one of their topics has lost a leader. Sends that are only slow are left to finish.</summary>
-    private async Task<BatchFailure?> WatchLeadersAsync(Task sends, List<OutboxRow> batch, ClusterView before)
+    /// <summary>Waits for a call, or until a partition has failed or a topic is deleted. A call that is only slow is left to finish.</summary>
+    private async Task<KafkaException?> WatchAsync(Task call, string[] topics, ClusterView before)
     {
-        while (true)
+        for (int checks = 1; ; checks++)
         {
-            await sends.WaitAsync(CheckInterval, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (sends.IsCompleted)
+            await call.WaitAsync(CheckInterval, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (call.IsCompleted)
             {
                 return null;
             }
 
-            ClusterView now = producer.Cluster.View;
-            foreach (TopicView topic in TopicsOf(batch, before))
+            Cluster.AddTopics(_joined.Keys);
+            await watch.LearnAsync(Cluster, _joined.Keys, isStalled: checks >= MaxQuietChecks).ConfigureAwait(false);
+            ClusterView view = Cluster.View;
+            if (watch.Unwritable(_joined.Keys, view).Where(one => !_joined[one.Topic].Contains(one)).ToArray() is [var failed, ..])
             {
-                foreach (int partition in OnlinePartitions(topic))
-                {
-                    if (now.FindTopic(topic.Name) is { } current && current.Find(partition) is not { LeaderId: >= 0 })
-                    {
-                        return new(NoLeader(new TopicPartition(topic.Name, partition)), []);
-                    }
-                }
+                return new KafkaException(ErrorCode.LeaderNotAvailable, watch.ErrorOf(failed, view));
             }
 
-            producer.Cluster.RequestUpdate();
+            if (Array.Find(topics, topic => view.FindTopic(topic)?.Partitions.Length < before.FindTopic(topic)?.Partitions.Length) is { } deleted)
+            {
+                return new KafkaException(ErrorCode.UnknownTopicOrPartition, $"{deleted} was deleted.");
+            }
+
+            Cluster.RequestUpdate();
         }
     }
 
     /// <summary>A refusal also fails other records of its transaction, earlier ones included, so every outcome counts.</summary>
     private BatchFailure? FindSuspects(List<OutboxRow> batch, Exception?[] outcomes)
     {
-        if (outcomes is [KafkaTimeoutException] && LacksPartition(batch[0], producer.Cluster.View))
+        if (outcomes is [KafkaTimeoutException] && LacksPartition(batch[0], Cluster.View))
         {
             return new(NoPartition(batch[0]), batch);
         }
@@ -184,7 +185,11 @@ internal sealed class BatchSender(KafkaProducer<byte[]?, byte[]?> producer, Time
 
         if (refused.Count > 0)
         {
-            return new(refused[0].Error, refused.ConvertAll(static send => send.Row));
+            bool isAlone = refused is [{ Error: not TransactionException }];
+            return new(refused[0].Error, refused.ConvertAll(static send => send.Row))
+            {
+                Refused = refused.FindAll(send => (isAlone || send.Error.NamesRecord) && BatchFailure.IsAboutRecord(send.Error.Code)),
+            };
         }
 
         if (Array.Find(outcomes, static outcome => outcome is not null) is { } failure)

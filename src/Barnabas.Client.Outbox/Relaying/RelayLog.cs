@@ -28,4 +28,14 @@ internal static partial class RelayLog
 
     [LoggerMessage(8, LogLevel.Warning, "The transaction of {Count} records was aborted, and they stay in the outbox: {Reason}")]
     public static partial void Aborted(ILogger logger, int count, string reason);
+
+    [LoggerMessage(9, LogLevel.Error, "The records for {Partition} wait in the outbox until it takes writes: {Reason}")]
+    public static partial void PartitionHeld(ILogger logger, TopicPartition partition, string reason);
+
+    [LoggerMessage(10, LogLevel.Warning, "A transaction waits for a partition that has failed, so the relay goes on with transactional.id {Id}.")]
+    public static partial void IdReplaced(ILogger logger, string id);
+
+    [LoggerMessage(11, LogLevel.Error, "A transaction waits for a partition that has failed, and all records may have to wait with it, "
+        + "because the relay cannot use transactional.id {Id}: {Reason} With ACLs, grant Write on the original id as a prefix.")]
+    public static partial void IdRefused(ILogger logger, string id, string reason);
 }

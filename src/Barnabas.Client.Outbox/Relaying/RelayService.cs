@@ -16,6 +16,9 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
     /// <summary>The default of <c>max.block.ms</c> is at most this, because other topics wait that long when a topic turns out to be missing.</summary>
     private const long MaxBlockMs = 10_000;
 
+    /// <summary>The same for <c>metadata.max.age.ms</c>, so that a partition that has failed rarely joins a transaction.</summary>
+    private const int MaxMetadataAgeMs = 5_000;
+
     private readonly CancellationTokenSource _abort = new();
     private readonly RelayMetrics _metrics = new(database.Name);
     private readonly string _holder = $"{Environment.MachineName} {Environment.ProcessId} {Guid.CreateVersion7():N}";
@@ -34,6 +37,7 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
         // Mistakes in the code or the configuration keep the host from starting.
         await database.RunAsync(static context => Task.FromResult(RecordTable.Of(context))).ConfigureAwait(false);
         _producer = _producer with { MaxBlockMs = Math.Min(_producer.MaxBlockMs, MaxBlockMs), TransactionalId = null };
+        _producer = _producer with { MetadataMaxAgeMs = Math.Min(_producer.MetadataMaxAgeMs, MaxMetadataAgeMs) };
         _producer = options.Producer?.Invoke(_producer) ?? _producer;
         _producer = _producer with { KeySerializer = null, ValueSerializer = null, Acks = Acks.All, EnableIdempotence = true };
         await new KafkaProducer<byte[]?, byte[]?>(_producer).CloseAsync(TimeSpan.FromMilliseconds(MaxBlockMs)).ConfigureAwait(false);
@@ -104,7 +108,7 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
     private async Task RelayAsync(Lease lease, CancellationToken stopping)
     {
         RelayLog.Active(logger, lease.TransactionalId);
-        if (_producer.TransactionalId is { } configured && configured != lease.TransactionalId)
+        if (_producer.TransactionalId is { } configured && configured != RelayProducer.OriginalOf(lease.TransactionalId))
         {
             RelayLog.TransactionalIdIgnored(logger, configured, lease.TransactionalId);
         }

@@ -1,3 +1,4 @@
+using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Outbox.Tables;
@@ -8,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Outbox.Relaying;
 
 /// <summary>
-/// Relays with one producer, for one tenure of the lease: reads a batch, commits it as a Kafka transaction, and deletes it. Rows are read only after the
+/// Relays for one tenure of the lease: reads a batch, commits it as a Kafka transaction, and deletes it. Rows are read only after the
 /// producer has fenced all others, and its commit fails if it has been fenced since. So no relay can commit rows that it read before another one's commit,
 /// however long it was paused. Used by one loop; <see cref="HasStarted"/> and <see cref="Problem"/> may be read from any thread.
 /// </summary>
@@ -21,11 +22,13 @@ internal sealed class RelayTerm(
     RelayMetrics metrics,
     ILogger logger)
 {
-    private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(producerOptions);
+    private readonly RelayProducer _producer = new(database, holder, producerOptions, logger);
+    private readonly PartitionWatch _watch = new(producerOptions.Time);
+    private readonly OrderedReader _reader = new();
     private readonly TimeProvider _time = producerOptions.Time;
     private readonly TimeSpan _deliveryTimeout = TimeSpan.FromMilliseconds(producerOptions.DeliveryTimeoutMs);
 
-    /// <summary>The topics that are missing, forbidden or offline, each with a task that completes when it is worth trying again.</summary>
+    /// <summary>The topics that are missing or forbidden, each with a task that completes when it is worth trying again.</summary>
     private readonly Dictionary<string, (string Reason, Task<bool> Retry)> _suspended = [];
     private readonly BatchParts _parts = new();
     private readonly Waits _waits = new(producerOptions.Time);
@@ -39,6 +42,10 @@ internal sealed class RelayTerm(
 
     public string? Problem => _waits.Overdue is { } wait ? $"The relay {wait.Description}. {_problem}".TrimEnd() : _problem;
 
+    private HeldPartitions Held => field ??= new(database, holder, _producer, _watch, _time, logger);
+
+    private BatchSender Sender => field ??= new(_producer, _watch, _time);
+
     /// <param name="stopping">Ends the term after the current batch.</param>
     /// <param name="cancellation">Ends it at once.</param>
     public async Task RunAsync(CancellationToken stopping, CancellationToken cancellation)
@@ -46,7 +53,7 @@ internal sealed class RelayTerm(
         using var idle = CancellationTokenSource.CreateLinkedTokenSource(stopping, cancellation);
         try
         {
-            await _producer.InitTransactionsAsync(idle.Token).ConfigureAwait(false);
+            await _producer.Current.InitTransactionsAsync(idle.Token).ConfigureAwait(false);
 
             // If this instance was paused after it took the lease, it has just fenced its successor, which will start over.
             if (!await database.RunAsync(context => LeaseTable.RenewAsync(context, holder, cancellation)).ConfigureAwait(false))
@@ -64,7 +71,8 @@ internal sealed class RelayTerm(
                     await RelayAsync(batch, cancellation).ConfigureAwait(false);
                 }
 
-                _problem = _suspended.Count == 0 ? null : string.Join(' ', _suspended.Values.Select(static topic => topic.Reason));
+                string[] reasons = [.. _suspended.Values.Select(static topic => topic.Reason), .. Held.Reasons];
+                _problem = reasons.Length == 0 ? null : string.Join(' ', reasons);
                 _hasStarted = true;
                 if (batch.Count == 0)
                 {
@@ -75,7 +83,7 @@ internal sealed class RelayTerm(
         finally
         {
             // An open transaction is aborted here if the brokers respond, and otherwise by the next relay's start.
-            await _producer.CloseAsync(options.RetryDelay).ConfigureAwait(false);
+            await _producer.Current.CloseAsync(options.RetryDelay).ConfigureAwait(false);
         }
     }
 
@@ -92,10 +100,11 @@ internal sealed class RelayTerm(
             throw new KafkaTimeoutException($"No record has been relayed within delivery.timeout.ms. {_problem}");
         }
 
+        await Held.ReleaseAsync(cancellation).ConfigureAwait(false);
         foreach (var (topic, (reason, retry)) in _suspended.Where(static topic => topic.Value.Retry.IsCompleted).ToArray())
         {
             // A suspended topic is tried with one record, so that a failure aborts no records of other topics.
-            List<OutboxRow> first = await database.RunAsync(context => RecordTable.ReadFirstAsync(context, topic, cancellation)).ConfigureAwait(false);
+            List<OutboxRow> first = await ReadAsync(new RowFilter([], topic), 1, cancellation).ConfigureAwait(false);
             if (first.Count == 0)
             {
                 _suspended.Remove(topic);
@@ -110,9 +119,11 @@ internal sealed class RelayTerm(
             }
         }
 
-        return await database.RunAsync(context => RecordTable.ReadAsync(context, options.MaxBatchRecords, [.. _suspended.Keys], cancellation))
-            .ConfigureAwait(false);
+        return await ReadAsync(new RowFilter([.. _suspended.Keys]), options.MaxBatchRecords, cancellation).ConfigureAwait(false);
     }
+
+    private Task<List<OutboxRow>> ReadAsync(RowFilter filter, int count, CancellationToken cancellation) =>
+        database.RunAsync(context => _reader.ReadAsync(context, filter, count, cancellation));
 
     private async Task RelayAsync(List<OutboxRow> batch, CancellationToken cancellation)
     {
@@ -121,11 +132,30 @@ internal sealed class RelayTerm(
             return;
         }
 
-        switch (await SendAsync(batch, cancellation).ConfigureAwait(false))
+        ClusterClient cluster = _producer.Current.Cluster;
+        await _watch.LearnAsync(cluster, batch.Select(static row => row.Topic).Distinct(), isStalled: false).ConfigureAwait(false);
+        ClusterView view = cluster.View;
+        batch = await Held.HoldAsync(batch, view, cancellation).ConfigureAwait(false);
+        if (batch.Count == 0)
+        {
+            return;
+        }
+
+        if (_parts.RefusalOf(batch) is { } refusal)
+        {
+            await SetAsideAsync(batch[0], refusal, cancellation).ConfigureAwait(false);
+            return;
+        }
+
+        switch (await SendAsync(batch, view, cancellation).ConfigureAwait(false))
         {
             case { Suspects.Count: 0 } failure:
                 RelayLog.Aborted(logger, batch.Count, failure.Error.Message);
-                _parts.PutBack(batch);
+                // Read again, because the partitions that were chosen for the rows may be gone.
+                _parts.Remove(static _ => true);
+                return;
+            case { Refused.Count: > 0 } failure:
+                _parts.Separate(batch, failure.Refused);
                 return;
             case { } failure when batch.Count > 1:
                 _parts.Split(batch, failure.Suspects);
@@ -140,6 +170,7 @@ internal sealed class RelayTerm(
         await DeleteAsync([.. batch.Select(static row => row.Id)], cancellation).ConfigureAwait(false);
         _progressAt = _time.GetTimestamp();
         _suspended.Remove(batch[0].Topic);
+        _reader.OnDone(batch);
     }
 
     /// <summary>Finds missing topics before a transaction begins, so that they abort no other records.</summary>
@@ -149,7 +180,7 @@ internal sealed class RelayTerm(
         {
             try
             {
-                await _producer.PartitionsForAsync(row.Topic, cancellation).ConfigureAwait(false);
+                await _producer.Current.PartitionsForAsync(row.Topic, cancellation).ConfigureAwait(false);
             }
             catch (KafkaException failure)
                 when (failure is KafkaTimeoutException || failure.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.InvalidTopicException)
@@ -163,10 +194,10 @@ internal sealed class RelayTerm(
         return true;
     }
 
-    private async Task<BatchFailure?> SendAsync(List<OutboxRow> batch, CancellationToken cancellation)
+    private async Task<BatchFailure?> SendAsync(List<OutboxRow> batch, ClusterView view, CancellationToken cancellation)
     {
         using Waits.Call sending = _waits.Begin($"write to {string.Join(", ", batch.Select(static row => row.Topic).Distinct())}");
-        return await new BatchSender(_producer, _time).SendAsync(batch, cancellation).ConfigureAwait(false);
+        return await Sender.SendAsync(batch, view, cancellation).ConfigureAwait(false);
     }
 
     private async Task CommitAsync(CancellationToken cancellation)
@@ -177,7 +208,7 @@ internal sealed class RelayTerm(
         {
             try
             {
-                await _producer.CommitTransactionAsync(cancellation).ConfigureAwait(false);
+                await _producer.Current.CommitTransactionAsync(cancellation).ConfigureAwait(false);
                 return;
             }
             catch (KafkaTimeoutException late) when (_time.GetElapsedTime(started) < _deliveryTimeout)
@@ -228,6 +259,11 @@ internal sealed class RelayTerm(
             return;
         }
 
+        if (row.KeyHash == RecordTable.Unordered)
+        {
+            _reader.OnDone([row]);
+        }
+
         _parts.Remove(later => later.Id == row.Id || (later.KeyHash == row.KeyHash && row.KeyHash != RecordTable.Unordered));
         if (await database.RunAsync(context => RecordTable.RefuseAsync(context, row.Id, failure.Code, failure.Message, holder, cancellation))
             .ConfigureAwait(false) > 0)
@@ -245,8 +281,8 @@ internal sealed class RelayTerm(
         try
         {
             await Task.Delay(options.RetryDelay, _time, cancellation).ConfigureAwait(false);
-            await _producer.Cluster.RefreshAsync(cancellation).ConfigureAwait(false);
-            await _producer.PartitionsForAsync(topic, cancellation).ConfigureAwait(false);
+            await _producer.Current.Cluster.RefreshAsync(cancellation).ConfigureAwait(false);
+            await _producer.Current.PartitionsForAsync(topic, cancellation).ConfigureAwait(false);
             return true;
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException or ObjectDisposedException)

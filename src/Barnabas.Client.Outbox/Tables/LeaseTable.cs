@@ -54,6 +54,13 @@ internal static class LeaseTable
     public static Task<bool> ReleaseAsync(DbContext context, string holder, CancellationToken cancellation) =>
         UpdateAsync(HeldBy(context, holder), null, cancellation);
 
+    /// <summary>Returns false if the lease is lost. The heartbeat changes too, so that nobody takes over with the old id.</summary>
+    public static async Task<bool> ChangeIdAsync(DbContext context, string holder, string transactionalId, CancellationToken cancellation) =>
+        await HeldBy(context, holder).ExecuteUpdateAsync(
+            set => set.SetProperty(row => EF.Property<string>(row, TransactionalId), transactionalId)
+                .SetProperty(row => EF.Property<long>(row, Heartbeat), row => EF.Property<long>(row, Heartbeat) + 1),
+            cancellation).ConfigureAwait(false) > 0;
+
     public static IQueryable<Row> HeldBy(DbContext context, string holder) => context.Set<Row>(Name).Where(row => EF.Property<string>(row, Holder) == holder);
 
     private static Task<Lease?> ReadAsync(DbContext context, CancellationToken cancellation) => context.Set<Row>(Name)

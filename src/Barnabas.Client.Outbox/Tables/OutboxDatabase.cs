@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -10,6 +11,8 @@ internal sealed class OutboxDatabase(IServiceScopeFactory scopes, Type contextTy
 
     public async Task<T> RunAsync<T>(Func<DbContext, Task<T>> operation)
     {
+        // Drivers begin a trace for each statement that has no parent. Under one that is not sampled, polls leave no traces.
+        using Activity? unsampled = Activity.Current is null ? new Activity("kafka_outbox").Start() : null;
         AsyncServiceScope scope = scopes.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {

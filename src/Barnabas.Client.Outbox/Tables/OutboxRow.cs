@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Text;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Records;
@@ -9,6 +10,18 @@ namespace Barnabas.Client.Outbox.Tables;
 internal sealed record OutboxRow(
     long Id, string Topic, int? Partition, long Timestamp, byte[]? Key, byte[]? Value, byte[] Headers, long KeyHash, long AddedAt)
 {
+    public SavePlace Place { get; } = PlaceOf(Id, Headers);
+
+    /// <summary>How <see cref="Encode"/> begins the header <c>outbox.id</c>, whose value has 36 bytes.</summary>
+    private static ReadOnlySpan<byte> IdPrefix => "\toutbox.id$\0\0\0"u8;
+
+    /// <summary>A row without a readable <c>outbox.id</c> is a save of its own.</summary>
+    public static SavePlace PlaceOf(long id, ReadOnlySpan<byte> headers) =>
+        headers.LastIndexOf(IdPrefix) is >= 0 and var at && Utf8Parser.TryParse(headers[(at + IdPrefix.Length)..], out Guid guid, out _)
+            && guid.Version == 7
+            ? SavePlace.Of(guid)
+            : new SavePlace(~id, 0);
+
     public static byte[] Encode(Headers? headers)
     {
         using var bytes = new MemoryStream();
@@ -24,7 +37,7 @@ internal sealed record OutboxRow(
     }
 
     /// <exception cref="KafkaException">The headers are damaged.</exception>
-    public ProducerRecord<byte[]?, byte[]?> ToRecord(int? partition)
+    public ProducerRecord<byte[]?, byte[]?> ToRecord()
     {
         using var reader = new BinaryReader(new MemoryStream(Headers), Encoding.UTF8);
         var headers = new Headers();
@@ -47,6 +60,6 @@ internal sealed record OutboxRow(
             throw new KafkaException(ErrorCode.InvalidRecord, "The column record_headers is damaged.", e);
         }
 
-        return new(Topic, partition, Timestamp, Key, Value, headers);
+        return new(Topic, Partition, Timestamp, Key, Value, headers);
     }
 }

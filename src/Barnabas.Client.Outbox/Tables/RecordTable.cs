@@ -24,6 +24,9 @@ internal static class RecordTable
     /// <summary>The <see cref="KeyHash"/> of records with neither key nor partition, which have no order to keep.</summary>
     public const long Unordered = 0;
 
+    /// <summary>The <see cref="Code"/> of rows that wait for their partition. The relay sets and clears it.</summary>
+    private const int Held = (int)ErrorCode.LeaderNotAvailable;
+
     private const long MaxBatchBytes = 4 << 20;
 
     public static void Map(ModelBuilder model) => model.SharedTypeEntity<Row>(Name, static table =>
@@ -79,14 +82,41 @@ internal static class RecordTable
         }
     }
 
-    /// <summary>Reads the next records in order, leaving out refused ones, their keys, and <paramref name="exceptTopics"/>.</summary>
-    public static Task<List<OutboxRow>> ReadAsync(DbContext context, int count, string[] exceptTopics, CancellationToken cancellation) => ReadAsync(
-        exceptTopics.Length == 0 ? Sendable(context) : Sendable(context).Where(row => !Enumerable.Contains(exceptTopics, EF.Property<string>(row, Topic))),
-        count,
-        cancellation);
+    /// <summary>Reads the next records by id, leaving out held and refused ones, and the keys of the latter.</summary>
+    public static async Task<List<OutboxRow>> ReadAsync(DbContext context, RowFilter filter, int count, CancellationToken cancellation)
+    {
+        // The lower bound excludes nothing, but a closed range keeps a database without statistics from scanning the table.
+        IQueryable<Row> rows = Sendable(context, filter);
+        return await LastOfBatchAsync(rows, count, cancellation).ConfigureAwait(false) is { } last
+            ? await LoadAsync(First(rows.Where(row => EF.Property<long>(row, Id) > long.MinValue && EF.Property<long>(row, Id) <= last), count), cancellation)
+                .ConfigureAwait(false)
+            : [];
+    }
 
-    public static Task<List<OutboxRow>> ReadFirstAsync(DbContext context, string topic, CancellationToken cancellation) =>
-        ReadAsync(Sendable(context).Where(row => EF.Property<string>(row, Topic) == topic), 1, cancellation);
+    public static Task<List<OutboxRow>> ReadAsync(DbContext context, long[] ids, CancellationToken cancellation) =>
+        LoadAsync(Of(context).Where(row => Enumerable.Contains(ids, EF.Property<long>(row, Id))), cancellation);
+
+    /// <summary>Reads the places of the next records, without their keys and values.</summary>
+    public static async Task<List<(long Id, SavePlace Place)>> ReadPlacesAsync(
+        DbContext context, RowFilter filter, int count, CancellationToken cancellation)
+    {
+        var rows = First(Sendable(context, filter), count)
+            .Select(static row => new { Id = EF.Property<long>(row, Id), Headers = EF.Property<byte[]>(row, Headers) });
+        return (await rows.ToListAsync(cancellation).ConfigureAwait(false)).ConvertAll(static row => (row.Id, OutboxRow.PlaceOf(row.Id, row.Headers)));
+    }
+
+    /// <summary>Takes rows out of the reads until their partition is released.</summary>
+    public static Task<int> HoldAsync(DbContext context, long[] ids, TopicPartition partition, string holder, CancellationToken cancellation) =>
+        MarkAsync(WhileHeld(context, holder).Where(row => Enumerable.Contains(ids, EF.Property<long>(row, Id))), Held, MarkOf(partition), cancellation);
+
+    /// <summary>Returns all held rows to the reads, except those of some partitions. Writes nothing if there are none.</summary>
+    public static async Task<int> ReleaseAsync(DbContext context, IEnumerable<TopicPartition> except, string holder, CancellationToken cancellation)
+    {
+        string[] kept = [.. except.Select(MarkOf)];
+        IQueryable<Row> rows = WhileHeld(context, holder)
+            .Where(row => EF.Property<int>(row, Code) == Held && !Enumerable.Contains(kept, EF.Property<string>(row, Error)));
+        return await rows.AnyAsync(cancellation).ConfigureAwait(false) ? await MarkAsync(rows, 0, null, cancellation).ConfigureAwait(false) : 0;
+    }
 
     /// <summary>Deletes nothing if the lease is lost: the next relay may have begun to repeat these rows, and must repeat them all.</summary>
     public static Task<int> DeleteAsync(DbContext context, long[] ids, string holder, CancellationToken cancellation) =>
@@ -95,26 +125,42 @@ internal static class RecordTable
     public static Task<int> RefuseAsync(DbContext context, long id, ErrorCode code, string message, string holder, CancellationToken cancellation)
     {
         string error = message[..Math.Min(message.Length, MaxErrorLength)];
-        return WhileHeld(context, holder).Where(row => EF.Property<long>(row, Id) == id).ExecuteUpdateAsync(
-            set => set.SetProperty(row => EF.Property<int>(row, Code), (int)code).SetProperty(row => EF.Property<string>(row, Error), error), cancellation);
+        return MarkAsync(WhileHeld(context, holder).Where(row => EF.Property<long>(row, Id) == id), (int)code, error, cancellation);
     }
 
     public static Task<int> CountRefusedAsync(DbContext context, CancellationToken cancellation) => Refused(context).CountAsync(cancellation);
 
     /// <summary>When the first record that is not refused was added; null if there is none.</summary>
     public static Task<long?> OldestAsync(DbContext context, CancellationToken cancellation) => Of(context)
-        .Where(static row => EF.Property<int>(row, Code) == 0)
+        .Where(static row => Math.Abs(EF.Property<int>(row, Code)) < 1 || EF.Property<int>(row, Code) == Held)
         .OrderBy(static row => EF.Property<long>(row, Id))
         .Select(static row => (long?)EF.Property<long>(row, AddedAt))
         .FirstOrDefaultAsync(cancellation);
 
-    /// <summary>"Greater than" can use the index, unlike "not equal".</summary>
-    private static IQueryable<Row> Refused(DbContext context) => Of(context).Where(static row => EF.Property<int>(row, Code) > 0);
+    private static string MarkOf(TopicPartition partition) => $"Waits until {partition} takes writes.";
 
-    private static IQueryable<Row> Sendable(DbContext context)
+    private static Task<int> MarkAsync(IQueryable<Row> rows, int code, string? error, CancellationToken cancellation) => rows.ExecuteUpdateAsync(
+        set => set.SetProperty(row => EF.Property<int>(row, Code), code).SetProperty(row => EF.Property<string?>(row, Error), error), cancellation);
+
+    /// <summary>Closed ranges make a database use the index, unlike "not equal", even if it has no statistics.</summary>
+    private static IQueryable<Row> Refused(DbContext context) => Of(context).Where(static row =>
+        (EF.Property<int>(row, Code) > 0 && EF.Property<int>(row, Code) < Held)
+        || (EF.Property<int>(row, Code) > Held && EF.Property<int>(row, Code) <= int.MaxValue));
+
+    private static IQueryable<Row> Sendable(DbContext context, RowFilter filter)
     {
         IQueryable<long> blocked = Refused(context).Select(static row => EF.Property<long>(row, KeyHash)).Where(static hash => hash != Unordered);
-        return Of(context).Where(row => EF.Property<int>(row, Code) == 0 && !blocked.Contains(EF.Property<long>(row, KeyHash)));
+
+        // Without statistics, PostgreSQL expects few rows to pass a plain condition, and sorts the whole backlog for each batch.
+        // It expects nearly all to pass "not equal", and then walks the primary key.
+        IQueryable<Row> rows = Of(context).Where(row =>
+            (EF.Property<int>(row, Code) == 0 && !blocked.Contains(EF.Property<long>(row, KeyHash)) ? EF.Property<int>(row, Code) : 1) != 1);
+        return filter switch
+        {
+            { Only: { } topic } => rows.Where(row => EF.Property<string>(row, Topic) == topic),
+            { Except: { Length: > 0 } topics } => rows.Where(row => !Enumerable.Contains(topics, EF.Property<string>(row, Topic))),
+            _ => rows,
+        };
     }
 
     private static IQueryable<Row> WhileHeld(DbContext context, string holder)
@@ -123,14 +169,9 @@ internal static class RecordTable
         return Of(context).Where(_ => lease.Any());
     }
 
-    private static async Task<List<OutboxRow>> ReadAsync(IQueryable<Row> rows, int count, CancellationToken cancellation)
+    private static async Task<List<OutboxRow>> LoadAsync(IQueryable<Row> rows, CancellationToken cancellation)
     {
-        if (await LastOfBatchAsync(rows, count, cancellation).ConfigureAwait(false) is not { } last)
-        {
-            return [];
-        }
-
-        IQueryable<OutboxRow> batch = First(rows.Where(row => EF.Property<long>(row, Id) <= last), count).Select(static row => new OutboxRow(
+        IQueryable<OutboxRow> batch = rows.Select(static row => new OutboxRow(
             EF.Property<long>(row, Id),
             EF.Property<string>(row, Topic),
             EF.Property<int?>(row, Partition),

@@ -3,6 +3,7 @@ using Avro.Generic;
 using Avro.Specific;
 using Barnabas.Client.Schemas.Registry;
 using Barnabas.Schemas.Languages;
+using Barnabas.Schemas.Languages.Avro;
 using Barnabas.Schemas.Remote;
 
 namespace Barnabas.Client.Schemas.AvroRecords;
@@ -12,12 +13,11 @@ internal sealed class AvroReading<T> : IReadingFormat<T>
 {
     private static readonly bool IsSpecific = typeof(T).IsAssignableTo(typeof(ISpecificRecord));
 
-    private readonly Schema? _own;
+    private readonly Schema? _primitive = AvroSchemas.OfPrimitive(typeof(T));
 
     public AvroReading()
     {
-        _own = IsSpecific && !typeof(T).IsAbstract ? ((ISpecificRecord)Activator.CreateInstance<T>()!).Schema : AvroSchemas.OfPrimitive(typeof(T));
-        if (_own is null && !IsSpecific && typeof(T) != typeof(GenericRecord))
+        if (_primitive is null && !IsSpecific && typeof(T) != typeof(GenericRecord))
         {
             throw AvroSchemas.Unsupported(typeof(T));
         }
@@ -27,63 +27,61 @@ internal sealed class AvroReading<T> : IReadingFormat<T>
 
     public PayloadReader<T> ReaderOf(RemoteSchema writer)
     {
-        // Our parser bounds size and depth, which Apache.Avro does not.
-        _ = writer.Parsed;
-        Schema schema = AvroSchemas.Parse(writer);
-        if (schema is not UnionSchema union)
+        AvroType root = ((AvroSchema)writer.Parsed).Root;
+        if (root.Kind != AvroKind.Union)
         {
-            return ReaderOf(schema);
+            var read = Plan(root);
+            return (_, body) => Cast(read(Open(root, body)));
         }
 
         // A topic with several types of records has a union. A branch that the application cannot read must not make the others unreadable.
-        Lazy<PayloadReader<T>>[] branches =
-        [
-            .. union.Schemas.Select(branch => new Lazy<PayloadReader<T>>(() => branch.Tag switch
-            {
-                Schema.Type.Null => static (_, _) => Framing.Null<T>()!,
-                Schema.Type.Bytes => (_, body) => Cast(new BoundedDecoder(body).ReadBytes()),
-                _ => ReaderOf(branch),
-            })),
-        ];
+        var branches = root.Branches.Select(branch => new Lazy<Func<BoundedDecoder, object?>>(() => Plan(branch))).ToArray();
         return (_, body) =>
         {
             BoundedDecoder decoder = new(body);
-            int index = decoder.ReadUnionIndex();
-            return (uint)index < branches.Length
-                ? branches[index].Value([], decoder.Rest) : throw new InvalidDataException($"Its union has no branch {index}.");
+            int index = decoder.ReadIndex(branches.Length);
+            return root.Branches[index].Kind == AvroKind.Null ? Framing.Null<T>()! : Cast(branches[index].Value(decoder));
         };
     }
 
+    /// <summary>Serializers write a schema of only bytes without its length.</summary>
+    public static BoundedDecoder Open(AvroType writer, ReadOnlyMemory<byte> payload) =>
+        new(writer.Kind == AvroKind.Bytes ? (byte[])[.. AvroScalars.Long(payload.Length), .. payload.Span] : payload);
+
     /// <exception cref="InvalidSchemaException">The reader cannot read the writer's data.</exception>
-    public static PayloadReader<T> Resolve(Schema writer, Schema reader, bool isSpecific)
+    public static Func<BoundedDecoder, object?> Resolve(AvroType writer, AvroType reader, Schema holder, AvroValues values)
     {
-        if (!reader.CanRead(writer))
+        try
         {
+            return new AvroResolution(values).Plan(writer, reader, holder);
+        }
+        catch (InvalidSchemaException e)
+        {
+            var reasons = AvroCompatibility.Check(reader, writer).Select(static reason => $"At {reason.Path}: {reason.Description}");
             throw new InvalidSchemaException(
-                $"Avro cannot resolve the writer's schema {writer.Fullname} to the reader's {reader.Fullname}. {Reasons(writer, reader)}");
+                $"Avro cannot resolve the writer's schema {writer} to the reader's {reader}. {string.Join(' ', reasons.DefaultIfEmpty(e.Message))}", e);
         }
-
-        if (AvroSchemas.IsRaw(writer))
-        {
-            return static (_, body) => Cast(body.ToArray());
-        }
-
-        var read = AvroSchemas.Checked(() => AvroResolution.Of(writer, reader, isSpecific));
-        return (_, body) => Cast(read(new BoundedDecoder(body)));
     }
 
-    private PayloadReader<T> ReaderOf(Schema writer) => Resolve(writer, _own ?? (IsSpecific ? SchemaOfClass(writer) : writer), IsSpecific);
+    private Func<BoundedDecoder, object?> Plan(AvroType writer)
+    {
+        var instance = IsSpecific ? (ISpecificRecord?)Activator.CreateInstance(ClassFor(writer)) : null;
+        return (instance?.Schema ?? _primitive) is { } own
+            ? Resolve(writer, AvroSchemas.Parse(own).Root, own, new AvroValues(instance))
+            : Resolve(writer, writer, AvroHolders.Of(writer), AvroValues.Generic);
+    }
 
-    private static Schema SchemaOfClass(Schema writer) =>
-        writer is RecordSchema && AvroSchemas.Checked(() => ObjectCreator.Instance.GetType(writer.Fullname, Schema.Type.Record)) is var type
-            && type.IsAssignableTo(typeof(T))
-            ? ((ISpecificRecord)Activator.CreateInstance(type)!).Schema
-            : throw new InvalidSchemaException($"The application has no {typeof(T).Name} named {writer.Fullname}.");
+    private static Type ClassFor(AvroType writer)
+    {
+        if (!typeof(T).IsAbstract)
+        {
+            return typeof(T);
+        }
 
-    private static string Reasons(Schema writer, Schema reader) => string.Join(
-        ' ',
-        SchemaLanguages.Parse(SchemaType.Avro, AvroSchemas.Print(reader), [])
-            .CheckReading(SchemaLanguages.Parse(SchemaType.Avro, AvroSchemas.Print(writer), [])).Select(static reason => reason.Description));
+        return writer.Kind == AvroKind.Record && AvroValues.ClassNamed(writer.FullName) is var type && type.IsAssignableTo(typeof(T))
+            ? type
+            : throw new InvalidSchemaException($"The application has no {typeof(T).Name} named {writer}.");
+    }
 
     private static T Cast(object? value) =>
         value is T wanted ? wanted : throw new InvalidDataException($"It is {value?.GetType().Name ?? "null"}, not {typeof(T).Name}.");

@@ -1,93 +1,246 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 using Avro;
 using Avro.Generic;
-using Avro.IO;
-using Avro.Specific;
+using Barnabas.Schemas.Languages;
+using Barnabas.Schemas.Languages.Avro;
+using Read = System.Func<Barnabas.Client.Schemas.AvroRecords.BoundedDecoder, object?>;
 
 namespace Barnabas.Client.Schemas.AvroRecords;
 
-/// <summary>Reads the data of a writer's schema as values of a reader's. Thread-safe.</summary>
+/// <summary>
+/// Plans how to read a writer's data as a reader's values, by the rules of the registry's <see cref="AvroCompatibility"/>.
+/// Apache.Avro only holds the values: a "holder" is its schema for the reader's type. The result is thread-safe.
+/// </summary>
 /// <remarks>
-/// Apache.Avro's fast reader is only safe if there is nothing to resolve. It overflows the stack on a recursive field that the reader lacks, replaces a renamed
-/// field's value with its default, and applies the reader's scale or unit to the writer's number.
+/// It reads more than the registry allows: a missing branch or symbol fails only the records that have it, and a number
+/// keeps the writer's unit or scale.
 /// </remarks>
-internal static class AvroResolution
+internal sealed class AvroResolution(AvroValues values)
 {
-    private static readonly ConditionalWeakTable<Field, byte[]> Defaults = [];
+    private readonly AvroCompatibility _rules = new();
+    private readonly WorkBudget _budget = WorkBudget.ForComparison();
+    private readonly Dictionary<(AvroType Writer, AvroType Reader), StrongBox<Read>> _records = [];
 
-    public static Func<Decoder, object?> Of(Schema writer, Schema reader, bool isSpecific)
+    /// <exception cref="InvalidSchemaException">No value of the writer can be read.</exception>
+    public Read Plan(AvroType writer, AvroType reader, Schema holder)
     {
-        if (writer.ToString() == reader.ToString())
+        _budget.Spend(1 + writer.Fields.Count + writer.Symbols.Count);
+        if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
         {
-            DatumReader<object?> fast = isSpecific ? new SpecificDatumReader<object?>(reader, reader) : new GenericDatumReader<object?>(reader, reader);
-            return decoder => fast.Read(null, decoder);
+            throw new InvalidSchemaException("The types nest too deeply.");
         }
 
-        DefaultReader resolving = isSpecific ? new Specific(writer, reader) : new Generic(writer, reader);
-        return decoder => resolving.Read(null, writer, reader, decoder);
-    }
-
-    private static object ReadLogicalValue(DefaultReader source, LogicalSchema writer, Schema reader, Decoder decoder) =>
-        writer.LogicalType.ConvertToLogicalValue(source.Read(null, writer.BaseSchema, ((LogicalSchema)reader).BaseSchema, decoder), writer);
-
-    private static void ReadFields(
-        DefaultReader source, RecordSchema writer, RecordSchema reader, Decoder decoder, Action<Schema, Decoder> skip, Action<int, object?> put)
-    {
-        foreach (Field written in writer.Fields)
+        if (writer.Kind == AvroKind.Union)
         {
-            if (reader.TryGetField(written.Name, out Field field) || (reader.TryGetFieldAlias(written.Name, out field) && !writer.Contains(field.Name)))
+            return PlanUnion(writer, reader, holder);
+        }
+
+        if (reader.Kind == AvroKind.Union)
+        {
+            AvroType branch = _rules.BranchFor(reader, writer) ?? throw Mismatch(writer, reader);
+            return Plan(writer, branch, ((UnionSchema)holder)[reader.Branches.IndexOf(branch.FullName)]);
+        }
+
+        if (!AvroCompatibility.KindsMatch(reader, writer) || reader.Size != writer.Size
+            || (reader.IsNamed && !AvroCompatibility.NamesMatch(reader, writer)))
+        {
+            throw Mismatch(writer, reader);
+        }
+
+        LogicalSchema? logical = AvroValues.ConversionOf(holder);
+        if (writer.Logical is { } written && reader.Logical is { } wanted && written != wanted)
+        {
+            if (logical is not null && AvroValues.ConversionOf(AvroHolders.Of(writer)) is { } own
+                && own.LogicalType.GetCSharpType(false) == logical.LogicalType.GetCSharpType(false))
             {
-                put(field.Pos, source.Read(null, written.Schema, field.Schema, decoder));
+                return PlanLogical(writer, writer, own);
             }
-            else
+
+            if (!wanted.MeansTheSameAs(written))
             {
-                skip(written.Schema, decoder);
+                throw Mismatch(writer, reader);
             }
         }
 
-        foreach (Field field in reader.Fields)
+        return logical is null ? PlanPlain(writer, reader, AvroValues.BaseOf(holder)) : PlanLogical(writer, reader, logical);
+    }
+
+    private static InvalidSchemaException Mismatch(AvroType writer, AvroType reader) =>
+        new($"The reader's type {reader} cannot read the writer's type {writer}.");
+
+    private static Read Failing(InvalidSchemaException reason) => _ => throw new InvalidDataException(reason.Message, reason);
+
+    private Read PlanLogical(AvroType writer, AvroType reader, LogicalSchema logical)
+    {
+        // A fixed with a logical type needs no generated class.
+        Read read = logical.BaseSchema is FixedSchema bytes
+            ? decoder => new GenericFixed(bytes, decoder.ReadFixed(bytes.Size))
+            : PlanPlain(writer, reader, logical.BaseSchema);
+        return decoder => logical.LogicalType.ConvertToLogicalValue(read(decoder), logical);
+    }
+
+    private Read PlanPlain(AvroType writer, AvroType reader, Schema holder) => (reader.Kind, writer.Kind) switch
+    {
+        (AvroKind.Null, _) => static _ => null,
+        (AvroKind.Boolean, _) => static decoder => decoder.ReadBoolean(),
+        (AvroKind.Int, _) => static decoder => decoder.ReadInt(),
+        (AvroKind.Long, _) => static decoder => decoder.ReadLong(),
+        (AvroKind.Float, AvroKind.Float) => static decoder => decoder.ReadFloat(),
+        (AvroKind.Float, _) => static decoder => (float)decoder.ReadLong(),
+        (AvroKind.Double, AvroKind.Double) => static decoder => decoder.ReadDouble(),
+        (AvroKind.Double, AvroKind.Float) => static decoder => (double)decoder.ReadFloat(),
+        (AvroKind.Double, _) => static decoder => (double)decoder.ReadLong(),
+        (AvroKind.Bytes, _) => static decoder => decoder.ReadBytes(),
+        (AvroKind.String, _) => static decoder => decoder.ReadString(),
+        (AvroKind.Fixed, _) => PlanFixed(reader.Size, values.FixedFactory(holder)),
+        (AvroKind.Enum, _) => PlanEnum(writer, reader, (EnumSchema)holder),
+        (AvroKind.Array, _) => PlanArray(writer, reader, ((ArraySchema)holder).ItemSchema),
+        (AvroKind.Map, _) => PlanMap(writer, reader, ((MapSchema)holder).ValueSchema),
+        _ => PlanRecord(writer, reader, (RecordSchema)holder),
+    };
+
+    private static Read PlanFixed(int size, Func<byte[], object> create) => decoder => create(decoder.ReadFixed(size));
+
+    private Read PlanUnion(AvroType writer, AvroType reader, Schema holder)
+    {
+        var branches = new Read[writer.Branches.Count];
+        int unreadable = 0;
+        for (int index = 0; index < branches.Length; index++)
         {
-            if (!writer.Contains(field.Name) && field.Aliases?.Any(writer.Contains) != true)
+            try
             {
-                put(field.Pos, source.Read(null, field.Schema, field.Schema, new BoundedDecoder(Defaults.GetValue(field, EncodeDefault))));
+                branches[index] = Plan(writer.Branches[index], reader, holder);
             }
+            catch (InvalidSchemaException reason) when (unreadable < branches.Length - 1)
+            {
+                unreadable++;
+                branches[index] = Failing(reason);
+            }
+        }
+
+        return decoder => branches[decoder.ReadIndex(branches.Length)](decoder);
+    }
+
+    private Read PlanEnum(AvroType writer, AvroType reader, EnumSchema holder)
+    {
+        int fallback = reader.Symbols.IndexOf(reader.DefaultSymbol ?? "");
+        int[] positions = [.. writer.Symbols.Select(symbol => reader.Symbols.Has(symbol) ? reader.Symbols.IndexOf(symbol) : fallback)];
+        Func<int, object> create = values.EnumFactory(holder);
+        return decoder =>
+        {
+            int written = decoder.ReadIndex(positions.Length);
+            return positions[written] >= 0
+                ? create(positions[written])
+                : throw new InvalidDataException($"The reader's enum {reader} lacks {writer.Symbols[written]}, and has no default.");
+        };
+    }
+
+    private Read PlanArray(AvroType writer, AvroType reader, Schema itemHolder)
+    {
+        Read read = Plan(writer.Element!, reader.Element!, itemHolder);
+        Func<IList> create = values.ListFactory(itemHolder);
+        bool isSpecific = values.IsSpecific;
+        return decoder =>
+        {
+            IList items = create();
+            for (long left = 0; decoder.NextItem(ref left);)
+            {
+                items.Add(read(decoder));
+            }
+
+            return isSpecific ? items : ((List<object>)items).ToArray();
+        };
+    }
+
+    private Read PlanMap(AvroType writer, AvroType reader, Schema valueHolder)
+    {
+        Read read = Plan(writer.Element!, reader.Element!, valueHolder);
+        Func<IDictionary> create = values.MapFactory(valueHolder);
+        return decoder =>
+        {
+            IDictionary entries = create();
+            for (long left = 0; decoder.NextItem(ref left);)
+            {
+                entries[decoder.ReadString()] = read(decoder);
+            }
+
+            return entries;
+        };
+    }
+
+    private Read PlanRecord(AvroType writer, AvroType reader, RecordSchema holder)
+    {
+        // A recursive record meets its own plan before that is complete.
+        if (_records.TryGetValue((writer, reader), out StrongBox<Read>? known))
+        {
+            return known.Value ?? (decoder => known.Value!(decoder));
+        }
+
+        StrongBox<Read> plan = new();
+        _records.Add((writer, reader), plan);
+        try
+        {
+            plan.Value = PlanFields(writer, reader, holder);
+            return plan.Value;
+        }
+        catch (InvalidSchemaException reason)
+        {
+            plan.Value = Failing(reason);
+            throw;
         }
     }
 
-    /// <summary>Apache.Avro yields a default only by reading a record that lacks the field.</summary>
-    private static byte[] EncodeDefault(Field field)
+    private Read PlanFields(AvroType writer, AvroType reader, RecordSchema holder)
     {
-        const string Name = "BarnabasDefault";
-        RecordSchema holder = RecordSchema.Create(Name, [new Field(field.Schema, field.Name, 0, defaultValue: field.DefaultValue)]);
-        GenericRecord record = new GenericDatumReader<GenericRecord>(RecordSchema.Create(Name, []), holder).Read(null!, new BoundedDecoder(default));
-        using MemoryStream bytes = new();
-        new GenericDatumWriter<GenericRecord>(holder).Write(record, new BinaryEncoder(bytes));
-        return bytes.ToArray();
-    }
-
-    private sealed class Generic(Schema writer, Schema reader) : DefaultReader(writer, reader)
-    {
-        protected override object ReadRecord(object reuse, RecordSchema writerSchema, Schema readerSchema, Decoder dec)
+        var targets = reader.Fields.Index().ToLookup(field => AvroCompatibility.SourceOf(field.Item, writer));
+        List<(int Position, Read Read)> steps = [];
+        foreach ((int source, AvroField written) in writer.Fields.Index())
         {
-            GenericRecord record = new((RecordSchema)readerSchema);
-            ReadFields(this, writerSchema, record.Schema, dec, Skip, record.Add);
+            int left = targets[source].Count();
+            if (left == 0)
+            {
+                steps.Add((-1, Skipping(written.Type)));
+            }
+
+            // Through an alias, several fields can get the same value.
+            foreach ((int position, AvroField field) in targets[source])
+            {
+                Read read = Plan(written.Type, field.Type, holder.Fields[position].Schema);
+                left--;
+                steps.Add((position, left == 0 ? read : decoder => decoder.Peek(read)));
+            }
+        }
+
+        foreach ((int position, AvroField field) in targets[-1])
+        {
+            byte[] bytes = _rules.DefaultOf(field)
+                ?? throw new InvalidSchemaException($"The writer's record {writer} lacks the field '{field.Name}', which has no valid default.");
+            Read read = Plan(field.Type, field.Type, holder.Fields[position].Schema);
+            steps.Add((position, _ => read(new BoundedDecoder(bytes))));
+        }
+
+        Func<object> create = values.RecordFactory(holder);
+        return decoder =>
+        {
+            decoder.BeginRecord(writer.Fields.Count);
+            object record = create();
+            foreach ((int position, Read read) in steps)
+            {
+                object? value = read(decoder);
+                if (position >= 0)
+                {
+                    AvroValues.Put(record, position, value);
+                }
+            }
+
             return record;
-        }
-
-        protected override object ReadLogical(object reuse, LogicalSchema writerSchema, Schema readerSchema, Decoder d) =>
-            ReadLogicalValue(this, writerSchema, readerSchema, d);
+        };
     }
 
-    private sealed class Specific(Schema writer, Schema reader) : SpecificDefaultReader(writer, reader)
+    private static Read Skipping(AvroType type) => decoder =>
     {
-        protected override object ReadRecord(object reuse, RecordSchema writerSchema, Schema readerSchema, Decoder dec)
-        {
-            var record = (ISpecificRecord)ObjectCreator.Instance.New(readerSchema.Fullname, Schema.Type.Record);
-            ReadFields(this, writerSchema, (RecordSchema)readerSchema, dec, Skip, record.Put);
-            return record;
-        }
-
-        protected override object ReadLogical(object reuse, LogicalSchema writerSchema, Schema readerSchema, Decoder d) =>
-            ReadLogicalValue(this, writerSchema, readerSchema, d);
-    }
+        decoder.Skip(type);
+        return null;
+    };
 }

@@ -2,11 +2,11 @@ using System.Text.Json.Nodes;
 using Avro;
 using Barnabas.Client.Errors;
 using Barnabas.Schemas.Languages;
-using Barnabas.Schemas.Remote;
+using Barnabas.Schemas.Languages.Avro;
 
 namespace Barnabas.Client.Schemas.AvroRecords;
 
-/// <summary>Finds Apache.Avro's schemas for registered ones and for .NET's primitives. Stateless.</summary>
+/// <summary>Prints Apache.Avro's schemas, and finds those of .NET's primitives. Stateless.</summary>
 internal static class AvroSchemas
 {
     private static readonly Dictionary<Type, string> Primitives = new()
@@ -23,17 +23,19 @@ internal static class AvroSchemas
     public static Schema? OfPrimitive(Type type) =>
         Primitives.TryGetValue(Nullable.GetUnderlyingType(type) ?? type, out string? name) ? PrimitiveSchema.NewInstance(name) : null;
 
+    public static Type? PrimitiveNamed(string name) => Primitives.FirstOrDefault(primitive => primitive.Value == name).Key;
+
     public static ClientConfigurationException Unsupported(Type type) =>
         new($"{type.Name} has no Avro schema: use a class that avrogen has generated, GenericRecord, string, byte[], bool, int, long, float or double.");
 
     /// <summary>Serializers of all languages write a schema of only bytes without the length that Avro would put before them.</summary>
     public static bool IsRaw(Schema schema) => schema.Tag == Schema.Type.Bytes;
 
-    /// <summary>Apache.Avro prints the logical type of a fixed around it instead of in it, which the specification does not allow.</summary>
+    /// <summary>Apache.Avro prints the logical type of a fixed or an array around it instead of in it, which the specification does not allow.</summary>
     public static string Print(Schema schema)
     {
         string text = schema.ToString();
-        if (!text.Contains("""{"type":{"type":"fixed",""", StringComparison.Ordinal))
+        if (!text.Contains("""{"type":{"type":""", StringComparison.Ordinal))
         {
             return text;
         }
@@ -66,44 +68,10 @@ internal static class AvroSchemas
         }
     }
 
-    /// <exception cref="InvalidSchemaException">Apache.Avro does not accept it.</exception>
-    public static Schema Parse(RemoteSchema schema) => Checked(() =>
-    {
-        SchemaNames names = new();
-        foreach (string text in schema.Resolved.Select(static reference => reference.Text).Distinct())
-        {
-            Schema.Parse(text, names);
-        }
+    /// <summary>The schema as the registry sees it.</summary>
+    public static AvroSchema Parse(Schema schema) => AvroSchema.Parse(Print(schema), []);
 
-        Schema parsed = Schema.Parse(schema.Source.Text, names);
-        Dictionary<RecordSchema, bool> isChecked = new(ReferenceEqualityComparer.Instance);
-        foreach (RecordSchema record in names.Names.Values.OfType<RecordSchema>())
-        {
-            CheckFinite(record, isChecked);
-        }
-
-        return parsed;
-    });
-
-    /// <summary>Refuses a record that contains itself without a way out: Apache.Avro would overflow the stack without reading a byte.</summary>
-    private static void CheckFinite(RecordSchema record, Dictionary<RecordSchema, bool> isChecked)
-    {
-        if (isChecked.TryAdd(record, false))
-        {
-            foreach (RecordSchema inner in record.Fields.Select(static field => field.Schema).OfType<RecordSchema>())
-            {
-                CheckFinite(inner, isChecked);
-            }
-
-            isChecked[record] = true;
-        }
-        else if (!isChecked[record])
-        {
-            throw new InvalidSchemaException($"The record {record.Fullname} contains itself, so it has no values.");
-        }
-    }
-
-    /// <summary>Parses or resolves schemas.</summary>
+    /// <summary>Builds schemas, or finds their classes.</summary>
     /// <exception cref="InvalidSchemaException">Apache.Avro does not accept them.</exception>
     public static T Checked<T>(Func<T> action)
     {

@@ -8,6 +8,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Client.Schemas.Registry;
 using Barnabas.Protocol.Errors;
 using Barnabas.Schemas.Languages;
+using Barnabas.Schemas.Languages.Avro;
 using Barnabas.Schemas.Remote;
 
 namespace Barnabas.Client.Schemas.AvroRecords;
@@ -53,9 +54,11 @@ internal sealed class AvroWriting<T> : IWritingFormat<T>
 
     private sealed class Local(Schema schema, bool isSpecific) : LocalSchema<T>
     {
-        private readonly DatumWriter<object> _writer = isSpecific ? new SpecificDatumWriter<object>(schema) : new GenericDatumWriter<object>(schema);
+        private readonly DatumWriter<object> _writer = isSpecific ? new ClassWriter(schema) : new GenericDatumWriter<object>(schema);
 
         public override string? RecordName => (schema as NamedSchema)?.Fullname;
+
+        public override bool HasOtherTexts => schema is RecordSchema;
 
         public override void Write(T value, IBufferWriter<byte> target)
         {
@@ -73,16 +76,23 @@ internal sealed class AvroWriting<T> : IWritingFormat<T>
         public override Task<SchemaSource> DescribeAsync(RegistryConnection registry, CancellationToken cancellation) =>
             Task.FromResult(new SchemaSource(SchemaType.Avro, AvroSchemas.Print(schema)));
 
+        /// <summary>Apache.Avro and avrogen lose the order of fields, and the extra attributes of arrays and maps.</summary>
+        public override bool StandsFor(RemoteSchema registered) =>
+            AvroHolders.TryParse(((AvroSchema)registered.Parsed).Root) is { } parsed
+            && AvroSchemas.Parse(parsed).NormalizedText == AvroSchemas.Parse(schema).NormalizedText;
+
         /// <summary>An Avro payload is only readable with the exact schema of its id, so it is resolved to that schema and written again.</summary>
         public override (byte[] MessageIndexes, PayloadConversion? Convert) AdaptTo(RemoteSchema latest)
         {
-            Schema wanted = AvroSchemas.Parse(latest);
-            if (wanted.ToString() == schema.ToString())
+            if (StandsFor(latest))
             {
                 return ([], null);
             }
 
-            PayloadReader<object> read = AvroReading<object>.Resolve(schema, wanted, isSpecific: false);
+            AvroType own = AvroSchemas.Parse(schema).Root;
+            AvroType registered = ((AvroSchema)latest.Parsed).Root;
+            Schema wanted = AvroHolders.Of(registered);
+            var read = AvroReading<object>.Resolve(own, registered, wanted, AvroValues.Generic);
             GenericDatumWriter<object> writer = new(wanted);
             return ([], Convert);
 
@@ -90,9 +100,9 @@ internal sealed class AvroWriting<T> : IWritingFormat<T>
             {
                 try
                 {
-                    Write(wanted, writer, read([], payload), target);
+                    Write(wanted, writer, read(AvroReading<object>.Open(own, payload))!, target);
                 }
-                catch (AvroException e)
+                catch (Exception e) when (e is AvroException or InvalidDataException)
                 {
                     throw new InvalidPayloadException(e.Message, e);
                 }
@@ -110,5 +120,14 @@ internal sealed class AvroWriting<T> : IWritingFormat<T>
                 writer.Write(value, new BinaryEncoder(new BufferWriterStream(target)));
             }
         }
+    }
+
+    /// <summary>Apache.Avro converts a decimal to a generic fixed, which its writer for classes then refuses.</summary>
+    private sealed class ClassWriter(Schema schema) : SpecificDatumWriter<object>(schema)
+    {
+        protected override void WriteFixed(FixedSchema schema, object value, Encoder encoder) => encoder.WriteFixed(
+            value is GenericFixed { Value: var bytes } && bytes.Length == schema.Size
+                ? bytes
+                : throw new AvroTypeException($"{schema.Fullname} needs a fixed of {schema.Size} bytes."));
     }
 }

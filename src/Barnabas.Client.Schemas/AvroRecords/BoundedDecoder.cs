@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Barnabas.Schemas.Languages.Avro;
 
 namespace Barnabas.Client.Schemas.AvroRecords;
 
@@ -8,19 +9,16 @@ namespace Barnabas.Client.Schemas.AvroRecords;
 /// Reads Avro's binary encoding from memory. Apache.Avro's own decoder believes every length and depth, so a few bytes of one bad record could exhaust a
 /// consumer's memory or overflow its stack. For one payload.
 /// </summary>
-internal sealed class BoundedDecoder(ReadOnlyMemory<byte> payload) : Avro.IO.Decoder
+internal sealed class BoundedDecoder(ReadOnlyMemory<byte> payload)
 {
     /// <summary>Items such as null take no bytes.</summary>
     private const int MaxEmptyItems = 1 << 16;
 
+    private const int MaxFieldsPerByte = 256;
+
+    private long _fieldsLeft = MaxFieldsPerByte * ((long)payload.Length + 1024);
     private long _itemsLeft = (long)payload.Length + MaxEmptyItems;
     private int _position;
-
-    public ReadOnlyMemory<byte> Rest => payload[_position..];
-
-    public void ReadNull()
-    {
-    }
 
     public bool ReadBoolean() => Take(1)[0] switch
     {
@@ -55,53 +53,84 @@ internal sealed class BoundedDecoder(ReadOnlyMemory<byte> payload) : Avro.IO.Dec
 
     public string ReadString() => Encoding.UTF8.GetString(Take(ReadLong()));
 
-    public int ReadEnum() => ReadInt();
+    public byte[] ReadFixed(int size) => Take(size).ToArray();
 
-    public long ReadArrayStart() => ReadCount();
-
-    public long ReadArrayNext() => ReadCount();
-
-    public long ReadMapStart() => ReadCount();
-
-    public long ReadMapNext() => ReadCount();
-
-    public int ReadUnionIndex()
+    /// <summary>The position of a branch or a symbol.</summary>
+    public int ReadIndex(int count)
     {
-        CheckDepth();
-        return ReadInt();
+        int index = ReadInt();
+        return (uint)index < count ? index : throw Invalid($"the index {index} in a union or an enum of {count}");
     }
 
-    public void ReadFixed(byte[] buffer) => Take(buffer.Length).CopyTo(buffer);
-
-    public void ReadFixed(byte[] buffer, int start, int length) => Take(length).CopyTo(buffer.AsSpan(start));
-
-    public void SkipNull()
+    /// <summary>Whether an array or a map has another item. <paramref name="left"/> starts at 0.</summary>
+    public bool NextItem(ref long left)
     {
+        left = left > 1 ? left - 1 : ReadCount();
+        return left > 0;
     }
 
-    public void SkipBoolean() => Take(1);
+    /// <summary>Records take no bytes of their own, so the payload bounds neither their number nor their depth.</summary>
+    public void BeginRecord(int fields)
+    {
+        _fieldsLeft -= fields;
+        if (_fieldsLeft < 0 || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
+        {
+            throw Invalid("values that are too many or nested too deeply, or a record that contains itself");
+        }
+    }
 
-    public void SkipInt() => ReadLong();
+    /// <summary>Reads a value and stays before it.</summary>
+    public object? Peek(Func<BoundedDecoder, object?> read)
+    {
+        int position = _position;
+        long itemsLeft = _itemsLeft;
+        object? value = read(this);
+        _position = position;
+        _itemsLeft = itemsLeft;
+        return value;
+    }
 
-    public void SkipLong() => ReadLong();
+    public void Skip(AvroType type)
+    {
+        switch (type.Kind)
+        {
+            case AvroKind.Int or AvroKind.Long or AvroKind.Enum:
+                ReadLong();
+                break;
+            case AvroKind.Union:
+                Skip(type.Branches[ReadIndex(type.Branches.Count)]);
+                break;
+            case AvroKind.Record:
+                BeginRecord(type.Fields.Count);
+                for (int index = 0; index < type.Fields.Count; index++)
+                {
+                    Skip(type.Fields[index].Type);
+                }
 
-    public void SkipFloat() => Take(sizeof(float));
+                break;
+            case AvroKind.Array or AvroKind.Map:
+                for (long left = 0; NextItem(ref left);)
+                {
+                    Take(type.Kind == AvroKind.Map ? ReadLong() : 0);
+                    Skip(type.Element!);
+                }
 
-    public void SkipDouble() => Take(sizeof(double));
-
-    public void SkipBytes() => Take(ReadLong());
-
-    public void SkipString() => Take(ReadLong());
-
-    public void SkipEnum() => ReadLong();
-
-    public void SkipUnionIndex() => ReadUnionIndex();
-
-    public void SkipFixed(int len) => Take(len);
+                break;
+            default:
+                Take(type.Kind switch
+                {
+                    AvroKind.Boolean => 1,
+                    AvroKind.Float => sizeof(float),
+                    AvroKind.Double => sizeof(double),
+                    AvroKind.Bytes or AvroKind.String => ReadLong(),
+                    _ => type.Size,
+                });
+                break;
+        }
+    }
 
     private long ReadCount()
     {
-        CheckDepth();
         long count = ReadLong();
         if (count < 0)
         {
@@ -112,15 +141,6 @@ internal sealed class BoundedDecoder(ReadOnlyMemory<byte> payload) : Avro.IO.Dec
 
         _itemsLeft -= count;
         return _itemsLeft >= 0 ? count : throw Invalid("more items than bytes");
-    }
-
-    /// <summary>A record can only contain itself through a union, an array or a map.</summary>
-    private void CheckDepth()
-    {
-        if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
-        {
-            throw Invalid("values that are nested too deeply");
-        }
     }
 
     private ReadOnlySpan<byte> Take(long count)

@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
 using Barnabas.Client.Schemas.Registry;
 using Barnabas.Client.Serialization;
@@ -28,18 +26,20 @@ internal sealed class JsonWriting<T> : LocalSchema<T>, IWritingFormat<T>
 
     public override string RecordName => typeof(T).Name;
 
+    public override bool HasChanged => Derived.Exported != Derived.Text;
+
+    private DerivedSchema Derived => field ??= new DerivedSchema(_type);
+
     public LocalSchema<T> SchemaOf(T value) => this;
 
     public override void Write(T value, IBufferWriter<byte> target) => _json.Serialize(value, target, "", null);
 
-    public override Task<SchemaSource> DescribeAsync(RegistryConnection registry, CancellationToken cancellation)
-    {
-        JsonNode exported = _type.GetJsonSchemaAsNode(new() { TreatNullObliviousAsNonNullable = true, TransformSchemaNode = Close });
-        JsonObject schema = exported as JsonObject ?? [];
-        schema.Insert(0, "$schema", "http://json-schema.org/draft-07/schema#");
-        schema.Insert(1, "title", RecordName);
-        return Task.FromResult(new SchemaSource(SchemaType.Json, schema.ToJsonString()));
-    }
+    public override Task<SchemaSource> DescribeAsync(RegistryConnection registry, CancellationToken cancellation) =>
+        Task.FromResult(new SchemaSource(SchemaType.Json, Derived.Text));
+
+    /// <summary>A producer that may not register the wider schema keeps its version, and its values are validated.</summary>
+    public override bool StandsFor(RemoteSchema registered) =>
+        registered.Parsed.NormalizedText == SchemaLanguages.Parse(SchemaType.Json, Derived.Exported, []).NormalizedText;
 
     /// <summary>Somebody else wrote the latest version, so only validation can tell whether a value fits.</summary>
     public override (byte[] MessageIndexes, PayloadConversion? Convert) AdaptTo(RemoteSchema latest)
@@ -52,18 +52,5 @@ internal sealed class JsonWriting<T> : LocalSchema<T>, IWritingFormat<T>
             using var document = JsonDocument.Parse(payload, new() { MaxDepth = _type.Options.MaxDepth });
             schema.Encode(document.RootElement, null, target);
         }
-    }
-
-    /// <summary>A registry refuses a new property in an object that allowed any property before, so the class could never gain one.</summary>
-    private static JsonNode Close(JsonSchemaExporterContext context, JsonNode node)
-    {
-        if (context.TypeInfo.Kind == JsonTypeInfoKind.Object && !context.TypeInfo.Properties.Any(static property => property.IsExtensionData)
-            && node is JsonObject schema && !schema.ContainsKey("anyOf") && !schema.ContainsKey("$ref")
-                && (schema.ContainsKey("properties") || schema.ContainsKey("type")))
-        {
-            schema["additionalProperties"] = false;
-        }
-
-        return node;
     }
 }

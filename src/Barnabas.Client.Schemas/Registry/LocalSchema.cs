@@ -20,6 +20,15 @@ internal abstract class LocalSchema<T>
     /// <summary>The schema to register or look up. What it refers to is registered or looked up first.</summary>
     public abstract Task<SchemaSource> DescribeAsync(RegistryConnection registry, CancellationToken cancellation);
 
+    /// <summary>Whether earlier releases registered another text for the same type.</summary>
+    public virtual bool HasChanged => false;
+
+    /// <summary>Whether <see cref="StandsFor"/> can be true, so that it is worth fetching a subject's versions.</summary>
+    public virtual bool HasOtherTexts => HasChanged;
+
+    /// <summary>Whether a version with another text was made from the same source as this schema.</summary>
+    public virtual bool StandsFor(RemoteSchema registered) => false;
+
     /// <summary>How to write values with a version of the registry instead. The conversion is null if the payloads are the same.</summary>
     /// <exception cref="Barnabas.Schemas.Languages.InvalidSchemaException">That version cannot hold the values.</exception>
     public abstract (byte[] MessageIndexes, PayloadConversion? Convert) AdaptTo(RemoteSchema latest);

@@ -6,18 +6,18 @@ using Barnabas.Schemas.Wire;
 
 namespace Barnabas.Client.Schemas.Registry;
 
-/// <summary>Reads a value with the schema that it was written with. Only the first record of each schema waits for the registry. Thread-safe.</summary>
+/// <summary>Reads a value with the schema that it was written with. Only the first record of each topic and schema waits for the registry. Thread-safe.</summary>
 internal sealed class RegistryDeserializer<T> : IAsyncDeserializer<T?>, IRegistryUser
 {
     private readonly IReadingFormat<T> _format;
     private readonly RegistryConnection? _registry;
-    private readonly FetchCache<SchemaId, PayloadReader<T>> _readers;
+    private readonly FetchCache<(string Topic, RecordPart Part, SchemaId Id), PayloadReader<T>> _readers;
 
     public RegistryDeserializer(IReadingFormat<T> format, SchemaRegistryOptions? options, TimeProvider? time = null)
     {
         _format = format;
         _registry = options is null ? null : new(options, time ?? TimeProvider.System);
-        _readers = new(FetchAsync);
+        _readers = new(key => FetchAsync(key.Topic, key.Part, key.Id));
     }
 
     public object For(SchemaRegistryOptions registry, TimeProvider time) => _registry is null ? new RegistryDeserializer<T>(_format, registry, time) : this;
@@ -29,17 +29,20 @@ internal sealed class RegistryDeserializer<T> : IAsyncDeserializer<T?>, IRegistr
             return Framing.Null<T>();
         }
 
-        PayloadReader<T> read = await _readers.GetAsync(Framing.Read(bytes.Span, context).Id).ConfigureAwait(false);
+        SchemaId id = Framing.Read(bytes.Span, context).Id;
+        PayloadReader<T> read = await _readers.GetAsync((context.Topic, context.Part, id)).ConfigureAwait(false);
         FramedData framed = Framing.Read(bytes.Span, context);
         return read(framed.HeaderRest, bytes[^framed.Body.Length..]);
     }
 
-    private Task<PayloadReader<T>> FetchAsync(SchemaId id)
+    private Task<PayloadReader<T>> FetchAsync(string topic, RecordPart part, SchemaId id)
     {
         RegistryConnection registry = _registry ?? throw RegistryConnection.Missing();
         return registry.FetchAsync($"read with the schema {id}", async cancellation =>
         {
-            RemoteSchema writer = await registry.Client.GetAsync(id, cancellation).ConfigureAwait(false);
+            // Each context has its own ids, and the subject tells the registry which one is meant.
+            string? subject = registry.Options.SubjectOf(topic, part, recordName: null);
+            RemoteSchema writer = await registry.Client.GetAsync(id, subject, cancellation).ConfigureAwait(false);
             return writer.Source.Type == _format.Type
                 ? _format.ReaderOf(writer)
                 : throw new InvalidSchemaException($"Its type is {writer.Source.Type}, but the deserializer reads {_format.Type}.");

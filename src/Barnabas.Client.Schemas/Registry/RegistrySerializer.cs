@@ -13,6 +13,8 @@ namespace Barnabas.Client.Schemas.Registry;
 /// <summary>Writes a value with the id of its schema. Only the first records of each topic and schema wait for the registry. Thread-safe.</summary>
 internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUser
 {
+    private const int MaxSearchedVersions = 100;
+
     private readonly IWritingFormat<T> _format;
     private readonly RegistryConnection? _registry;
     private readonly FetchCache<(string Topic, RecordPart Part, LocalSchema<T> Schema), Registration> _registrations;
@@ -67,7 +69,7 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
         }
         catch (InvalidPayloadException e)
         {
-            throw new KafkaException(ErrorCode.InvalidRecord, $"The record does not fit the latest version of {registration.Subject}: {e.Message}", e);
+            throw new KafkaException(ErrorCode.InvalidRecord, $"The record does not fit the registered schema of {registration.Subject}: {e.Message}", e);
         }
     }
 
@@ -103,12 +105,62 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
         string action = options.AutoRegisterSchemas ? $"register a schema for {subject}" : $"find the schema for {subject} (auto.register.schemas is false)";
         return Registry.FetchAsync(action, async cancellation =>
         {
+            // The id is part of a key, so a new one would move every key to another partition.
+            if (part == RecordPart.Key && schema.HasChanged && await SearchAsync(subject, schema, cancellation).ConfigureAwait(false) is { } earlier)
+            {
+                return earlier;
+            }
+
             SchemaSource source = await schema.DescribeAsync(Registry, cancellation).ConfigureAwait(false);
-            var ids = await Registry.Client.FindIdsAsync(subject, source, options.AutoRegisterSchemas, options.NormalizeSchemas, cancellation)
-                .ConfigureAwait(false);
-            return new Registration(subject, Encode(ids.Id, ids.Guid, schema.MessageIndexes), null);
+            try
+            {
+                var ids = await Registry.Client.FindIdsAsync(subject, source, options.AutoRegisterSchemas, options.NormalizeSchemas, cancellation)
+                    .ConfigureAwait(false);
+                return new Registration(subject, Encode(ids.Id, ids.Guid, schema.MessageIndexes), null);
+            }
+            catch (RegistryException e) when (e.IsAboutText && schema.HasOtherTexts)
+            {
+                if (await SearchAsync(subject, schema, cancellation).ConfigureAwait(false) is { } found)
+                {
+                    return found;
+                }
+
+                throw;
+            }
         });
     }
+
+    /// <summary>Finds the version that the schema stands for, although the registry sees a difference.</summary>
+    private async Task<Registration?> SearchAsync(string subject, LocalSchema<T> schema, CancellationToken cancellation)
+    {
+        int[] numbers = await Registry.Client.ListVersionsAsync(subject, cancellation).ConfigureAwait(false);
+        foreach (int number in numbers.OrderDescending().Take(MaxSearchedVersions))
+        {
+            RemoteVersion version = await Registry.Client.GetVersionAsync(subject, number, cancellation).ConfigureAwait(false);
+            RemoteSchema registered = await Registry.Client.GetAsync(version, cancellation).ConfigureAwait(false);
+            try
+            {
+                if (version.Source.Type == _format.Type && schema.StandsFor(registered))
+                {
+                    var (indexes, check) = schema.AdaptTo(registered);
+                    return new Registration(subject, Encode(version.Id, version.Guid, indexes), check is null ? null : OnlyChecking(check));
+                }
+            }
+            catch (InvalidSchemaException)
+            {
+                // A version that cannot be parsed is not the one, and the caller reports the registry's refusal.
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>A conversion may escape text differently, and a key must keep its bytes.</summary>
+    private static PayloadConversion OnlyChecking(PayloadConversion convert) => (payload, target) =>
+    {
+        convert(payload, new ArrayBufferWriter<byte>());
+        target.Write(payload.Span);
+    };
 
     private async Task<Registration> FetchLatestAsync(string subject, LocalSchema<T> schema, CancellationToken cancellation)
     {

@@ -104,9 +104,6 @@ public abstract record ClientOptions
     /// <summary>Opens the connections to brokers; null for TCP.</summary>
     public IBrokerDialer? Dialer { get; init; }
 
-    /// <summary>A lower limit than the usual one on the decompressed size of a fetched batch, for a client that runs in a broker's process.</summary>
-    internal int? MaxBatchBytes { get; init; }
-
     /// <summary>Whether the client talks to brokers constantly, so that dedicated threads save more CPU time than they cost.</summary>
     internal virtual bool IsBusy => true;
 

@@ -36,6 +36,9 @@ public readonly record struct AutoOffsetReset
     /// <summary>No automatic reset: the poll fails with <see cref="NoOffsetException"/>.</summary>
     public static AutoOffsetReset None { get; } = new(Kind.None);
 
+    /// <summary>If set, <see cref="Duration"/> counts back from this time instead of from now.</summary>
+    internal long? FromMs { get; init; }
+
     /// <summary>How far to go back; zero for the other kinds.</summary>
     public TimeSpan Duration { get; }
 
@@ -80,7 +83,7 @@ public readonly record struct AutoOffsetReset
     {
         Kind.Latest => LatestTimestamp,
         Kind.Earliest => EarliestTimestamp,
-        Kind.ByDuration => Math.Max(0, nowMs - (long)Duration.TotalMilliseconds),
+        Kind.ByDuration => Math.Max(0, (FromMs ?? nowMs) - (long)Duration.TotalMilliseconds),
         _ => throw new InvalidOperationException("There is no timestamp for none."),
     };
 

@@ -295,7 +295,13 @@ internal sealed class ConsumerLoop(
 
     private Task LookUpCommittedAsync(List<(PartitionState State, int Version)> asked) => AskAsync(asked, async cancellation =>
     {
-        var found = await committed.FetchAsync([.. asked.Select(static a => a.State.Partition)], member, cancellation).ConfigureAwait(false);
+        TopicPartition[] partitions = [.. asked.Select(static a => a.State.Partition)];
+        var found = await committed.FetchAsync(partitions, member, cancellation).ConfigureAwait(false);
+        if (options.ResetPolicy is { } policy && policy.OnCommitted(partitions, found))
+        {
+            policy.OnGroupOffsets(await committed.FetchAsync(null, member, cancellation).ConfigureAwait(false));
+        }
+
         lock (assignment.Gate)
         {
             positions.OnCommitted(asked, found, Now);

@@ -101,11 +101,17 @@ public record ConsumerOptions : ClientOptions
     /// <summary>Decides instead of <see cref="AutoOffsetReset"/>, if there is one.</summary>
     internal IResetPolicy? ResetPolicy { get; init; }
 
+    /// <summary>Narrows a subscription by pattern, for a hosted consumer with dead letters.</summary>
+    internal Func<string, bool>? TopicFilter { get; init; }
+
     /// <summary>Topics that always start at their oldest record. Earlier releases of the hosting package set this, and accept any later client.</summary>
     internal IReadOnlyCollection<string> EarliestTopics { get; init; } = [];
 
     /// <summary>Receives the bytes of each record that a poll has deserialized, so that a hosted consumer can read it again.</summary>
     internal Action<ConsumerRecord<byte[]?, byte[]?>>? OnRead { get; init; }
+
+    /// <summary>Replaces the decompression of batches, for a consumer that runs within a node's limits.</summary>
+    internal Fetching.FetchedRecords.BatchOpener? OpenBatch { get; init; }
 
     internal AutoOffsetReset ResetOf(TopicPartition partition, ResetCause cause) =>
         EarliestTopics.Contains(partition.Topic) ? AutoOffsetReset.Earliest : ResetPolicy?.PlaceOf(partition, cause) ?? AutoOffsetReset;

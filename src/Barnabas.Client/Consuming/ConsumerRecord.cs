@@ -1,12 +1,17 @@
 using System.Diagnostics;
 using Barnabas.Client.Records;
 using Barnabas.Client.Telemetry;
+using Barnabas.Protocol.Records;
 
 namespace Barnabas.Client.Consuming;
 
 /// <summary>A record that a consumer has read. Immutable.</summary>
 public sealed class ConsumerRecord<TKey, TValue>
 {
+    // Narrow, so that both fit into the space of one enum.
+    private readonly short _timestampType;
+    private readonly byte _codec;
+
     public required TopicPartition TopicPartition { get; init; }
 
     public string Topic => TopicPartition.Topic;
@@ -21,7 +26,7 @@ public sealed class ConsumerRecord<TKey, TValue>
     /// <summary><see cref="Timestamp"/> as a point in time; null if the record has none.</summary>
     public DateTimeOffset? Time => RecordTime.Of(Timestamp);
 
-    public required TimestampType TimestampType { get; init; }
+    public required TimestampType TimestampType { get => (TimestampType)_timestampType; init => _timestampType = (short)value; }
 
     /// <summary>Leader epoch of the record's batch; null if the message format has none.</summary>
     public required int? LeaderEpoch { get; init; }
@@ -46,4 +51,7 @@ public sealed class ConsumerRecord<TKey, TValue>
     /// have no readable context. Every call parses the headers again.
     /// </summary>
     public ActivityContext? TraceContext => RecordTraceContext.Read(Headers);
+
+    /// <summary>The compression of the record's batch, which a dead letter keeps.</summary>
+    internal CompressionCodec Codec { get => (CompressionCodec)_codec; init => _codec = (byte)value; }
 }

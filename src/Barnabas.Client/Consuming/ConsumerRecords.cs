@@ -7,7 +7,7 @@ namespace Barnabas.Client.Consuming;
 public sealed class ConsumerRecords<TKey, TValue> : IReadOnlyList<ConsumerRecord<TKey, TValue>>
 {
     private readonly List<ConsumerRecord<TKey, TValue>> _records;
-    private readonly List<(TopicPartition Partition, Position Position)>? _positions;
+    private readonly List<(TopicPartition Partition, Guid TopicId, Position Position)>? _positions;
     private IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>? _nextOffsets;
 
     /// <param name="records">Records from an interceptor or a test.</param>
@@ -20,7 +20,7 @@ public sealed class ConsumerRecords<TKey, TValue> : IReadOnlyList<ConsumerRecord
 
     /// <param name="records">The new object owns the list from here on, as it does the positions.</param>
     /// <param name="positions">The positions after the records. If a partition occurs twice, the later position must come last.</param>
-    internal ConsumerRecords(List<ConsumerRecord<TKey, TValue>> records, List<(TopicPartition Partition, Position Position)> positions)
+    internal ConsumerRecords(List<ConsumerRecord<TKey, TValue>> records, List<(TopicPartition Partition, Guid TopicId, Position Position)> positions)
     {
         _records = records;
         _positions = positions;
@@ -37,7 +37,7 @@ public sealed class ConsumerRecords<TKey, TValue> : IReadOnlyList<ConsumerRecord
     /// than one above the last record, because the consumer skips data that is not for the application, such as control batches.
     /// </summary>
     public IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> NextOffsets => _nextOffsets ??= _positions is null
-        ? OffsetsBehind(_records.Select(static record => (record.TopicPartition, new Position(record.Offset + 1, record.LeaderEpoch))))
+        ? OffsetsBehind(_records.Select(static record => (record.TopicPartition, Guid.Empty, new Position(record.Offset + 1, record.LeaderEpoch))))
         : OffsetsBehind(_positions);
 
     public ConsumerRecord<TKey, TValue> this[int index] => _records[index];
@@ -52,12 +52,12 @@ public sealed class ConsumerRecords<TKey, TValue> : IReadOnlyList<ConsumerRecord
 
     IEnumerator IEnumerable.GetEnumerator() => _records.GetEnumerator();
 
-    private static Dictionary<TopicPartition, OffsetAndMetadata> OffsetsBehind(IEnumerable<(TopicPartition Partition, Position Position)> positions)
+    private static Dictionary<TopicPartition, OffsetAndMetadata> OffsetsBehind(IEnumerable<(TopicPartition Partition, Guid TopicId, Position Position)> positions)
     {
         Dictionary<TopicPartition, OffsetAndMetadata> offsets = [];
-        foreach (var (partition, position) in positions)
+        foreach (var (partition, topicId, position) in positions)
         {
-            offsets[partition] = new(position.Offset, "", position.LeaderEpoch);
+            offsets[partition] = new(position.Offset, "", position.LeaderEpoch) { TopicId = topicId };
         }
 
         return offsets;

@@ -155,7 +155,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _committed.RequireGroup();
         CallBack();
         // The commit is sent later, and the application may change its dictionary in the meantime.
-        var copy = offsets?.ToDictionary() ?? _assignment.Positions();
+        var copy = offsets is null ? _assignment.Positions() : _assignment.WithTopicIds(offsets);
         _autoCommit.OnCommit(copy.Keys);
         _commits.Begin(copy, () => Member, callback ?? _autoCommit.LogFailure);
     }
@@ -332,7 +332,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     private async Task CommitOrAllAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>? offsets, CancellationToken cancellation)
     {
         using ConcurrentUseGuard.Use use = Enter();
-        var all = offsets?.ToDictionary() ?? _assignment.Positions();
+        var all = offsets is null ? _assignment.Positions() : _assignment.WithTopicIds(offsets);
         _autoCommit.OnCommit(all.Keys);
         await _wakeups.RunAsync(
             async bound =>

@@ -6,7 +6,7 @@ namespace Barnabas.Client.Consuming;
 /// <param name="LeaderEpoch">Leader epoch of the last record processed, if known. It reveals a truncation of the log (KIP-320).</param>
 public sealed record OffsetAndMetadata(long Offset, string Metadata = "", int? LeaderEpoch = null)
 {
-    /// <summary>The topic that a hosted consumer has read up to this offset; empty for all others. It is not part of the value.</summary>
+    /// <summary>The topic that was read up to this offset; empty if it is unknown. It is not part of the value.</summary>
     internal Guid TopicId { get; init; }
 
     public bool Equals(OffsetAndMetadata? other) =>

@@ -22,6 +22,7 @@ internal static class RecordCopies
             Value = value,
             Headers = headers,
             DeliveryCount = record.DeliveryCount,
+            Codec = record.Codec,
         };
     }
 
@@ -48,5 +49,22 @@ internal static class RecordCopies
         }
 
         return headers;
+    }
+
+    /// <summary>Copies headers together with the bytes of their values; null if there are none.</summary>
+    public static Headers? CopyOf(IReadOnlyList<Header> headers)
+    {
+        if (headers.Count == 0)
+        {
+            return null;
+        }
+
+        var copy = new Headers();
+        for (int i = 0; i < headers.Count; i++)
+        {
+            copy.Add(headers[i].Key, headers[i].Value?.ToArray());
+        }
+
+        return copy;
     }
 }

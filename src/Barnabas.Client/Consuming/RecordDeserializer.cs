@@ -27,7 +27,7 @@ internal sealed class RecordDeserializer<TKey, TValue>
     public async ValueTask<ConsumerRecord<TKey, TValue>> DeserializeAsync(ConsumerRecord<byte[]?, byte[]?> record)
     {
         // A deserializer may change the headers, but the next attempt and the dead letter need them as they were.
-        Headers? headers = record.Headers.Count == 0 ? null : new(record.Headers);
+        Headers? headers = RecordCopies.CopyOf(record.Headers);
         RecordPart part = RecordPart.Key;
         try
         {

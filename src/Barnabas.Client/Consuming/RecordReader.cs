@@ -84,7 +84,7 @@ internal sealed class RecordReader<TKey, TValue>(
     public ConsumerRecords<TKey, TValue>? Read()
     {
         List<ConsumerRecord<TKey, TValue>>? read = null;
-        List<(TopicPartition Partition, Position Position)>? positions = null;
+        List<(TopicPartition Partition, Guid TopicId, Position Position)>? positions = null;
         while (read is null || read.Count < options.MaxPollRecords)
         {
             FetchedRecords? records;
@@ -103,7 +103,7 @@ internal sealed class RecordReader<TKey, TValue>(
             {
                 bool isUsedUp = Read(records, ref read, ref before);
                 Consume(records, records.Position, isUsedUp);
-                (positions ??= []).Add((records.Asked.Partition, records.Position));
+                (positions ??= []).Add((records.Asked.Partition, records.Asked.TopicId, records.Position));
             }
             catch
             {
@@ -115,7 +115,7 @@ internal sealed class RecordReader<TKey, TValue>(
                     throw;
                 }
 
-                (positions ??= []).Add((records.Asked.Partition, before));
+                (positions ??= []).Add((records.Asked.Partition, records.Asked.TopicId, before));
                 break;
             }
         }
@@ -128,7 +128,7 @@ internal sealed class RecordReader<TKey, TValue>(
     public ConsumerRecord<TKey, TValue> ReadAgain(ConsumerRecord<byte[]?, byte[]?> bytes)
     {
         // A deserializer may change the headers, but a later call needs them as they were.
-        Headers? headers = bytes.Headers.Count == 0 ? null : new Headers(bytes.Headers);
+        Headers? headers = RecordCopies.CopyOf(bytes.Headers);
         TopicPartition partition = bytes.TopicPartition;
         TKey key = Deserialize(keys, bytes.Key, bytes.Key is null, RecordPart.Key, partition, bytes.Offset, headers);
         TValue value = Deserialize(values, bytes.Value, bytes.Value is null, RecordPart.Value, partition, bytes.Offset, headers);
@@ -208,6 +208,7 @@ internal sealed class RecordReader<TKey, TValue>(
             Timestamp = record.Timestamp,
             TimestampType = record.Timestamp < 0 ? TimestampType.NoTimestampType : fetched.Batch.TimestampType,
             LeaderEpoch = fetched.Batch.LeaderEpoch,
+            Codec = fetched.Batch.Codec,
             SerializedKeySize = record.HasKey ? record.KeySpan.Length : -1,
             SerializedValueSize = record.HasValue ? record.ValueSpan.Length : -1,
             Key = Deserialize(keys, record.KeySpan, !record.HasKey, RecordPart.Key, partition, record.Offset, headers),

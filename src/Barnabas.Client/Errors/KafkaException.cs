@@ -16,6 +16,9 @@ public class KafkaException : Exception
     /// <summary>Whether the client has become unusable and must be closed.</summary>
     public virtual bool IsFatal => ErrorTable.Get(Code).IsFatal;
 
+    /// <summary>Whether a broker has refused this very record, and not just the batch that it was in.</summary>
+    internal bool NamesRecord { get; init; }
+
     /// <summary>
     /// Wraps this failure in a new exception that can be thrown to another caller. Overridden to keep the type, if callers catch the exception by type.
     /// </summary>

@@ -7,8 +7,11 @@ using Barnabas.Client.Producing.Partitioning;
 using Barnabas.Client.Producing.Sending;
 using Barnabas.Client.Producing.Transactions;
 using Barnabas.Client.Records;
+using Barnabas.Client.Records.Serialization;
+using Barnabas.Client.Serialization;
 using Barnabas.Client.Telemetry;
 using Barnabas.Network.Brokers;
+using Barnabas.Protocol.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Producing;
@@ -17,7 +20,7 @@ namespace Barnabas.Client.Producing;
 /// Sends records to a Kafka cluster. An application needs only one, shared by all its threads. Records are collected into batches by partition, which one loop
 /// sends; <see cref="DisposeAsync"/> sends the remaining ones. Thread-safe.
 /// </summary>
-public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
+public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, ICopyingProducer
 {
     private readonly ProducerOptions _options;
     private readonly RecordSerializer<TKey, TValue> _serializer;
@@ -78,6 +81,8 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
     internal ClusterClient Cluster => _cluster;
 
     internal IPartitioner Partitioner { get; }
+
+    ClusterClient ICopyingProducer.Cluster => _cluster;
 
     public Task<RecordMetadata> SendAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellation = default)
     {
@@ -142,6 +147,20 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>
             Fail(record, receiver, e, failsTransaction: appending is null);
             throw;
         }
+    }
+
+    async Task ICopyingProducer.CopyAsync(ProducerRecord<byte[]?, byte[]?> record, CompressionCodec codec, CancellationToken cancellation)
+    {
+        ThrowIfClosed();
+        _transactions?.OnSend();
+        ISerializer<byte[]?> bytes = BuiltInSerialization.Resolve<byte[]?>("value.serializer", (ISerializer?)null);
+        var serialized = new RecordScratch { IgnoresMaxRequestSize = true };
+        serialized.Encode(record, record.Timestamp ?? _time.GetUtcNow().ToUnixTimeMilliseconds(), bytes, bytes);
+        TopicQueues topic = _accumulator.Topic(record.Topic);
+        topic.Codec = codec;
+        var delivery = new TaskCompletionSource<RecordMetadata>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await QueueAsync(serialized, delivery, topic, Task.CompletedTask, isBounded: false, cancellation).ConfigureAwait(false);
+        await delivery.Task.WaitAsync(cancellation).ConfigureAwait(false);
     }
 
     public async Task FlushAsync(CancellationToken cancellation = default)

@@ -169,7 +169,7 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
     private void CheckSize(RecordScratch record)
     {
         int size = RecordAccumulator.SizeAlone(record);
-        if (size > options.MaxRequestSize)
+        if (size > options.MaxRequestSize && !record.IgnoresMaxRequestSize)
         {
             throw new KafkaException(ErrorCode.MessageTooLarge, $"The record takes {size} bytes, more than max.request.size, which is {options.MaxRequestSize}.");
         }

@@ -2,8 +2,10 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Consuming.Fetching;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
+using Barnabas.Client.Records;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using DeadLetter = Barnabas.Client.Consuming.ConsumerRecord<byte[]?, byte[]?>;
@@ -31,8 +33,8 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     /// <summary>A plan or a run ends early when it has this many records or bytes.</summary>
     public (long Records, long Bytes) Limit { get; init; } = (long.MaxValue, long.MaxValue);
 
-    /// <summary>The maximum decompressed size of a batch; null for the consumer's own.</summary>
-    public int? MaxBatchBytes { get; init; }
+    /// <summary>Decompresses each batch, and may refuse it before a record is copied. Null for the consumer's own way.</summary>
+    public FetchedRecords.BatchOpener? OpenBatch { get; init; }
 
     /// <summary>The number of records whose transactions have committed. It stays valid after a failure.</summary>
     public long Copied { get; private set; }
@@ -83,13 +85,12 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     {
         await CheckTargetAsync(target, cancellation).ConfigureAwait(false);
 
-        // The broker decides how large a record may be. A dead letter may have fitted only because its service compressed it.
+        // The broker decides how large a record may be.
         ProducerOptions producing = WithConnection(new ProducerOptions
         {
             TransactionalId = Id,
             MaxRequestSize = int.MaxValue,
             BufferMemory = MaxRecordBytes,
-            CompressionType = CompressionCodec.Lz4,
         });
         await using KafkaProducer<byte[]?, byte[]?> producer = new(producing);
         await producer.InitTransactionsAsync(cancellation).ConfigureAwait(false);
@@ -120,6 +121,10 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         await CopyAsync(producer, batch, target, offsets).ConfigureAwait(false);
     }
 
+    /// <summary>A dead letter may have fitted only with its codec. A large one without a codec may need one for its target.</summary>
+    private static CompressionCodec CodecOf(DeadLetter record) =>
+        record.Codec == CompressionCodec.None && SizeOf(record) > BytesPerTransaction ? CompressionCodec.Lz4 : record.Codec;
+
     private static long SizeOf(DeadLetter record) =>
         (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0) + record.Headers.Sum(static header => 2L + header.Key.Length + (header.Value?.Length ?? 0));
 
@@ -139,7 +144,10 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
 
             // The offsets go first, so that nothing is written for a user who may not commit them.
             await transaction.SendOffsetsAsync(offsets, new(Id)).ConfigureAwait(false);
-            await Task.WhenAll(batch.Select(record => producer.SendAsync(new(target, null, null, record.Key, record.Value, new(record.Headers)))))
+            CompressionCodec codec = CodecOf(batch.MaxBy(SizeOf)!);
+            var copies = batch.Select(
+                record => new ProducerRecord<byte[]?, byte[]?>(target, null, null, record.Key, record.Value, new Headers(record.Headers)));
+            await Task.WhenAll(copies.Select(copy => ((ICopyingProducer)producer).CopyAsync(copy, codec, CancellationToken.None)))
                 .ConfigureAwait(false);
             await transaction.CommitAsync().ConfigureAwait(false);
         }
@@ -201,7 +209,10 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         FetchMaxBytes = FetchBytes,
         FetchMaxWaitMs = 20,
         DefaultApiTimeoutMs = options.DefaultApiTimeoutMs,
-        MaxBatchBytes = MaxBatchBytes,
+        OpenBatch = OpenBatch,
+
+        // A poll copies all its records before any of them counts towards the limit.
+        MaxPollRecords = 1,
     });
 
     private T WithConnection<T>(T own)

@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Sharing;
 
 /// <summary>
-/// A member of a share group (KIP-932), which reads topics as a work queue: any number of members share each partition, and each record is settled by itself.
+/// A member of a share group (KIP-932), which reads topics as a work queue: a group may have more members than partitions, and each record is settled by itself.
 /// Records arrive at least once, in no guaranteed order. The consumer acquires records only while the application waits for some. Thread-safe: several loops
 /// may read from one consumer, and then call its deserializers concurrently.
 /// </summary>
@@ -28,7 +28,7 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
     private readonly ShareMetrics _metrics;
     private readonly MetricsPusher _pusher;
     private readonly ShareLoop _loop;
-    private readonly HeartbeatLoop _heartbeats;
+    private readonly GroupPresence _presence;
     private readonly Lock _gate = new();
 
     /// <summary>Null if the application wants the bytes, which need no second copy.</summary>
@@ -57,15 +57,24 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
         _cluster = new(options, new Random(random.Next()), options.AllowAutoCreateTopics, isUnused: _wanted.IsUnused);
         _metrics = new(options);
         _pusher = new(options, _cluster, _metrics.Pushed, logger);
-        _loop = new(new(options, memberId, backoff, _metrics, logger), _cluster);
-        _heartbeats = new(options, _cluster, new(options.GroupId, memberId, options.ClientRack, backoff), _loop.Assign, _loop.Report, logger);
+        var context = new ShareContext(options, memberId, backoff, _metrics, logger);
+        _loop = new ShareLoop(context, _cluster);
+        _presence = new GroupPresence(context, _cluster, _loop, KafkaUuid.ToText(RandomIds.Next()));
+        Inspector = new QueueInspector(_cluster, options.GroupId);
     }
 
     /// <summary>The topics of the last <see cref="Subscribe"/>.</summary>
     public IReadOnlySet<string> Subscription => _subscription;
 
     /// <summary>Why the consumer is not in touch with its group's coordinator; null if it is, or has not tried yet. For health checks.</summary>
-    internal string? MembershipFailure => _heartbeats.Failure?.Message ?? _cluster.LastMetadataError;
+    internal string? MembershipFailure => _presence.Failure?.Message ?? _cluster.LastMetadataError;
+
+    /// <summary>Subscribed topics that are nearly always empty, and must not keep this member from the others.</summary>
+    internal IReadOnlyCollection<string> SideTopics { get; init; } = [];
+
+    internal ShareLoop Loop => _loop;
+
+    internal QueueInspector Inspector { get; }
 
     /// <summary>Replaces the subscription, and joins the group in the background. With no topics, the consumer leaves the group.</summary>
     /// <exception cref="ArgumentException">A topic name is empty.</exception>
@@ -85,7 +94,7 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
             _wanted.SetSubscribed(_subscription);
             _cluster.AddTopics(_subscription);
             _loop.Subscribe(_subscription);
-            _heartbeats.Subscribe(_subscription);
+            _presence.Subscribe(_subscription, SideTopics);
         }
     }
 
@@ -189,11 +198,11 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
         using CancellationTokenSource limit = _options.Time.Limit(CloseTimeout);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
         await _loop.CloseAsync(either.Token).ConfigureAwait(false);
-        await _heartbeats.CloseAsync(either.Token).ConfigureAwait(false);
+        await _presence.CloseAsync(either.Token).ConfigureAwait(false);
         await _pusher.CloseAsync(either.Token).ConfigureAwait(false);
         await _cluster.DisposeAsync().ConfigureAwait(false);
         await _loop.DisposeAsync().ConfigureAwait(false);
-        await _heartbeats.DisposeAsync().ConfigureAwait(false);
+        await _presence.DisposeAsync().ConfigureAwait(false);
         _metrics.Dispose();
     }
 }

@@ -29,6 +29,12 @@ public sealed record ShareConsumerOptions : ClientOptions
     /// <summary><c>max.poll.records</c>: how many records the consumer acquires at a time, and the most that one poll returns.</summary>
     public int MaxPollRecords { get; init; } = 500;
 
+    /// <summary>
+    /// <c>max.poll.interval.ms</c>: a consumer that has not read, settled or renewed a record for this long leaves its
+    /// group, so that others get its partitions. It joins again with its next read.
+    /// </summary>
+    public int MaxPollIntervalMs { get; init; } = 300_000;
+
     /// <summary><c>fetch.min.bytes</c></summary>
     public int FetchMinBytes { get; init; } = 1;
 
@@ -46,6 +52,9 @@ public sealed record ShareConsumerOptions : ClientOptions
 
     /// <summary>Whether the lock of a delivery renews itself until it is settled. Set by the hosted queue service, which limits its handlers' time.</summary>
     internal bool RenewsDeliveries { get; init; }
+
+    /// <summary>How many records a fetch acquires beyond those that readers wait for.</summary>
+    internal int Prefetch { get; init; }
 
     /// <summary>
     /// Creates options from Kafka's properties, by their dotted names. Logs a warning that names the keys that are unknown or have no effect here.

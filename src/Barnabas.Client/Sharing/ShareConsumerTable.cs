@@ -16,6 +16,7 @@ internal static class ShareConsumerTable
         Binding.Text("group.id", static o => o.GroupId, static (o, value) => o with { GroupId = value }),
         Binding.Name("share.acquire.mode", Modes, static o => o.ShareAcquireMode, static (o, value) => o with { ShareAcquireMode = value }),
         Binding.Int("max.poll.records", static o => o.MaxPollRecords, static (o, value) => o with { MaxPollRecords = value }),
+        Binding.Int("max.poll.interval.ms", static o => o.MaxPollIntervalMs, static (o, value) => o with { MaxPollIntervalMs = value }),
         Binding.Int("fetch.min.bytes", static o => o.FetchMinBytes, static (o, value) => o with { FetchMinBytes = value }),
         Binding.Int("fetch.max.bytes", static o => o.FetchMaxBytes, static (o, value) => o with { FetchMaxBytes = value }),
         Binding.Int("fetch.max.wait.ms", static o => o.FetchMaxWaitMs, static (o, value) => o with { FetchMaxWaitMs = value }),

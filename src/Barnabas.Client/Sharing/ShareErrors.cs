@@ -16,7 +16,8 @@ internal static class ShareErrors
         ErrorCode.TopicAuthorizationFailed => $"Not authorized to use the topics of share group {group}. The client needs the operation Read on each of them.",
         ErrorCode.GroupIdNotFound => $"Group {group} is not a share group. Choose another group.id, or delete the group of the other type.",
         ErrorCode.GroupMaxSizeReached => $"Share group {group} is full. Use fewer members, or raise group.share.max.size on the brokers.",
-        ErrorCode.ShareSessionLimitReached => "The broker has no room for another share session. Raise its group.share.max.share.sessions.",
+        ErrorCode.ShareSessionLimitReached =>
+            $"The broker has no room for another share session. Raise its group.share.max.share.sessions. {message}".TrimEnd(),
         _ => $"Share group {group}: {Describe(code, message)}",
     });
 

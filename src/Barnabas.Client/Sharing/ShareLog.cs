@@ -28,4 +28,11 @@ internal static partial class ShareLog
 
     [LoggerMessage(8, LogLevel.Error, "{Reason}")]
     public static partial void Corrupt(ILogger logger, string reason);
+
+    [LoggerMessage(9, LogLevel.Warning, "The consumer leaves share group {Group}, because the application has not read for "
+        + "max.poll.interval.ms ({LimitMs} ms). It joins again with the next read")]
+    public static partial void Inactive(ILogger logger, string group, int limitMs);
+
+    [LoggerMessage(10, LogLevel.Warning, "The consumer of share group {Group} {Reason}")]
+    public static partial void Stalled(ILogger logger, string group, string reason);
 }

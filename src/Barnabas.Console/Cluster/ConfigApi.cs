@@ -16,7 +16,7 @@ internal static class ConfigApi
     /// <summary>The broker "all" stands for the defaults of all brokers.</summary>
     public static Task AlterBrokerAsync(ApiCall call) => AlterAsync(call, call["broker"] == "all" ? ConfigResource.AllBrokers : BrokerOf(call));
 
-    private static ConfigResource BrokerOf(ApiCall call) =>
+    public static ConfigResource BrokerOf(ApiCall call) =>
         call.Number("broker") is >= 0 and int id ? ConfigResource.Broker(id) : throw new Refusal("The parameter broker must be a broker's id.");
 
     private static async Task<object> DescribeAsync(ApiCall call, ConfigResource resource)
@@ -29,7 +29,7 @@ internal static class ConfigApi
             value = entry.IsSensitive ? null : entry.Value,
             entry.Source,
             setAs = entry.Synonyms.FirstOrDefault()?.Name,
-            entry.Documentation,
+            documentation = SettingText.Plain(entry.Documentation),
             entry.IsSensitive,
             entry.IsReadOnly,
         });

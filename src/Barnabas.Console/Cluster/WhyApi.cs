@@ -16,16 +16,19 @@ internal static class WhyApi
             "group" => HistoryKind.Group,
             "producer" => HistoryKind.Producer,
             "transaction" => HistoryKind.Transaction,
-            _ => throw new Refusal("The parameter kind must be topic, group, producer or transaction."),
+            "balancer" => HistoryKind.Balancer,
+            _ => throw new Refusal("The parameter kind must be topic, group, producer, transaction or balancer."),
         };
-        var query = new HistoryQuery(kind, call["name"], call.Number("partition") ?? -1);
+        var query = new HistoryQuery(kind, kind == HistoryKind.Balancer ? "" : call["name"], call.Number("partition") ?? -1);
         var report = await call.Session.Brokers.HistoryAsync(query) ?? throw new Refusal("This broker keeps no events. Open the console of a Barnabas broker.");
         Failure.ThrowIf(report.Error);
         var queues = await QueueEvents.FindAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
+        var (lags, gap) = await LagEvents.FindAsync(call.Admin, query, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
+        report = await SkipEvents.AddAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
         return new
         {
-            gaps = report.UnknownNodes.Select(static node => $"The events of node {node} are unknown."),
-            events = queues.Concat(report.Events.Reverse())
+            gaps = report.UnknownNodes.Select(static node => $"The events of node {node} are unknown.").Append(gap).OfType<string>(),
+            events = queues.Concat(lags).Concat(report.Events.Reverse())
                 .Select(static entry => new { time = entry.TimeMs, node = entry.NodeId, entry.Topic, entry.Partition, entry.Text, entry.Count }),
         };
     }

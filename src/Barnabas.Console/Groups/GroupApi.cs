@@ -3,6 +3,7 @@ using Barnabas.Client;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Surveys;
 
@@ -32,16 +33,18 @@ internal static class GroupApi
         }
 
         var committed = await CommittedAsync(call);
-        var owners = group.Members.SelectMany(static member => member.Assignment, static (member, partition) => (member, partition))
-            .ToLookup(static pair => pair.partition, static pair => pair.member.ClientId);
-        var read = committed.Keys.Union(owners.Select(static owner => owner.Key)).ToHashSet();
+        var read = committed.Keys.Union(group.Members.SelectMany(static member => member.Assignment)).ToHashSet();
         var partitions = await PartitionsAsync(call, read);
 
         // Not from the survey: end offsets that are older than the commits would hide lag.
         await call.Session.Brokers.FindBoundsAsync(partitions);
+        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        var positions = await new LogBoundsLookup(call.Admin, LogBoundsLookup.ShortTimeout, call.Aborted)
+            .PositionsAsync(group, committed, await call.Session.Brokers.LogsAsync(partitions), nowMs);
         return new
         {
-            time = time.GetUtcNow().ToUnixTimeMilliseconds(),
+            time = nowMs,
+            reason = GroupPosition.NamesOf(GroupPosition.ReasonsOf(positions.Values)),
             group.State,
             group.Type,
             group.Assignor,
@@ -49,9 +52,20 @@ internal static class GroupApi
             members = MembersOf(group),
             offsets =
                 from partition in partitions
-                let key = new TopicPartition(partition.Topic, partition.Index)
-                let offset = committed.GetValueOrDefault(key)
-                select new { key.Topic, key.Partition, committed = offset, partition.End, lag = partition.LagOf(offset), owner = owners[key].FirstOrDefault() },
+                let position = positions[partition.Id]
+                select new
+                {
+                    partition.Topic,
+                    partition = partition.Index,
+                    position.Committed,
+                    position.Log.Start,
+                    position.Log.Stable,
+                    position.Log.End,
+                    position.Lag,
+                    position.DeletedUnread,
+                    position.Owner,
+                    reason = position.Explanation,
+                },
         };
     }
 

@@ -3,6 +3,7 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Consuming;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Surveys;
 
@@ -24,9 +25,26 @@ internal static class OffsetReset
     {
         var request = await call.ReadAsync<ResetRequest>();
         var committed = await currentOffsets(call);
-        var all = await call.Session.Brokers.PartitionsAsync(request.Topic);
+        string[] topics = request switch
+        {
+            { Topic: { } one, Topics: null } => [one],
+            { Topic: null, Topics: [_, ..] several } when several.All(static topic => topic is not null) => several,
+            _ => throw new Refusal("Name either one topic, or a list of topics."),
+        };
+        List<Step> steps = [];
+        foreach (string topic in topics.Distinct())
+        {
+            steps.AddRange(await PlanAsync(call, request, topic, committed));
+        }
+
+        return steps;
+    }
+
+    private static async Task<Step[]> PlanAsync(ApiCall call, ResetRequest request, string topic, Dictionary<TopicPartition, long?> committed)
+    {
+        var all = await call.Session.Brokers.PartitionsAsync(topic);
         var partitions = request.Partition is { } only
-            ? [all.ElementAtOrDefault(only) ?? throw new Refusal($"Topic {request.Topic} has no partition {only}.")]
+            ? [all.ElementAtOrDefault(only) ?? throw new Refusal($"Topic {topic} has no partition {only}.")]
             : all;
         await call.Session.Brokers.FindBoundsAsync(partitions);
         var atTime = new long?[all.Length];
@@ -35,7 +53,7 @@ internal static class OffsetReset
             await call.Session.Brokers.ListOffsetsAsync(partitions, Math.Max(request.Value, 0), (partition, offset) => atTime[partition.Index] = offset < 0 ? partition.End : offset);
         }
 
-        return Array.ConvertAll(partitions, partition => Plan(request, partition, committed.GetValueOrDefault(new(request.Topic, partition.Index)), atTime[partition.Index]));
+        return Array.ConvertAll(partitions, partition => Plan(request, partition, committed.GetValueOrDefault(partition.Id), atTime[partition.Index]));
     }
 
     public static async Task ApplyAsync(ApiCall call)
@@ -76,19 +94,21 @@ internal static class OffsetReset
             Target.Latest => partition.End,
             Target.Time => atTime,
             Target.Offset => request.Value,
-            _ => long.CreateSaturating((Int128)request.Value + (committed ?? throw new Refusal($"The group has no offset to shift in partition {partition.Index}."))),
+            _ => long.CreateSaturating((Int128)request.Value + (committed ?? throw new Refusal($"The group has no offset to shift in partition {partition.Index} of {partition.Topic}."))),
         };
         if (wanted is null || partition is not { Start: { } start, End: { } end })
         {
-            throw new Refusal($"The leader of partition {partition.Index} cannot be reached.", HttpStatusCode.ServiceUnavailable);
+            throw new Refusal($"The leader of partition {partition.Index} of {partition.Topic} cannot be reached.", HttpStatusCode.ServiceUnavailable);
         }
 
         long Within(long offset) => Math.Max(start, Math.Min(offset, end));
-        return new(request.Topic, partition.Index, Within(wanted.Value), committed, committed is { } from ? Within(wanted.Value) - Within(from) : null);
+        long to = Within(wanted.Value);
+        long? change = committed is { } from ? to - Within(from) : null;
+        return new(partition.Topic, partition.Index, to, committed, change, new GroupPosition(partition.Log, committed).DeletedUnread);
     }
 
-    private sealed record ResetRequest(string Topic, Target To, long Value = 0, int? Partition = null);
+    private sealed record ResetRequest(Target To, string? Topic = null, string[]? Topics = null, long Value = 0, int? Partition = null);
 
     /// <summary>A positive change skips records, and a negative one reads them again. Records that retention has deleted do not count.</summary>
-    private sealed record Step(string Topic, int Partition, long To, long? From = null, long? Change = null);
+    private sealed record Step(string Topic, int Partition, long To, long? From = null, long? Change = null, long DeletedUnread = 0);
 }

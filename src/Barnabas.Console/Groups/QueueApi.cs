@@ -54,6 +54,9 @@ internal static class QueueApi
             coordinator = share.Coordinator.Id,
             members = GroupApi.MembersOf(share),
             deadLetterTopic = deadLetters.Topic,
+            deadLetterRecords = deadLetters.Topic is { Length: > 0 } name
+                ? (await call.SurveyAsync()).Find(name)?.Total(static partition => partition.End - partition.Start)
+                : null,
             deadLetterWarning = deadLetters.Warning,
             partitions =
                 from partition in partitions
@@ -74,7 +77,9 @@ internal static class QueueApi
                     stored?.Lag,
                     inFlight = status?.Acquired,
                     status?.Released,
-                    deadLetters = status?.DeadLetters + status?.Archiving,
+
+                    // A leader forgets its count when the last consumer disconnects.
+                    deadLetters = live is null && share.Members.IsEmpty ? null : status?.DeadLetters + status?.Archiving,
                     isHeldUp = status is { IsFull: true },
                     oldest = live is null ? null : QueueEvents.Head(live, share),
                     problem = live is null ? null : QueueEvents.Problem(live),

@@ -33,16 +33,19 @@ internal sealed record FoundRecord(
 
     private SchemaReading?[] Readings => [KeySchema, ValueSchema, KeyAsPasted, ValueAsPasted];
 
-    public static FoundRecord Of(int partition, RecordView view, string? transaction, RecordQuery query)
+    /// <summary>An empty header takes two bytes in a batch, and far more in a copy.</summary>
+    public static void CheckHeaders(in Record record)
     {
-        var record = view.Record;
-
-        // An empty header takes two bytes in a batch, and far more here.
         if (record.Headers.Count > MaxHeaders)
         {
             throw new InvalidRecordsException($"The record at offset {record.Offset} has more than {MaxHeaders} headers. Read on from the next offset.");
         }
+    }
 
+    public static FoundRecord Of(int partition, RecordView view, string? transaction, RecordQuery query)
+    {
+        var record = view.Record;
+        CheckHeaders(record);
         int limit = query.Preview ? PreviewBytes : int.MaxValue;
         bool isCut = false;
         byte[]? Copy(ReadOnlyMemory<byte>? bytes)

@@ -17,9 +17,10 @@ internal sealed class LiveTail(ReadBudget budget)
 
     public async Task<object> NextAsync(ApiCall call)
     {
-        _query ??= await call.ReadAsync<RecordQuery>() with { From = RecordQuery.Origin.Newest, Rest = null };
+        _query ??= await call.ReadAsync<RecordQuery>() with { From = RecordQuery.Origin.Newest, Rest = null, Until = null };
         if (_schemas is null || budget.Now > _schemasExpire)
         {
+            _schemas?.Release();
             (_schemas, _schemasExpire) = (TopicSchemas.Of(call), budget.Now + SchemaLifetime);
         }
 

@@ -4,8 +4,9 @@ using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
+using Barnabas.Threading;
 using Barnabas.WebConsole.Records.Decoding;
-using Barnabas.WebConsole.Sessions;
+using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Records;
@@ -15,12 +16,12 @@ namespace Barnabas.WebConsole.Records;
 /// checks the user's permissions. Owned by one call of a search, which lasts a few seconds at most.
 /// </summary>
 internal sealed class PartitionReader(
-    BrokerCalls brokers, PartitionFacts partition, LocalLog? local, TopicSchemas schemas, ReadBudget budget, CancellationToken cancellation)
+    ApiCall call, PartitionFacts partition, LocalLog? local, TopicSchemas schemas, ReadBudget budget, ReadMemory memory)
 {
     /// <summary>The last version of Fetch and of Produce that identifies topics by name.</summary>
     public const short VersionWithNames = 12;
 
-    private const int FetchBytes = 128 << 10, MaxLocalBytes = 512 << 10, MaxBatchBytes = 32 << 20;
+    private const int FetchBytes = 128 << 10, MaxStepBytes = 512 << 10;
 
     private bool _mayRead;
 
@@ -30,21 +31,25 @@ internal sealed class PartitionReader(
     public long BytesRead { get; private set; }
 
     /// <summary>A short page wastes little of the budget, and a long search wakes up seldom.</summary>
-    private int LocalBytes => (int)Math.Clamp(BytesRead, FetchBytes, MaxLocalBytes);
+    private int StepBytes => (int)Math.Clamp(BytesRead, FetchBytes, MaxStepBytes);
+
+    /// <summary>The thread's processor time, or else the time that it has not spent waiting for the registry.</summary>
+    private TimeSpan Work => ThreadClock.Used ?? budget.Now - schemas.Waited;
 
     /// <summary>Visits the records of one read that lie in a range of offsets. Returns where the next read begins.</summary>
     public long Read(long from, long until, Visitor visit) =>
-        (_mayRead ? local?.Read(from, LocalBytes, data => Take(data, from, until, visit, isStable: true)) : null) ?? Fetch(from, until, visit, isStable: true);
+        (_mayRead ? local?.Read(from, StepBytes, data => Take(data, from, until, visit, isStable: true)) : null) ?? Fetch(from, until, visit, isStable: true);
 
     private long Fetch(long from, long until, Visitor visit, bool isStable)
     {
+        int maxBytes = budget.IsThrottled ? FetchBytes : StepBytes;
         var request = new FetchRequest
         {
             // Only a read_committed fetch returns the aborted transactions.
             IsolationLevel = (sbyte)(isStable ? 1 : 0),
-            Topics = [new() { Topic = partition.Topic, Partitions = [new() { Partition = partition.Index, FetchOffset = from, PartitionMaxBytes = FetchBytes }] }],
+            Topics = [new() { Topic = partition.Topic, Partitions = [new() { Partition = partition.Index, FetchOffset = from, PartitionMaxBytes = maxBytes }] }],
         };
-        using var answer = brokers.Fetch(partition.Leader, request, VersionWithNames);
+        using var answer = call.Session.Brokers.Fetch(partition.Leader, request, VersionWithNames);
         Failure.ThrowIf(answer.Response.ErrorCode);
         if (answer.Response.Responses is not [{ Partitions: [var data] }])
         {
@@ -58,15 +63,26 @@ internal sealed class PartitionReader(
 
     private long Take(FetchResponse.PartitionData data, long from, long until, Visitor visit, bool isStable)
     {
-        // Waiting for the registry costs no CPU, so it is not charged.
-        var began = budget.Now - schemas.Waited;
-        long next = Visit(data, from, until, visit, isStable);
+        var began = Work;
+        long next;
+        TimeSpan debt;
+        try
+        {
+            next = Visit(data, from, until, visit, isStable);
+        }
+        finally
+        {
+            // Work that fails or is abandoned counts too.
+            debt = budget.Charge(call.Owner, data.Records.Length, Work - began);
+        }
+
         BytesRead += data.Records.Length;
-        budget.Pay(data.Records.Length, budget.Now - schemas.Waited - began, cancellation);
+        call.Aborted.WaitHandle.WaitOne(debt);
+        call.Aborted.ThrowIfCancellationRequested();
         return next > from ? next : throw new InvalidRecordsException($"The batch at offset {from} is damaged, or in a format from before Kafka 0.11.");
     }
 
-    private static long Visit(FetchResponse.PartitionData data, long next, long until, Visitor visit, bool isStable)
+    private long Visit(FetchResponse.PartitionData data, long next, long until, Visitor visit, bool isStable)
     {
         var aborted = new AbortedTransactions(data.AbortedTransactions ?? []);
         var batches = new RecordBatchEnumerator(data.Records.Memory.Span);
@@ -80,7 +96,7 @@ internal sealed class PartitionReader(
             }
             else
             {
-                using var records = BatchRecords.Open(data.Records.Memory.Slice(batches.Position, batch.SizeInBytes), MaxBatchBytes);
+                using var records = memory.Open(data.Records.Memory.Slice(batches.Position, batch.SizeInBytes));
                 foreach (ref readonly var record in records)
                 {
                     if (record.Offset >= next && record.Offset < until && !visit(record, transaction))

@@ -5,7 +5,8 @@ using Barnabas.WebConsole.Records.Filters;
 namespace Barnabas.WebConsole.Records;
 
 /// <summary>Finds the matching records of one partition, forwards or backwards, in bounded steps. Owned by one search.</summary>
-internal sealed class PartitionScan(PartitionReader reader, OffsetRange range, RecordFilter filter, RecordView view, RecordQuery query)
+internal sealed class PartitionScan(
+    PartitionReader reader, OffsetRange range, RecordFilter filter, RecordView view, RecordQuery query, ReadMemory memory)
 {
     private const int MaxHeldBytes = 512 << 10, WindowBytes = 2 << 20, WindowGrowth = 4;
 
@@ -88,6 +89,7 @@ internal sealed class PartitionScan(PartitionReader reader, OffsetRange range, R
             while (IsFull)
             {
                 (var dropped, _unreadableDropped) = Remove(_found.First!);
+                memory.Release(dropped.Weight);
                 (high, time) = (dropped.Offset + 1, dropped.Timestamp);
             }
 
@@ -117,6 +119,7 @@ internal sealed class PartitionScan(PartitionReader reader, OffsetRange range, R
         {
             case Verdict.Yes:
                 var found = FoundRecord.Of(_unread.Partition, view, transaction, query);
+                memory.Keep(found.Weight);
                 _found.AddLast(new Match(found, _unreadableInStep));
                 HeldBytes += found.Weight;
                 break;
@@ -136,6 +139,7 @@ internal sealed class PartitionScan(PartitionReader reader, OffsetRange range, R
 
     private void Forget()
     {
+        memory.Release(HeldBytes);
         _found.Clear();
         (HeldBytes, _unreadableInStep, _unreadableDropped) = (0, 0, 0);
     }

@@ -44,9 +44,22 @@ internal static class ProduceApi
     public static Task<object> DescribeSchemaAsync(ApiCall call) => AskAsync<object>(call, async registry =>
     {
         var found = await registry.GetVersionAsync(call["subject"], call.Number("version") ?? RegistryClient.Latest, call.Aborted);
-        var schema = (await registry.GetAsync(found, call.Aborted)).Parsed;
-        return new { found.Subject, found.Version, found.Id, schema.Type, schema = schema.Text };
+        var schema = await ParseAsync(call, registry, found);
+        return new { found.Subject, found.Version, found.Id, schema.Type, schema = schema.Text, example = ExampleOf(schema, call.Text("message")) };
     });
+
+    private static string? ExampleOf(ParsedSchema schema, string? message)
+    {
+        try
+        {
+            return schema.Example(message)?.ToJsonString();
+        }
+        catch (InvalidPayloadException)
+        {
+            // The user is still typing the message's name. Producing says so if it stays wrong.
+            return null;
+        }
+    }
 
     private static async Task<byte[]?> EncodeAsync(ApiCall call, byte[]? json, SchemaChoice? choice, List<FoundRecord.Header> headers, bool isKey)
     {
@@ -60,8 +73,15 @@ internal static class ProduceApi
         return await AskAsync(call, async registry =>
         {
             var version = await registry.GetVersionAsync(choice.Subject, choice.Version ?? RegistryClient.Latest, call.Aborted);
-            return Encode(json, version, (await registry.GetAsync(version, call.Aborted)).Parsed, choice.Message, isKey ? "key" : "value");
+            return Encode(json, version, await ParseAsync(call, registry, version), choice.Message, isKey ? "key" : "value");
         });
+    }
+
+    private static async Task<ParsedSchema> ParseAsync(ApiCall call, RegistryClient registry, RemoteVersion version)
+    {
+        var schema = await registry.GetAsync(version, call.Aborted);
+        schema.ParseWithin(call.SchemaMemory);
+        return schema.Parsed;
     }
 
     private static byte[] Encode(byte[] json, RemoteVersion version, ParsedSchema schema, string? message, string part)

@@ -16,8 +16,8 @@ internal static class RecordApi
         var filter = new RecordFilter(query.Filter);
         var brokers = call.Session.Brokers;
         var all = await brokers.PartitionsAsync(call["topic"]);
-        await ParseAsync(query.PastedKeySchema, "key", budget, call.Aborted);
-        await ParseAsync(query.PastedValueSchema, "value", budget, call.Aborted);
+        await ParseAsync(query.PastedKeySchema, "key", budget, call);
+        await ParseAsync(query.PastedValueSchema, "value", budget, call);
         var chosen = query.Partition is { } only ? [Pick(all, only)] : all;
         await brokers.FindBoundsAsync(chosen);
         if (query.After?.Count > all.Length)
@@ -30,20 +30,38 @@ internal static class RecordApi
             await brokers.ListOffsetsAsync(chosen, Math.Max(query.At, 0), static (partition, offset) => partition.Start = offset < 0 ? partition.End : offset);
         }
 
+        if (query is { Until: { } until, Rest: null })
+        {
+            if (query.From == RecordQuery.Origin.Time && until < query.At)
+            {
+                throw new Refusal("The end time is before the start time.");
+            }
+
+            long firstLeftOut = Math.Clamp(until, -1, long.MaxValue - 1) + 1;
+            await brokers.ListOffsetsAsync(chosen, firstLeftOut, static (partition, offset) => partition.End = offset < 0 ? partition.End : offset);
+        }
+
         var reached = Array.FindAll(chosen, static partition => partition is { Start: not null, End: not null });
         List<string> gaps = [.. chosen.Except(reached).Select(static partition => $"The records of partition {partition.Index} are unknown: its leader cannot be reached.")];
         var ranges = query.Rest?.DistinctBy(static range => range.Partition) ?? reached.Select(partition => new OffsetRange(
             partition.Index, query.After?.GetValueOrDefault(partition.Index) ?? (query.From == RecordQuery.Origin.Offset ? query.At : 0), partition.End!.Value));
         var view = new RecordView(schemas);
+
+        // The previous page of a tail has been sent.
+        call.Memory.ForceResize(0);
+        var memory = new ReadMemory(call.Memory, call.Aborted);
         PartitionScan[] scans =
         [
             .. from range in ranges
                let partition = Pick(all, range.Partition)
                let retained = range with { Low = Math.Max(range.Low, partition.Start ?? 0) }
-               let reader = new PartitionReader(brokers, partition, LocalLog.Of(call.Node, partition, budget), schemas, budget, call.Aborted)
-               select new PartitionScan(reader, retained, filter, view, query),
+               let reader = new PartitionReader(call, partition, LocalLog.Of(call.Node, partition, budget), schemas, budget, memory)
+               select new PartitionScan(reader, retained, filter, view, query, memory),
         ];
-        var records = scans.All(static scan => scan.IsDone) ? [] : await budget.RunAsync(() => RecordSearch.Run(scans, budget, gaps, isTail), call.Aborted);
+        var records = scans.All(static scan => scan.IsDone)
+            ? []
+            : await budget.RunAsync(call.Owner, () => RecordSearch.Run(scans, budget, gaps, isTail), call.Aborted);
+        call.Memory.ForceResize(records.Sum(static record => record.Weight));
         return new(
             records,
             [.. scans.Where(static scan => !scan.IsDone).Select(static scan => scan.Rest)],
@@ -59,8 +77,14 @@ internal static class RecordApi
     }
 
     /// <summary>Takes the turn of a search, so that large schemas cannot occupy the node's threads.</summary>
-    private static Task ParseAsync(PastedSchema? schema, string part, ReadBudget budget, CancellationToken cancellation) =>
-        schema is { IsParsed: false } ? budget.RunAsync(() => schema.Parse(part), cancellation) : Task.CompletedTask;
+    private static async Task ParseAsync(PastedSchema? schema, string part, ReadBudget budget, ApiCall call)
+    {
+        if (schema is { IsParsed: false })
+        {
+            await call.SchemaMemory.GrowAsync(schema.EstimateBytes(), call.Aborted);
+            await budget.RunAsync(call.Owner, () => schema.Parse(part), call.Aborted);
+        }
+    }
 
     public static PartitionFacts Pick(PartitionFacts[] all, int index) =>
         all.ElementAtOrDefault(index) ?? throw new Refusal($"There is no partition {index}: the topic has 0 to {all.Length - 1}.");

@@ -18,6 +18,9 @@ internal sealed record RecordQuery
     /// <summary>The offset, or the time in milliseconds since 1970.</summary>
     public long At { get; init; }
 
+    /// <summary>Each partition ends before its first record with a later time than this, in milliseconds since 1970.</summary>
+    public long? Until { get; init; }
+
     public int? Partition { get; init; }
 
     /// <summary>See <see cref="Filters.RecordFilter"/>.</summary>

@@ -1,6 +1,7 @@
 using System.Net;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Redriving;
+using Barnabas.Protocol.Records;
 using Barnabas.WebConsole.Serving;
 
 namespace Barnabas.WebConsole.Records;
@@ -8,7 +9,10 @@ namespace Barnabas.WebConsole.Records;
 /// <summary>The calls that put dead letters back. They run clients inside the node, so only one runs at a time, and its size is limited. Thread-safe.</summary>
 internal sealed class RedriveApi
 {
-    private const int MaxRecords = 10_000, MaxBytes = 64 << 20, MaxBatch = 32 << 20;
+    private const int MaxRecords = 10_000, MaxBytes = 64 << 20;
+
+    /// <summary>For the fetches and the transaction in flight.</summary>
+    private const int ClientBytes = 8 << 20;
 
     private static readonly TimeSpan TurnTimeout = TimeSpan.FromSeconds(10);
 
@@ -35,7 +39,12 @@ internal sealed class RedriveApi
 
     private async Task<object> InTurnAsync(ApiCall call, Func<Redrive, Task<object>> work)
     {
-        Redrive redrive = new(call.Admin, call.Session.Options, call["topic"]) { Limit = (MaxRecords, MaxBytes), MaxBatchBytes = MaxBatch };
+        var memory = new ReadMemory(call.Memory, call.Aborted);
+        Redrive redrive = new(call.Admin, call.Session.Options, call["topic"])
+        {
+            Limit = (MaxRecords, MaxBytes),
+            OpenBatch = (batch, _) => Open(memory, batch),
+        };
         if (!await _turn.WaitAsync(TurnTimeout, call.Aborted))
         {
             throw new Refusal("This node is busy with another redrive. Try again later.", HttpStatusCode.ServiceUnavailable);
@@ -43,6 +52,7 @@ internal sealed class RedriveApi
 
         try
         {
+            await call.Memory.GrowAsync(ClientBytes, call.Aborted);
             return await work(redrive);
         }
         catch (RecordDeserializationException unreadable)
@@ -52,7 +62,28 @@ internal sealed class RedriveApi
         }
         finally
         {
+            call.Memory.ForceResize(0);
             _turn.Release();
+        }
+    }
+
+    /// <summary>Applies the limits of a search before the consumer copies a record.</summary>
+    private static BatchRecords Open(ReadMemory memory, ReadOnlyMemory<byte> batch)
+    {
+        var records = memory.Open(batch);
+        try
+        {
+            foreach (ref readonly var record in records)
+            {
+                FoundRecord.CheckHeaders(record);
+            }
+
+            return records;
+        }
+        catch
+        {
+            records.Dispose();
+            throw;
         }
     }
 

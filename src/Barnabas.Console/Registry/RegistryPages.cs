@@ -1,5 +1,6 @@
 using Barnabas.Broker;
 using Barnabas.Broker.Http;
+using Barnabas.Memory;
 using Barnabas.Schemas.Rest;
 using Barnabas.WebConsole.Serving;
 using Microsoft.AspNetCore.Http;
@@ -11,14 +12,9 @@ namespace Barnabas.WebConsole.Registry;
 /// <summary>Serves the schema registry's REST API at the root of a node's HTTP port. Thread-safe.</summary>
 internal sealed partial class RegistryPages(Func<KafkaBroker?> broker, Predicate<string> isNameOfServer, ILogger logger)
 {
-    /// <summary>A response stays in memory until its client has read it, so only a few may be larger than this.</summary>
-    public const int LargeResponseBytes = 256 << 10, MaxLargeResponses = 32;
-
     /// <summary>The last three are not implemented, but their clients understand only the registry's form of a 404.</summary>
     private static readonly string[] Roots =
         ["subjects", "schemas", "config", "mode", "compatibility", "contexts", "v1", "associations", "dek-registry", "exporters", "catalog"];
-
-    private readonly SemaphoreSlim _largeResponses = new(MaxLargeResponses);
 
     /// <summary>Does not load the registry, which most nodes never need.</summary>
     public static bool Serves(HttpContext http) => Roots.Contains(TargetOf(http).TrimStart('/').Split(['/', '?'], 2)[0]);
@@ -27,11 +23,16 @@ internal sealed partial class RegistryPages(Func<KafkaBroker?> broker, Predicate
     {
         try
         {
-            await SendAsync(http, await AnswerAsync(http));
+            await WriteAsync(http, await AnswerAsync(http));
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
             // The client has disconnected.
+        }
+        catch (MemoryLimitException refused) when (!http.Response.HasStarted)
+        {
+            // A client can safely repeat every call that returns a schema.
+            await WriteAsync(http, RegistryErrors.Of(429, refused.Message));
         }
         catch (Exception failure) when (!http.Response.HasStarted)
         {
@@ -62,29 +63,6 @@ internal sealed partial class RegistryPages(Func<KafkaBroker?> broker, Predicate
         await response.WriteInPiecesAsync(answer.Body);
     }
 
-    private async Task SendAsync(HttpContext http, RegistryResponse answer)
-    {
-        // A client can safely repeat every call that returns a schema.
-        bool isLarge = answer.Body.Length > LargeResponseBytes && !HttpMethods.IsDelete(http.Request.Method);
-        if (isLarge && !_largeResponses.Wait(0))
-        {
-            await WriteAsync(http, RegistryErrors.Of(429, "The schema registry is sending too many large responses. Try again."));
-            return;
-        }
-
-        try
-        {
-            await WriteAsync(http, answer);
-        }
-        finally
-        {
-            if (isLarge)
-            {
-                _largeResponses.Release();
-            }
-        }
-    }
-
     private async Task<RegistryResponse> AnswerAsync(HttpContext http)
     {
         var secure = http.Features.Get<HttpsLayer.Handshake>();
@@ -107,6 +85,7 @@ internal sealed partial class RegistryPages(Func<KafkaBroker?> broker, Predicate
             HasTls = secure is not null,
             Certified = secure?.Certified,
             IsNameOfServer = isNameOfServer,
+            OnAuthenticated = user => HttpTransfer.Of(http).Owner = MemoryOwners.Of(user.ToString(), SiteRules.PeerOf(http)),
         };
         return await node.RegistryEndpoint.ServeAsync(call, http.RequestAborted);
     }

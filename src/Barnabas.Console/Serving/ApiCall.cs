@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Barnabas.Broker;
 using Barnabas.Client.Administration;
+using Barnabas.Memory;
 using Barnabas.Schemas.Rest;
 using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;
@@ -12,7 +13,7 @@ using Microsoft.AspNetCore.Http;
 namespace Barnabas.WebConsole.Serving;
 
 /// <summary>One request to the JSON API, made in a session.</summary>
-internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? node)
+internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? node, MemoryBudget budget)
 {
     /// <summary>Strict, because a misspelt field must not turn into a default.</summary>
     public static JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web)
@@ -20,7 +21,7 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        Converters = { new JsonStringEnumConverter(allowIntegerValues: false) },
+        Converters = { new JsonStringEnumConverter(allowIntegerValues: false), new LongStringConverter() },
         TypeInfoResolver = JsonTypeInfoResolver.Combine(FirstPageJson.Default, new DefaultJsonTypeInfoResolver()),
     };
 
@@ -33,6 +34,15 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
     public RegistryCall? Registry => session.Registry;
 
     public AdminClient Admin => session.Admin;
+
+    /// <summary>Who pays for the call's memory and work: the user, or without a login the address.</summary>
+    public string Owner { get; } = MemoryOwners.Of(session.User is { } user ? $"User:{user}" : null, SiteRules.PeerOf(http));
+
+    /// <summary>Counts what the request holds until its response has been sent. The events of a stream share it.</summary>
+    public MemoryLease Memory => (MemoryLease)(http.Items[typeof(ApiCall)] ??= OpenLease());
+
+    /// <summary>Counts the request's parsed schemas, which outlive the pages of a stream.</summary>
+    public MemoryLease SchemaMemory => (MemoryLease)(http.Items[nameof(SchemaMemory)] ??= OpenLease());
 
     public CancellationToken Aborted => http.RequestAborted;
 
@@ -49,5 +59,15 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
         : int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number
         : throw new Refusal($"The parameter {name} must be a number.");
 
+    /// <summary>An optional parameter.</summary>
+    public string? Text(string name) => http.Request.Query[name];
+
     public Task<Survey> SurveyAsync() => session.Surveys.CurrentAsync().WaitAsync(Aborted);
+
+    private MemoryLease OpenLease()
+    {
+        var lease = budget.Open(Owner, MemoryUse.Console);
+        http.Response.RegisterForDispose(lease);
+        return lease;
+    }
 }

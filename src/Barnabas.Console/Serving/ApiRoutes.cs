@@ -9,24 +9,30 @@ using Barnabas.WebConsole.Topics;
 namespace Barnabas.WebConsole.Serving;
 
 /// <summary>The routes of the JSON API, and the state that their calls share. Thread-safe.</summary>
-internal sealed class ApiRoutes(TimeProvider time)
+internal sealed class ApiRoutes(TimeProvider time, bool isThrottled)
 {
-    private readonly ReadBudget _budget = new(time);
+    private readonly ReadBudget _budget = new(time, isThrottled);
     private readonly RedriveApi _redrives = new();
 
     /// <summary>For <c>POST /records/tail</c>, which keeps its position from one event to the next.</summary>
     public LiveTail BeginTail() => new(_budget);
 
+    /// <summary>Whether a read-only console serves the route. One that is not named here counts as a change.</summary>
+    public static bool OnlyReads(string route) => route.StartsWith("GET ", StringComparison.Ordinal)
+        || route.EndsWith("/preview", StringComparison.Ordinal)
+        || route is "POST /records/search" or "POST /records/tail" or "POST /subject/check";
+
     public Task<object> AnswerAsync(string route, ApiCall call) => route switch
     {
         "GET /topics" => TopicApi.ListAsync(call),
         "GET /topics/compacted" => TopicApi.ListCompactedAsync(call),
-        "GET /topic" => TopicApi.DescribeAsync(call),
+        "GET /topic" => TopicApi.DescribeAsync(call, time),
         "POST /topic" => ChangeAsync(call, TopicApi.CreateAsync),
         "DELETE /topic" => ChangeAsync(call, TopicApi.DeleteAsync),
         "DELETE /topic/records" => ChangeAsync(call, TopicApi.EmptyAsync),
         "PUT /topic/partitions" => ChangeAsync(call, TopicApi.GrowAsync),
         "GET /topic/config" => ConfigApi.DescribeTopicAsync(call),
+        "POST /topic/config/preview" => RetentionPreview.OfTopicAsync(call, time),
         "PUT /topic/config" => ChangeAsync(call, ConfigApi.AlterTopicAsync),
         "POST /records/search" => RecordApi.SearchAsync(call, _budget),
         "POST /records" => ProduceApi.ProduceAsync(call, time),
@@ -61,9 +67,12 @@ internal sealed class ApiRoutes(TimeProvider time)
         "GET /quotas" => AccessApi.ListQuotasAsync(call),
         "PUT /quotas" => ChangeAsync(call, AccessApi.AlterQuotaAsync),
         "GET /cluster" => ClusterApi.DescribeAsync(call),
+        "GET /cluster/balance" => BalanceApi.PlanAsync(call),
+        "POST /cluster/balance" => ChangeAsync(call, BalanceApi.StartAsync),
         "GET /cluster/drain" => ClusterApi.PlanDrainAsync(call),
         "POST /cluster/moves" => ChangeAsync(call, ClusterApi.MoveAsync),
         "GET /broker/config" => ConfigApi.DescribeBrokerAsync(call),
+        "POST /broker/config/preview" => RetentionPreview.OfBrokerAsync(call, time),
         "PUT /broker/config" => ChangeAsync(call, ConfigApi.AlterBrokerAsync),
         "GET /why" => WhyApi.AskAsync(call, time),
         _ => throw new Refusal($"The API has no {route}.", HttpStatusCode.NotFound),

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Barnabas.Client.Errors;
+using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Sessions;
 using Microsoft.AspNetCore.Http;
@@ -8,12 +9,12 @@ using Microsoft.AspNetCore.Http;
 namespace Barnabas.WebConsole.Serving;
 
 /// <summary>Serves the web app and its JSON API. Thread-safe.</summary>
-internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time) : IAsyncDisposable
+internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time, bool isThrottled = true) : IAsyncDisposable
 {
     private static readonly TimeSpan PageInterval = TimeSpan.FromSeconds(2), TailInterval = TimeSpan.FromSeconds(0.5);
 
     private readonly EventStreams _streams = new(time);
-    private readonly ApiRoutes _routes = new(time);
+    private readonly ApiRoutes _routes = new(time, isThrottled);
 
     public async Task ServeAsync(HttpContext http)
     {
@@ -39,7 +40,9 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time) : I
             SiteRules.CheckCaller(http.Request);
             if (path == "/session")
             {
-                await WriteAsync(http, await sessions.ServeAsync(http));
+                var state = await sessions.ServeAsync(http);
+                state.IsReadOnly = sessions.ReadOnlySetting is not null;
+                await WriteAsync(http, state);
                 return;
             }
 
@@ -64,6 +67,11 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time) : I
 
     private async Task ServeCallAsync(HttpContext http, string route)
     {
+        if (sessions.ReadOnlySetting is { } setting && !ApiRoutes.OnlyReads(route))
+        {
+            throw new Refusal($"This console is read-only, because it runs with {setting}. Nothing was changed.", HttpStatusCode.Forbidden);
+        }
+
         var tail = route == "POST /records/tail" ? _routes.BeginTail() : null;
         bool mayRepeat = tail is not null || HttpMethods.IsGet(http.Request.Method);
         if (!mayRepeat || !await _streams.TryServeAsync(http, tail is null ? PageInterval : TailInterval, AskAsync))
@@ -74,6 +82,7 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time) : I
         async Task<object> AskAsync()
         {
             var call = sessions.BeginCall(http);
+            HttpTransfer.Of(http).Owner = call.Owner;
             try
             {
                 return await (tail?.NextAsync(call) ?? _routes.AnswerAsync(route, call));
@@ -89,6 +98,7 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time) : I
     {
         Refusal refusal => refusal.Status,
         BadHttpRequestException bad => (HttpStatusCode)bad.StatusCode,
+        MemoryLimitException => HttpStatusCode.ServiceUnavailable,
         JsonException or ArgumentException => HttpStatusCode.BadRequest,
         KafkaException { Code: ErrorCode.SaslAuthenticationFailed } => sessions.HasSignIn ? HttpStatusCode.Unauthorized : HttpStatusCode.Forbidden,
         KafkaException { Code: ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed } => HttpStatusCode.Forbidden,
@@ -101,7 +111,7 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time) : I
     private static Task WriteAsync(HttpContext http, object answer)
     {
         http.Response.ContentType = "application/json; charset=utf-8";
-        return JsonSerializer.SerializeAsync(http.Response.Body, answer, ApiCall.Json, http.RequestAborted);
+        return http.Response.WriteJsonAsync(answer);
     }
 
     private static async Task ServeFileAsync(HttpContext http)
@@ -117,6 +127,6 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time) : I
             ".svg" => "image/svg+xml",
             _ => "text/plain; charset=utf-8",
         };
-        await file.CopyToAsync(http.Response.Body, http.RequestAborted);
+        await file.CopyToAsync(http.Response.Body, HttpTransfer.PieceBytes, http.RequestAborted);
     }
 }

@@ -30,7 +30,7 @@ internal sealed class EventStreams(TimeProvider time)
             {
                 await Task.Delay(interval, time, http.RequestAborted);
                 object answer = await ask();
-                if (await Fingerprint.WriteAsync(Stream.Null, answer, http.RequestAborted) != sent)
+                if (Fingerprint(http.Response, answer) != sent)
                 {
                     sent = await SendAsync(http, "message", answer);
                 }
@@ -53,9 +53,24 @@ internal sealed class EventStreams(TimeProvider time)
     /// <returns>The fingerprint of the data.</returns>
     public static async Task<int> SendAsync(HttpContext http, string type, object data)
     {
+        using var json = http.Response.ToJson(data);
         await http.Response.WriteAsync($"event: {type}\ndata: ", http.RequestAborted);
-        int fingerprint = await Fingerprint.WriteAsync(http.Response.Body, data, http.RequestAborted);
+        await http.Response.Body.WriteAsync(json.Written, http.RequestAborted);
         await http.Response.WriteAsync("\n\n", http.RequestAborted);
-        return fingerprint;
+        return Fingerprint(json.Written.Span);
+    }
+
+    /// <summary>A hash of the JSON, so that a change can be detected without keeping it.</summary>
+    private static int Fingerprint(HttpResponse response, object answer)
+    {
+        using var json = response.ToJson(answer);
+        return Fingerprint(json.Written.Span);
+    }
+
+    private static int Fingerprint(ReadOnlySpan<byte> json)
+    {
+        var hash = new HashCode();
+        hash.AddBytes(json);
+        return hash.ToHashCode();
     }
 }

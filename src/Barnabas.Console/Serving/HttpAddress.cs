@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using Barnabas.Broker.Configuration;
 
 namespace Barnabas.WebConsole.Serving;
@@ -31,8 +32,17 @@ internal sealed record HttpAddress(bool HasTls, string Host, int Port)
             : null;
     }
 
-    public IPEndPoint Resolve() =>
-        new(Host.Length == 0 ? IPAddress.Any : IPAddress.TryParse(Host, out var literal) ? literal : Dns.GetHostAddresses(Host).MinBy(static address => address.AddressFamily)!, Port);
+    public IPEndPoint Resolve()
+    {
+        if (Host.Length == 0)
+        {
+            // Kestrel takes both families at this address.
+            return new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, Port);
+        }
+
+        IPAddress[] addresses = IPAddress.TryParse(Host, out var literal) ? [literal] : Dns.GetHostAddresses(Host);
+        return new IPEndPoint(addresses.MinBy(static address => address.AddressFamily)!, Port);
+    }
 
     /// <summary>The address to open in a browser on this machine.</summary>
     public override string ToString() => $"{(HasTls ? "https" : "http")}://{(Host is "" or "0.0.0.0" or "::" ? "localhost" : Host.Contains(':') ? $"[{Host}]" : Host)}:{Port}";

@@ -1,6 +1,8 @@
 using System.Net;
+using Barnabas.Memory;
 using Barnabas.Protocol.Diagnostics;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 
@@ -8,14 +10,20 @@ namespace Barnabas.WebConsole.Serving;
 
 /// <summary>
 /// Limits the connections of the HTTP port. Opening one needs no login, so idle connections must not be able to keep a health check out: at a limit, the
-/// connection that has been idle longest makes room for the new one. Thread-safe.
+/// connection that has been idle longest makes room for the new one, and so does one whose peer has stalled. If there is none, the new one
+/// gets one of a few spare places, which serve only health checks. Thread-safe.
 /// </summary>
-internal sealed partial class HttpConnections(TimeProvider time, ILogger logger)
+internal sealed partial class HttpConnections(Func<MemoryBudget> memory, TimeProvider time, ILogger logger)
 {
     public const int MaxConnections = 500;
 
     /// <summary>Leaves room for all <see cref="EventStreams"/> and as many other calls behind one reverse proxy.</summary>
     public const int MaxPerAddress = 200;
+
+    public const int MaxSpare = 32;
+
+    /// <summary>A peer that neither sends nor reads its next piece for this long counts as idle.</summary>
+    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Includes the TLS handshake.</summary>
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
@@ -25,18 +33,14 @@ internal sealed partial class HttpConnections(TimeProvider time, ILogger logger)
     /// <summary>Ordered by the end of the last request, or by arrival before the first one.</summary>
     private readonly List<Entry> _open = [];
 
+    private readonly List<Entry> _spare = [];
     private readonly OnceAMinute _warnings = new(time);
+    private MemoryBudget? _watched;
 
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         Entry entry = new(connection, (connection.RemoteEndPoint as IPEndPoint)?.Address);
-        Entry? surplus = Add(entry);
-        surplus?.Connection.Abort();
-        if (surplus == entry)
-        {
-            return;
-        }
-
+        Add(entry)?.Connection.Abort();
         try
         {
             await using ITimer timeout = time.CreateTimer(_ => CloseIfUnused(entry), null, RequestTimeout, Timeout.InfiniteTimeSpan);
@@ -48,16 +52,38 @@ internal sealed partial class HttpConnections(TimeProvider time, ILogger logger)
             lock (_gate)
             {
                 _open.Remove(entry);
+                _spare.Remove(entry);
             }
         }
     }
 
-    public void OnRequestStarted(IFeatureCollection request)
+    /// <summary>Returns null if the connection has no place for this request.</summary>
+    public HttpTransfer? TryStartRequest(HttpContext http)
     {
-        Entry entry = request.GetRequiredFeature<Entry>();
+        Entry entry = http.Features.GetRequiredFeature<Entry>();
+        MemoryBudget budget = memory();
         lock (_gate)
         {
-            entry.IsBusy = entry.WasUsed = true;
+            if (_spare.Contains(entry))
+            {
+                if (http.Request.Path.Value is not ("/health/live" or "/health/ready"))
+                {
+                    return null;
+                }
+
+                http.Response.Headers.Connection = "close";
+            }
+
+            if (_watched != budget)
+            {
+                _watched?.Shortage -= CloseSlow;
+                _watched = budget;
+                budget.Shortage += CloseSlow;
+            }
+
+            entry.WasUsed = true;
+            entry.Transfer = new HttpTransfer(http, budget, time);
+            return entry.Transfer;
         }
     }
 
@@ -66,7 +92,7 @@ internal sealed partial class HttpConnections(TimeProvider time, ILogger logger)
         Entry entry = request.GetRequiredFeature<Entry>();
         lock (_gate)
         {
-            entry.IsBusy = false;
+            entry.Transfer = null;
             if (_open.Remove(entry))
             {
                 _open.Add(entry);
@@ -74,7 +100,7 @@ internal sealed partial class HttpConnections(TimeProvider time, ILogger logger)
         }
     }
 
-    /// <summary>Returns the connection that has to be closed, if any: the new one itself if all others are busy.</summary>
+    /// <summary>Returns the connection that has to be closed, if any.</summary>
     private Entry? Add(Entry entry)
     {
         lock (_gate)
@@ -93,7 +119,36 @@ internal sealed partial class HttpConnections(TimeProvider time, ILogger logger)
 
             Entry surplus = _open.First(other => !other.IsBusy && (!isAddressFull || Equals(other.Address, entry.Address)));
             _open.Remove(surplus);
-            return surplus;
+            return surplus == entry ? AddSpare(entry) : surplus;
+        }
+    }
+
+    /// <summary>If there are too many, returns the oldest of the address that has the most.</summary>
+    private Entry? AddSpare(Entry entry)
+    {
+        _spare.Add(entry);
+        if (_spare.Count <= MaxSpare)
+        {
+            return null;
+        }
+
+        Entry surplus = _spare.GroupBy(static other => other.Address).MaxBy(static same => same.Count())!.First();
+        _spare.Remove(surplus);
+        return surplus;
+    }
+
+    private void CloseSlow()
+    {
+        List<Entry> slow;
+        lock (_gate)
+        {
+            slow = _open.FindAll(static entry => entry.Transfer?.IsTooSlow() == true);
+        }
+
+        foreach (Entry entry in slow)
+        {
+            LogSlow(entry.Address);
+            entry.Connection.Abort();
         }
     }
 
@@ -107,9 +162,14 @@ internal sealed partial class HttpConnections(TimeProvider time, ILogger logger)
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "A connection from {Address} exceeds the HTTP port's limit of {Limit}. Idle connections are closed to make room, or else new ones are refused. "
+        Message = "A connection from {Address} exceeds the HTTP port's limit of {Limit}. Idle connections are closed to make room, or else new ones serve only health checks. "
             + "This is logged at most once a minute.")]
     private partial void LogFull(IPAddress? address, string limit);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Closed an HTTP connection from {Address}: the node's memory budget is used up, and the peer sends or reads too slowly")]
+    private partial void LogSlow(IPAddress? address);
 
     private sealed class Entry(ConnectionContext connection, IPAddress? address)
     {
@@ -119,6 +179,9 @@ internal sealed partial class HttpConnections(TimeProvider time, ILogger logger)
 
         public IPAddress? Address => address;
 
-        public bool IsBusy { get; set; }
+        /// <summary>Null between requests.</summary>
+        public HttpTransfer? Transfer { get; set; }
+
+        public bool IsBusy => Transfer?.Waited < StallTimeout;
     }
 }

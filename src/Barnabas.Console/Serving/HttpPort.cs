@@ -1,5 +1,7 @@
 using System.Net.Sockets;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Memory;
+using Barnabas.Threading;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -13,21 +15,28 @@ namespace Barnabas.WebConsole.Serving;
 /// <summary>Kestrel on one port, without ASP.NET Core's host, dependency injection and routing.</summary>
 internal sealed class HttpPort(KestrelServer server, HttpAddress address) : IAsyncDisposable
 {
-    private const int MaxRequestBytes = 4 << 20;
+    public const int MaxRequestBytes = 4 << 20;
+
+    /// <summary>The server's default for reading is 1 MiB for each connection, outside the memory budget.</summary>
+    private const int SocketBufferBytes = 32 * 1024;
 
     /// <summary>The address, with the port that was actually bound.</summary>
     public HttpAddress Address => address;
 
+    /// <summary>Until <paramref name="memory"/> returns the budget of a node, the port has one of its own.</summary>
     /// <exception cref="BrokerStartException">The address cannot be bound.</exception>
-    public static async Task<HttpPort> OpenAsync(HttpAddress address, HttpsLayer? tls, RequestDelegate serve, TimeProvider time, ILoggerFactory logging)
+    public static async Task<HttpPort> OpenAsync(
+        HttpAddress address, HttpsLayer? tls, RequestDelegate serve, TimeProvider time, ILoggerFactory logging, Func<MemoryBudget?>? memory = null)
     {
-        var connections = new HttpConnections(time, logging.CreateLogger<HttpConnections>());
+        var own = MemoryBudget.OfHeap(MemoryBudget.HeapOfProcess, Threads.System, time);
+        var connections = new HttpConnections(() => memory?.Invoke() ?? own, time, logging.CreateLogger<HttpConnections>());
         var options = new KestrelServerOptions
         {
             AddServerHeader = false,
             Limits = { MaxRequestBodySize = MaxRequestBytes, RequestHeadersTimeout = HttpConnections.RequestTimeout },
         };
-        var server = new KestrelServer(Options.Create(options), new SocketTransportFactory(Options.Create(new SocketTransportOptions()), logging), logging);
+        var sockets = new SocketTransportOptions { MaxReadBufferSize = SocketBufferBytes, MaxWriteBufferSize = SocketBufferBytes };
+        var server = new KestrelServer(Options.Create(options), new SocketTransportFactory(Options.Create(sockets), logging), logging);
         try
         {
             ListenOptions? bound = null;
@@ -61,13 +70,32 @@ internal sealed class HttpPort(KestrelServer server, HttpAddress address) : IAsy
 
     private sealed class Application(RequestDelegate serve, HttpConnections connections) : IHttpApplication<HttpContext>
     {
-        public HttpContext CreateContext(IFeatureCollection contextFeatures)
-        {
-            connections.OnRequestStarted(contextFeatures);
-            return new DefaultHttpContext(contextFeatures);
-        }
+        public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
-        public Task ProcessRequestAsync(HttpContext context) => serve(context);
+        public async Task ProcessRequestAsync(HttpContext context)
+        {
+            if (connections.TryStartRequest(context) is not { } transfer)
+            {
+                context.Abort();
+                return;
+            }
+
+            try
+            {
+                await serve(context);
+            }
+            catch (MemoryLimitException refused) when (!context.Response.HasStarted)
+            {
+                context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+                context.Response.ContentLength = null;
+                context.Response.ContentType = "application/json; charset=utf-8";
+                await context.Response.WriteJsonAsync(new { error = refused.Message });
+            }
+            finally
+            {
+                transfer.End();
+            }
+        }
 
         public void DisposeContext(HttpContext context, Exception? exception) => connections.OnRequestEnded(context.Features);
     }

@@ -42,6 +42,10 @@ internal static class SiteRules
     /// <summary>Any site can point its own name at this address (DNS rebinding), so only the node's names are accepted.</summary>
     public static bool IsOwnHost(HttpRequest request, Predicate<string> isOwnName) => BrowserRules.IsLiteral(request.Host.Host) || isOwnName(request.Host.Host);
 
+    /// <summary>A page's script may change these headers, but browsers send <c>Accept-Language</c> in any case.</summary>
+    public static bool IsFromBrowser(HttpRequest request) =>
+        request.Headers.ContainsKey("Accept-Language") || request.Headers.UserAgent.ToString().StartsWith("Mozilla/", StringComparison.Ordinal);
+
     /// <summary>Whether the request does not come from another site.</summary>
     public static bool IsOwn(HttpRequest request) => BrowserRules.IsOwnSite(request.Headers["Sec-Fetch-Site"], request.Headers.Origin, request.Host.Value);
 

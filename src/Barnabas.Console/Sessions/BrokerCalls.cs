@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Calls;
 using Barnabas.Client.Clusters;
@@ -77,6 +79,8 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         return HistoryReport.Of(answer.Response);
     }
 
+    public Tools.Balancing.ClientRequests ForBalancer(CancellationToken cancellation) => new(_cluster, options.Time, cancellation);
+
     /// <summary>Describes these topics, or, if null, all topics that the user may see.</summary>
     public async Task<MetadataResponse> MetadataAsync(string[]? topics) =>
         await SendAsync(own?.Answers(ApiKey.Metadata) == true ? nodeId : await NearestAsync(), TopicMetadata.RequestFor(topics, short.MaxValue));
@@ -93,7 +97,8 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     /// Asks the leaders for the first offset at or after a time. It is -1 if there is none, and null if the leader does not respond with one.
     /// </summary>
     /// <returns>For each leader, the reason why the request failed, or null.</returns>
-    public Task<string?[]> ListOffsetsAsync(IEnumerable<PartitionFacts> partitions, long time, Action<PartitionFacts, long?> found) =>
+    public Task<string?[]> ListOffsetsAsync(
+        IEnumerable<PartitionFacts> partitions, long time, Action<PartitionFacts, long?> found, bool isCommitted = false) =>
         Task.WhenAll(partitions.GroupBy(static partition => partition.Leader).Select(async led =>
         {
             string? error = null;
@@ -101,7 +106,7 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
             foreach (var chunk in led.Chunk(ItemsPerRequest))
             {
                 answers.Clear();
-                error ??= await TryAsync(async () => (await SendAsync(led.Key, RequestFor(chunk, time))).Topics.ForEach(topic => answers[topic.Name] = topic.Partitions));
+                error ??= await TryAsync(async () => (await SendAsync(led.Key, RequestFor(chunk, time, isCommitted))).Topics.ForEach(topic => answers[topic.Name] = topic.Partitions));
                 foreach (var partition in chunk)
                 {
                     found(partition, answers.GetValueOrDefault(partition.Topic)?.Find(answer => answer.PartitionIndex == partition.Index && answer.ErrorCode == ErrorCode.None)?.Offset);
@@ -115,6 +120,16 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     public async Task<string?> FindBoundsAsync(IEnumerable<PartitionFacts> partitions) => (await Task.WhenAll(
         ListOffsetsAsync(partitions, Earliest, static (partition, offset) => partition.Start = offset),
         ListOffsetsAsync(partitions, Latest, static (partition, offset) => partition.End = offset))).SelectMany(static errors => errors).OfType<string>().FirstOrDefault();
+
+    /// <summary>Adds the last stable offset to the bounds that the partitions already have.</summary>
+    public async Task<Dictionary<TopicPartition, LogBounds>> LogsAsync(PartitionFacts[] partitions)
+    {
+        // A copy, because a survey may move the ends while the request is under way.
+        ConcurrentDictionary<TopicPartition, LogBounds> logs = new(partitions.ToDictionary(static one => one.Id, static one => one.Log));
+        var reached = partitions.Where(static partition => partition.End is not null);
+        await ListOffsetsAsync(reached, Latest, (one, offset) => logs[one.Id] = logs[one.Id] with { Stable = offset }, isCommitted: true);
+        return logs.ToDictionary();
+    }
 
     /// <summary>Loads an optional part of a page. Returns the reason why it failed, or null.</summary>
     public static async Task<string?> TryAsync(Func<Task> part)
@@ -141,9 +156,9 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     }
 
     /// <summary>The partitions of a topic must be adjacent.</summary>
-    private static ListOffsetsRequest RequestFor(PartitionFacts[] partitions, long time)
+    private static ListOffsetsRequest RequestFor(PartitionFacts[] partitions, long time, bool isCommitted)
     {
-        var request = new ListOffsetsRequest { ReplicaId = -1 };
+        var request = new ListOffsetsRequest { ReplicaId = -1, IsolationLevel = (sbyte)(isCommitted ? 1 : 0) };
         foreach (var partition in partitions)
         {
             if (request.Topics is not [.., var topic] || topic.Name != partition.Topic)

@@ -1,6 +1,7 @@
 using System.Net;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Broker.Http;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Security;
 using Barnabas.Metadata.Images;
@@ -38,6 +39,10 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
 
     private bool IsAllowed => configuration.ConsoleListenerName is not { Length: > 0 } name || name.Equals(listener.Name, StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>A node that is only a controller knows just the advertised host.</summary>
+    private bool IsOnLoopback =>
+        BrowserRules.IsLoopback(configuration.Listeners.FirstOrDefault(bound => bound.Name == listener.Name)?.Host ?? listener.Host);
+
     private bool TakesPasswords => HasLogin && Mechanisms.Any();
 
     private bool Authenticates => HasLogin || NeedsCertificate;
@@ -61,7 +66,7 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
     /// Prefers a listener with passwords: one for clients, and then one with TLS. If clients authenticate in other ways only, an open listener is not used
     /// instead: it is usually the brokers' own, where ANONYMOUS is a super user.
     /// </summary>
-    public static ConsoleListener Choose(BrokerConfiguration configuration, ClusterImage cluster)
+    public static ConsoleListener Choose(BrokerConfiguration configuration, ClusterImage cluster, IPAddress peer)
     {
         var broker = cluster.Broker(configuration.NodeId) ?? cluster.Brokers.Values.MinBy(static other => other.Fenced)
             ?? throw new Refusal("No broker has joined the cluster yet.", HttpStatusCode.ServiceUnavailable);
@@ -69,9 +74,13 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
         var allowed = all.Where(static candidate => candidate.IsAllowed).ToArray() is [_, ..] named
             ? named
             : throw new Refusal($"Broker {broker.Id} has no listener {configuration.ConsoleListenerName}. Correct barnabas.console.listener.name.", HttpStatusCode.ServiceUnavailable);
-        if (allowed.Where(static candidate => candidate.TakesPasswords).MinBy(static candidate => candidate.Rank) is { } withPasswords)
+        if (Array.FindAll(allowed, static candidate => candidate.TakesPasswords) is [var first, ..] withPasswords)
         {
-            return withPasswords;
+            var usable = withPasswords.Where(candidate => IPAddress.IsLoopback(peer) || !candidate.IsPrivateAmong(all));
+            return usable.MinBy(static candidate => candidate.Rank) ?? throw new Refusal(
+                $"The listener {first.ListenerName} is bound to loopback, so the console takes its passwords only there. "
+                    + "Use an SSH tunnel, or name the listener in barnabas.console.listener.name.",
+                HttpStatusCode.Forbidden);
         }
 
         // A controller also cannot tell whether the brokers' TLS listeners require certificates.
@@ -103,6 +112,15 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
         // Failures are shown to the user.
         Logging = NullLoggerFactory.Instance,
     };
+
+    /// <summary>
+    /// Whether the operator has kept this listener's passwords, which may be weak, from the network. If no other logins
+    /// could have been meant for a console on the network, its address counts as consent, as naming the listener does.
+    /// </summary>
+    private bool IsPrivateAmong(ConsoleListener[] all) =>
+        IsOnLoopback
+        && string.IsNullOrEmpty(configuration.ConsoleListenerName)
+        && all.Any(other => !other.IsOnLoopback && (other.Authenticates || IsBetweenBrokers));
 
     /// <summary>Trusts what the node trusts, but never presents the node's certificate, which would give users the node's permissions.</summary>
     private TlsDialer CreateTlsDialer(TimeProvider time)

@@ -18,6 +18,8 @@ internal sealed class NodeSessions(
 
     public override bool HasSignIn => true;
 
+    public override string? ReadOnlySetting => configuration.IsConsoleReadOnly ? $"{ListenersConfigs.ConsoleReadOnly}=true" : null;
+
     private KafkaBroker Node => broker() ?? throw new Refusal("The node is starting. Try again in a moment.", HttpStatusCode.ServiceUnavailable);
 
     public override bool Admit(HttpContext http)
@@ -48,7 +50,7 @@ internal sealed class NodeSessions(
         var session = table.Require(http, ListenerFor(http));
         var image = Node.Image;
         HostAcls.Check(image.Acls, session.User, SiteRules.PeerOf(http), image.Features.MetadataVersion.SupportsAclRanges);
-        return new(http, session, Node);
+        return new(http, session, Node, Node.Memory);
     }
 
     public override ValueTask DisposeAsync() => table.DisposeAsync();
@@ -56,7 +58,7 @@ internal sealed class NodeSessions(
     private ConsoleListener ListenerFor(HttpContext http)
     {
         // Only the running node knows an id that ZooKeeper has generated.
-        var listener = ConsoleListener.Choose(Node.Monitor.Configuration, Node.Image.Cluster);
+        var listener = ConsoleListener.Choose(Node.Monitor.Configuration, Node.Image.Cluster, SiteRules.PeerOf(http));
         SiteRules.CheckPeer(http, listener.HasLogin, hasTls);
         return listener;
     }

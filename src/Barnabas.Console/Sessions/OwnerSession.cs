@@ -1,20 +1,23 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Barnabas.Memory;
 using Barnabas.WebConsole.Serving;
 using Microsoft.AspNetCore.Http;
 
 namespace Barnabas.WebConsole.Sessions;
 
 /// <summary>
-/// The one session of a console that runs by itself, which calls the cluster with the credentials of whoever started it. If there are any, browsers must show
+/// A cluster's session in a console that runs by itself, which calls the cluster with the credentials of whoever started it. If there are any, browsers must show
 /// the token from the console's address, because other users of the machine can reach loopback too. Thread-safe.
 /// </summary>
-internal sealed class OwnerSession(Session session, bool hasHistory, string? token) : SessionSource
+internal sealed class OwnerSession(Session session, SessionStatus status, string? token, MemoryBudget memory) : SessionSource
 {
     public const string TokenParameter = "token";
 
     public override bool HasSignIn => false;
+
+    public override string? ReadOnlySetting => status.IsReadOnly ? "--read-only" : null;
 
     public override bool Admit(HttpContext http)
     {
@@ -40,7 +43,7 @@ internal sealed class OwnerSession(Session session, bool hasHistory, string? tok
         {
             // The redirect keeps the token out of the links that the user shares. After a link in a web terminal, a strict cookie would not follow it.
             http.Response.Cookies.Append(cookie, token, new() { HttpOnly = true, SameSite = SameSiteMode.Lax });
-            http.Response.Redirect("/");
+            http.Response.Redirect($"{request.PathBase}/");
             return false;
         }
 
@@ -51,10 +54,9 @@ internal sealed class OwnerSession(Session session, bool hasHistory, string? tok
 
     public override void Prefetch(HttpContext http) => session.Surveys.Prefetch();
 
-    public override Task<SessionStatus> ServeAsync(HttpContext http) =>
-        Task.FromResult(new SessionStatus { Cluster = session.Options.BootstrapServers, HasRegistry = session.Registry is not null, HasHistory = hasHistory });
+    public override Task<SessionStatus> ServeAsync(HttpContext http) => Task.FromResult(status);
 
-    public override ApiCall BeginCall(HttpContext http) => new(http, session, null);
+    public override ApiCall BeginCall(HttpContext http) => new(http, session, null, memory);
 
     public override ValueTask DisposeAsync() => session.DisposeAsync();
 

@@ -9,6 +9,9 @@ internal abstract class SessionSource : IAsyncDisposable
     /// <summary>Whether users sign in, so that a login which fails at a broker can be repeated in the browser.</summary>
     public abstract bool HasSignIn { get; }
 
+    /// <summary>The setting or flag that makes this console read-only, or null if it accepts changes.</summary>
+    public abstract string? ReadOnlySetting { get; }
+
     /// <summary>Checks the host name and the peer of every request. Returns false if it has responded itself.</summary>
     public abstract bool Admit(HttpContext http);
 

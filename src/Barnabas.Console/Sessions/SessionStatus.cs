@@ -17,4 +17,12 @@ internal sealed class SessionStatus
 
     /// <summary>Whether the brokers keep the events behind <c>why</c>. Those of Apache Kafka do not.</summary>
     public bool HasHistory { get; set; }
+
+    public bool IsReadOnly { get; set; }
+
+    /// <summary>The names of all clusters, if a console that runs by itself shows several.</summary>
+    public string[] Clusters { get; set; } = [];
+
+    /// <summary>Which of <see cref="Clusters"/> this is.</summary>
+    public string? ClusterName { get; set; }
 }

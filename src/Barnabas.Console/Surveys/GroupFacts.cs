@@ -1,3 +1,5 @@
+using Barnabas.Protocol.History;
+
 namespace Barnabas.WebConsole.Surveys;
 
 /// <summary>What the coordinator reports about a group. Null means unknown.</summary>
@@ -13,10 +15,15 @@ internal sealed record GroupFacts(string Name)
 
     public long? Lag { get; set; }
 
+    /// <summary>Names what the lag alone would hide.</summary>
+    public string? Reason => Lags is null ? null : GroupPosition.NamesOf(Reasons);
+
+    internal LagReasons Reasons { get; set; }
+
     internal bool IsQueue => Type.Equals("share", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>For each topic in which the group has committed offsets, or start offsets if it is a share group.</summary>
-    internal (string Topic, long? Lag)[]? Lags { get; set; }
+    /// <summary>For each topic in which the group has commits or assigned partitions, or start offsets if it is a share group.</summary>
+    internal (string Topic, long? Lag, LagReasons Reasons)[]? Lags { get; set; }
 
     /// <summary>The last round of the survey in which the group was listed.</summary>
     internal int Round { get; set; }

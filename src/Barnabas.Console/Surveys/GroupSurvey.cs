@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using Barnabas.Client;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.Sessions;
 
@@ -62,7 +64,11 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
     {
         OffsetFetchRequest request = new();
         Array.ForEach(groups, group => request.Groups.Add(new() { GroupId = group.Name, Topics = null }));
-        (await calls.SendAsync(coordinator, request, OffsetFetchVersion)).Groups.ForEach(AddOffsets);
+        var assignments = await AssignmentSurvey.AskAsync(calls, coordinator, groups);
+        foreach (var offsets in (await calls.SendAsync(coordinator, request, OffsetFetchVersion)).Groups)
+        {
+            AddOffsets(offsets, assignments.GetValueOrDefault(offsets.GroupId, []));
+        }
     }
 
     private async Task AskQueuesAsync(int coordinator, GroupFacts[] groups)
@@ -104,21 +110,26 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         return isFirst ? group : null;
     }
 
-    private void AddOffsets(OffsetFetchResponse.OffsetFetchResponseGroup offsets)
+    private void AddOffsets(OffsetFetchResponse.OffsetFetchResponseGroup offsets, TopicPartition[]? assigned)
     {
+        AddUncommitted(offsets, assigned ?? []);
         lock (_merging)
         {
             var group = _groups[offsets.GroupId];
-            var lags = group.Lags?.Length == offsets.Topics.Count ? group.Lags : new (string Topic, long? Lag)[offsets.Topics.Count];
+            var lags = group.Lags?.Length == offsets.Topics.Count ? group.Lags : new (string Topic, long? Lag, LagReasons Reasons)[offsets.Topics.Count];
+            var allReasons = assigned is null ? LagReasons.AssignmentUnknown : LagReasons.None;
             long? total = 0;
             for (int i = 0; i < lags.Length; i++)
             {
                 var topic = findTopic(offsets.Topics[i].Name);
-                lags[i] = (topic?.Name ?? offsets.Topics[i].Name, LagOf(offsets.Topics[i], topic));
+                var (lag, reasons) = LagOf(offsets.Topics[i], topic);
+                lags[i] = (topic?.Name ?? offsets.Topics[i].Name, lag, reasons);
+                allReasons |= reasons;
                 topic?.AddGroup(lags[i].Lag);
                 total += lags[i].Lag;
             }
 
+            group.Reasons = allReasons;
             (group.Lags, group.Lag) = offsets.ErrorCode == ErrorCode.None ? (lags, total) : (null, null);
             _wasRefused |= ErrorTable.Get(offsets.ErrorCode).IsRetriable;
         }
@@ -128,16 +139,16 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
     {
         lock (_merging)
         {
-            List<(string Topic, long? Lag)> lags = [];
+            List<(string Topic, long? Lag, LagReasons Reasons)> lags = [];
             long? total = 0;
             foreach (var topic in offsets.Topics)
             {
-                // A partition without a start offset has no lag yet, like one without a committed offset.
+                // A partition without a start offset has no lag yet.
                 var started = topic.Partitions.FindAll(static partition => partition.StartOffset >= 0 || partition.ErrorCode != ErrorCode.None);
                 if (started.Count > 0)
                 {
                     long? lag = started.TrueForAll(static one => one is { ErrorCode: ErrorCode.None, Lag: >= 0 }) ? started.Sum(static one => one.Lag) : null;
-                    lags.Add((topic.TopicName, lag));
+                    lags.Add((topic.TopicName, lag, LagReasons.None));
                     findTopic(topic.TopicName)?.AddGroup(lag);
                     total += lag;
                 }
@@ -149,14 +160,43 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         }
     }
 
-    private static long? LagOf(OffsetFetchResponse.OffsetFetchResponseTopics commits, TopicFacts? topic)
+    /// <summary>Lists the assigned partitions that have no commit, as far as the user may see their topics.</summary>
+    private void AddUncommitted(OffsetFetchResponse.OffsetFetchResponseGroup offsets, TopicPartition[] assigned)
     {
-        long? lag = 0;
-        foreach (var commit in commits.Partitions)
+        if (assigned is [])
         {
-            lag += commit.ErrorCode != ErrorCode.None ? null : commit.CommittedOffset < 0 ? 0 : topic?.Partitions.ElementAtOrDefault(commit.PartitionIndex)?.LagOf(commit.CommittedOffset);
+            return;
         }
 
-        return lag;
+        var topics = offsets.Topics.ToDictionary(static topic => topic.Name);
+        var committed = offsets.Topics.SelectMany(
+            static topic => topic.Partitions, static (topic, commit) => new TopicPartition(topic.Name, commit.PartitionIndex));
+        foreach (var id in assigned.Except(committed).Where(id => id.Partition < findTopic(id.Topic)?.Partitions.Length).ToList())
+        {
+            if (!topics.TryGetValue(id.Topic, out var topic))
+            {
+                topic = new() { Name = id.Topic };
+                topics.Add(id.Topic, topic);
+                offsets.Topics.Add(topic);
+            }
+
+            topic.Partitions.Add(new() { PartitionIndex = id.Partition, CommittedOffset = -1 });
+        }
+    }
+
+    private static (long? Lag, LagReasons Reasons) LagOf(OffsetFetchResponse.OffsetFetchResponseTopics commits, TopicFacts? topic)
+    {
+        long? lag = 0;
+        var reasons = LagReasons.None;
+        foreach (var commit in commits.Partitions)
+        {
+            var log = topic?.Partitions.ElementAtOrDefault(commit.PartitionIndex)?.Log ?? default;
+            var position = new GroupPosition(log, commit.CommittedOffset < 0 ? null : commit.CommittedOffset);
+            lag += commit.ErrorCode == ErrorCode.None ? position.Lag : null;
+            reasons |= position.Reasons;
+        }
+
+        // A survey reads the ends before the commits, so a sound commit may lie beyond them.
+        return (lag, reasons & ~LagReasons.BeyondEnd);
     }
 }

@@ -1,4 +1,6 @@
 using System.Runtime.InteropServices;
+using Barnabas.Client;
+using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.WebConsole.Surveys;
@@ -33,6 +35,10 @@ internal sealed class PartitionFacts(string topic, MetadataResponse.MetadataResp
     /// <summary>The high watermark.</summary>
     public long? End { get; set; }
 
+    internal TopicPartition Id => new(topic, Index);
+
+    internal LogBounds Log => new(Start, Stable: null, End);
+
     public long? Bytes => BytesOn(Leader);
 
     /// <summary>Whether the leader and the replicas are still as described here.</summary>
@@ -42,9 +48,6 @@ internal sealed class PartitionFacts(string topic, MetadataResponse.MetadataResp
         && OutOfSyncIn(now).AsSpan().SequenceEqual(OutOfSync);
 
     public long? BytesOn(int broker) => Array.IndexOf(Replicas, broker) is >= 0 and var at ? ReplicaBytes[at] : null;
-
-    /// <summary>A commit may be newer than <see cref="End"/>, which was read separately.</summary>
-    public long? LagOf(long? committed) => End - committed is { } lag ? Math.Max(lag, 0) : null;
 
     private static int[] OutOfSyncIn(MetadataResponse.MetadataResponsePartition partition) =>
         partition.IsrNodes.Count == partition.ReplicaNodes.Count ? [] : [.. partition.ReplicaNodes.Except(partition.IsrNodes)];

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -20,23 +21,29 @@ internal static class TopicApi
         return new Listing { Gaps = survey.Gaps, Topics = survey.Topics };
     }
 
-    public static async Task<object> DescribeAsync(ApiCall call)
+    public static async Task<object> DescribeAsync(ApiCall call, TimeProvider time)
     {
         var survey = await call.SurveyAsync();
         var topic = survey.Find(call["topic"]) ?? throw new Refusal($"There is no topic {call["topic"]} that you may see.", HttpStatusCode.NotFound);
         string[]? cleanupPolicy = null;
         string? error = await BrokerCalls.TryAsync(async () => cleanupPolicy = (await CleanupPoliciesAsync(call, [topic.Name])).GetValueOrDefault(topic.Name));
+        var held = await new LogBoundsLookup(call.Admin, LogBoundsLookup.ShortTimeout, call.Aborted)
+            .HeldAsync(await call.Session.Brokers.LogsAsync(topic.Partitions), time.GetUtcNow().ToUnixTimeMilliseconds());
         return new
         {
             gaps = error is null ? survey.Gaps : [.. survey.Gaps, $"Whether the topic is compacted is unknown. {error}"],
             summary = topic,
             cleanupPolicy,
             topic.Partitions,
+            transactions =
+                from log in held
+                orderby log.Key.Partition
+                select new { log.Key.Partition, log.Value.Stable, ageMs = log.Value.Transaction?.Age?.TotalMilliseconds, reason = log.Value.Hold },
             groups =
                 from reader in survey.Groups.All
                 from read in reader.Lags ?? []
                 where read.Topic == topic.Name
-                select reader with { Lag = read.Lag },
+                select reader with { Lag = read.Lag, Reasons = read.Reasons },
         };
     }
 

@@ -51,6 +51,9 @@ public abstract class Group(string id)
 
     public abstract bool IsSubscribedTo(string topic);
 
+    /// <summary>The topics for which the members are expected to commit offsets, as far as they are known.</summary>
+    internal virtual IEnumerable<string> TopicsToCommit => [];
+
     /// <summary>
     /// When the retention of an offset starts, in milliseconds since the epoch, or null if it cannot expire now because the group is in use.
     /// </summary>

@@ -17,13 +17,21 @@ internal sealed class RecordAppender(ICoordinatorLog log, CoordinatorBatchWriter
         CoordinatorAppend appended;
         try
         {
-            var batch = writer.Write(decision);
-            appended = decision.Outcome is { EndsEpoch: true } ? log.AppendEpochEnd(batch, leaderEpoch) : log.Append(batch, leaderEpoch);
+            appended = writer.Write(decision) switch
+            {
+                null => new(ErrorCode.MessageTooLarge, -1, $"They exceed {decision.MaxBatchBytes} bytes: raise the topic's max.message.bytes and segment.bytes."),
+                { } marker when decision.Outcome is { EndsEpoch: true } => log.AppendEpochEnd(marker, leaderEpoch),
+                { } batch => log.Append(batch, leaderEpoch),
+            };
         }
         catch (Exception failure)
         {
             CoordinatorLog.EventFailed(logger, failure, log.Name);
             return (ErrorCode.UnknownServerError, -1);
+        }
+        finally
+        {
+            writer.Trim();
         }
 
         if (appended.Error != ErrorCode.None)

@@ -47,5 +47,5 @@ internal readonly record struct DeliveryPlan(long First, long Last, short? Throt
         ThrottledCount is { } count ? range.DeliveryCount == count : !IsThrottled(range, settings);
 
     private static bool IsThrottled(in RecordRange range, SharePartitionSettings settings) =>
-        range.DeliveryCount >= Math.Max(2, (settings.DeliveryLimit + 1) / 2);
+        range.DeliveryCount >= (settings.DeliveryLimit + 1) / 2;
 }

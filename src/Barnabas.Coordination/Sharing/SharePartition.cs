@@ -10,8 +10,15 @@ namespace Barnabas.Coordination.Sharing;
 /// </summary>
 internal sealed class SharePartition
 {
+    /// <summary>
+    /// How far from the start offset a delivery is rounded up. Each record may need 20 bytes of stored state, and a
+    /// snapshot has to fit into one batch of 1 MB.
+    /// </summary>
+    public const int MaxRoundedInFlight = 20_000;
+
     private readonly RecordRanges _ranges;
     private readonly SharePartitionInvariants? _invariants = Invariants.AreChecked ? new() : null;
+    private List<GivenUp>? _dropped;
     private long _logStart;
     private long _firstDeliverable;
     private bool _hasQueuedChanges;
@@ -63,16 +70,36 @@ internal sealed class SharePartition
     /// <summary>Whether nothing is locked, delayed or left to write, so that dropping this instance loses nothing.</summary>
     public bool IsIdle => !IsWriting && !NeedsWrite && NextDueMs == RecordRange.Never && NextDeadLetters is null;
 
-    /// <summary>Whether records were given up on without a dead letter since the owner last cleared this.</summary>
-    public bool HasDropped { get; set; }
-
     public ReadOnlySpan<RecordRange> Ranges => _ranges.All;
 
     /// <summary>Whether there is a record to deliver, if the log can be read up to <paramref name="readableEnd"/>.</summary>
     public bool CanDeliver(long readableEnd) => _firstDeliverable < readableEnd && (_firstDeliverable < EndOffset || !IsFull);
 
     /// <summary>Returns the offsets to read from the log for the next delivery; null if there is nothing to deliver.</summary>
-    public DeliveryPlan? Plan(long readableEnd, int maxRecords) => DeliveryPlan.Choose(_ranges, Settings, _firstDeliverable, readableEnd, maxRecords);
+    public DeliveryPlan? Plan(long readableEnd, int maxRecords, bool hasCompany = false) =>
+        Choose(_firstDeliverable, readableEnd, maxRecords, hasCompany);
+
+    /// <summary>Returns the records that were given up on without a dead letter since the last call, if any.</summary>
+    public List<GivenUp>? TakeDropped()
+    {
+        var dropped = _dropped;
+        _dropped = null;
+        return dropped;
+    }
+
+    /// <summary>Whether a member holds records that it has not acknowledged.</summary>
+    public bool HasLocksOf(LockHolder holder)
+    {
+        foreach (ref readonly var range in _ranges.All)
+        {
+            if (range.Holder == holder && range.Next is null)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>
     /// Acquires records among the batches that were read for a plan, and archives those that nobody may get. Other members may have acquired some since.
@@ -83,7 +110,9 @@ internal sealed class SharePartition
     /// <param name="maxRecords">How many records the member wants.</param>
     /// <param name="roundsUp">Whether the last batch is acquired whole (<c>batch_optimized</c>), beyond that number and the in-flight limit.</param>
     /// <param name="nowMs">The time.</param>
-    public List<Delivery> Acquire(LockHolder holder, long readFrom, ReadOnlySpan<LogBatch> batches, int maxRecords, bool roundsUp, long nowMs)
+    /// <param name="hasCompany">Whether the response has other records, which rules out a last delivery.</param>
+    public List<Delivery> Acquire(
+        LockHolder holder, long readFrom, ReadOnlySpan<LogBatch> batches, int maxRecords, bool roundsUp, long nowMs, bool hasCompany = false)
     {
         List<Delivery> deliveries = [];
         if (batches[0].First > readFrom)
@@ -91,13 +120,14 @@ internal sealed class SharePartition
             // Compaction has left a hole, which may be far larger than a delivery.
             Archive(readFrom, batches[0].First - 1);
         }
-        else if (DeliveryPlan.Choose(_ranges, Settings, readFrom, batches[^1].Last + 1, maxRecords) is { } plan)
+        else if (Choose(readFrom, batches[^1].Last + 1, maxRecords, hasCompany) is { } plan)
         {
             foreach (var batch in batches)
             {
                 if (batch.First <= plan.Last && batch.Last > plan.Last && (batch.IsAborted || (roundsUp && plan.ThrottledCount is null)))
                 {
-                    plan = plan with { Last = batch.Last };
+                    long bound = batch.IsAborted ? batch.Last : StartOffset + MaxRoundedInFlight - 1;
+                    plan = plan with { Last = Math.Clamp(bound, plan.Last, batch.Last) };
                 }
             }
 
@@ -144,7 +174,7 @@ internal sealed class SharePartition
                     AcknowledgeType.Gap => RecordState.Archived,
                     AcknowledgeType.Accept => RecordState.Acknowledged,
                     AcknowledgeType.Release => AfterRelease(range),
-                    AcknowledgeType.Reject => GiveUp(),
+                    AcknowledgeType.Reject => GiveUp(range),
                     _ => null,
                 };
                 awaitsWrite |= range.Next is not null;
@@ -205,7 +235,6 @@ internal sealed class SharePartition
         if (logStart > _logStart && logStart > StartOffset)
         {
             _logStart = logStart;
-            _ranges.Append(RecordRange.Settled(EndOffset, logStart - 1));
             _isStartUnwritten = true;
             Compact();
         }
@@ -272,13 +301,37 @@ internal sealed class SharePartition
         Compact();
     }
 
-    private RecordState GiveUp()
+    private DeliveryPlan? Choose(long from, long end, int maxRecords, bool hasCompany)
     {
-        HasDropped |= !Settings.HasDeadLetters;
-        return Settings.HasDeadLetters ? RecordState.Archiving : RecordState.Archived;
+        var plan = DeliveryPlan.Choose(_ranges, Settings, from, end, maxRecords);
+        return hasCompany && plan?.ThrottledCount >= Settings.DeliveryLimit - 1 ? null : plan;
     }
 
-    private RecordState AfterRelease(in RecordRange range) => range.DeliveryCount >= Settings.DeliveryLimit ? GiveUp() : RecordState.Available;
+    private RecordState GiveUp(in RecordRange range)
+    {
+        if (Settings.HasDeadLetters)
+        {
+            return RecordState.Archiving;
+        }
+
+        Drop(GivenUp.Of(range));
+        return RecordState.Archived;
+    }
+
+    private void Drop(GivenUp records)
+    {
+        _dropped ??= [];
+        if (_dropped is [.., var previous] && previous.Reason == records.Reason && previous.Last + 1 == records.First)
+        {
+            _dropped[^1] = previous with { Last = records.Last };
+        }
+        else
+        {
+            _dropped.Add(records);
+        }
+    }
+
+    private RecordState AfterRelease(in RecordRange range) => range.DeliveryCount >= Settings.DeliveryLimit ? GiveUp(range) : RecordState.Available;
 
     private void TakeAway(ref RecordRange range) => (range.Next, range.Holder, range.DueMs) = (AfterRelease(range), null, RecordRange.Never);
 
@@ -384,7 +437,9 @@ internal sealed class SharePartition
             {
                 if (range is { Next: null, State: RecordState.Available or RecordState.Acquired })
                 {
-                    (range, _isStartUnwritten) = (RecordRange.Settled(range.First, range.Last), true);
+                    Drop(new GivenUp(range.First, range.Last, GiveUpReason.Expired));
+                    range = RecordRange.Settled(range.First, range.Last);
+                    _isStartUnwritten = true;
                 }
             }
         }

@@ -189,6 +189,20 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
     }
 
+    /// <summary>Closes the connection, so that the next request resolves the broker's name again.</summary>
+    public void Reconnect()
+    {
+        lock (_gate)
+        {
+            if (_connection is { } open && !_closed)
+            {
+                _connecting = null;
+                _connection = null;
+                AwaitAtDisposal(open.DisposeAsync().AsTask());
+            }
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         Task<BrokerSession>? connecting;
@@ -368,11 +382,9 @@ internal sealed class BrokerLink : IAsyncDisposable
     /// </summary>
     private void CloseIfIdle()
     {
-        if (_connection is { IsQuiet: true } idle && _options.MaxIdleMs >= 0 && Now - _lastUsedMs > _options.MaxIdleMs)
+        if (_connection is { IsQuiet: true } && _options.MaxIdleMs >= 0 && Now - _lastUsedMs > _options.MaxIdleMs)
         {
-            _connecting = null;
-            _connection = null;
-            AwaitAtDisposal(idle.DisposeAsync().AsTask());
+            Reconnect();
         }
     }
 

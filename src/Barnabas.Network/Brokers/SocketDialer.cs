@@ -9,7 +9,7 @@ namespace Barnabas.Network.Brokers;
 /// <summary>
 /// Opens TCP connections. Tries every address of a host name (<c>client.dns.lookup=use_all_dns_ips</c>) in an <see cref="AddressRace"/>, each with the full
 /// connection timeout. The address used last comes first if a broker responded there, and last if not, because a proxy accepts connections even while its
-/// broker is down. Thread-safe.
+/// broker is down. It also stands in while DNS is silent. Thread-safe.
 /// </summary>
 /// <param name="time">For timeouts.</param>
 /// <param name="resolve">Looks up the addresses of a host name.</param>
@@ -43,6 +43,10 @@ internal sealed class SocketDialer(TimeProvider time, Func<string, CancellationT
         }
     }
 
+    /// <summary>Whether DNS gave no answer, as opposed to saying that the name is gone.</summary>
+    private static bool IsSilence(Exception failure) =>
+        failure is TimeoutException or SocketException { SocketErrorCode: SocketError.TryAgain };
+
     private async Task<IPAddress[]> AddressesAsync(string host, int port, KafkaConnectionOptions options, CancellationToken cancellation)
     {
         if (IPAddress.TryParse(host, out IPAddress? literal))
@@ -50,7 +54,16 @@ internal sealed class SocketDialer(TimeProvider time, Func<string, CancellationT
             return [literal];
         }
 
-        IPAddress[] found = await resolve(host, cancellation).WaitAsync(options.ConnectTimeout, time, cancellation).ConfigureAwait(false);
+        IPAddress[] found;
+        try
+        {
+            found = await resolve(host, cancellation).WaitAsync(options.ConnectTimeout, time, cancellation).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (IsSilence(failure) && _last.TryGetValue((host, port), out var earlier))
+        {
+            return [earlier.Address];
+        }
+
         if (!_last.TryGetValue((host, port), out var last) || Array.IndexOf(found, last.Address) is not (>= 0 and int index))
         {
             return found;

@@ -31,6 +31,12 @@ public sealed partial class FrameReader(Transport transport, FramePool pool, int
     /// <summary>The largest frame so far. It counts as data that has arrived, so a peer that keeps sending large frames has none of them copied.</summary>
     private int _largest;
 
+    /// <summary>Counts the bytes of frames that had to be waited for. Any thread may read it.</summary>
+    internal long BodyBytesReceived { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
+    /// <summary>The bytes that have arrived after the length that was read last.</summary>
+    internal ReadOnlySpan<byte> StagedBody => _stage.AsSpan((_start + LengthSize).._end);
+
     /// <summary>Returns the length that the next frame claims, or -1 if the peer closed its side between two frames.</summary>
     /// <exception cref="EndOfStreamException">The peer closed its side within the length field.</exception>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -86,6 +92,7 @@ public sealed partial class FrameReader(Transport transport, FramePool pool, int
                 }
 
                 have += received;
+                BodyBytesReceived += received;
             }
 
             _largest = Math.Max(_largest, length);

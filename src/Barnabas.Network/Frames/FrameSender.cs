@@ -26,6 +26,9 @@ public sealed class FrameSender(Transport transport, FramePool pool, int copiedR
     public ValueTask SendAsync(IReadOnlyList<MessageWriter> frames) =>
         frames is [{ Splices.Count: 0 } single] ? transport.SendAsync(single.WrittenMemory, more: false) : GatherAsync(frames);
 
+    /// <summary>The memory that a frame takes until it is sent.</summary>
+    internal static long MemoryOf(MessageWriter frame) => frame.Capacity + Math.Min(frame.TotalLength - frame.Position, MaxGather);
+
     private async ValueTask GatherAsync(IReadOnlyList<MessageWriter> frames)
     {
         _gather = pool.Rent(GatherSize(frames));

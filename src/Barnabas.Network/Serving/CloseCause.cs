@@ -38,4 +38,7 @@ internal enum CloseCause : byte
 
     /// <summary>The server stopped.</summary>
     Stopped,
+
+    /// <summary>The memory budget had no room for a request, or a slow peer held memory that others needed.</summary>
+    Memory,
 }

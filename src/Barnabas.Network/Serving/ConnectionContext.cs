@@ -40,6 +40,9 @@ public sealed class ConnectionContext
     /// <summary>Whether the peer has yet to log in with SASL. Until then its frames must be small, and its time is limited.</summary>
     internal bool AwaitsLogin { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether the peer has fetched as a consumer, and so has no claim to the memory that is reserved for replication.</summary>
+    internal bool IsOfConsumer { get; set; }
+
     /// <summary>State of the SASL exchange.</summary>
     internal object? Login { get; set; }
 

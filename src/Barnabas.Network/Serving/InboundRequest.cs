@@ -1,3 +1,4 @@
+using Barnabas.Memory;
 using Barnabas.Network.Frames;
 using Barnabas.Protocol.Wire;
 
@@ -15,8 +16,9 @@ public sealed class InboundRequest
     private byte[]? _buffer;
     private int _completed;
 
-    internal InboundRequest(ServerConnection owner, byte[] buffer, int length)
+    internal InboundRequest(ServerConnection owner, byte[] buffer, int length, RequestMemory? memory)
     {
+        Memory = memory;
         _owner = owner;
         _buffer = buffer;
         _length = length;
@@ -32,6 +34,9 @@ public sealed class InboundRequest
 
     /// <summary>Guarded by the response queue.</summary>
     internal RequestOutcome Outcome { get; set; }
+
+    /// <summary>Null if the server has no memory budget.</summary>
+    internal RequestMemory? Memory { get; }
 
     internal MessageWriter? Response { get; private set; }
 
@@ -52,10 +57,9 @@ public sealed class InboundRequest
     /// </summary>
     public void Release()
     {
-        byte[]? buffer = Interlocked.Exchange(ref _buffer, null);
-        if (buffer is not null)
+        if (ReleaseBuffer())
         {
-            _owner.ReleaseRequest(buffer, _length);
+            Memory?.Return(_length);
         }
     }
 
@@ -79,6 +83,15 @@ public sealed class InboundRequest
             throw;
         }
 
+        long bytes = FrameSender.MemoryOf(response);
+        if (Memory?.TryKeepResponse(bytes) == false)
+        {
+            CloseReason = Memory.Budget.Refusal(Memory.Owner, MemoryUse.Responses, bytes);
+            DisposeResponse();
+            _owner.Responses.Completed(this, RequestOutcome.Close);
+            return;
+        }
+
         _owner.Responses.Completed(this, RequestOutcome.Response);
     }
 
@@ -86,6 +99,7 @@ public sealed class InboundRequest
     public void CompleteWithoutResponse()
     {
         CompleteOnce();
+        Memory?.Dispose();
         _owner.Responses.Completed(this, RequestOutcome.NoResponse);
     }
 
@@ -93,6 +107,7 @@ public sealed class InboundRequest
     public void CloseConnection(string reason)
     {
         CompleteOnce();
+        Memory?.Dispose();
         CloseReason = reason;
         _owner.Responses.Completed(this, RequestOutcome.Close);
     }
@@ -119,6 +134,7 @@ public sealed class InboundRequest
 
         response.Dispose();
         Response = null;
+        Memory?.Dispose();
     }
 
     private void CompleteOnce()
@@ -128,6 +144,17 @@ public sealed class InboundRequest
             throw new InvalidOperationException("The request has already been completed.");
         }
 
-        Release();
+        ReleaseBuffer();
+    }
+
+    private bool ReleaseBuffer()
+    {
+        byte[]? buffer = Interlocked.Exchange(ref _buffer, null);
+        if (buffer is not null)
+        {
+            _owner.ReleaseRequest(buffer, _length);
+        }
+
+        return buffer is not null;
     }
 }

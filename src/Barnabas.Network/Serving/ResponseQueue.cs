@@ -24,6 +24,8 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
     private int _heldBack;
     private long _unsentBytes;
     private long _batchBytes;
+    private long _unreadBytes;
+    private long _batchMemory;
     private bool _holding;
     private bool _sending;
     private bool _aborted;
@@ -41,6 +43,9 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
             }
         }
     }
+
+    /// <summary>The memory of the responses that are ready, but not read yet.</summary>
+    public long UnreadBytes => Volatile.Read(ref _unreadBytes);
 
     private bool HasRoom => _aborted || (_inFlight < options.MaxInFlightPerConnection && _unsentBytes < options.MaxUnsentBytesPerConnection);
 
@@ -107,6 +112,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
             if (!_aborted)
             {
                 _unsentBytes += request.Response?.Position ?? 0;
+                _unreadBytes += request.Response is { } response ? FrameSender.MemoryOf(response) : 0;
                 if ((_holding && ++_heldBack < options.MaxCoalescedResponses) || !StartSending())
                 {
                     return;
@@ -262,6 +268,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
 
         _inFlight -= sent.Count;
         _unsentBytes -= _batchBytes;
+        _unreadBytes -= _batchMemory;
         sent.Clear();
         if (_room is { } room && HasRoom)
         {
@@ -279,6 +286,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
     {
         long total = 0;
         _batchBytes = 0;
+        _batchMemory = 0;
         foreach (InboundRequest request in _batch)
         {
             if (request.Response is not { } response)
@@ -288,6 +296,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
 
             total += response.TotalLength;
             _batchBytes += response.Position;
+            _batchMemory += FrameSender.MemoryOf(response);
             request.DisposeResponse();
         }
 

@@ -1,8 +1,11 @@
+using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using Barnabas.Memory;
 using Barnabas.Network.Frames;
 using Barnabas.Network.Tls;
 using Barnabas.Network.Transports;
+using Barnabas.Protocol.Apis;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
@@ -38,12 +41,20 @@ internal sealed class ServerConnection
     private readonly WakeUps _wakeUps = new();
     private readonly ILogger _logger;
     private readonly bool _isOverRate;
+    private readonly ConnectionMemory? _memory;
     private long _framesReceived;
     private int _framesWithoutWait;
     private long _bytesWithoutWait;
     private int _framesSinceWakeUp;
     private int _isClosed;
     private volatile bool _stopping;
+
+    /// <summary>The memory of the request that the receive loop has not handed over yet.</summary>
+    private RequestMemory? _arriving;
+
+    /// <summary>The size of the frame that the peer is sending, or 0.</summary>
+    private volatile int _awaitedFrame;
+    private SlowPeerWatch _speed;
 
     // Used by the idle sweep only.
     private long _progressSeen = -1;
@@ -60,6 +71,7 @@ internal sealed class ServerConnection
         _isOverRate = transport.RemoteEndPoint is IPEndPoint peer && !server.Rates.TryAdmit(peer.Address);
         Index = index;
         Context = new ConnectionContext(index, listener, transport.LocalEndPoint, transport.RemoteEndPoint, _closed.Token);
+        _memory = server.Options.Memory is { } budget ? new ConnectionMemory(budget, Context) : null;
         Responses = new ResponseQueue(new FrameSender(transport, server.Pool, server.Options.CopiedRegionBytes), server.Options, server.Metrics, Close);
     }
 
@@ -87,6 +99,7 @@ internal sealed class ServerConnection
                 }
                 finally
                 {
+                    _arriving?.Dispose();
                     _wakeUps.Release();
                 }
             }
@@ -111,6 +124,11 @@ internal sealed class ServerConnection
         {
             Responses.Release();
             Close(CloseCause.InvalidFrame, e.Message, null);
+        }
+        catch (MemoryLimitException e)
+        {
+            Responses.Release();
+            Close(CloseCause.Memory, e.Message, null);
         }
         catch (Exception e) when (e is SocketException or IOException or ObjectDisposedException)
         {
@@ -181,6 +199,17 @@ internal sealed class ServerConnection
         return false;
     }
 
+    /// <summary>Called repeatedly while memory is short.</summary>
+    public void CloseIfSlow()
+    {
+        long awaited = _awaitedFrame + Responses.UnreadBytes;
+        long counted = awaited > ConnectionMemory.Allowance ? awaited : 0;
+        if (_speed.IsTooSlow(counted, _reader.BodyBytesReceived + _transport.BytesSent, _server.Time))
+        {
+            Close(CloseCause.Memory, $"the node's memory budget is used up, and the peer is too slow to send or read {awaited} bytes", null);
+        }
+    }
+
     /// <summary>Returns a request's buffer to the pool and its share to the server's budgets.</summary>
     public void ReleaseRequest(byte[] buffer, int length)
     {
@@ -245,7 +274,10 @@ internal sealed class ServerConnection
             byte[] buffer;
             try
             {
+                await ReserveAsync(length).ConfigureAwait(false);
+                _awaitedFrame = length;
                 buffer = await _reader.ReadBodyAsync(length).ConfigureAwait(false);
+                _awaitedFrame = 0;
             }
             catch
             {
@@ -264,7 +296,9 @@ internal sealed class ServerConnection
                 return;
             }
 
-            var received = new InboundRequest(this, buffer, length);
+            _arriving?.Key = KeyOf(buffer.AsSpan(0, length));
+            var received = new InboundRequest(this, buffer, length, _arriving);
+            _arriving = null;
             Process(received);
             if (received.Ahead is { } ahead)
             {
@@ -281,6 +315,23 @@ internal sealed class ServerConnection
                 await _threads.Yield().ConfigureAwait(false);
             }
         }
+    }
+
+    private Task ReserveAsync(int length)
+    {
+        if (_memory is null)
+        {
+            return Task.CompletedTask;
+        }
+
+        _arriving = new RequestMemory(_memory) { Key = KeyOf(_reader.StagedBody) };
+        Task admitted = _arriving.AdmitAsync(length, Context.Closed);
+        if (!admitted.IsCompleted)
+        {
+            BeforeWait();
+        }
+
+        return admitted;
     }
 
     /// <summary>Cancels asynchronously, because the processor's callbacks could do anything on this thread.</summary>
@@ -336,6 +387,7 @@ internal sealed class ServerConnection
         {
             Close(CloseCause.ProcessorFailed, e.Message, e);
             request.Release();
+            request.Memory?.Dispose();
         }
 
         _framesSinceWakeUp = _wakeUps.IsEmpty ? 0 : _framesSinceWakeUp + 1;
@@ -374,7 +426,7 @@ internal sealed class ServerConnection
             case CloseCause.InvalidFrame:
                 _logger.FrameRefused(Context.Id, Context.Listener.Name, reason);
                 break;
-            case CloseCause.Processor or CloseCause.ConnectionRate:
+            case CloseCause.Processor or CloseCause.ConnectionRate or CloseCause.Memory:
                 _logger.ConnectionRefused(Context.Id, Context.Listener.Name, reason);
                 break;
             case CloseCause.SendFailed when IsCausedByPeer(exception):
@@ -387,6 +439,9 @@ internal sealed class ServerConnection
                 break;
         }
     }
+
+    private static ApiKey? KeyOf(ReadOnlySpan<byte> frame) =>
+        BinaryPrimitives.TryReadInt16BigEndian(frame, out short key) ? (ApiKey)key : null;
 
     private static bool IsCausedByPeer(Exception? exception) =>
         exception is SocketException or ObjectDisposedException or IOException { InnerException: SocketException };

@@ -12,6 +12,7 @@ namespace Barnabas.Network.Serving;
 /// </summary>
 public sealed class SocketServer : IAsyncDisposable
 {
+    private const int MaxIdleFrameBytes = 64 << 20;
     private const int SweepsPerIdlePeriod = 4;
     private static readonly TimeSpan MaxSweepPeriod = TimeSpan.FromSeconds(30);
 
@@ -38,6 +39,7 @@ public sealed class SocketServer : IAsyncDisposable
         _logger = logger;
         _quotas = new ConnectionQuotas(options, time, logger);
         _handshakeThreads = new(() => options.Threads.Pool("tls handshake", static () => Environment.ProcessorCount));
+        Pool = options.Memory is { } memory ? new FramePool(Math.Min(memory.Limit / 8, MaxIdleFrameBytes)) : new FramePool();
         Requests = new RequestBudget(options.QueuedMaxRequests, options.Threads);
         RequestBytes = new RequestBudget(options.QueuedMaxRequestBytes < 0 ? long.MaxValue : options.QueuedMaxRequestBytes, options.Threads);
     }
@@ -58,7 +60,7 @@ public sealed class SocketServer : IAsyncDisposable
 
     internal ConnectionRates Rates => _quotas.Rates;
 
-    internal FramePool Pool { get; } = new();
+    internal FramePool Pool { get; }
 
     internal NetworkMetrics Metrics { get; } = new();
 
@@ -101,6 +103,7 @@ public sealed class SocketServer : IAsyncDisposable
         }
 
         _sweep = _time.CreateTimer(static server => ((SocketServer)server!).OnSweepTimer(), this, period, period);
+        Options.Memory?.Shortage += CloseSlowConnections;
     }
 
     /// <summary>
@@ -270,6 +273,14 @@ public sealed class SocketServer : IAsyncDisposable
         }
     }));
 
+    private void CloseSlowConnections()
+    {
+        foreach ((_, ServerConnection connection) in _connections)
+        {
+            connection.CloseIfSlow();
+        }
+    }
+
     private void OnSweepTimer()
     {
         try
@@ -313,6 +324,7 @@ public sealed class SocketServer : IAsyncDisposable
             _stopped = true;
         }
 
+        Options.Memory?.Shortage -= CloseSlowConnections;
         if (_sweep is not null)
         {
             await _sweep.DisposeAsync().ConfigureAwait(false);

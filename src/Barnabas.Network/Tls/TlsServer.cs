@@ -28,6 +28,9 @@ internal sealed partial class TlsServer
         _offer = TlsOffer.Of(settings, TlsRole.Server);
     }
 
+    /// <summary>A further check of a trusted certificate. Returns null, or what follows "The certificate" in a refusal.</summary>
+    public Func<X509Certificate2, string?>? ClientCheck { get; init; }
+
     /// <summary>Performs the TLS handshake, and returns the client's principal. Disposing the transport cancels it.</summary>
     /// <exception cref="TlsRefusalException">One end has refused the other.</exception>
     /// <exception cref="IOException">The connection was lost.</exception>
@@ -95,7 +98,7 @@ internal sealed partial class TlsServer
                 : (null, $"The client presented no certificate, but {_settings.NameOf("ssl.client.auth")} is required: give it an {TlsSettings.KeyStore} with one from an authority that this listener trusts.");
         }
 
-        if (_trust.FaultOf(chain, TlsRole.Client) is { } error)
+        if ((_trust.FaultOf(chain, TlsRole.Client) ?? ClientCheck?.Invoke(certificate)) is { } error)
         {
             return (null, $"The client's certificate {certificate.Label} {error}.");
         }

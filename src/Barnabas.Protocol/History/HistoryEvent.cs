@@ -9,6 +9,9 @@ internal sealed record HistoryEvent(long TimeMs, int NodeId, string Text)
     /// <summary>The node id of decisions in the metadata log.</summary>
     public const int Controller = -1;
 
+    /// <summary>The node id of what a client has reported. Brokers never send it.</summary>
+    public const int Client = -2;
+
     /// <summary>The topic concerned, if any.</summary>
     public string? Topic { get; init; }
 

@@ -16,4 +16,10 @@ internal enum HistoryKind : sbyte
 
     /// <summary>No events, but the busy share partitions of one group or, if the name is empty, of all groups.</summary>
     Queues = 4,
+
+    /// <summary>Who holds how much of the brokers' memory budgets now. A name selects one user or address.</summary>
+    Memory = 5,
+
+    /// <summary>The balancer's state on each broker that runs it and, if the name is empty, its events.</summary>
+    Balancer = 6,
 }

@@ -19,6 +19,9 @@ public readonly struct BatchRecords : IDisposable
 
     public RecordBatchHeader Header => new(_batch.Span);
 
+    /// <summary>The size of the decompressed records.</summary>
+    internal int Size => _body.Length;
+
     /// <summary>Opens the first batch in <paramref name="bytes"/> without checking its CRC.</summary>
     /// <param name="bytes">Starts at the base offset of a batch.</param>
     /// <param name="maxBytes">The size limit of the decompressed records.</param>

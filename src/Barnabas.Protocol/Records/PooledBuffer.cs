@@ -1,4 +1,5 @@
 using System.Buffers;
+using Barnabas.Memory;
 
 namespace Barnabas.Protocol.Records;
 
@@ -10,9 +11,6 @@ namespace Barnabas.Protocol.Records;
 public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
 {
     private const int InitialCapacity = 1024;
-
-    /// <summary>Larger arrays are needed so rarely that keeping them in the pool would cost more than it saves.</summary>
-    private const int MaxReturned = 32 * 1024 * 1024;
 
     private byte[] _array;
 
@@ -56,7 +54,14 @@ public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
         byte[] array = _array;
         _array = [];
         Length = 0;
-        Return(array);
+        SharedArrays.Return(array);
+    }
+
+    /// <summary>Removes bytes from the front.</summary>
+    internal void Drop(int count)
+    {
+        WrittenSpan[count..].CopyTo(_array);
+        Length -= count;
     }
 
     private void Reserve(int count)
@@ -74,15 +79,7 @@ public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
 
         byte[] larger = ArrayPool<byte>.Shared.Rent((int)Math.Min(Math.Max(needed, 2L * _array.Length), Array.MaxLength));
         WrittenSpan.CopyTo(larger);
-        Return(_array);
+        SharedArrays.Return(_array);
         _array = larger;
-    }
-
-    private static void Return(byte[] array)
-    {
-        if (array.Length is > 0 and <= MaxReturned)
-        {
-            ArrayPool<byte>.Shared.Return(array);
-        }
     }
 }

@@ -42,12 +42,12 @@ public struct RecordIterator
         {
             return _position == body.Length && _read == _count
                 ? false
-                : throw Garbage($"holds {body.Length - _position} bytes after its {_count} records");
+                : throw Surplus(body.Length - _position);
         }
 
         if (!Varint.TryRead(body, ref _position, out int size) || size < 0 || size > body.Length - _position)
         {
-            throw Garbage($"ends inside record {_read} of {_count}");
+            throw Truncated();
         }
 
         _current = Decode(_body.Slice(_position, size));
@@ -55,6 +55,19 @@ public struct RecordIterator
         _read++;
         return true;
     }
+
+    /// <summary>Decodes the next record from bytes that are not part of the body, without their leading size.</summary>
+    internal void MoveTo(ReadOnlyMemory<byte> record)
+    {
+        _current = Decode(record);
+        _read++;
+    }
+
+    internal readonly InvalidRecordsException Malformed() => Garbage($"has a malformed record {_read} of {_count}");
+
+    internal readonly InvalidRecordsException Truncated() => Garbage($"ends inside record {_read} of {_count}");
+
+    internal readonly InvalidRecordsException Surplus(long bytes) => Garbage($"holds {bytes} bytes after its {_count} records");
 
     private readonly Record Decode(ReadOnlyMemory<byte> record)
     {
@@ -67,7 +80,7 @@ public struct RecordIterator
             || !Varint.TryRead(bytes, ref position, out int headerCount)
             || !HeadersFill(bytes, position, headerCount))
         {
-            throw Garbage($"has a malformed record {_read} of {_count}");
+            throw Malformed();
         }
 
         return new Record(

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
+using Barnabas.Memory;
 using Barnabas.Protocol.Records;
 
 namespace Barnabas.Protocol.Wire;
@@ -20,10 +21,16 @@ public ref struct MessageReader
     /// </summary>
     private const int MaxInitialCapacity = 1024;
 
+    /// <summary>A string is decoded to UTF-16, and an error message may repeat it.</summary>
+    private const int CostOfStringByte = 4;
+
+    private const int MaxUnreserved = 64 * 1024;
+
     private readonly ReadOnlyMemory<byte> _memory;
     private readonly ReadOnlySpan<byte> _span;
     private int _position;
     private long _elements;
+    private long _unreserved;
 
     public MessageReader(ReadOnlyMemory<byte> memory)
     {
@@ -42,6 +49,12 @@ public ref struct MessageReader
 
     /// <summary>An <see cref="ElementLimit"/> for requests. Stored records and responses have none.</summary>
     internal long MaxElements { get; init; }
+
+    /// <summary>Set for requests. Call <see cref="ReserveRest"/> at the end.</summary>
+    internal IMemoryMeter? Meter { get; init; }
+
+    /// <summary>The bytes to reserve for each element.</summary>
+    internal int CostOfElement { get; init; }
 
     public bool ReadBoolean() => Take(1)[0] != 0;
 
@@ -292,6 +305,13 @@ public ref struct MessageReader
         }
     }
 
+    /// <summary>Small costs are added up, so that an ordinary request calls the meter only here.</summary>
+    internal void ReserveRest()
+    {
+        Meter?.Reserve(_unreserved);
+        _unreserved = 0;
+    }
+
     private static Span<T> Extend<T>(List<T> list, int count)
     {
         int start = list.Count;
@@ -318,10 +338,23 @@ public ref struct MessageReader
         {
             ProtocolException.ThrowTooManyElements(field, _elements, MaxElements, _position);
         }
+
+        Reserve((long)count * CostOfElement);
+    }
+
+    private void Reserve(long bytes)
+    {
+        _unreserved += bytes;
+        if (_unreserved > MaxUnreserved)
+        {
+            ReserveRest();
+        }
     }
 
     private string TakeString(int length, string field)
     {
+        Reserve((long)length * CostOfStringByte);
+
         // The second check is for malformed UTF-8, which takes up to three times its size when it is written again.
         string? text = RefusesLongStrings && length > StringLimit.MaxBytes ? null : Encoding.UTF8.GetString(Take(length));
         return text is null || (RefusesLongStrings && StringLimit.IsExceededBy(text))

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Barnabas.Memory;
 using Barnabas.Protocol.Records;
 
 namespace Barnabas.Protocol.Wire;
@@ -38,6 +39,11 @@ public sealed class MessageWriter : IDisposable
 
     internal LongStrings LongStrings { get; set; }
 
+    /// <summary>Set for a node's responses.</summary>
+    internal IMemoryMeter? Meter { get; init; }
+
+    internal int Capacity => _buffer.Length;
+
     /// <summary>Empties the writer but keeps its buffer.</summary>
     public void Reset()
     {
@@ -51,10 +57,7 @@ public sealed class MessageWriter : IDisposable
         byte[] buffer = _buffer;
         _buffer = [];
         Reset();
-        if (buffer.Length > 0)
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
+        SharedArrays.Return(buffer);
     }
 
     public void WriteBoolean(bool value) => Grow(1)[0] = value ? (byte)1 : (byte)0;
@@ -357,9 +360,10 @@ public sealed class MessageWriter : IDisposable
     {
         int needed = checked(_position + count);
         int doubled = (int)Math.Min(Array.MaxLength, (long)_buffer.Length * 2);
+        Meter?.Reserve(Math.Max(needed, doubled) - _buffer.Length);
         byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(needed, doubled));
         _buffer.AsSpan(0, _position).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_buffer);
+        SharedArrays.Return(_buffer);
         _buffer = larger;
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Barnabas.Schemas.Languages;
 
@@ -17,6 +18,9 @@ internal abstract class ParsedSchema
     /// <summary>The full name of the record or the first message, or the title, from which a subject can be named.</summary>
     public abstract string? Name { get; }
 
+    /// <summary>An estimate of the memory that the length of its text does not show.</summary>
+    public virtual long GraphBytes => 0;
+
     /// <summary>The schema as the API's parameter <c>format</c> asks for it, or null if the language does not know that format.</summary>
     public virtual string? Format(string format) => null;
 
@@ -29,9 +33,27 @@ internal abstract class ParsedSchema
     /// <summary>Like <see cref="ValidateAsNew"/>, but accepts the mistakes that Confluent's registry refuses only when it normalizes.</summary>
     public virtual void ValidateLeniently() => ValidateAsNew();
 
+    /// <summary>Validates a subject's next version, which may keep the mistakes that it cannot compatibly correct.</summary>
+    /// <param name="previous">Parses the latest version. Returns null if there is none, or it cannot be parsed.</param>
+    /// <param name="isStrict">Chooses between <see cref="ValidateAsNew"/> and <see cref="ValidateLeniently"/>.</param>
+    public virtual void ValidateAfter(Func<ParsedSchema?> previous, bool isStrict)
+    {
+        if (isStrict)
+        {
+            ValidateAsNew();
+        }
+        else
+        {
+            ValidateLeniently();
+        }
+    }
+
     /// <summary>Why a reader with this schema cannot read what was written with <paramref name="writer"/>, which has the same type. Empty if it can.</summary>
     /// <exception cref="InvalidSchemaException">The comparison would take too long.</exception>
     public abstract IReadOnlyList<Incompatibility> CheckReading(ParsedSchema writer);
+
+    /// <summary>The same, but tells <paramref name="reserve"/> the total of its memory as that grows. An exception from it ends the check.</summary>
+    public virtual IReadOnlyList<Incompatibility> CheckReading(ParsedSchema writer, Action<long> reserve) => CheckReading(writer);
 
     /// <summary>The full name of a Protobuf record's message, as <see cref="Encode"/> takes it. Null in the other languages.</summary>
     /// <exception cref="InvalidPayloadException">The payload's indexes point to no message.</exception>
@@ -42,6 +64,10 @@ internal abstract class ParsedSchema
     /// <param name="json">Holds a part of the value if this throws.</param>
     /// <exception cref="InvalidPayloadException">The payload does not fit.</exception>
     public abstract void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json);
+
+    /// <summary>A record with placeholders for a user to edit, as <see cref="Encode"/> takes it.</summary>
+    /// <exception cref="InvalidPayloadException">The schema has no such message.</exception>
+    public abstract JsonNode? Example(string? messageName);
 
     /// <summary>The reverse of <see cref="Decode"/>.</summary>
     /// <param name="value">The record as JSON.</param>

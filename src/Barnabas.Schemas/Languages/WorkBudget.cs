@@ -5,7 +5,15 @@ namespace Barnabas.Schemas.Languages;
 /// <param name="exhausted">Makes the exception that ends it.</param>
 internal sealed class WorkBudget(long steps, Func<Exception> exhausted)
 {
-    private long _left = steps;
+    private const int StepsPerReservation = 1 << 14;
+    private const int BytesPerStep = 32;
+
+    private long _reservedSteps = StepsPerReservation;
+
+    public long Spent { get; private set; }
+
+    /// <summary>Gets the total of the memory that the steps so far and the next ones may keep.</summary>
+    public Action<long>? Reserve { get; set; }
 
     public static WorkBudget ForComparison() => new(
         SchemaLimits.MaxComparisonSteps,
@@ -17,9 +25,16 @@ internal sealed class WorkBudget(long steps, Func<Exception> exhausted)
 
     public void Spend(long count = 1)
     {
-        if ((_left -= count) < 0)
+        Spent += count;
+        if (Spent > steps)
         {
             throw exhausted();
+        }
+
+        if (Spent > _reservedSteps)
+        {
+            _reservedSteps = Spent + StepsPerReservation;
+            Reserve?.Invoke(BytesPerStep * _reservedSteps);
         }
     }
 }

@@ -13,6 +13,8 @@ internal sealed record Catalog
     /// <summary>The ids of all contexts.</summary>
     public int SchemaCount { get; private init; }
 
+    public CatalogSize Size { get; private init; } = CatalogSize.Empty;
+
     private ImmutableSortedSet<Subject> Subjects { get; init; } =
         ImmutableSortedSet.Create<Subject>(Comparer<Subject>.Create((a, b) => a.Name.CompareTo(b.Name)));
 
@@ -21,6 +23,8 @@ internal sealed record Catalog
     private VersionIndex Guids { get; init; } = VersionIndex.Empty;
 
     private VersionIndex Identities { get; init; } = VersionIndex.Empty;
+
+    private VersionIndex Outlines { get; init; } = VersionIndex.Empty;
 
     private VersionIndex Referrers { get; init; } = VersionIndex.Empty;
 
@@ -43,8 +47,7 @@ internal sealed record Catalog
 
     public VersionIndex.Matches WithIdentity(string context, UInt128 identity) => Identities.Find(context, identity);
 
-    /// <summary>One version for each id of the context. Unlike the other look-ups, this visits every version.</summary>
-    public IEnumerable<SchemaVersion> OnePerId(string context) => Ids.OnePerNumber(context);
+    public VersionIndex.Matches WithOutline(string context, UInt128 outline) => Outlines.Find(context, outline);
 
     public IEnumerable<SchemaVersion> ReferrersOf(SchemaVersion version) => Referrers.Find(version.Subject.ToString(), (uint)version.Version).All();
 
@@ -92,8 +95,10 @@ internal sealed record Catalog
         return Replace(subject, subject.Remove(version)) with
         {
             Ids = ids,
+            Size = Size.Remove(version),
             SchemaCount = SchemaCount - (ids.Find(name.Context, (uint)version.Id).First is null ? 1 : 0),
             Guids = Guids.Remove("", SchemaGuid.ToNumber(version.Schema.Guid), version),
+            Outlines = Outlines.Remove(name.Context, version.Schema.Outline, version),
             Identities = Identities.Remove(name.Context, version.Schema.Identity, version),
             Referrers =
                 version.Content.References.Aggregate(Referrers, (index, to) => index.Remove(to.SubjectIn(name.Context).ToString(), (uint)to.Version, version)),
@@ -114,9 +119,11 @@ internal sealed record Catalog
         return Replace(subject, subject.Add(version)) with
         {
             Ids = Ids.Add(context, (uint)version.Id, version),
+            Size = Size.Add(version),
             SchemaCount = SchemaCount + (sibling is null ? 1 : 0),
             AmbiguousIds = ambiguous ? AmbiguousIds.Add((context, version.Id)) : AmbiguousIds,
             Guids = Guids.Add("", SchemaGuid.ToNumber(version.Schema.Guid), version),
+            Outlines = Outlines.Add(context, version.Schema.Outline, version),
             Identities = Identities.Add(context, version.Schema.Identity, version),
             Referrers = version.Content.References.Aggregate(Referrers, (index, to) => index.Add(to.SubjectIn(context).ToString(), (uint)to.Version, version)),
         };

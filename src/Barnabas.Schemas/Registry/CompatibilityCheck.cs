@@ -29,6 +29,12 @@ internal sealed class CompatibilityCheck(RegistryState state, SchemaParser parse
             return [$"SCHEMA_TYPE_CHANGED: version {old.Version} is {old.Content.TypeName}, but the new schema is {proposal.Sent.TypeName}."];
         }
 
+        // This holds even for a schema that was taken over and cannot be parsed.
+        if (old.Content.Text == proposal.Sent.Text && old.Content.References.SequenceEqual(proposal.Sent.References))
+        {
+            return [];
+        }
+
         ParsedSchema parsed;
         try
         {
@@ -39,8 +45,8 @@ internal sealed class CompatibilityCheck(RegistryState state, SchemaParser parse
             return [$"Version {old.Version} cannot be parsed, so nothing can be checked against it. Delete it, or set the level to NONE. {failure.Message}"];
         }
 
-        var backward = Level.Backward ? proposal.Parsed.CheckReading(parsed) : [];
-        var forward = Level.Forward ? parsed.CheckReading(proposal.Parsed) : [];
+        var backward = Level.Backward ? parser.CheckReading(proposal.Parsed, parsed) : [];
+        var forward = Level.Forward ? parser.CheckReading(parsed, proposal.Parsed) : [];
         return
         [
             .. Describe(backward, $"The new schema cannot read data of version {old.Version}"),

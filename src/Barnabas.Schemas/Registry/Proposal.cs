@@ -1,14 +1,18 @@
-using System.Text.RegularExpressions;
 using Barnabas.Schemas.Languages;
 
 namespace Barnabas.Schemas.Registry;
 
-/// <summary>A schema that a caller sent for a subject, parsed, to be looked up, checked or registered.</summary>
-internal sealed partial class Proposal
+/// <summary>
+/// A schema that a caller sent for a subject, to be looked up, checked or registered. Another registry may have accepted
+/// what we cannot parse, so that is an error only once <see cref="Parsed"/> is needed.
+/// </summary>
+internal sealed class Proposal
 {
     private readonly SchemaParser _parser;
     private readonly RegistryState _state;
-    private readonly UInt128 _print;
+    private readonly ParsedSchema? _parsed;
+    private readonly Exception? _failure;
+    private readonly UInt128? _print;
     private readonly bool _statesVersion;
 
     /// <summary>Checks the references and parses the schema.</summary>
@@ -45,10 +49,18 @@ internal sealed partial class Proposal
             throw RegistryException.InvalidSchema($"two references are named '{repeated}'.");
         }
 
-        Parsed = parser.Parse(state.Catalog, Sent);
-        _print = Sent.IdentifyPrint(Parsed, Normalize);
+        try
+        {
+            _parsed = parser.Parse(state.Catalog, Sent);
+            _print = Sent.IdentifyPrint(_parsed, Normalize);
+        }
+        catch (Exception failure) when (failure is InvalidSchemaException or RegistryException { Code: RegistryErrorCode.TooLarge })
+        {
+            _failure = failure;
+        }
+
         _statesVersion = DataContracts.Property(Sent.Metadata, DataContracts.VersionProperty) is not null;
-        Completed = Sent.Printed(Parsed, Normalize) with
+        Completed = Printed with
         {
             Metadata = Complete(config => config.DefaultMetadata, Sent.Metadata ?? latest?.Metadata, config => config.OverrideMetadata),
             RuleSet = Complete(config => config.DefaultRuleSet, Sent.RuleSet ?? latest?.RuleSet, config => config.OverrideRuleSet),
@@ -65,9 +77,15 @@ internal sealed partial class Proposal
     /// <summary>With our print, and with the metadata and rules that it inherits from the latest version and the configuration.</summary>
     public SchemaContent Completed { get; }
 
-    public ParsedSchema Parsed { get; }
+    /// <summary>With our print, if it can be parsed.</summary>
+    public SchemaContent Printed => _parsed is null ? Sent : Sent.Printed(_parsed, Normalize);
+
+    /// <exception cref="InvalidSchemaException">It cannot be parsed.</exception>
+    public ParsedSchema Parsed => _parsed ?? throw _failure!;
 
     public CancellationToken Cancellation { get; }
+
+    private SchemaOutline.JsonSpelling Spelling => field ??= SchemaOutline.SpellingOf(Sent);
 
     /// <summary>The subject's versions that have this schema: live ones before deleted ones, and then the newest first.</summary>
     public IEnumerable<SchemaVersion> Matches(bool includeDeleted) => MatchesAmong(Subject.NewestFirst(includeDeleted: false))
@@ -82,41 +100,40 @@ internal sealed partial class Proposal
     {
         var (catalog, context) = (_state.Catalog, Subject.Name.Context);
 
-        // Only parsing recognizes what another registry printed. Every print contains the schema's name, which rules out most without that.
-        string[] words = [.. Word().Matches(Parsed.Name ?? "").Take(8).Select(word => word.Value)];
-        var reprinted = catalog.OnePerId(context)
-            .Where(other => other.Schema.Parsed is not null || ContainsAll(other.Content.Text, words))
-            .Where(other => Is(other.Schema, content));
+        // Only parsing recognizes what another registry printed. A stored descriptor has the outline of an empty file.
+        string[] texts = Sent.Type == SchemaType.Protobuf ? [content.Text, Sent.Text, ""] : [content.Text, Sent.Text];
+        var similar = texts.Distinct().Select(text => SchemaOutline.Of(content with { Text = text })).Distinct()
+            .SelectMany(outline => catalog.WithOutline(context, outline).All())
+            .DistinctBy(other => other.Id).OrderBy(other => other.Id);
         return Subject.NewestFirst(includeDeleted: true).Where(old => old.Deleted && Is(old.Schema, content))
             .Concat(catalog.WithIdentity(context, content.Identify()).All())
             .Concat(catalog.WithIdentity(context, (content with { Text = Sent.Text }).Identify()).All())
-            .Concat(reprinted)
+            .Concat(similar.Where(other => Is(other.Schema, content)))
+            .Concat(similar.Where(other => HasTextAsJson(other.Schema)))
             .FirstOrDefault(other => !catalog.IsAmbiguous(context, other.Id));
     }
 
     /// <summary>Refuses mistakes that parsing tolerates. Call it only for a schema that the registry does not have yet.</summary>
     public void Validate()
     {
-        if (Normalize)
-        {
-            Parsed.ValidateAsNew();
-        }
-        else
-        {
-            Parsed.ValidateLeniently();
-        }
+        SchemaParser.ReferencesOf(_state.Catalog, Sent).ValidateAsNew();
+        Parsed.ValidateAfter(ParseLatest, isStrict: Normalize);
     }
 
-    [GeneratedRegex("[A-Za-z0-9_]+")]
-    private static partial Regex Word();
+    /// <summary>The error for a look-up without a match.</summary>
+    public Exception NotFound() => _failure ?? new RegistryException(RegistryErrorCode.SchemaNotFound, "Schema not found");
 
-    private static bool ContainsAll(string text, ReadOnlySpan<string> words) =>
-        words.IsEmpty || (text.Contains(words[0], StringComparison.Ordinal) && ContainsAll(text, words[1..]));
+    private ParsedSchema? ParseLatest() => Subject.Find(SchemaVersion.Latest, includeDeleted: false) is { } latest
+        && SchemaParser.Summarize(_state.Catalog, latest.Schema, _parser) != StoredSchema.Summary.Unparsable
+            ? _parser.Parse(_state.Catalog, latest.Content)
+            : null;
 
     private IEnumerable<SchemaVersion> MatchesAmong(IEnumerable<SchemaVersion> versions)
     {
         var candidates = versions.Where(version => HasContract(version.Content, Sent) || HasContract(version.Content, Completed));
-        return candidates.Where(version => HasText(version.Schema)).Concat(candidates.Where(version => HasTextWhenInlined(version.Schema)));
+        return candidates.Where(version => HasText(version.Schema))
+            .Concat(candidates.Where(version => HasTextWhenInlined(version.Schema)))
+            .Concat(candidates.Where(version => HasTextAsJson(version.Schema)));
     }
 
     private bool HasContract(SchemaContent stored, SchemaContent contract)
@@ -132,7 +149,19 @@ internal sealed partial class Proposal
         Cancellation.ThrowIfCancellationRequested();
         return stored.Content.TypeName == Sent.TypeName
             && ((stored.Content.Text == Completed.Text && stored.Content.References.SequenceEqual(Completed.References))
-                || HasPrint(SchemaParser.Summarize(_state.Catalog, stored, _parser)));
+                || (_parsed is not null && HasPrint(SchemaParser.Summarize(_state.Catalog, stored, _parser))));
+    }
+
+    /// <summary>Karapace stores JSON with sorted keys, and its producers go on sending them in their own order.</summary>
+    private bool HasTextAsJson(StoredSchema stored)
+    {
+        if (stored.Content.TypeName != Sent.TypeName || Spelling == SchemaOutline.JsonSpelling.NotJson)
+        {
+            return false;
+        }
+
+        bool isSame = stored.Spelling.IsSorted ? stored.Spelling.Sorted == Spelling.Sorted : _parsed is null && stored.Spelling == Spelling;
+        return isSame && stored.Content.References.ToHashSet().SetEquals(Sent.References);
     }
 
     /// <summary>Generated Avro classes define all their types themselves, so their serializers know nothing of references.</summary>

@@ -79,7 +79,7 @@ internal sealed class Registration(RegistryState state, SchemaParser parser, Pro
 
         // The GUID depends on the text, so that stays as the other registry printed it. A descriptor in base64 is not text yet.
         bool isDescriptor = proposal.Sent.TypeName == SchemaContent.Protobuf && !proposal.Sent.Text.AsSpan().ContainsAny(';', '{');
-        var content = isDescriptor || proposal.Normalize ? proposal.Sent.Printed(proposal.Parsed, proposal.Normalize) : proposal.Sent;
+        var content = isDescriptor || proposal.Normalize ? proposal.Printed : proposal.Sent;
         var holder = _catalog.WithId(Context, id).First;
         if (holder is not null && !proposal.Is(holder.Schema, content))
         {

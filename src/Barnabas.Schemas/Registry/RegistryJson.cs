@@ -8,7 +8,7 @@ namespace Barnabas.Schemas.Registry;
 /// <summary>Reads and writes the compact JSON of records, requests and responses. Whatever is malformed throws a <see cref="JsonException"/>.</summary>
 internal static class RegistryJson
 {
-    private static readonly JsonWriterOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    public static JsonWriterOptions Compact { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write)
     {

@@ -11,6 +11,9 @@ internal sealed class RegistryState
 {
     private const int MaxRepairs = 500;
 
+    /// <summary>A context keeps its highest id, and so its name, even without subjects.</summary>
+    private const int BytesPerContext = 4 * SubjectName.MaxLength;
+
     private readonly long _sequence;
 
     private RegistryState(Catalog catalog, ScopeSettings settings, IdCounters ids, KeySpellings keys, long sequence) =>
@@ -29,6 +32,9 @@ internal sealed class RegistryState
     public int SubjectCount => Catalog.LiveSubjectCount;
 
     public int SchemaCount => Catalog.SchemaCount;
+
+    /// <summary>An estimate of its memory.</summary>
+    public long Bytes => Catalog.Size.Bytes + Settings.Bytes + ((long)BytesPerContext * Ids.Highest.Count);
 
     /// <summary>Replays a record, whatever it contains.</summary>
     /// <param name="key">Empty if the record has none.</param>
@@ -116,7 +122,7 @@ internal sealed class RegistryState
     private RegistryState ApplySchema(RecordKey key, ReadOnlySpan<byte> spelling, ReadOnlySpan<byte> value, out string? problem)
     {
         string context = key.Subject.Context;
-        var version = value.IsEmpty ? null : RecordValues.ReadSchema(key, value) with { Sequence = _sequence };
+        var version = value.IsEmpty ? null : RecordValues.ReadSchema(key, value, Catalog.Size.Shared) with { Sequence = _sequence };
         var catalog = version is null ? Catalog.Remove(key.Subject, key.Version) : Catalog.Put(version);
         problem = version is not null && Catalog.WithId(context, version.Id).First is { } other && other.Schema.Identity != version.Schema.Identity
             ? $"Id {version.Id} stands for different schemas in {key} " +

@@ -78,7 +78,8 @@ internal sealed record SchemaContent(string Context, string TypeName, string Tex
 
         DataContracts.Write(json, "metadata", Metadata);
         DataContracts.Write(json, "ruleSet", RuleSet);
-        json.WriteString("schema", Text);
+        json.WritePropertyName("schema");
+        LongJsonStrings.WriteValue(json, Text);
     }
 
     private SchemaReference[] SortedReferences() => [.. References.OrderBy(reference => reference.Name, StringComparer.Ordinal)];

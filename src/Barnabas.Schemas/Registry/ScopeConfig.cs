@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 
 namespace Barnabas.Schemas.Registry;
@@ -24,6 +25,9 @@ internal sealed class ScopeConfig
 
     /// <summary>Everything that is stored, also the members that we do not act on.</summary>
     public JsonElement Members { get; }
+
+    /// <summary>An estimate of its memory: the text, an index of its tokens, and the strings that were read from it.</summary>
+    public long Bytes => 10L * Math.Max(JsonMarshal.GetRawUtf8Value(Members).Length, 128);
 
     public CompatibilityLevel? Level { get; }
 

@@ -18,6 +18,9 @@ internal sealed record ScopeSettings
     public ImmutableDictionary<(string Topic, bool IsKey), SubjectName> TopicAliases { get; private init; } =
         ImmutableDictionary<(string, bool), SubjectName>.Empty;
 
+    /// <summary>An estimate of their memory.</summary>
+    public long Bytes { get; private init; }
+
     public ScopeSettings WithConfig(SubjectName scope, ScopeConfig? config)
     {
         var aliases = TopicAliases;
@@ -27,10 +30,19 @@ internal sealed record ScopeSettings
             aliases = config?.Alias is { } alias ? aliases.SetItem(key, SubjectName.Parse(alias)) : aliases.Remove(key);
         }
 
-        return this with { Configs = config is null ? Configs.Remove(scope) : Configs.SetItem(scope, config), TopicAliases = aliases };
+        return this with
+        {
+            Configs = config is null ? Configs.Remove(scope) : Configs.SetItem(scope, config),
+            TopicAliases = aliases,
+            Bytes = Bytes + BytesOf(scope, config) - BytesOf(scope, Configs.GetValueOrDefault(scope)),
+        };
     }
 
-    public ScopeSettings WithMode(SubjectName scope, string? mode) => this with { Modes = mode is null ? Modes.Remove(scope) : Modes.SetItem(scope, mode) };
+    public ScopeSettings WithMode(SubjectName scope, string? mode)
+    {
+        var modes = mode is null ? Modes.Remove(scope) : Modes.SetItem(scope, mode);
+        return this with { Modes = modes, Bytes = Bytes + ((modes.Count - Modes.Count) * BytesOf(scope)) };
+    }
 
     /// <summary>The configurations that apply to a scope, the narrowest first.</summary>
     public IEnumerable<ScopeConfig> ConfigsFor(SubjectName scope) => Enclosing(scope).Select(Configs.GetValueOrDefault).OfType<ScopeConfig>();
@@ -57,4 +69,8 @@ internal sealed record ScopeSettings
         !subject.IsContext && Configs.GetValueOrDefault(subject)?.Alias is { } alias ? SubjectName.Parse(alias, subject.Context) : subject;
 
     private static SubjectName[] Enclosing(SubjectName scope) => [scope, scope with { Name = "" }, Global];
+
+    private static long BytesOf(SubjectName scope) => 256 + (4L * (scope.Context.Length + scope.Name.Length));
+
+    private static long BytesOf(SubjectName scope, ScopeConfig? config) => config is null ? 0 : BytesOf(scope) + config.Bytes;
 }

@@ -9,6 +9,10 @@ internal sealed class StoredSchema(SchemaContent content, Guid guid)
 
     public UInt128 Identity { get; } = content.Identify();
 
+    public UInt128 Outline { get; } = SchemaOutline.Of(content);
+
+    public SchemaOutline.JsonSpelling Spelling => field ??= SchemaOutline.SpellingOf(Content);
+
     /// <summary>Remembered at the first parse, so that searching a subject does not parse all its versions again. Racing threads store equal values.</summary>
     public Summary? Parsed { get; set; }
 

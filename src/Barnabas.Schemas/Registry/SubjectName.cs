@@ -42,6 +42,10 @@ internal readonly record struct SubjectName(string Context, string Name) : IComp
         return new SubjectName(context, name.Length == text.Length ? text : name.ToString());
     }
 
+    /// <summary>The context as it is written before a name, such as <c>:.prod:</c>, or nothing.</summary>
+    public static string PrefixOf(string text) =>
+        text.StartsWith(":.", StringComparison.Ordinal) && text.IndexOf(':', 2) is > 0 and var end ? text[..(end + 1)] : "";
+
     /// <summary>Refuses a name that must not be written to the topic.</summary>
     public void Validate(bool mayBeContext)
     {

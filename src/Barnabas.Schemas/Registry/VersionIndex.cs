@@ -21,20 +21,6 @@ internal readonly struct VersionIndex
         return new Matches(this, scope, number, start);
     }
 
-    /// <summary>One version for each number in the scope, in ascending order.</summary>
-    public IEnumerable<SchemaVersion> OnePerNumber(string scope)
-    {
-        UInt128? last = null;
-        foreach (var entry in _entries)
-        {
-            if (entry.Number != last && entry.Scope == scope)
-            {
-                last = entry.Number;
-                yield return entry.Version!;
-            }
-        }
-    }
-
     /// <summary>The versions under one key. Only enumerating them allocates.</summary>
     public readonly struct Matches(VersionIndex index, string scope, UInt128 number, int start)
     {

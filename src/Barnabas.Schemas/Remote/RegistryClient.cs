@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Barnabas.Schemas.Languages;
+using Barnabas.Schemas.Registry;
 using Barnabas.Schemas.Rest;
 using Barnabas.Schemas.Wire;
 using static Barnabas.Schemas.Remote.SchemaSource;
@@ -20,11 +21,7 @@ internal sealed class RegistryClient(RegistryCall call, int maxCachedSchemas = 1
 {
     public const int Latest = -1;
 
-    private const int MaxReferences = 1000;
-    private const int MaxReferenceDepth = 100;
-    private const long MaxReferencedCharacters = 32 << 20;
-
-    private readonly BoundedCache<(string Context, SchemaId Id), RemoteSchema> _schemas = new(maxCachedSchemas, maxCachedCharacters);
+    private readonly BoundedCache<(string Subject, SchemaId Id), RemoteSchema> _schemas = new(maxCachedSchemas, maxCachedCharacters);
 
     /// <summary>A subject as one segment of a path.</summary>
     public static string Escape(string subject) =>
@@ -33,17 +30,17 @@ internal sealed class RegistryClient(RegistryCall call, int maxCachedSchemas = 1
     /// <summary>The schema with an id of the default context, or with a GUID.</summary>
     public ValueTask<RemoteSchema> GetAsync(SchemaId id, CancellationToken cancellation) => GetAsync(id, null, cancellation);
 
-    /// <summary>The schema with an id of the context of <paramref name="subject"/>, or with a GUID.</summary>
+    /// <summary>The schema that an id or a GUID stands for in a subject, which may be an alias or in any context.</summary>
     public ValueTask<RemoteSchema> GetAsync(SchemaId id, string? subject, CancellationToken cancellation)
     {
-        var context = ContextOf(subject);
-        return _schemas.TryGet((context, id), out var schema) ? new(schema) : new(FetchAsync(id, context, cancellation));
+        subject ??= "";
+        return _schemas.TryGet((subject, id), out var schema) ? new(schema) : new(FetchAsync(id, subject, cancellation));
     }
 
     /// <summary>The schema of a version, with its references.</summary>
     public async ValueTask<RemoteSchema> GetAsync(RemoteVersion version, CancellationToken cancellation)
     {
-        var key = (ContextOf(version.Subject), new SchemaId(version.Id));
+        var key = (version.Subject, new SchemaId(version.Id));
         if (_schemas.TryGet(key, out var cached))
         {
             return cached;
@@ -60,6 +57,20 @@ internal sealed class RegistryClient(RegistryCall call, int maxCachedSchemas = 1
     /// <summary>A version that may be soft-deleted, if <paramref name="deleted"/> is true.</summary>
     public Task<RemoteVersion> GetVersionAsync(string subject, int version, bool deleted, CancellationToken cancellation) =>
         SendAsync("GET", VersionPath(subject, version) + (deleted ? "?deleted=true" : ""), null, json => ReadVersion(subject, json), cancellation);
+
+    /// <summary>The numbers of the live versions. Empty if the subject does not exist.</summary>
+    public async Task<int[]> ListVersionsAsync(string subject, CancellationToken cancellation)
+    {
+        try
+        {
+            var path = $"/subjects/{Escape(subject)}/versions";
+            return await SendAsync("GET", path, null, json => json.AsArray().GetValues<int>().ToArray(), cancellation).ConfigureAwait(false);
+        }
+        catch (RegistryException e) when (e.IsNotFound)
+        {
+            return [];
+        }
+    }
 
     /// <summary>Registers a schema, unless the subject has it already.</summary>
     public Task<(int Id, Guid? Guid)> RegisterAsync(string subject, SchemaSource schema, bool normalize, CancellationToken cancellation) =>
@@ -84,28 +95,20 @@ internal sealed class RegistryClient(RegistryCall call, int maxCachedSchemas = 1
     /// <summary>Fetches what a schema refers to. A reference that names no context is in that of <paramref name="subject"/>.</summary>
     public async Task<RemoteSchema> ResolveAsync(SchemaSource schema, string? subject, CancellationToken cancellation)
     {
-        List<ResolvedReference> resolved = [];
-        HashSet<string> names = [];
-        long characters = 0;
-        await AddAsync(schema, ContextOf(subject), 0).ConfigureAwait(false);
-        return new RemoteSchema(schema, resolved);
-
-        async Task AddAsync(SchemaSource parent, string context, int depth)
+        try
         {
-            foreach (var reference in parent.References.Where(reference => names.Add(reference.Name)))
+            var resolver = new ReferenceResolver(schema.Type, subject ?? "", ReferencesOf(schema));
+            while (resolver.Missing is { } reference)
             {
-                if (names.Count > MaxReferences || depth >= MaxReferenceDepth || characters > MaxReferencedCharacters)
-                {
-                    throw new RegistryException(422, 42201, $"The references of the schema are too many, too deep or too large, at {reference.Name}.");
-                }
-
-                // A soft-deleted schema still decodes its records, and what it refers to may have been soft-deleted after it.
-                var qualified = ContextOf(reference.Subject).Length == 0 ? context + reference.Subject : reference.Subject;
-                var child = (await GetVersionAsync(qualified, reference.Version, deleted: true, cancellation).ConfigureAwait(false)).Source;
-                characters += child.Text.Length;
-                await AddAsync(child, ContextOf(qualified), depth + 1).ConfigureAwait(false);
-                resolved.Add(new ResolvedReference(reference.Name, child.Text));
+                var target = await FetchReferenceAsync(reference, cancellation).ConfigureAwait(false);
+                resolver.Supply(target.Text, ReferencesOf(target));
             }
+
+            return new RemoteSchema(schema, resolver.Resolve());
+        }
+        catch (InvalidSchemaException e)
+        {
+            throw new RegistryException(422, (int)RegistryErrorCode.InvalidSchema, e.Message, e);
         }
     }
 
@@ -133,16 +136,36 @@ internal sealed class RegistryClient(RegistryCall call, int maxCachedSchemas = 1
     public static string VersionPath(string subject, int version) =>
         $"/subjects/{Escape(subject)}/versions/{(version == Latest ? "latest" : version.ToString(CultureInfo.InvariantCulture))}";
 
-    /// <summary>The prefix such as <c>:.prod:</c>, or nothing.</summary>
-    public static string ContextOf(string? subject) =>
-        subject is not null && subject.StartsWith(":.", StringComparison.Ordinal) && subject.IndexOf(':', 2) is > 0 and var end ? subject[..(end + 1)] : "";
+    private static IEnumerable<SchemaReference> ReferencesOf(SchemaSource schema) =>
+        schema.References.Select(reference => new SchemaReference(reference.Name, reference.Subject, reference.Version));
 
-    private async Task<RemoteSchema> FetchAsync(SchemaId id, string context, CancellationToken cancellation)
+    private async Task<RemoteSchema> FetchAsync(SchemaId id, string subject, CancellationToken cancellation)
     {
-        var target = id.IsGuid ? $"/schemas/guids/{id}" : $"/schemas/ids/{id}{(context.Length > 0 ? "?subject=" + Escape(context) : "")}";
+        var query = subject.Length > 0 ? "?subject=" + Escape(subject) : "";
+        var target = id.IsGuid ? $"/schemas/guids/{id}" : $"/schemas/ids/{id}{query}";
         var source = await SendAsync("GET", target, null, FromJson, cancellation).ConfigureAwait(false);
-        var schema = await ResolveAsync(source, context, cancellation).ConfigureAwait(false);
-        return _schemas.Add((context, id), schema, schema.Size);
+        var schema = await ResolveAsync(source, subject, cancellation).ConfigureAwait(false);
+        return _schemas.Add((subject, id), schema, schema.Size);
+    }
+
+    private async Task<SchemaSource> FetchReferenceAsync(SchemaReference reference, CancellationToken cancellation)
+    {
+        // A soft-deleted schema still decodes its records, and what it refers to may have been soft-deleted after it.
+        var path = VersionPath(reference.Subject, reference.Version) + "?deleted=true";
+        var (source, subject) = await SendAsync("GET", path, null, json => (FromJson(json), (string?)json["subject"]), cancellation)
+            .ConfigureAwait(false);
+        if (subject is null || subject == reference.Subject)
+        {
+            return source;
+        }
+
+        // The subject may have become an alias since. A reference keeps its meaning, and lists follow no alias.
+        var list = $"/schemas?deleted=true&subjectPrefix={Escape(reference.Subject)}";
+        return await SendAsync("GET", list, null, FindOwn, cancellation).ConfigureAwait(false) ?? source;
+
+        SchemaSource? FindOwn(JsonNode versions) => versions.AsArray()
+            .Where(item => (string?)Member(item, "subject") == reference.Subject && (int)Member(item, "version") == reference.Version)
+            .Select(item => FromJson(item!)).FirstOrDefault();
     }
 
     private static string Normalize(bool normalize) => normalize ? "?normalize=true" : "";

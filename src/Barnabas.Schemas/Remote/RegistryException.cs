@@ -20,6 +20,9 @@ internal sealed class RegistryException(int status, int errorCode, string messag
     /// <summary>Whether the fault lies with the schema or its id, and not with the registry, the way to it or the credentials.</summary>
     public bool IsAboutSchema => IsNotFound || (ErrorCode != 0 && Status is 409 or 413 or 422);
 
+    /// <summary>Whether the subject lacks this text, or refuses it because it is incompatible or the subject is read-only.</summary>
+    public bool IsAboutText => ErrorCode is 40403 or 409 or 40901 or 42205;
+
     public static bool IsRetriableStatus(int status) => status is 408 or 429 or 500 or 502 or 503 or 504;
 
     public static RegistryException From(RegistryResponse response)

@@ -1,3 +1,4 @@
+using Barnabas.Memory;
 using Barnabas.Schemas.Languages;
 
 namespace Barnabas.Schemas.Remote;
@@ -9,7 +10,7 @@ internal sealed class RemoteSchema(SchemaSource source, IReadOnlyList<ResolvedRe
 
     public SchemaSource Source { get; } = source;
 
-    /// <summary>Transitive, with dependencies first.</summary>
+    /// <summary>Includes indirect references. In Avro and Protobuf, dependencies come first.</summary>
     public IReadOnlyList<ResolvedReference> Resolved { get; } = resolved;
 
     /// <summary>Parsed on first use.</summary>
@@ -18,4 +19,23 @@ internal sealed class RemoteSchema(SchemaSource source, IReadOnlyList<ResolvedRe
 
     /// <summary>The characters of all its texts.</summary>
     public long Size => Source.Text.Length + Resolved.Sum(reference => (long)reference.Text.Length);
+
+    /// <summary>Reserves the memory of <see cref="Parsed"/>, parses, and returns how many bytes stay reserved.</summary>
+    /// <exception cref="MemoryLimitException">There is no room.</exception>
+    /// <exception cref="InvalidSchemaException">The registry holds a schema that we cannot parse.</exception>
+    public long ParseWithin(MemoryLease lease)
+    {
+        long estimate = SchemaFootprint.OfParsing(Source.Text, Resolved);
+        lease.Grow(estimate);
+        long kept = 0;
+        try
+        {
+            kept = SchemaFootprint.OfParsed(Parsed, Source.Text, Resolved);
+            return kept;
+        }
+        finally
+        {
+            lease.ForceGrow(kept - estimate);
+        }
+    }
 }

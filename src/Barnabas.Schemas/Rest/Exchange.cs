@@ -9,6 +9,13 @@ namespace Barnabas.Schemas.Rest;
 internal sealed class Exchange(
     RegistryState state, SchemaParser parser, IRegistryAccess access, RequestTarget target, ReadOnlyMemory<byte> body, CancellationToken cancellation)
 {
+    // The copies of a body's text, and the nodes that its metadata becomes.
+    private const int BytesPerBodyByte = 8;
+    private const int BytesPerBodyValue = 128;
+
+    /// <summary>Null if the call cannot be refused for its memory.</summary>
+    public CallMemory? Memory { get; init; }
+
     public RegistryState State => state;
 
     public Catalog Catalog => state.Catalog;
@@ -21,11 +28,25 @@ internal sealed class Exchange(
 
     public CancellationToken Cancellation => cancellation;
 
-    public static RegistryDecision Value(Action<Utf8JsonWriter> write) => Ok(RegistryJson.Write(write));
+    public RegistryDecision Value(Action<Utf8JsonWriter> write)
+    {
+        var buffer = new ResponseBuffer(Memory);
+        using (var json = new Utf8JsonWriter(buffer, RegistryJson.Compact))
+        {
+            write(json);
+        }
 
-    public static RegistryDecision Object(Action<Utf8JsonWriter> members) => Ok(RegistryJson.WriteObject(members));
+        return Ok(buffer.ToArray());
+    }
 
-    public static RegistryDecision List<T>(IEnumerable<T> items, Action<Utf8JsonWriter, T> write) => Value(json =>
+    public RegistryDecision Object(Action<Utf8JsonWriter> members) => Value(json =>
+    {
+        json.WriteStartObject();
+        members(json);
+        json.WriteEndObject();
+    });
+
+    public RegistryDecision List<T>(IEnumerable<T> items, Action<Utf8JsonWriter, T> write) => Value(json =>
     {
         json.WriteStartArray();
         foreach (var item in items)
@@ -41,11 +62,15 @@ internal sealed class Exchange(
         json.WriteEndArray();
     });
 
-    public static RegistryDecision List(IEnumerable<int> numbers) => List(numbers, (json, number) => json.WriteNumberValue(number));
+    public RegistryDecision List(IEnumerable<int> numbers) => List(numbers, (json, number) => json.WriteNumberValue(number));
 
-    public static RegistryDecision List(IEnumerable<string> texts) => List(texts, (json, text) => json.WriteStringValue(text));
+    public RegistryDecision List(IEnumerable<string> texts) => List(texts, (json, text) => json.WriteStringValue(text));
 
-    public JsonElement ReadBody() => body.IsEmpty ? throw new JsonException("It is empty.") : RegistryJson.ParseObject(body.Span);
+    public JsonElement ReadBody()
+    {
+        Memory?.Borrow(((long)BytesPerBodyByte * body.Length) + ((long)BytesPerBodyValue * body.Span.CountAny(",[{"u8)));
+        return body.IsEmpty ? throw new JsonException("It is empty.") : RegistryJson.ParseObject(body.Span);
+    }
 
     /// <summary>The subject that a name in the request stands for.</summary>
     public SubjectName Subject(string name) => state.Settings.Resolve(target.Qualify(name));
@@ -61,7 +86,12 @@ internal sealed class Exchange(
     public RegistryDecision Version(SchemaVersion version) => Object(json => WriteVersion(json, version));
 
     /// <summary>The schema alone, not wrapped in JSON.</summary>
-    public RegistryDecision Text(SchemaVersion version) => Ok(Encoding.UTF8.GetBytes(Formatted(version).Text));
+    public RegistryDecision Text(SchemaVersion version)
+    {
+        string text = Formatted(version).Text;
+        Memory?.Keep(Encoding.UTF8.GetByteCount(text));
+        return Ok(Encoding.UTF8.GetBytes(text));
+    }
 
     public void WriteVersion(Utf8JsonWriter json, SchemaVersion version)
     {

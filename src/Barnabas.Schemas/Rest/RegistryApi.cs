@@ -1,6 +1,8 @@
 using System.Text.Json;
+using Barnabas.Memory;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Registry;
+using Barnabas.Schemas.Registry.Records;
 
 namespace Barnabas.Schemas.Rest;
 
@@ -8,7 +10,9 @@ namespace Barnabas.Schemas.Rest;
 /// The REST API as a function from a state and a request to a response and records. It changes nothing but its cache of parsed schemas,
 /// so a node has one and calls it from any thread.
 /// </summary>
-internal sealed class RegistryApi(string clusterId)
+/// <param name="clusterId">The Kafka cluster's id.</param>
+/// <param name="memory">Null for a registry without a budget.</param>
+internal sealed class RegistryApi(string clusterId, RegistryMemory? memory = null)
 {
     public const int MaxBodyBytes = 4 << 20;
 
@@ -21,7 +25,7 @@ internal sealed class RegistryApi(string clusterId)
     /// <summary>The release of Confluent's registry whose API this is. Tools choose their requests by it.</summary>
     private const string ApiVersion = "8.0.0";
 
-    private readonly SchemaParser _parser = new();
+    private readonly SchemaCache _cache = memory?.Cache ?? new SchemaCache();
 
     private delegate RegistryDecision Handler(Exchange call);
 
@@ -30,7 +34,24 @@ internal sealed class RegistryApi(string clusterId)
         request.Method is "PUT" or "DELETE" || (request.Method == "POST" && new RequestTarget(request.Target).Path is ["subjects", _, "versions"]);
 
     /// <summary>Responds with a timeout if <paramref name="cancellation"/> is signalled while it works through many schemas.</summary>
-    public RegistryDecision Decide(RegistryState state, RegistryRequest request, IRegistryAccess access, CancellationToken cancellation = default)
+    public RegistryDecision Decide(RegistryState state, RegistryRequest request, IRegistryAccess access, CancellationToken cancellation = default) =>
+        Respond(state, request, access, null, cancellation);
+
+    /// <summary>The same for a call that reserves its memory. <paramref name="held"/> keeps that of the result.</summary>
+    public RegistryDecision Decide(
+        RegistryState state, RegistryRequest request, IRegistryAccess access, CallMemory held, CancellationToken cancellation)
+    {
+        // Deleting is the way to make room, so it needs none.
+        var decision = Respond(state, request, access, request.Method == "DELETE" ? null : held, cancellation);
+        held.Settle(decision.Response.Body.Length + SizeOf(decision.Records));
+        return decision;
+    }
+
+    private static long SizeOf(IEnumerable<RegistryRecord> records) =>
+        records.Sum(record => (long)record.Key.Length + (record.Value?.Length ?? 0));
+
+    private RegistryDecision Respond(
+        RegistryState state, RegistryRequest request, IRegistryAccess access, CallMemory? held, CancellationToken cancellation)
     {
         var target = new RequestTarget(request.Target);
         var route = RouteOf(target.Path);
@@ -57,8 +78,24 @@ internal sealed class RegistryApi(string clusterId)
 
         try
         {
-            var decision = handler(new Exchange(state, _parser, access, target, request.Body, cancellation));
-            return decision.Records.Count == 0 ? decision : WithRepairs(state, decision);
+            var parser = new SchemaParser(_cache, held);
+            var decision = handler(new Exchange(state, parser, access, target, request.Body, cancellation) { Memory = held });
+            if (decision.Records.Count == 0)
+            {
+                return decision;
+            }
+
+            var after = decision.Records.Aggregate(state, (before, record) => before.Apply(record.Key, record.Value, out _));
+            if (request.Method != "DELETE")
+            {
+                memory?.DemandRoom(state, after, RecordKey.Parse(decision.Records[0].Key).Subject);
+            }
+
+            return WithRepairs(after, decision);
+        }
+        catch (MemoryLimitException refusal)
+        {
+            return Refuse(RegistryErrorCode.Unavailable, refusal.Message) with { SafeWhenBehind = true };
         }
         catch (RegistryException refusal)
         {
@@ -79,18 +116,17 @@ internal sealed class RegistryApi(string clusterId)
     }
 
     /// <summary>Adds what must be in the same batch so that compaction loses nothing, such as the marker of a highest id that is being deleted.</summary>
-    private static RegistryDecision WithRepairs(RegistryState state, RegistryDecision decision)
+    private static RegistryDecision WithRepairs(RegistryState after, RegistryDecision decision)
     {
-        var after = decision.Records.Aggregate(state, (before, record) => before.Apply(record.Key, record.Value, out _));
         RegistryRecord[] records = [.. decision.Records, .. after.Repairs()];
-        return records.Sum(record => (long)record.Key.Length + (record.Value?.Length ?? 0)) <= MaxBatchBytes
+        return SizeOf(records) <= MaxBatchBytes
             ? decision with { Records = records }
             : Refuse(RegistryErrorCode.TooLarge, $"The change needs more than {MaxBatchBytes} bytes in the topic. Split it into smaller ones.");
     }
 
     private static RegistryDecision Refuse(RegistryErrorCode code, string message) => new(RegistryErrors.Of(code, message), [], SafeWhenBehind: false);
 
-    private static Route Constant(RegistryDecision decision) => new(Get: _ => decision with { SafeWhenBehind = true });
+    private static Route Constant(Handler respond) => new(Get: call => respond(call) with { SafeWhenBehind = true });
 
     private Route? RouteOf(string[] path) => path switch
     {
@@ -99,7 +135,7 @@ internal sealed class RegistryApi(string clusterId)
         ["schemas", "ids", var id, "subjects"] => new(Get: call => SchemaRoutes.SubjectsById(call, id)),
         ["schemas", "ids", var id, "versions"] => new(Get: call => SchemaRoutes.VersionsById(call, id)),
         ["schemas", "guids", var guid] => new(Get: call => SchemaRoutes.ByGuid(call, guid)),
-        ["schemas", "types"] => Constant(Exchange.List([SchemaContent.Json, SchemaContent.Protobuf, SchemaContent.Avro])),
+        ["schemas", "types"] => Constant(call => call.List([SchemaContent.Json, SchemaContent.Protobuf, SchemaContent.Avro])),
         ["schemas"] => new(Get: SchemaRoutes.List),
         ["subjects"] => new(Get: SubjectRoutes.List),
         ["subjects", var subject] => new(Post: call => SubjectRoutes.LookUp(call, subject), Delete: call => SubjectRoutes.Delete(call, subject)),
@@ -118,9 +154,9 @@ internal sealed class RegistryApi(string clusterId)
         ["contexts"] => new(Get: SubjectRoutes.Contexts),
 
         // Current serializers ask this first, and fall back to the topic's name if there are none.
-        ["associations", "resources", _, ..] => Constant(Exchange.List(Array.Empty<string>())),
-        ["v1", "metadata", "id"] => Constant(Exchange.Object(WriteClusterId)),
-        ["v1", "metadata", "version"] => Constant(Exchange.Object(json =>
+        ["associations", "resources", _, ..] => Constant(call => call.List(Array.Empty<string>())),
+        ["v1", "metadata", "id"] => Constant(call => call.Object(WriteClusterId)),
+        ["v1", "metadata", "version"] => Constant(call => call.Object(json =>
         {
             json.WriteString("version", ApiVersion);
             json.WriteString("commitId", "barnabas");

@@ -14,7 +14,7 @@ internal static class SchemaRoutes
         var versions = call.SelectedSubjects(defaultPrefix: "").SelectMany(subject => latestOnly
             ? subject.NewestFirst(includeDeleted: true).Where(version => call.Target.Shows(version.Deleted)).Take(1)
             : subject.Versions.Where(version => call.Target.Shows(version.Deleted)));
-        return Exchange.List(call.Target.Page(versions, MaxListedSchemas), (json, version) =>
+        return call.List(call.Target.Page(versions, MaxListedSchemas), (json, version) =>
         {
             json.WriteStartObject();
             call.WriteVersion(json, version);
@@ -26,7 +26,7 @@ internal static class SchemaRoutes
     {
         var (version, isFinal) = Find(call, id);
         bool fetchMaxId = call.Target.Flag("fetchMaxId");
-        var decision = Exchange.Object(json =>
+        var decision = call.Object(json =>
         {
             call.WriteSchema(json, version);
             if (fetchMaxId)
@@ -47,13 +47,13 @@ internal static class SchemaRoutes
     {
         var version = (Guid.TryParse(guid, out var parsed) ? call.Permissions.DemandOneOf(call.Catalog.WithGuid(parsed).All()) : null)
             ?? throw new RegistryException(RegistryErrorCode.SchemaNotFound, $"Schema {guid} not found");
-        return Exchange.Object(json => call.WriteSchema(json, version)) with { SafeWhenBehind = true };
+        return call.Object(json => call.WriteSchema(json, version)) with { SafeWhenBehind = true };
     }
 
     public static RegistryDecision SubjectsById(Exchange call, string id) =>
-        Exchange.List(call.Target.Page(Holders(call, id).Select(version => version.Subject.ToString()).Distinct()));
+        call.List(call.Target.Page(Holders(call, id).Select(version => version.Subject.ToString()).Distinct()));
 
-    public static RegistryDecision VersionsById(Exchange call, string id) => Exchange.List(call.Target.Page(Holders(call, id)), (json, version) =>
+    public static RegistryDecision VersionsById(Exchange call, string id) => call.List(call.Target.Page(Holders(call, id)), (json, version) =>
     {
         json.WriteStartObject();
         json.WriteString("subject", version.Subject.ToString());

@@ -51,7 +51,7 @@ internal static class SettingRoutes
             WriteMembers(json, changes.Concat(before is null ? [] : before.Members.EnumerateObject()));
             WriteLevel(json, ScopeConfig.LevelMember, level ?? before?.Level);
         }));
-        var decision = Exchange.Object(json =>
+        var decision = call.Object(json =>
         {
             WriteMembers(json, changes);
             WriteLevel(json, "compatibility", level);
@@ -75,7 +75,7 @@ internal static class SettingRoutes
     {
         var scope = Allowed(call, name, RegistryOperation.DescribeConfigs);
         return name.Length == 0 || call.Target.Flag("defaultToGlobal") || call.State.Settings.Modes.ContainsKey(scope)
-            ? Describe(call.State.Settings.ModeOf(scope))
+            ? Describe(call, call.State.Settings.ModeOf(scope))
             : throw new RegistryException(RegistryErrorCode.NoSubjectMode, $"Subject '{scope}' does not have subject-level mode configured");
     }
 
@@ -101,7 +101,7 @@ internal static class SettingRoutes
             }
         }
 
-        return Describe(mode) with { Records = records };
+        return Describe(call, mode) with { Records = records };
     }
 
     public static RegistryDecision DeleteMode(Exchange call, string name)
@@ -109,10 +109,10 @@ internal static class SettingRoutes
         var scope = Allowed(call, name, RegistryOperation.AlterConfigs);
         if (call.State.Settings.Modes.GetValueOrDefault(scope) is not { } mode)
         {
-            return name.Length == 0 ? Describe(call.State.Settings.ModeOf(scope)) : throw RegistryException.SubjectNotFound(scope);
+            return name.Length == 0 ? Describe(call, call.State.Settings.ModeOf(scope)) : throw RegistryException.SubjectNotFound(scope);
         }
 
-        return Describe(mode) with { Records = [.. call.State.Keys.Tombstones(new RecordKey(RecordKey.Mode, scope))] };
+        return Describe(call, mode) with { Records = [.. call.State.Keys.Tombstones(new RecordKey(RecordKey.Mode, scope))] };
     }
 
     private static SubjectName Allowed(Exchange call, string name, RegistryOperation operation)
@@ -156,9 +156,9 @@ internal static class SettingRoutes
         }
     }
 
-    private static RegistryDecision Describe(string mode) => Exchange.Object(json => json.WriteString("mode", mode));
+    private static RegistryDecision Describe(Exchange call, string mode) => call.Object(json => json.WriteString("mode", mode));
 
-    private static RegistryDecision Describe(Exchange call, SubjectName scope, IEnumerable<ScopeConfig> narrowestFirst) => Exchange.Object(json =>
+    private static RegistryDecision Describe(Exchange call, SubjectName scope, IEnumerable<ScopeConfig> narrowestFirst) => call.Object(json =>
     {
         WriteMembers(json, narrowestFirst.SelectMany(config => config.Members.EnumerateObject()));
         WriteLevel(json, ScopeConfig.LevelMember, call.State.Settings.LevelOf(scope));

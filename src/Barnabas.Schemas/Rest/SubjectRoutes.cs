@@ -10,7 +10,7 @@ internal static class SubjectRoutes
     public static RegistryDecision List(Exchange call)
     {
         var subjects = call.SelectedSubjects(defaultPrefix: ":*:").Where(subject => call.Target.Shows(subject.LiveCount == 0));
-        return Exchange.List(call.Target.Page(subjects.Select(subject => subject.Name.ToString())));
+        return call.List(call.Target.Page(subjects.Select(subject => subject.Name.ToString())));
     }
 
     public static RegistryDecision Contexts(Exchange call)
@@ -18,14 +18,14 @@ internal static class SubjectRoutes
         var visible = call.Catalog.Contexts().Where(context => context != SubjectName.DefaultContext
             && call.Catalog.StartingWith(new SubjectName(context, "")).Any(subject => call.Permissions.MaySee(subject.Name)));
         string prefix = call.Target["contextPrefix"] ?? "";
-        return Exchange.List(
+        return call.List(
             call.Target.Page(visible.Prepend(SubjectName.DefaultContext).Where(context => context.StartsWith(prefix, StringComparison.Ordinal))));
     }
 
     public static RegistryDecision Versions(Exchange call, string name)
     {
         var subject = Existing(call, Allowed(call, name, RegistryOperation.Describe), call.Target.Flag("deleted") || call.Target.Flag("deletedOnly"));
-        return Exchange.List(call.Target.Page(subject.Versions.Where(version => call.Target.Shows(version.Deleted)).Select(version => version.Version)));
+        return call.List(call.Target.Page(subject.Versions.Where(version => call.Target.Shows(version.Deleted)).Select(version => version.Version)));
     }
 
     public static RegistryDecision Version(Exchange call, string name, string version) => call.Version(Find(call, name, version, call.Target.Flag("deleted")));
@@ -36,7 +36,7 @@ internal static class SubjectRoutes
     {
         var referrers = call.Catalog.ReferrersOf(Find(call, name, version, includeDeleted: version is not ("latest" or "-1")))
             .Where(referrer => call.Target.Shows(referrer.Deleted) && call.Permissions.MaySee(referrer.Subject));
-        return Exchange.List(call.Target.Page(referrers.Select(referrer => referrer.Id).Distinct().Order()));
+        return call.List(call.Target.Page(referrers.Select(referrer => referrer.Id).Distinct().Order()));
     }
 
     public static RegistryDecision WithMetadata(Exchange call, string name)
@@ -58,8 +58,8 @@ internal static class SubjectRoutes
     {
         bool includeDeleted = call.Target.Flag("deleted");
         var subject = Existing(call, Allowed(call, name, RegistryOperation.Describe), includeDeleted);
-        return call.Version(Propose(call, subject.Name, call.ReadBody()).Matches(includeDeleted).FirstOrDefault()
-            ?? throw new RegistryException(RegistryErrorCode.SchemaNotFound, "Schema not found"));
+        var proposal = Propose(call, subject.Name, call.ReadBody());
+        return call.Version(proposal.Matches(includeDeleted).FirstOrDefault() ?? throw proposal.NotFound());
     }
 
     public static RegistryDecision Register(Exchange call, string name)
@@ -102,7 +102,7 @@ internal static class SubjectRoutes
 
         var check = new CompatibilityCheck(call.State, call.Parser, proposal);
         var reasons = old is not null ? check.Against(old) : isKnown ? [] : check.AgainstSubject();
-        return Exchange.Object(json =>
+        return call.Object(json =>
         {
             json.WriteBoolean("is_compatible", reasons.Count == 0);
             if (call.Target.Flag("verbose"))
@@ -121,14 +121,14 @@ internal static class SubjectRoutes
     public static RegistryDecision Delete(Exchange call, string name)
     {
         var (versions, records) = Deletion.OfSubject(call.State, Allowed(call, name, RegistryOperation.Delete), call.Target.Flag("permanent"));
-        return Exchange.List(versions) with { Records = [.. records] };
+        return call.List(versions) with { Records = [.. records] };
     }
 
     public static RegistryDecision DeleteVersion(Exchange call, string name, string version)
     {
         var (number, records) =
             Deletion.OfVersion(call.State, Allowed(call, name, RegistryOperation.Delete), ParseVersion(version), call.Target.Flag("permanent"));
-        return Exchange.Value(json => json.WriteNumberValue(number)) with { Records = [.. records] };
+        return call.Value(json => json.WriteNumberValue(number)) with { Records = [.. records] };
     }
 
     private static SubjectName Allowed(Exchange call, string name, RegistryOperation operation)

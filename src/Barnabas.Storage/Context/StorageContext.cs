@@ -85,7 +85,7 @@ public sealed record StorageContext
     /// <summary>Called when a log gets work that is due at a certain time: a file to delete, a <c>flush.ms</c>, a void note, or a failed flush.</summary>
     internal Action OnTimedWork { get; init; } = static () => { };
 
-    internal BatchOpener Batches { get; } = new();
+    internal BatchOpener Batches { get; init; } = new();
 
     /// <summary>Knows which log directories hang, if <see cref="Disk"/> reports to it.</summary>
     internal DiskWatch Watch { get; init; }

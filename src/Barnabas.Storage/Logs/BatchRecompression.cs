@@ -1,3 +1,4 @@
+using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Records;
@@ -32,9 +33,9 @@ internal static class BatchRecompression
 
     /// <summary>
     /// Returns the rebuilt batches in a new buffer. Returns null if their records cannot be read or a batch becomes too
-    /// large; <paramref name="refusal"/> then says why.
+    /// large; <paramref name="refusal"/> then says why. <paramref name="memory"/> is null for the node's own batches.
     /// </summary>
-    public static byte[]? Rebuild(ReadOnlyMemory<byte> batches, LogConfig config, BatchOpener opener, out AppendResult refusal)
+    public static byte[]? Rebuild(ReadOnlyMemory<byte> batches, LogConfig config, MemoryBudget? memory, out AppendResult refusal)
     {
         refusal = default;
         var target = new MemoryStream(batches.Length);
@@ -49,9 +50,12 @@ internal static class BatchRecompression
                 continue;
             }
 
+            ReadOnlyMemory<byte> rebuilt;
             try
             {
-                Append(batch, config, opener, builder);
+                rebuilt = memory is null
+                    ? Build(batch, config, BatchOpener.MaxBytes, builder)
+                    : memory.Rewrite(MemoryOwners.Node, batch.Length, BatchOpener.MaxBytes, limit => Build(batch, config, limit, builder));
             }
             catch (InvalidRecordsException exception)
             {
@@ -59,7 +63,6 @@ internal static class BatchRecompression
                 return null;
             }
 
-            ReadOnlyMemory<byte> rebuilt = builder.Build();
             if (rebuilt.Length > config.MaxMessageBytes)
             {
                 refusal = AppendResult.Failed(
@@ -76,7 +79,7 @@ internal static class BatchRecompression
     private static bool NeedsOther(in RecordBatchHeader header, LogConfig config) =>
         (byte)header.Attributes.Codec != (byte)config.CompressionType && !header.Attributes.IsControl;
 
-    private static void Append(ReadOnlyMemory<byte> batch, LogConfig config, BatchOpener opener, RecordBatchBuilder builder)
+    private static ReadOnlyMemory<byte> Build(ReadOnlyMemory<byte> batch, LogConfig config, int maxBytes, RecordBatchBuilder builder)
     {
         var header = new RecordBatchHeader(batch.Span);
         builder.Reset(RecordBatchOptions.Of(header) with
@@ -90,11 +93,13 @@ internal static class BatchRecompression
                 _ => null,
             },
         });
-        using BatchOpener.OpenBatch records = opener.Open(batch);
+        using var records = BatchRecords.Open(batch, maxBytes);
         long offset = header.BaseOffset;
         foreach (Record record in records)
         {
             builder.Append(record, offset++);
         }
+
+        return builder.Build();
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Records.Walking;
 using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Logs;
@@ -11,6 +12,9 @@ namespace Barnabas.Storage.Logs;
 /// </summary>
 internal static class BatchValidation
 {
+    /// <summary>A small batch can have millions of records.</summary>
+    public const int MaxReportedRecords = 10_000;
+
     private const long NoTimestamp = -1;
 
     /// <summary>Returns false if the batches are refused; <paramref name="refusal"/> then says why.</summary>
@@ -80,10 +84,9 @@ internal static class BatchValidation
     private static bool TryAcceptRecords(Memory<byte> batch, LogConfig config, BatchOpener opener, long now, ref bool isMisnumbered, out AppendResult refusal)
     {
         refusal = default;
-        if (DeclaredSize.Of(batch.Span) is > BatchOpener.MaxBytes and ulong declared)
+        if (DeclaredSize.RefusalOf(batch.Span) is { } tooLarge)
         {
-            refusal = AppendResult.Failed(
-                ErrorCode.MessageTooLarge, $"The record batch takes {declared} bytes decompressed, which exceeds the limit of {BatchOpener.MaxBytes}: send smaller batches.");
+            refusal = tooLarge;
             return false;
         }
 
@@ -116,6 +119,11 @@ internal static class BatchValidation
 
             return accepted;
         }
+        catch (DecompressionLimitException limit) when (limit.MaxBytes < BatchOpener.MaxBytes)
+        {
+            refusal = AppendResult.Failed(limit.ErrorCode, DecompressionMemory.TooLargeToRewrite(limit.MaxBytes).Message);
+            return false;
+        }
         catch (InvalidRecordsException exception)
         {
             refusal = AppendResult.Failed(exception.ErrorCode, exception.Message);
@@ -132,12 +140,14 @@ internal static class BatchValidation
         int index = 0;
         int maxSize = LimitsRecordSize(new(batch.Span), config) ? config.MaxDecompressedMessageBytes : int.MaxValue;
         maxTimestamp = NoTimestamp;
-        using BatchOpener.OpenBatch records = opener.Open(batch);
-        foreach (Record record in records)
+
+        // Compaction will hold the whole batch.
+        int maxBytes = config.IsCompacted ? opener.MaxRewrittenBytes : BatchOpener.MaxBytes;
+        foreach (Record record in new RecordWalk(batch, opener.ForProduced with { MaxBytes = maxBytes, MaxRecordBytes = maxSize }))
         {
-            if (record.BodySize > maxSize)
+            if (errors?.Count == MaxReportedRecords)
             {
-                throw new InvalidRecordsException($"Record {index} takes {record.BodySize} bytes decompressed, which exceeds max.decompressed.message.bytes ({maxSize}).");
+                break;
             }
 
             // The base offset of a produced batch is 0.

@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Logs;
 
@@ -11,6 +13,13 @@ internal static class DeclaredSize
 {
     private const int MaxDeflateRatio = 1032;
     private const uint ZstdMagic = 0xFD2FB528;
+
+    /// <summary>Returns null unless the batch declares more than a batch may have.</summary>
+    public static AppendResult? RefusalOf(ReadOnlySpan<byte> batch) => Of(batch) is > BatchOpener.MaxBytes and ulong declared
+        ? AppendResult.Failed(
+            ErrorCode.MessageTooLarge,
+            $"The record batch takes {declared} bytes decompressed, which exceeds the limit of {BatchOpener.MaxBytes}: send smaller batches.")
+        : null;
 
     /// <summary>Returns 0 if the batch declares no size, or only a small one. A producer can lie, so readers still need a limit of their own.</summary>
     public static ulong Of(ReadOnlySpan<byte> batch)

@@ -121,19 +121,40 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
         }
     }
 
+    /// <summary>A new producer's later batches must not overtake one for which there was no memory.</summary>
+    private void KeepOrderOfRetry(Memory<byte> batch, in AppendResult refusal)
+    {
+        if (refusal.ErrorCode != DecompressionMemory.Busy || !TryWaitForLock(AppendOrigin.Client))
+        {
+            return;
+        }
+
+        try
+        {
+            state.Producers.OnRefused(new RecordBatchHeader(batch.Span), state.Context.Now);
+        }
+        finally
+        {
+            state.AppendLock.Exit();
+        }
+    }
+
     private bool TryAppend(Memory<byte> batches, int leaderEpoch, AppendOrigin origin, bool mayWait, long? expectedEnd, out AppendResult result)
     {
         LogConfig config = state.Config;
         long now = state.Context.Now;
         if (!BatchValidation.TryAccept(batches, origin, config, state.Context.Batches, now, out bool isMisnumbered, out result))
         {
+            KeepOrderOfRetry(batches, result);
             return true;
         }
 
         if (isMisnumbered || (origin != AppendOrigin.RaftLeader && BatchRecompression.IsNeeded(batches.Span, config)))
         {
-            if (BatchRecompression.Rebuild(batches, config, state.Context.Batches, out result) is not { } rebuilt)
+            var memory = origin == AppendOrigin.Client ? state.Context.Batches.Memory : null;
+            if (BatchRecompression.Rebuild(batches, config, memory, out result) is not { } rebuilt)
             {
+                KeepOrderOfRetry(batches, result);
                 return true;
             }
 

@@ -175,6 +175,11 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
             }
 
             ProducerCheck check = state.Producers.Check(rest[..header.SizeInBytes], origin);
+            if (state.Producers.NewProducerRefusal is not null && origin == AppendOrigin.Client && check == ProducerCheck.Accepted)
+            {
+                check = state.Producers.CheckRoom(header, state.Context.Now);
+            }
+
             if (check.IsDuplicate)
             {
                 BatchMetadata first = check.Duplicate;

@@ -2,6 +2,7 @@ using System.Buffers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
+using Barnabas.Protocol.Records.Walking;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
@@ -54,7 +55,7 @@ internal static class OffsetSearch
             SegmentSet segments = log.Segments;
             var found = timestamp == ListOffsetsTimestamp.MaxTimestamp
                 ? Latest(log, segments)
-                : FirstAtOrAfter(segments, log.Context.Batches, timestamp, log.LogStartOffset, log.LogEndOffset);
+                : FirstAtOrAfter(segments, timestamp, log.LogStartOffset, log.LogEndOffset);
             if (log.Segments != segments)
             {
                 // Search again, because the search skips segments that have been compacted or deleted in the meantime.
@@ -67,11 +68,11 @@ internal static class OffsetSearch
         }
     }
 
-    private static (long Offset, long Timestamp)? FirstAtOrAfter(SegmentSet segments, BatchOpener opener, long timestamp, long startOffset, long endOffset)
+    private static (long Offset, long Timestamp)? FirstAtOrAfter(SegmentSet segments, long timestamp, long startOffset, long endOffset)
     {
         foreach (LogSegment segment in segments.All)
         {
-            if (segment.LargestTimestamp >= timestamp && InSegment(segment, opener, timestamp, startOffset, endOffset) is { } found)
+            if (segment.LargestTimestamp >= timestamp && InSegment(segment, timestamp, startOffset, endOffset) is { } found)
             {
                 return found;
             }
@@ -103,10 +104,10 @@ internal static class OffsetSearch
                 break;
             }
 
-            var found = InSegment(segment, log.Context.Batches, bound, start, log.LogEndOffset);
-            if (found is null && LargestRemaining(segment, log.Context.Batches, start) is > TimeIndex.NoTimestamp and long remaining)
+            var found = InSegment(segment, bound, start, log.LogEndOffset);
+            if (found is null && LargestRemaining(segment, start) is > TimeIndex.NoTimestamp and long remaining)
             {
-                found = InSegment(segment, log.Context.Batches, remaining, start, log.LogEndOffset);
+                found = InSegment(segment, remaining, start, log.LogEndOffset);
             }
 
             if (found is var (offset, timestamp) && (best is null || timestamp > best.Value.Timestamp || (timestamp == best.Value.Timestamp && offset < best.Value.Offset)))
@@ -119,7 +120,7 @@ internal static class OffsetSearch
     }
 
     /// <summary>Returns the largest timestamp of the records from an offset on. Reads all headers from there, but only the records of the first batch.</summary>
-    private static long LargestRemaining(LogSegment segment, BatchOpener opener, long startOffset)
+    private static long LargestRemaining(LogSegment segment, long startOffset)
     {
         long largest = TimeIndex.NoTimestamp;
         if (!segment.Log.TryAcquire(out IDiskFile file))
@@ -136,7 +137,7 @@ internal static class OffsetSearch
                 BatchFrame frame = reader.Current;
                 if (frame.LastOffset >= startOffset && !frame.IsEmpty)
                 {
-                    largest = Math.Max(largest, isFirst ? LargestInBatch(segment.Log.Path, file, opener, reader.Position, frame, startOffset) : frame.MaxTimestamp);
+                    largest = Math.Max(largest, isFirst ? LargestInBatch(segment.Log.Path, file, reader.Position, frame, startOffset) : frame.MaxTimestamp);
                     isFirst = false;
                 }
             }
@@ -149,10 +150,10 @@ internal static class OffsetSearch
         }
     }
 
-    private static long LargestInBatch(string path, IDiskFile file, BatchOpener opener, long position, BatchFrame frame, long startOffset)
+    private static long LargestInBatch(string path, IDiskFile file, long position, BatchFrame frame, long startOffset)
     {
         long largest = TimeIndex.NoTimestamp;
-        InBatch(path, file, opener, position, frame, (offset, timestamp) =>
+        InBatch(path, file, position, frame, (offset, timestamp) =>
         {
             largest = offset >= startOffset ? Math.Max(largest, timestamp) : largest;
             return false;
@@ -160,7 +161,7 @@ internal static class OffsetSearch
         return largest;
     }
 
-    private static (long Offset, long Timestamp)? InSegment(LogSegment segment, BatchOpener opener, long timestamp, long startOffset, long endOffset)
+    private static (long Offset, long Timestamp)? InSegment(LogSegment segment, long timestamp, long startOffset, long endOffset)
     {
         if (!segment.Log.TryAcquire(out IDiskFile file))
         {
@@ -179,7 +180,7 @@ internal static class OffsetSearch
                 BatchFrame frame = reader.Current;
                 if (frame.MaxTimestamp >= timestamp
                     && frame.LastOffset >= startOffset
-                    && InBatch(segment.Log.Path, file, opener, reader.Position, frame, isWanted) is { } found)
+                    && InBatch(segment.Log.Path, file, reader.Position, frame, isWanted) is { } found)
                 {
                     return found.Offset < endOffset ? found : null;
                 }
@@ -196,7 +197,7 @@ internal static class OffsetSearch
 
     /// <summary>Returns the first record whose offset and timestamp are wanted.</summary>
     private static (long Offset, long Timestamp)? InBatch(
-        string path, IDiskFile file, BatchOpener opener, long position, BatchFrame frame, Func<long, long, bool> isWanted)
+        string path, IDiskFile file, long position, BatchFrame frame, Func<long, long, bool> isWanted)
     {
         int size = (int)frame.Size;
         byte[] bytes = ArrayPool<byte>.Shared.Rent(size);
@@ -207,7 +208,7 @@ internal static class OffsetSearch
                 throw new InvalidRecordsException($"{path} has a damaged batch at position {position}.", ErrorCode.CorruptMessage);
             }
 
-            return frame.IsLegacy ? InLegacyMessages(bytes.AsMemory(0, size), isWanted) : InRecords(bytes.AsMemory(0, size), opener, isWanted);
+            return frame.IsLegacy ? InLegacyMessages(bytes.AsMemory(0, size), isWanted) : InRecords(bytes.AsMemory(0, size), isWanted);
         }
         finally
         {
@@ -215,10 +216,9 @@ internal static class OffsetSearch
         }
     }
 
-    private static (long Offset, long Timestamp)? InRecords(ReadOnlyMemory<byte> batch, BatchOpener opener, Func<long, long, bool> isWanted)
+    private static (long Offset, long Timestamp)? InRecords(ReadOnlyMemory<byte> batch, Func<long, long, bool> isWanted)
     {
-        using BatchOpener.OpenBatch records = opener.Open(batch);
-        foreach (Record record in records)
+        foreach (Record record in new RecordWalk(batch, new WalkOptions(BatchOpener.MaxBytes)))
         {
             if (isWanted(record.Offset, record.Timestamp))
             {

@@ -14,6 +14,8 @@ internal sealed class LogMaintenance(
     /// <summary>The delay before retrying the deletion of a directory with an open file.</summary>
     private const long InUseDelayMs = 10_000;
 
+    private const long MaxDeletingMs = 2000;
+
     private long _nextRetention = context.UptimeAfter(options.InitialTaskDelayMs);
     private long _nextRecoveryCheckpoint = context.UptimeAfter(options.InitialTaskDelayMs);
     private long _nextStartCheckpoint = context.UptimeAfter(options.InitialTaskDelayMs);
@@ -78,9 +80,18 @@ internal sealed class LogMaintenance(
             Try("Lowering the checkpoints", () => manager.Checkpoints.ClearVoids(directory, TimeSpan.Zero));
         }
 
+        // A stop waits for this pass, and thousands of directories take longer than it may.
+        long deadline = context.UptimeAfter(MaxDeletingMs);
         foreach (DeletedLogs.Deletion deletion in deleted.TakeDue(directory.DirectoryPath, uptime))
         {
-            Try("Deleting a partition directory", () => Delete(deletion));
+            if (context.Uptime < deadline)
+            {
+                Try("Deleting a partition directory", () => Delete(deletion));
+            }
+            else
+            {
+                deleted.Add(deletion.Path, deletion.Due, deletion.Log);
+            }
         }
 
         if (IsDue(ref _nextRecoveryCheckpoint, options.RecoveryCheckpointIntervalMs, uptime))

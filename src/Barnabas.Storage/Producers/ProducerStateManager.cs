@@ -23,6 +23,9 @@ internal sealed class ProducerStateManager
 
     public IReadOnlyDictionary<long, ProducerStateEntry> Producers => _producers;
 
+    /// <summary>Why there is no memory for further producers, or null. Set from any thread.</summary>
+    public string? NewProducerRefusal { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Transactions that are being verified, or whose first records have not arrived yet.</summary>
     public TransactionAdmissions Admissions { get; } = new();
 
@@ -145,6 +148,18 @@ internal sealed class ProducerStateManager
         {
             _refused.Add(header.ProducerId, header.ProducerEpoch, header.BaseSequence, now);
         }
+    }
+
+    /// <summary>For a client's batch that has passed <see cref="Check"/>. Every client retries the error.</summary>
+    public ProducerCheck CheckRoom(in RecordBatchHeader header, long now)
+    {
+        if (NewProducerRefusal is not { } refusal || _producers.ContainsKey(header.ProducerId))
+        {
+            return ProducerCheck.Accepted;
+        }
+
+        OnRefused(header, now);
+        return ProducerCheck.Refused(ErrorCode.NotEnoughReplicas, refusal);
     }
 
     public void AdvanceMapEndOffset(long offset) => MapEndOffset = offset;

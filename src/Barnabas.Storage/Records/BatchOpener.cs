@@ -1,4 +1,6 @@
+using Barnabas.Memory;
 using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Records.Walking;
 
 namespace Barnabas.Storage.Records;
 
@@ -16,6 +18,21 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
 
     private readonly Lock _large = new();
 
+    /// <summary>Guarded by <see cref="_large"/>.</summary>
+    private MemoryLease? _lease;
+
+    /// <summary>Null outside a node.</summary>
+    public MemoryBudget? Memory { get; private init; }
+
+    /// <summary>The options for walking over a batch from a producer.</summary>
+    public WalkOptions ForProduced => new(MaxBytes) { Memory = Memory };
+
+    /// <summary>The limit for a produced batch that has to be opened later.</summary>
+    public int MaxRewrittenBytes => Math.Min(MaxBytes, Memory?.MaxRewrittenBytes() ?? MaxBytes);
+
+    /// <summary>The opener of a node. It counts large batches, but refuses none that is stored.</summary>
+    public static BatchOpener Within(MemoryBudget memory) => new((int)Math.Min(memory.Limit / 128, 16 << 20)) { Memory = memory };
+
     /// <summary>Opens a batch. The caller must dispose it soon, on the same thread.</summary>
     /// <exception cref="InvalidRecordsException">The batch is incomplete, cannot be decompressed, or takes more than <see cref="MaxBytes"/>.</exception>
     public OpenBatch Open(ReadOnlyMemory<byte> batch)
@@ -29,7 +46,10 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
             _large.Enter();
             try
             {
-                return new OpenBatch(BatchRecords.Open(batch, MaxBytes), this);
+                var records = BatchRecords.Open(batch, MaxBytes);
+                _lease ??= Memory?.Open(MemoryOwners.Node, MemoryUse.Decompression);
+                _lease?.ForceResize(Math.Min(records.Size, MaxRewrittenBytes));
+                return new OpenBatch(records, this);
             }
             catch
             {
@@ -60,6 +80,7 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
         public void Dispose()
         {
             records.Dispose();
+            ofLarge?._lease?.ForceResize(0);
             ofLarge?._large.Exit();
         }
     }

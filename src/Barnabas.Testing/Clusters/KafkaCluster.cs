@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
@@ -37,10 +38,12 @@ public sealed class KafkaCluster : IAsyncDisposable
     private readonly ClusterWatch _watch;
     private readonly ClusterSecurity? _security;
     private readonly Lazy<RegistryServer> _registry;
+    private readonly string? _otherBrokers;
     private volatile bool _isDisposed;
 
-    private KafkaCluster(KafkaClusterOptions options)
+    private KafkaCluster(KafkaClusterOptions options, string? otherBrokers = null)
     {
+        _otherBrokers = otherBrokers;
         _options = options;
         _security = ClusterSecurity.Of(options);
         Time = new(options.Time);
@@ -60,7 +63,7 @@ public sealed class KafkaCluster : IAsyncDisposable
     public IReadOnlyList<KafkaNode> Nodes { get; }
 
     /// <summary>The addresses of all brokers for clients. They stay the same after a restart.</summary>
-    public string BootstrapServers => string.Join(',', Nodes.Select(static node => node.Address));
+    public string BootstrapServers => _otherBrokers ?? string.Join(',', Nodes.Select(static node => node.Address));
 
     /// <summary>
     /// The URL of the cluster's schema registry, for any client of Confluent's REST API. Its port on 127.0.0.1 opens when this is first read, and stays the
@@ -147,6 +150,10 @@ public sealed class KafkaCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>The clients and waits of a cluster without its nodes, so that our tests can run against Apache Kafka.</summary>
+    internal static KafkaCluster Attach(string bootstrapServers) =>
+        new(new KafkaClusterOptions { Brokers = 0, InMemoryDisk = true }, bootstrapServers);
+
     /// <summary>The broker with this id.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such broker.</exception>
     public KafkaNode Node(int id) => Nodes.FirstOrDefault(node => node.Id == id) ?? throw new ArgumentOutOfRangeException(nameof(id), id, $"The brokers are 1 to {Nodes.Count}.");
@@ -232,6 +239,7 @@ public sealed class KafkaCluster : IAsyncDisposable
 
     /// <summary>Creates a consumer for this cluster. The caller disposes it. Without options it reads from the beginning and has no group.</summary>
     /// <param name="options">The consumer's options. Addresses, time and logging are replaced by the cluster's.</param>
+    [OverloadResolutionPriority(1)]
     public KafkaConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(ConsumerOptions? options = null) =>
         new(ForThis(options ?? new() { AutoOffsetReset = AutoOffsetReset.Earliest }));
 
@@ -241,6 +249,7 @@ public sealed class KafkaCluster : IAsyncDisposable
 
     /// <summary>Creates a member of a share group. The caller disposes it. <see cref="ConfigureGroupAsync"/> sets where the group starts.</summary>
     /// <param name="options">The consumer's options. Addresses, time and logging are replaced by the cluster's.</param>
+    [OverloadResolutionPriority(1)]
     public KafkaShareConsumer<TKey, TValue> CreateShareConsumer<TKey, TValue>(ShareConsumerOptions options) => new(ForThis(options));
 
     /// <summary>

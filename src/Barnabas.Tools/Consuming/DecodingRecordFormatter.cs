@@ -89,7 +89,7 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
         _json.ResetWrittenCount();
         try
         {
-            var fetching = _registry.Client.GetAsync(id, _cancellation);
+            var fetching = _registry.Client.GetAsync(id, record.Topic + (isKey ? "-key" : "-value"), _cancellation);
             RemoteSchema schema = fetching.IsCompletedSuccessfully ? fetching.Result : Blocking.Wait(fetching.AsTask);
             using Utf8JsonWriter writer = new(_json, Options);
             schema.Parsed.Decode(framed.Payload(), writer);

@@ -16,7 +16,7 @@ namespace Barnabas.Tools.Explaining;
 /// <summary><c>barnabas why</c>: shows the latest events of a topic, partition, group or producer, and what its queues wait for.</summary>
 internal sealed class WhyTool : Tool
 {
-    private const string Kinds = "topic, partition, group, producer or transaction";
+    private const string Kinds = "topic, partition, group, producer, transaction or balancer";
 
     internal override string Name => "why";
 
@@ -30,20 +30,26 @@ internal sealed class WhyTool : Tool
 
     private Connection Connection { get; } = new();
 
-    private Argument<string?> Kind { get; } = new("kind") { Description = $"One of {Kinds}.", Arity = ArgumentArity.ZeroOrOne };
+    private Argument<string?> Kind { get; } = new("kind") { Description = $"One of {Kinds}; or memory, for who holds the brokers' memory.", Arity = ArgumentArity.ZeroOrOne };
 
     private Argument<string?> Subject { get; } = new("name")
     {
-        Description = "The topic, topic-partition, group id, producer id or transactional id.",
+        Description = "The topic, topic-partition, group id, producer id or transactional id. For memory, optionally a user or address.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     internal override async Task<int> RunAsync(Invocation run)
     {
         var (kind, name) = (run.Parsed.GetValue(Kind), run.Parsed.GetValue(Subject));
+        name ??= kind is "memory" or "balancer" ? "" : null;
         var query = QueryOf(kind, name ?? throw new UsageException($"Name a {Kinds}, for example: barnabas why group billing."));
         var options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
         var report = await AskAsync(run, options, query).ConfigureAwait(false);
+        if (report.Error == ErrorCode.InvalidRequest)
+        {
+            throw new ToolException($"The broker runs an older Barnabas, which does not know '{kind}'.");
+        }
+
         if (report.Error != ErrorCode.None)
         {
             throw new ToolException($"The events of {kind} {name} were refused with {ErrorTable.Get(report.Error).Name}; reading them needs the Describe permission.");
@@ -51,10 +57,19 @@ internal sealed class WhyTool : Tool
 
         await using var admin = new AdminClient(options);
         var queues = await QueueEvents.FindAsync(admin, query, report, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
-        Show(run, $"Events of {kind} {name}", [.. report.Events, .. queues]);
-        if (report.Events.Count + queues.Count == 0)
+        var (lags, gap) = await LagEvents.FindAsync(admin, query, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
+        report = await SkipEvents.AddAsync(admin, query, report, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
+        Show(run, $"Events of {kind} {name}", [.. report.Events, .. queues, .. lags]);
+        if (gap is not null)
         {
-            run.Context.Error.WriteLine($"No events of {kind} {name} are known. Check the name; brokers also forget their events when they restart.");
+            run.Context.Error.WriteLine(gap);
+        }
+
+        if (report.Events.Count + queues.Count + lags.Count == 0)
+        {
+            run.Context.Error.WriteLine(query.Kind == HistoryKind.Balancer
+                ? "The brokers have balanced nothing since they started, and barnabas.balancer.mode is off."
+                : $"No events of {kind} {name} are known. Check the name; brokers also forget their events when they restart.");
         }
 
         foreach (int node in report.UnknownNodes)
@@ -104,6 +119,8 @@ internal sealed class WhyTool : Tool
         "partition" => name.LastIndexOfAny(['-', ':']) is > 0 and var end && int.TryParse(name.AsSpan(end + 1), out int index)
             ? new(HistoryKind.Topic, name[..end], index)
             : throw new UsageException($"'{name}' is not a partition: write its topic and number, for example orders-0."),
+        "memory" => new(HistoryKind.Memory, name),
+        "balancer" => new(HistoryKind.Balancer, ""),
         "group" => new(HistoryKind.Group, name),
         "producer" => long.TryParse(name, out long id) ? new(HistoryKind.Producer, $"{id}") : new(HistoryKind.Transaction, name),
         "transaction" => new(HistoryKind.Transaction, name),
@@ -117,7 +134,12 @@ internal sealed class WhyTool : Tool
         foreach (var happened in events)
         {
             string time = DateTimeOffset.FromUnixTimeMilliseconds(happened.TimeMs).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
-            string source = happened.NodeId == HistoryEvent.Controller ? "controller" : $"broker {happened.NodeId}";
+            string source = happened.NodeId switch
+            {
+                HistoryEvent.Controller => "controller",
+                HistoryEvent.Client => "client",
+                _ => $"broker {happened.NodeId}",
+            };
             string? partition = happened.Partition < 0 ? null : $"{happened.Topic}-{happened.Partition}";
             listing.Add(time, source, partition, happened.Text, happened.Count);
             lines.Add($"{time}  {source,-10}  {(partition is null ? "" : $"{partition}: ")}{happened.Text}{(happened.Count > 1 ? $" (the last of {happened.Count})" : "")}");

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using Barnabas.Client;
 using Barnabas.Protocol.Configuration;
 using Barnabas.Tools.CommandLine;
@@ -8,7 +9,7 @@ using Microsoft.VisualBasic.FileIO;
 namespace Barnabas.Tools.Groups;
 
 /// <summary>Reads and writes offsets in the CSV format of Kafka's tool. Stateless.</summary>
-internal static class ResetPlanCsv
+internal static partial class ResetPlanCsv
 {
     /// <summary>
     /// Writes one line for each partition, <c>topic,partition,offset</c> or with the group in front, including a line break at the end.
@@ -38,32 +39,22 @@ internal static class ResetPlanCsv
             throw new UsageException($"--from-file: {path} cannot be read: {e.Message}");
         }
 
-        using var rows = new TextFieldParser(new StringReader(text)) { Delimiters = [DelimiterOf(text)], HasFieldsEnclosedInQuotes = true };
         Dictionary<string, Dictionary<TopicPartition, long>> plans = new(StringComparer.Ordinal);
         string form = groups.Length == 1 ? "topic,partition,offset" : "group,topic,partition,offset";
-        while (!rows.EndOfData)
+        var rows = ReadRows(text, path, form).Where(static row => !IsHeading(row.Fields)).SkipWhile(static row => IsTitle(row.Fields)).ToList();
+        if (rows.Count == 0)
         {
-            long line = rows.LineNumber;
-            string[] fields;
-            try
-            {
-                // A trailing comma, as spreadsheets write it, does not start another field.
-                fields = [.. rows.ReadFields()!.Reverse().SkipWhile(static field => field.Length == 0).Reverse()];
-            }
-            catch (MalformedLineException)
-            {
-                throw new UsageException($"--from-file: line {rows.ErrorLineNumber} of {path} is '{rows.ErrorLine}', which is not {form}.");
-            }
+            throw new UsageException($"--from-file: {path} has no line of the form {form}.");
+        }
 
-            if (fields.Length == 0 || IsHeading(fields))
-            {
-                continue;
-            }
-
+        HashSet<int> columns = [.. rows.SelectMany(static row => row.Fields.Index()).Where(static cell => cell.Item != "").Select(static cell => cell.Index)];
+        foreach (var (line, cells) in rows)
+        {
+            string[] fields = [.. cells.Where((_, column) => columns.Contains(column))];
             string? group = fields.Length == 4 ? fields[0] : fields.Length == 3 && groups.Length == 1 ? groups[0] : null;
             if (group is null || fields[^3].Length == 0
-                || !int.TryParse(fields[^2], NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
-                || !long.TryParse(fields[^1], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long offset))
+                || !int.TryParse(Whole(fields[^2]), NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
+                || !long.TryParse(Whole(fields[^1]), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long offset))
             {
                 throw new UsageException($"--from-file: line {line} of {path} is '{string.Join(',', fields)}', which is not {form}.");
             }
@@ -79,8 +70,46 @@ internal static class ResetPlanCsv
         return plans;
     }
 
+    /// <summary>Returns the rows that are not empty.</summary>
+    private static List<(long Line, string[] Fields)> ReadRows(string text, string path, string form)
+    {
+        using var parser = new TextFieldParser(new StringReader(text)) { Delimiters = [DelimiterOf(text)], HasFieldsEnclosedInQuotes = true };
+        List<(long Line, string[] Fields)> rows = [];
+        try
+        {
+            while (!parser.EndOfData)
+            {
+                // A trailing comma, as spreadsheets write it, does not start another field.
+                rows.Add((parser.LineNumber, [.. parser.ReadFields()!.Reverse().SkipWhile(static field => field.Length == 0).Reverse()]));
+            }
+        }
+        catch (MalformedLineException)
+        {
+            throw new UsageException($"--from-file: line {parser.ErrorLineNumber} of {path} is '{parser.ErrorLine}', which is not {form}.");
+        }
+
+        return rows.FindAll(static row => row.Fields.Length > 0);
+    }
+
     /// <summary>Spreadsheets write tabs, or semicolons in locales with a decimal comma.</summary>
-    private static string DelimiterOf(string text) => text.Contains(',') ? "," : text.Contains(';') ? ";" : "\t";
+    private static string DelimiterOf(string text) => OtherDelimiter().Match(text) is { Success: true } found ? found.Groups[1].Value : ",";
+
+    /// <summary>Whether the row is a single text, and not one with offsets and a wrong delimiter.</summary>
+    private static bool IsTitle(string[] fields) =>
+        fields.Count(static field => field.Length > 0) == 1 && !TwoNumbersAtEnd().IsMatch(fields[^1]);
+
+    private static string Whole(string number) => ZeroDecimals().Replace(number, "");
+
+    /// <summary>Three zeros may be thousands.</summary>
+    [GeneratedRegex("[.,]00?$")]
+    private static partial Regex ZeroDecimals();
+
+    [GeneratedRegex(@"[\s,;]\d+[\s,;]+-?\d+$")]
+    private static partial Regex TwoNumbersAtEnd();
+
+    /// <summary>A partition and an offset at the end of a line, each after a semicolon or a tab.</summary>
+    [GeneratedRegex("""([;\t])[ "]*\d+([.,]0+)?[ "]*\1+[ "]*[-+]?\d+([.,]\d+)?[;"\s]*$""", RegexOptions.Multiline)]
+    private static partial Regex OtherDelimiter();
 
     /// <summary>Whether the row is the column header, or the line that tells a spreadsheet the delimiter.</summary>
     private static bool IsHeading(string[] fields) => fields[^1].EndsWith("offset", StringComparison.OrdinalIgnoreCase) || fields is ["sep="];

@@ -3,7 +3,6 @@ using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Records;
 using Barnabas.Tools.Dumping;
-using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.MetadataShell;
@@ -52,7 +51,7 @@ internal sealed class MetadataFile(string path, TextWriter warnings)
         catch (Exception e) when (e is MetadataRecordException or InvalidRecordsException or DecompressionLimitException)
         {
             throw new ToolException(
-                $"{path} cannot be loaded as a snapshot or first segment of the metadata log: {PrintableText.Line(e.Message)} "
+                $"{path} cannot be loaded as a snapshot or first segment of the metadata log: {e.Message} "
                 + "kafka-dump-log.sh --cluster-metadata-decoder shows its records.",
                 e);
         }

@@ -1,4 +1,4 @@
-using Barnabas.Tools.Presenting;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Tools.MetadataShell;
 
@@ -26,7 +26,7 @@ internal sealed class ShellNode
 
     public static ShellNode File(string text) => new(PrintableText.Line(text));
 
-    public static ShellNode MultilineFile(string text) => new(PrintableText.Lines(text));
+    public static ShellNode MultilineFile(string text) => new(text);
 
     /// <param name="children">Enumerated at most once, when the directory is first opened.</param>
     /// <param name="unlisted">Finds children that can be named although they are not listed.</param>

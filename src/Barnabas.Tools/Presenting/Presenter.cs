@@ -11,7 +11,7 @@ internal sealed class Presenter(ToolContext context, OutputForm form)
     /// <summary>A console that draws on the run's output.</summary>
     public static IAnsiConsole ConsoleOf(ToolContext context) => AnsiConsole.Create(new AnsiConsoleSettings
     {
-        Out = new AnsiConsoleOutput(context.Out),
+        Out = new AnsiConsoleOutput(context.Screen),
         Ansi = context.IsTerminal ? AnsiSupport.Detect : AnsiSupport.No,
         Interactive = InteractionSupport.No,
     });

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Globalization;
+using Barnabas.Protocol.Diagnostics;
 using Spectre.Console;
 
 namespace Barnabas.Tools.Presenting;
@@ -14,7 +15,7 @@ internal static class TableListing
     {
         if (listing.Rows.Count == 0)
         {
-            console.MarkupLineInterpolated($"[grey]{listing.Title}: none[/]");
+            console.MarkupLineInterpolated($"[grey]{TextOf(listing.Title)}: none[/]");
             return;
         }
 
@@ -103,9 +104,9 @@ internal static class TableListing
     }
 
     private static Table NewTable(string title) =>
-        new Table().Border(TableBorder.Rounded).BorderColor(Color.Grey).Title(new TableTitle(Markup.Escape(title), new Style(decoration: Decoration.Bold)));
+        new Table().Border(TableBorder.Rounded).BorderColor(Color.Grey).Title(new TableTitle(Markup.Escape(TextOf(title)), new Style(decoration: Decoration.Bold)));
 
-    private static Markup HeaderOf(string name) => new(Markup.Escape(name), new Style(Color.Aqua));
+    private static Markup HeaderOf(string name) => new(Markup.Escape(TextOf(name)), new Style(Color.Aqua));
 
     private static Markup CellOf(object? cell) => new(Markup.Escape(TextOf(cell)), cell is null ? new Style(Color.Grey) : Style.Plain);
 
@@ -118,13 +119,15 @@ internal static class TableListing
     private static int LeastWidthOf(IReadOnlyList<object?[]> rows, int column) =>
         rows.Any(row => row[column] is string or IEnumerable) ? Math.Min(MinWrapWidth, WidthOf(rows, column)) : WidthOf(rows, column);
 
-    private static string TextOf(object? cell) => cell switch
+    private static string TextOf(object? cell) => PrintableText.Lines(RawTextOf(cell));
+
+    private static string RawTextOf(object? cell) => cell switch
     {
         null => "-",
         string text => text,
         bool truth => truth ? "yes" : "no",
         IReadOnlyDictionary<string, string?> map => string.Join('\n', map.Select(static pair => $"{pair.Key}={pair.Value}")),
-        IEnumerable list => string.Join(",", list.Cast<object?>().Select(TextOf)),
+        IEnumerable list => string.Join(",", list.Cast<object?>().Select(RawTextOf)),
         _ => Convert.ToString(cell, CultureInfo.InvariantCulture) ?? "",
     };
 }

@@ -48,6 +48,32 @@ internal static class BrokerProbe
         }
     }
 
+    /// <summary>
+    /// Checks that the process behind a TLS listener is running, without a certificate. The system accepts connections even
+    /// for a process that hangs, but only the process closes them.
+    /// </summary>
+    /// <exception cref="ToolException">It does not close a connection that has ended.</exception>
+    public static async Task RequireHangUpAsync(string server, TimeProvider time, CancellationToken cancellation)
+    {
+        BrokerNode address = BootstrapAddresses.Parse(server)[0];
+        using var timeout = new CancellationTokenSource(ResponseTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        try
+        {
+            using Socket socket = await AddressRace.ConnectAsync(address.Host, address.Port, time, either.Token).ConfigureAwait(false);
+            socket.Shutdown(SocketShutdown.Send);
+            await socket.ReceiveAsync(new byte[1], either.Token).ConfigureAwait(false);
+        }
+        catch (SocketException failure) when (failure.SocketErrorCode == SocketError.ConnectionReset)
+        {
+            // That is one way to close it.
+        }
+        catch (Exception failure) when (failure is SocketException || timeout.IsCancellationRequested)
+        {
+            throw new ToolException($"{server} accepts connections, but does not answer. See the broker's log.", failure);
+        }
+    }
+
     private static async Task RequireControllerAsync(string controllers, TimeProvider time, CancellationToken cancellation, bool hasTls)
     {
         if (await ReasonOfSilenceAsync(BootstrapAddresses.Parse(controllers, "bootstrap.controllers"), hasTls, time, cancellation).ConfigureAwait(false) is { } reason)

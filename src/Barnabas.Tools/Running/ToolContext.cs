@@ -14,9 +14,10 @@ internal sealed class ToolContext
     {
         Input = input;
         Output = output;
-        Out = new StreamWriter(output, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), 4096, leaveOpen: true) { NewLine = "\n" };
-        Error = error;
-        Logging = new StandardErrorLogging(error);
+        Screen = new StreamWriter(output, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), 4096, leaveOpen: true) { NewLine = "\n" };
+        Out = new PrintableWriter(Screen);
+        Error = new PrintableWriter(error);
+        Logging = new StandardErrorLogging(Error);
     }
 
     public Stream Input { get; }
@@ -24,7 +25,11 @@ internal sealed class ToolContext
     /// <summary>Standard output for bytes. Flush <see cref="Out"/> first if text was written.</summary>
     public Stream Output { get; }
 
+    /// <summary>Standard output for text. Like <see cref="Error"/>, it escapes control characters.</summary>
     public TextWriter Out { get; }
+
+    /// <summary>The writer below <see cref="Out"/>, for colours and the cursor. Text must be escaped before it is laid out.</summary>
+    public TextWriter Screen { get; }
 
     public TextWriter Error { get; }
 

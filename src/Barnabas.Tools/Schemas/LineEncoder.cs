@@ -115,7 +115,8 @@ internal sealed class LineEncoder
                 SchemaId id = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && !options.SchemaIdInHeader ? new(number)
                     : Guid.TryParse(text, out Guid guid) ? new(guid)
                     : throw new UsageException($"{name}.schema.id is '{text}'; it is a number, or a GUID for the header.");
-                return new(part == RecordPart.Key, (await registry.GetAsync(id, cancellation).ConfigureAwait(false)).Parsed, message, id);
+                RemoteSchema named = await registry.GetAsync(id, options.SubjectOf(topic, part, message), cancellation).ConfigureAwait(false);
+                return new(part == RecordPart.Key, named.Parsed, message, id);
             }
 
             RemoteSchema? given = hasSchema ? await registry.ResolveAsync(Read(name), null, cancellation).ConfigureAwait(false) : null;
@@ -130,6 +131,12 @@ internal sealed class LineEncoder
 
             var ids =
                 await registry.FindIdsAsync(subject, given.Source, options.AutoRegisterSchemas, options.NormalizeSchemas, cancellation).ConfigureAwait(false);
+            if (given.Source.References.Count > 0)
+            {
+                // If the subject is an alias, the references are in the context of its target.
+                given = await registry.GetAsync(new SchemaId(ids.Id), subject, cancellation).ConfigureAwait(false);
+            }
+
             return new(part == RecordPart.Key, given.Parsed, message, Choose(ids.Id, ids.Guid));
         }
 

@@ -1,7 +1,6 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Protocol.Errors;
-using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Streams;
@@ -25,7 +24,7 @@ internal sealed class ApplicationGroup(IAdminClient admin, string group, Cancell
         var members = described.Value.Members;
         if (!members.IsEmpty && !mayRemove)
         {
-            string names = PrintableText.Line(string.Join(", ", members.Select(static member => $"{member.MemberId} on {member.Host}")));
+            string names = string.Join(", ", members.Select(static member => $"{member.MemberId} on {member.Host}"));
             throw new ToolException(
                 $"Consumer group '{group}' is still active, with the members {names}. Stop every instance of the application first; "
                 + "--force removes members that have stopped without leaving.");

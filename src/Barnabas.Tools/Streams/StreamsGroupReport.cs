@@ -4,6 +4,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Groups;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;

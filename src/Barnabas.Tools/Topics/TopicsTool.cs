@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
+using Barnabas.Tools.Balancing;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -23,7 +24,7 @@ internal sealed class TopicsTool : Tool
     internal override IEnumerable<Option> Options =>
     [
         List, Create, Describe, Alter, Delete, Topic, TopicId, Partitions, ReplicationFactor, ReplicaAssignment, Configs, DeleteConfigs, IfNotExists, IfExists,
-        UnderReplicated, Unavailable, UnderMinIsr, AtMinIsr, WithOverrides, ExcludeInternal, PartitionsPerAnswer, .. Connection.All,
+        UnderReplicated, Unavailable, UnderMinIsr, AtMinIsr, WithOverrides, ExcludeInternal, PartitionsPerAnswer, MinIsr, Throttle, .. Connection.All,
     ];
 
     internal Connection Connection { get; } = new();
@@ -34,7 +35,7 @@ internal sealed class TopicsTool : Tool
 
     internal Option<bool> Describe { get; } = Flags.Switch("--describe", "Describes topics: partitions, leaders, replicas, configuration.");
 
-    internal Option<bool> Alter { get; } = Flags.Switch("--alter", "Adds partitions to topics; configurations are changed with kafka-configs.");
+    internal Option<bool> Alter { get; } = Flags.Switch("--alter", "Adds partitions to topics, or changes their replication factor; configurations are changed with kafka-configs.");
 
     internal Option<bool> Delete { get; } = Flags.Switch("--delete", "Deletes topics and their records.");
 
@@ -67,13 +68,24 @@ internal sealed class TopicsTool : Tool
 
     internal Option<bool> WithOverrides { get; } = Flags.Switch("--topics-with-overrides", "Describes only topics whose configuration differs from the defaults.");
 
-    internal Option<bool> ExcludeInternal { get; } = Flags.Switch("--exclude-internal", "Excludes internal topics from lists and descriptions.");
+    internal Option<bool> ExcludeInternal { get; } = Flags.Switch("--exclude-internal", "Excludes internal topics from lists, descriptions and changes of the replication factor.");
 
     internal Option<int?> PartitionsPerAnswer { get; } = Flags.Number("--partition-size-limit-per-response", "n", "The maximum number of partitions in one response.");
+
+    internal Option<int?> MinIsr { get; } = Flags.Number(
+        "--min-insync-replicas", "n", "With --alter --replication-factor: also sets this (default: 2 for internal topics with three replicas or more).");
+
+    internal Option<string?> Throttle { get; } = Quantities.ThrottleFlag();
 
     internal override async Task<int> RunAsync(Invocation run)
     {
         Check(run);
+        if (ChangesFactor(run))
+        {
+            await FactorChange.RunAsync(this, run).ConfigureAwait(false);
+            return 0;
+        }
+
         try
         {
             await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
@@ -120,6 +132,8 @@ internal sealed class TopicsTool : Tool
         run.Results.Show(listing, writer => writer.WriteLine(string.Join('\n', topics)));
     }
 
+    private bool ChangesFactor(Invocation run) => run.Has(Alter) && run.Has(ReplicationFactor);
+
     private void Check(Invocation run)
     {
         run.RequireOneOf(List, Create, Describe, Alter, Delete);
@@ -141,16 +155,25 @@ internal sealed class TopicsTool : Tool
                 throw new UsageException("--config cannot be used with --alter: kafka-configs changes the configuration of a topic that exists.");
             }
 
-            _ = run.Require(Partitions);
+            _ = run.Require(ChangesFactor(run) ? ReplicationFactor : Partitions);
+        }
+
+        if (ChangesFactor(run))
+        {
+            run.Refuse($"{action} {ReplicationFactor.Name}", Partitions, ReplicaAssignment);
+        }
+        else
+        {
+            run.Refuse(action, MinIsr, Throttle);
+            Allow(run, action, ExcludeInternal, List, Describe);
         }
 
         Allow(run, action, Configs, Create);
         Allow(run, action, Partitions, Create, Alter);
-        Allow(run, action, ReplicationFactor, Create);
+        Allow(run, action, ReplicationFactor, Create, Alter);
         Allow(run, action, ReplicaAssignment, Create, Alter);
         Allow(run, action, IfNotExists, Create);
         Allow(run, action, IfExists, Alter, Delete, Describe);
-        Allow(run, action, ExcludeInternal, List, Describe);
         if (run.Has(Create) && run.Has(ReplicaAssignment))
         {
             run.Refuse(ReplicaAssignment.Name, Partitions, ReplicationFactor);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Client;
 using Barnabas.Client.Clusters;
+using Barnabas.Protocol.History;
 
 namespace Barnabas.Tools.Watching;
 
@@ -76,10 +77,19 @@ internal sealed record ClusterActivity
             topic.Key, topic.Count(), Sum(topic.Select(pair => Arriving(pair.Key, samples))), Sum(read[topic.Key].Select(static one => one.PerSecond)),
             topic.All(static pair => pair.Value.Bytes is null) ? null : topic.Sum(static pair => pair.Value.Bytes ?? 0)));
 
-    private static IEnumerable<GroupActivity> GroupsOf(ClusterSample last, ILookup<string, ReadPartition> read) => last.Groups.Values.Select(group => new GroupActivity(
-        group.Name, group.State, group.Members, group.Committed.Keys.Select(static partition => partition.Topic).Distinct().Count(),
-        group.Committed.Sum(pair => Math.Max(0, (last.Partitions.GetValueOrDefault(pair.Key)?.End ?? pair.Value) - pair.Value)),
-        Sum(read[group.Name].Select(static one => one.PerSecond))));
+    private static IEnumerable<GroupActivity> GroupsOf(ClusterSample last, ILookup<string, ReadPartition> read) =>
+        from sample in last.Groups.Values
+        let partitions = sample.Committed.Keys.Union(sample.Assigned).ToList()
+        let positions = partitions.ConvertAll(id =>
+            new GroupPosition(last.Partitions.GetValueOrDefault(id)?.Log ?? default, Committed(last, sample.Name, id)))
+        select new GroupActivity(
+            sample.Name,
+            sample.State,
+            sample.Members,
+            partitions.DistinctBy(static id => id.Topic).Count(),
+            positions.Sum(static position => position.Lag ?? 0),
+            Sum(read[sample.Name].Select(static one => one.PerSecond)),
+            GroupPosition.NamesOf(GroupPosition.ReasonsOf(positions)));
 
     private static double? Arriving(TopicPartition partition, IReadOnlyList<ClusterSample> samples)
     {

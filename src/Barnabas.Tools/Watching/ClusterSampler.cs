@@ -3,10 +3,10 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Clusters;
 using Barnabas.Client.Administration.Groups;
-using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
 
 namespace Barnabas.Tools.Watching;
 
@@ -32,7 +32,7 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
         var groups = await GroupsAsync(notes, cancellation).ConfigureAwait(false);
         var disks = await admin.DescribeLogDirsAsync(cluster.Nodes.Select(static node => node.Id), new CallOptions { Timeout = timeout }, cancellation).ConfigureAwait(false);
         // The end offsets are requested last, so that they are never lower than committed offsets. The sample is dated accordingly.
-        var ends = await EndsAsync(topics, cancellation).ConfigureAwait(false);
+        var logs = await LogsAsync(topics, cancellation).ConfigureAwait(false);
         var at = time.GetElapsedTime(_began);
         var sizes = SizesOf(disks, notes);
         return new()
@@ -41,7 +41,7 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
             ClusterId = cluster.ClusterId,
             Controller = controller,
             Brokers = cluster.Nodes,
-            Partitions = topics.SelectMany(topic => topic.Partitions.Select(partition => Sample(topic, partition, ends, sizes))).ToImmutableDictionary(),
+            Partitions = topics.SelectMany(topic => topic.Partitions.Select(partition => Sample(topic, partition, logs, sizes))).ToImmutableDictionary(),
             Groups = groups,
             Disks = disks.Where(static pair => pair.Value.IsSuccess).ToImmutableDictionary(static pair => pair.Key, static pair => DiskOf(pair.Value.Value)),
             Connections = await _connections.CountAsync(cluster.Nodes, cancellation).ConfigureAwait(false),
@@ -50,12 +50,14 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
     }
 
     private static KeyValuePair<TopicPartition, PartitionSample> Sample(
-        TopicDescription topic, PartitionDescription partition, Dictionary<TopicPartition, long> ends, Dictionary<TopicPartition, long> sizes)
+        TopicDescription topic, PartitionDescription partition, Dictionary<TopicPartition, LogBounds> logs, Dictionary<TopicPartition, long> sizes)
     {
         var name = new TopicPartition(topic.Name, partition.Partition);
-        return new(name, new PartitionSample(
-            ends.TryGetValue(name, out long end) ? end : null, sizes.TryGetValue(name, out long bytes) ? bytes : null,
-            partition.Leader?.Id, partition.Replicas.Length, partition.InSyncReplicas.Length, topic.IsInternal));
+        var log = logs.GetValueOrDefault(name);
+        var sample = new PartitionSample(
+            log.End, sizes.TryGetValue(name, out long bytes) ? bytes : null,
+            partition.Leader?.Id, partition.Replicas.Length, partition.InSyncReplicas.Length, topic.IsInternal);
+        return new(name, sample with { Start = log.Start, Stable = log.Stable });
     }
 
     /// <summary>In KRaft mode DescribeCluster names an arbitrary broker. Its answer counts only in ZooKeeper mode, which has no quorum.</summary>
@@ -86,13 +88,11 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
         return [.. described.Values.Where(static topic => topic.IsSuccess).Select(static topic => topic.Value)];
     }
 
-    private async Task<Dictionary<TopicPartition, long>> EndsAsync(TopicDescription[] topics, CancellationToken cancellation)
+    private Task<Dictionary<TopicPartition, LogBounds>> LogsAsync(TopicDescription[] topics, CancellationToken cancellation)
     {
         var asked = topics
-            .SelectMany(static topic => topic.Partitions.Where(static partition => partition.Leader is not null).Select(partition => new TopicPartition(topic.Name, partition.Partition)))
-            .ToDictionary(static partition => partition, static _ => OffsetSpec.Latest);
-        var listed = await admin.ListOffsetsAsync(asked, new ListOffsetsOptions { Timeout = timeout }, cancellation).ConfigureAwait(false);
-        return listed.Where(static pair => pair.Value.IsSuccess).ToDictionary(static pair => pair.Key, static pair => pair.Value.Value.Offset);
+            .SelectMany(static topic => topic.Partitions.Where(static partition => partition.Leader is not null).Select(partition => new TopicPartition(topic.Name, partition.Partition)));
+        return new LogBoundsLookup(admin, timeout, cancellation).ReadAsync([.. asked]);
     }
 
     private async Task<ImmutableDictionary<string, GroupSample>> GroupsAsync(List<string> notes, CancellationToken cancellation)
@@ -113,7 +113,10 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
             var offsets = await admin.ListConsumerGroupOffsetsAsync(all, new() { Timeout = timeout }, cancellation).ConfigureAwait(false);
             return groups.Where(group => offsets[group.GroupId].IsSuccess).ToImmutableDictionary(
                 static group => group.GroupId,
-                group => new GroupSample(group.GroupId, group.State, group.Members.Length, CommittedOf(offsets[group.GroupId].Value)));
+                group => new GroupSample(group.GroupId, group.State, group.Members.Length, CommittedOf(offsets[group.GroupId].Value))
+                {
+                    Assigned = [.. group.Members.SelectMany(static member => member.Assignment)],
+                });
         }
         catch (KafkaException e) when (!cancellation.IsCancellationRequested)
         {

@@ -2,5 +2,5 @@ using Barnabas.Client.Administration.Groups;
 
 namespace Barnabas.Tools.Watching;
 
-/// <summary>A group with the number of topics it has committed offsets for, and its total lag. Immutable.</summary>
-internal sealed record GroupActivity(string Name, GroupState State, int Members, int Topics, long Lag, double? Out);
+/// <summary>A group with the number of topics it reads, the sum of its known lags, and the reasons for them. Immutable.</summary>
+internal sealed record GroupActivity(string Name, GroupState State, int Members, int Topics, long Lag, double? Out, string? Reason = null);

@@ -1,3 +1,5 @@
+using Barnabas.Protocol.History;
+
 namespace Barnabas.Tools.Watching;
 
 /// <summary>A partition at one time. Immutable.</summary>
@@ -7,4 +9,11 @@ namespace Barnabas.Tools.Watching;
 /// <param name="Replicas">The number of replicas.</param>
 /// <param name="InSync">The number of replicas in sync.</param>
 /// <param name="IsInternal">Whether it belongs to an internal topic.</param>
-internal sealed record PartitionSample(long? End, long? Bytes, int? Leader, int Replicas, int InSync, bool IsInternal);
+internal sealed record PartitionSample(long? End, long? Bytes, int? Leader, int Replicas, int InSync, bool IsInternal)
+{
+    public long? Start { get; init; } = 0;
+
+    public long? Stable { get; init; }
+
+    public LogBounds Log => new(Start, Stable, End);
+}

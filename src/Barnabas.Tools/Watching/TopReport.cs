@@ -60,10 +60,10 @@ internal static class TopReport
 
     private static Listing Groups(ClusterActivity activity, int rows)
     {
-        var listing = new Listing("Groups", "Group", "State", "Members", "Topics", "Lag", "Out per second");
+        var listing = new Listing("Groups", "Group", "State", "Members", "Topics", "Lag", "Out per second", "Reason");
         foreach (var group in activity.Groups.Take(rows))
         {
-            listing.Add(group.Name, group.State.ToString(), group.Members, group.Topics, group.Lag, Rate(group.Out));
+            listing.Add(group.Name, group.State.ToString(), group.Members, group.Topics, group.Lag, Rate(group.Out), group.Reason);
         }
 
         return listing;

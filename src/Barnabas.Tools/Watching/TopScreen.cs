@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Barnabas.Client.Administration.Groups;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Presenting;
 using Spectre.Console;
 
@@ -41,6 +42,7 @@ internal sealed class TopScreen : IDisposable
     /// <param name="remark">The last line: what went wrong, or what the user can do.</param>
     public void Draw(ClusterActivity? activity, string remark)
     {
+        remark = PrintableText.Line(remark);
         var (width, height) = _size();
         using var text = new StringWriter { NewLine = "\n" };
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.Yes, Interactive = InteractionSupport.No, Out = new AnsiConsoleOutput(text) });
@@ -75,7 +77,7 @@ internal sealed class TopScreen : IDisposable
         console.MarkupLine(Summary(activity));
         foreach (string note in activity.Last.Notes)
         {
-            console.MarkupLineInterpolated($"[yellow]{note}[/]");
+            console.MarkupLineInterpolated($"[yellow]{PrintableText.Line(note)}[/]");
         }
 
         console.WriteLine();
@@ -83,7 +85,7 @@ internal sealed class TopScreen : IDisposable
             [topic.Name, Number(topic.Partitions), Rate(topic.In, "green"), Rate(topic.Out, "blue"), Bytes(topic.Bytes)]);
         Table(console, "Groups", ["Group", "State", "Members", "Lag", "Out/s"], activity.Groups.Take(rows), static group =>
         [
-            group.Name, State(group.State), Number(group.Members), group.Lag == 0 ? "[grey]0[/]" : $"[yellow]{Number(group.Lag)}[/]", Rate(group.Out, "blue"),
+            group.Name, State(group.State), Number(group.Members), Lag(group), Rate(group.Out, "blue"),
         ]);
         Table(console, "Partitions", ["Partition", "Leader", "End", "Size"], activity.Partitions.Take(rows), static partition =>
             [partition.Partition.ToString(), partition.Leader is { } leader ? Number(leader) : "[red]none[/]", Number(partition.End), Bytes(partition.Bytes)]);
@@ -96,7 +98,7 @@ internal sealed class TopScreen : IDisposable
     }
 
     private static string Summary(ClusterActivity activity) =>
-        $"[bold]{Markup.Escape(activity.Last.ClusterId ?? "Cluster")}[/]  {activity.Brokers.Length} brokers  {activity.Topics.Length} topics  {Number(activity.Topics.Sum(static topic => topic.Partitions))} partitions" +
+        $"[bold]{Markup.Escape(PrintableText.Line(activity.Last.ClusterId ?? "Cluster"))}[/]  {activity.Brokers.Length} brokers  {activity.Topics.Length} topics  {Number(activity.Topics.Sum(static topic => topic.Partitions))} partitions" +
         $"  {Warning(activity.UnderReplicated, "under-replicated", activity.HiddenUnderReplicated)}" +
         $"  {Warning(activity.WithoutLeader, "without leader", activity.HiddenWithoutLeader)}  {activity.Groups.Length} groups" +
         $"  in {Rate(activity.In, "green")}/s  out {Rate(activity.Out, "blue")}/s";
@@ -119,7 +121,7 @@ internal sealed class TopScreen : IDisposable
             .Sum(column => ColumnGap + all.Select(row => Markup.Remove(row[column.Index]).Length).Append(column.Item.Length).Max());
         foreach (string[] row in all)
         {
-            row[name] = Markup.Escape(Shorten(row[name], Math.Max(console.Profile.Width - taken - ColumnGap, columns[name].Length)));
+            row[name] = Markup.Escape(Shorten(PrintableText.Line(row[name]), Math.Max(console.Profile.Width - taken - ColumnGap, columns[name].Length)));
             table.AddRow(row.Select(static cell => new Markup(cell).Overflow(Overflow.Ellipsis)));
         }
 
@@ -139,6 +141,14 @@ internal sealed class TopScreen : IDisposable
             .Select(kept => $"{string.Concat(letters[..(kept - (kept / 2))])}…{string.Concat(letters[^(kept / 2)..])}")
             .First(shortened => shortened.GetCellWidth() <= width);
     }
+
+    /// <summary>There is room for one reason. <c>barnabas why</c> has them all.</summary>
+    private static string Lag(GroupActivity group) => group switch
+    {
+        { Reason: { } reasons } => $"[yellow]({reasons.Split(',')[0]}) {Number(group.Lag)}[/]",
+        { Lag: 0 } => "[grey]0[/]",
+        _ => $"[yellow]{Number(group.Lag)}[/]",
+    };
 
     private static string Number(long? number) => number?.ToString("N0", CultureInfo.InvariantCulture) ?? "[grey]-[/]";
 

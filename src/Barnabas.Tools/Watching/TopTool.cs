@@ -84,7 +84,7 @@ internal sealed class TopTool : Tool
                 ended.Cancel();
             }
         });
-        using var screen = new TopScreen(run.Out, run.Context.Size);
+        using var screen = new TopScreen(run.Context.Screen, run.Context.Size);
         screen.Draw(null, "Looking...");
         ClusterActivity? last = null;
         while (true)

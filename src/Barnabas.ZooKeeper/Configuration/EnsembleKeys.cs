@@ -34,7 +34,7 @@ internal static partial class EnsembleKeys
             // A leader resigns after one and a half times this, which is still within syncLimit.
             SilenceMs = Math.Max(syncLimit * tickMs / 2, 1000),
             ListensEverywhere = keys.IsOn("quorumListenOnAllIPs"),
-            Tls = keys.IsOn("sslQuorum") ? SecurityKeys.Tls(keys, "ssl.quorum.") : null,
+            Tls = SecurityKeys.QuorumTls(keys, [.. members.Select(member => member.Host).Distinct()]),
         };
     }
 

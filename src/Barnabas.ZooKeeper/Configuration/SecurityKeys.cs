@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Barnabas.Network.Security;
 using Barnabas.Network.Tls;
 using Barnabas.ZooKeeper.Security;
@@ -22,7 +23,6 @@ internal static class SecurityKeys
         ("ssl.context.supplier.class", null, "use ssl.keyStore.location"),
         ("ssl.quorum.context.supplier.class", null, "use ssl.quorum.keyStore.location"),
         ("ssl.clientHostnameVerification", "false", "remove the key"),
-        ("ssl.quorum.clientHostnameVerification", "false", "remove the key"),
         ("DigestAuthenticationProvider.enabled", "true", "remove the key"),
         ("DigestAuthenticationProvider.digestAlg", "SHA1", "remove the key"),
         ("ensembleAuthName", null, "remove the key"),
@@ -52,7 +52,7 @@ internal static class SecurityKeys
     }
 
     /// <summary>Builds the server and client TLS settings from the keys that start with <c>ssl.</c> or <c>ssl.quorum.</c>.</summary>
-    public static (TlsServer Server, TlsClient Client) Tls(ServerKeys keys, string prefix)
+    public static (TlsServer Server, TlsClient Client) Tls(ServerKeys keys, string prefix, Func<X509Certificate2, string?>? clientCheck = null)
     {
         TlsKeys.RefuseRevocation(key => keys[TlsKeys.NameOf(key, prefix)], prefix);
         TlsSettings settings = TlsKeys.SettingsOf(key => TlsKeys.ValueOf(key, prefix, name => keys[name]), key => TlsKeys.NameOf(key, prefix), keys.Properties);
@@ -67,8 +67,36 @@ internal static class SecurityKeys
         };
         return clientAuth != ClientAuth.None && trust.IsOfSystem
             ? throw new SettingException($"Any certificate from a public authority would be let in: set {prefix}trustStore.location.")
-            : (new(settings, identity, trust, clientAuth, new("the rule for names", "DEFAULT")), new(settings, identity, trust));
+            : (new(settings, identity, trust, clientAuth, new("the rule for names", "DEFAULT")) { ClientCheck = clientCheck }, new(settings, identity, trust));
     }
+
+    /// <summary>
+    /// TLS between the servers, or null. If asked to, it admits only certificates for one of <paramref name="hosts"/>.
+    /// Comparing with the peer's address instead would admit every client that has a certificate for its own machine.
+    /// </summary>
+    public static (TlsServer Server, TlsClient Client)? QuorumTls(ServerKeys keys, string[] hosts)
+    {
+        const string Key = "ssl.quorum.clientHostnameVerification";
+        if (!keys.IsOn("sslQuorum"))
+        {
+            return keys.IsOn(Key) ? throw new SettingException($"{Key} needs certificates: set sslQuorum=true.") : null;
+        }
+
+        bool checksPeers = keys[Key] is null ? TlsKeys.IsTrue(keys["ssl.quorum.hostnameVerification"]) : keys.IsOn(Key);
+        return Tls(keys, "ssl.quorum.", checksPeers ? Check : null);
+
+        string? Check(X509Certificate2 certificate) => hosts.Any(host => IsFor(certificate, host))
+            ? null
+            : $"is for none of the servers ({string.Join(", ", hosts)}): have it issued for the host in its server line, or set {Key}=false";
+    }
+
+    /// <summary>As in Java, an IP address counts only among the alternative names.</summary>
+    private static bool IsFor(X509Certificate2 certificate, string host) => Uri.CheckHostName(host) switch
+    {
+        UriHostNameType.Dns => certificate.MatchesHostname(host),
+        UriHostNameType.IPv4 or UriHostNameType.IPv6 => certificate.MatchesHostname(host, allowCommonName: false),
+        _ => false,
+    };
 
     private static string[] RequiredSchemes(ServerKeys keys)
     {

@@ -38,6 +38,8 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
     /// <summary>See <see cref="ConnectRequest.HasReadOnlyFlag"/>.</summary>
     public required bool ExpectsReadOnlyFlag { private get; init; }
 
+    public required ClientMemory Memory { get; init; }
+
     public EndPoint? Peer => accepted.Transport.RemoteEndPoint;
 
     public int Waiting => _waiting.Count;
@@ -49,14 +51,14 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
     /// <summary>Completes when the next request may be read.</summary>
     public Task WaitForRoom() => HasRoom ? Task.CompletedTask : (_room = new(service.Options.Sockets.Threads)).Value.Task;
 
-    public void CheckRoom()
+    /// <summary>Returns the memory of the replies that were sent, and of the watches that have fired.</summary>
+    public void OnSent()
     {
-        if (HasRoom)
-        {
-            _room?.Complete();
-            _room = null;
-        }
+        TryReserve(0);
+        CheckRoom();
     }
+
+    public bool MayRead(IReadOnlyList<Acl> acls) => _caller.May(Permissions.Read, acls);
 
     /// <summary>Opens or resumes the session through the log, so a partitioned server grants no sessions, and a server that grants one is up to date.</summary>
     public void Begin(CommandKind openOrResume)
@@ -77,13 +79,18 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
         if (operation.Code is OpCode.Auth or OpCode.Sasl)
         {
             Answer(request, (operation.Code == OpCode.Auth ? Authenticate(operation) : StepSasl(operation.Data)) ?? new(KeeperError.AuthFailed));
+            if (_caller.Identities.Count > request.Caller.Identities.Count)
+            {
+                service.Watches.OnLogin(this, service.Tree);
+            }
+
             AnswerReads();
         }
         else if (operation.Code is not (OpCode.Ping or OpCode.SetWatches or OpCode.SetWatches2) && !service.Options.Security.Admits(_caller))
         {
             Answer(request, new(KeeperError.SessionClosedRequireSasl));
         }
-        else
+        else if (TryReserve(size))
         {
             _waiting.Enqueue(request);
             _waitingBytes += size;
@@ -126,7 +133,7 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
     {
         try
         {
-            if (_caller.May(Permissions.Read, change.Acls))
+            if (MayRead(change.Acls))
             {
                 Send(new WatchedEvent(change.Type, KeeperState.SyncConnected, change.Path).ToFrame());
             }
@@ -149,6 +156,15 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
 
     private static bool IsTooLarge(IReadOnlyList<Reply> parts) => parts.Sum(part => (long)part.Children.Count) > MaxNamesInMulti
         || parts.Sum(part => (part.Data?.Length ?? 0) + part.Children.Sum(name => (long)name.Length)) > MaxUnsentBytes;
+
+    private void CheckRoom()
+    {
+        if (HasRoom)
+        {
+            _room?.Complete();
+            _room = null;
+        }
+    }
 
     private Request Next()
     {
@@ -223,6 +239,11 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
 
     private void Answer(Request request, Reply reply)
     {
+        if (!TryReserve(ReplyCodec.EstimateSize(reply)))
+        {
+            return;
+        }
+
         service.Traffic.Answered(service.Time.MonotonicMs - request.ArrivedMs);
         // Clients renew their watches from the last zxid of a reply, which must not advance before they have done so.
         long zxid = request.Operation.Code is OpCode.Auth or OpCode.Sasl or OpCode.SetWatches or OpCode.SetWatches2 ? 0 : service.Tree.Zxid;
@@ -245,9 +266,31 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
             accepted.Channel.Dispose();
         }
 
-        Traffic.Sent++;
-        service.Traffic.Sent++;
-        accepted.Channel.Send(frame);
+        if (TryReserve(sizeof(int) + frame.Length))
+        {
+            Traffic.Sent++;
+            service.Traffic.Sent++;
+            accepted.Channel.Send(frame);
+        }
+    }
+
+    /// <summary>Reserves what the connection holds and one more message, or else drops the connection.</summary>
+    private bool TryReserve(long messageBytes)
+    {
+        if (_isClosed)
+        {
+            return false;
+        }
+
+        string? refusal = Memory.ResizeWatches(service.Watches.BytesOf(this))
+            ?? Memory.ResizeMessages(_waitingBytes + accepted.Channel.Unsent + messageBytes);
+        if (refusal is not null)
+        {
+            Refuse(refusal);
+            accepted.Channel.Dispose();
+        }
+
+        return refusal is null;
     }
 
     private void Refuse(string reason)

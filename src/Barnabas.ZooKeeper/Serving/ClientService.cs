@@ -1,4 +1,6 @@
+using System.Net;
 using System.Text;
+using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.ZooKeeper.Tree;
 using Barnabas.ZooKeeper.Wire;
@@ -17,6 +19,7 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
     private readonly List<Listener> _listeners = [];
     private readonly Dictionary<long, ClientConnection> _connections = [];
     private readonly Dictionary<long, ClientConnection> _bySession = [];
+    private readonly MemoryBudget _memory = options.Memory ?? MemoryBudget.OfHeap(MemoryBudget.HeapOfProcess, options.Sockets.Threads, time);
 
     /// <summary>Called under the lock. The owner either completes the commands in order, or calls <see cref="DropAll"/>.</summary>
     public required Action<Command> Submit { get; init; }
@@ -116,12 +119,15 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
             {
                 accepted.Deadline.CancelAfter(connection.Session.TimeoutMs);
                 await room.ConfigureAwait(false);
+                int length = Math.Min(await accepted.Channel.PeekLengthAsync().ConfigureAwait(false), options.MaxRequestBytes);
+                await connection.Memory.BeginRequestAsync(length, accepted.Deadline.Token).ConfigureAwait(false);
                 room = OnFrame(connection, await accepted.Channel.ReceiveAsync(options.MaxRequestBytes, "jute.maxbuffer").ConfigureAwait(false));
             }
         }
         finally
         {
             Locked(connection.Close);
+            connection.Memory.Dispose();
         }
     }
 
@@ -129,8 +135,13 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
     {
         int timeout = Math.Clamp(request.TimeoutMs, options.MinSessionTimeoutMs, options.MaxSessionTimeoutMs);
         Session session = request.SessionId == 0 ? new(timeout, entropy.Id(), entropy.Bytes(ConnectRequest.PasswordBytes)) : new(timeout, request.SessionId, request.Password);
-        var connection = new ClientConnection(this, accepted, entropy.Id(), session) { ExpectsReadOnlyFlag = request.HasReadOnlyFlag };
-        accepted.Channel.Sent = () => Locked(connection.CheckRoom);
+        var connection = new ClientConnection(this, accepted, entropy.Id(), session)
+        {
+            ExpectsReadOnlyFlag = request.HasReadOnlyFlag,
+            Memory = new(_memory, MemoryOwners.Of(accepted.Subject, (accepted.Transport.RemoteEndPoint as IPEndPoint)?.Address)),
+        };
+        accepted.Channel.Sent = () => Locked(connection.OnSent);
+        accepted.Channel.Lost = () => Locked(connection.Close);
         lock (Gate)
         {
             if (Mode is null)
@@ -156,6 +167,7 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
         (int size, int xid, Operation operation) = (frame.Remaining, frame.Int(), OperationCodec.Read((OpCode)frame.Int(), frame));
         lock (Gate)
         {
+            connection.Memory.EndRequest();
             if (_connections.ContainsKey(connection.Id))
             {
                 Traffic.Received++;

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Barnabas.Memory;
 using Barnabas.Network.Frames;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
@@ -74,7 +75,7 @@ internal sealed class Listener : IAsyncDisposable
             KafkaPrincipal principal = _tls is null ? KafkaPrincipal.Anonymous : await _tls.AcceptAsync((TlsTransport)transport, _options.Threads.Post).ConfigureAwait(false);
             await serve(new(transport, channel, principal == KafkaPrincipal.Anonymous ? null : principal.Name, deadline)).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is InvalidDataException or InvalidFrameException or TlsRefusalException)
+        catch (Exception e) when (e is InvalidDataException or InvalidFrameException or TlsRefusalException or MemoryLimitException)
         {
             _logger.Refused(transport.RemoteEndPoint, e.Message);
         }

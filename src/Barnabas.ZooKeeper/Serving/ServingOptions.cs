@@ -1,3 +1,4 @@
+using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tls;
 using Barnabas.ZooKeeper.Security;
@@ -32,6 +33,9 @@ internal sealed record ServingOptions
     public IReadOnlyList<string> FourLetterWords { get; init; } = [];
 
     public ServerSecurity Security { get; init; } = new();
+
+    /// <summary>For requests, replies and watches; null for a budget of its own, sized from the heap.</summary>
+    public MemoryBudget? Memory { get; init; }
 
     /// <summary>The threads, the port binder and the connection limits.</summary>
     public SocketServerOptions Sockets { get; init; } = new();

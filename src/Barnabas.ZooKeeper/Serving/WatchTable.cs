@@ -11,10 +11,12 @@ internal sealed class WatchTable
 
     private readonly Dictionary<string, Dictionary<ClientConnection, WatchKinds>> _byPath = new(StringComparer.Ordinal);
     private readonly Dictionary<ClientConnection, (HashSet<string> Paths, long Bytes)> _byConnection = [];
+    private readonly Dictionary<ClientConnection, (List<Renewal> Renewals, long Bytes)> _unreadable = [];
 
     public IEnumerable<(string Path, long SessionId)> All => _byPath.SelectMany(path => path.Value.Keys.Select(watcher => (path.Key, watcher.Session.Id)));
 
-    public long BytesOf(ClientConnection watcher) => _byConnection.GetValueOrDefault(watcher).Bytes;
+    public long BytesOf(ClientConnection watcher) =>
+        _byConnection.GetValueOrDefault(watcher).Bytes + _unreadable.GetValueOrDefault(watcher).Bytes;
 
     public bool Has(ClientConnection watcher, string path, WatchKinds anyOf) => (KindsOf(watcher, path) & anyOf) != 0;
 
@@ -64,6 +66,7 @@ internal sealed class WatchTable
         }
 
         _byConnection.Remove(watcher);
+        _unreadable.Remove(watcher);
     }
 
     /// <summary>Sets the watches of a client that has reconnected, and fires those whose change it has missed.</summary>
@@ -71,21 +74,19 @@ internal sealed class WatchTable
     {
         foreach ((string path, WatchKinds kind) in renewal.Watches)
         {
-            EventType missed = (kind, tree[path]) switch
+            Renew(watcher, new Renewal(path, kind, renewal.SeenZxid), tree[path]);
+        }
+    }
+
+    /// <summary>Clients may renew before they log in, so the watches on znodes that they could not read are judged again.</summary>
+    public void OnLogin(ClientConnection watcher, ZnodeTree tree)
+    {
+        if (_unreadable.Remove(watcher, out var held))
+        {
+            foreach (Renewal renewal in held.Renewals)
             {
-                (WatchKinds.Data or WatchKinds.Children, null) => EventType.NodeDeleted,
-                (WatchKinds.Existence, not null) => EventType.NodeCreated,
-                (WatchKinds.Data, { } node) when node.Mzxid > renewal.SeenZxid => EventType.NodeDataChanged,
-                (WatchKinds.Children, { } node) when node.Pzxid > renewal.SeenZxid => EventType.NodeChildrenChanged,
-                _ => EventType.None,
-            };
-            if (missed == EventType.None)
-            {
-                Add(watcher, path, kind);
-            }
-            else
-            {
-                watcher.Notify(new(missed, path, Acl.Open));
+                Remove(watcher, renewal.Path, renewal.Kind);
+                Renew(watcher, renewal, tree[renewal.Path]);
             }
         }
     }
@@ -112,8 +113,41 @@ internal sealed class WatchTable
 
     private static int CostOf(string path) => Overhead + (sizeof(char) * path.Length);
 
+    private void Renew(ClientConnection watcher, Renewal renewal, Znode? node)
+    {
+        if (node is not null && !watcher.MayRead(node.Acls))
+        {
+            // The watch is set whatever the zxid, or CheckWatches would tell when the znode changed.
+            Add(watcher, renewal.Path, renewal.Kind);
+            (List<Renewal> renewals, long bytes) = _unreadable.TryGetValue(watcher, out var held) ? held : ([], 0);
+            renewals.Add(renewal);
+            _unreadable[watcher] = (renewals, bytes + CostOf(renewal.Path));
+            return;
+        }
+
+        EventType missed = (renewal.Kind, node) switch
+        {
+            (WatchKinds.Data or WatchKinds.Children, null) => EventType.NodeDeleted,
+            (WatchKinds.Existence, not null) => EventType.NodeCreated,
+            (WatchKinds.Data, not null) when node.Mzxid > renewal.SeenZxid => EventType.NodeDataChanged,
+            (WatchKinds.Children, not null) when node.Pzxid > renewal.SeenZxid => EventType.NodeChildrenChanged,
+            _ => EventType.None,
+        };
+        if (missed == EventType.None)
+        {
+            Add(watcher, renewal.Path, renewal.Kind);
+        }
+        else
+        {
+            // Any client may learn that a znode does not exist.
+            watcher.Notify(new TreeChange(missed, renewal.Path, node?.Acls ?? Acl.Open));
+        }
+    }
+
     private WatchKinds KindsOf(ClientConnection watcher, string path) => _byPath.GetValueOrDefault(path)?.GetValueOrDefault(watcher) ?? WatchKinds.None;
 
     private IEnumerable<ClientConnection> WatchersOf(string path, WatchKinds anyOf) =>
         _byPath.GetValueOrDefault(path)?.Where(watch => (watch.Value & anyOf) != 0).Select(watch => watch.Key) ?? [];
+
+    private readonly record struct Renewal(string Path, WatchKinds Kind, long SeenZxid);
 }

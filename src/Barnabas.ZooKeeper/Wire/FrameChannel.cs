@@ -27,6 +27,9 @@ internal sealed class FrameChannel(Transport transport, Threads threads) : IDisp
     /// <summary>Called whenever the transport has accepted some bytes.</summary>
     public Action? Sent { get; set; }
 
+    /// <summary>Called if sending fails, which an owner that is not receiving would not notice.</summary>
+    public Action? Lost { get; set; }
+
     /// <summary>Whether an exception means that the connection is gone, or that the peer speaks another protocol.</summary>
     public static bool IsLoss(Exception failure) => failure is IOException or SocketException or ObjectDisposedException or InvalidDataException or InvalidFrameException
         or OperationCanceledException or System.Security.Authentication.AuthenticationException;
@@ -141,6 +144,7 @@ internal sealed class FrameChannel(Transport transport, Threads threads) : IDisp
             // The receiver reports it.
             _sendDefect = IsLoss(e) ? null : e;
             Dispose();
+            Lost?.Invoke();
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Barnabas.ZooKeeper.Wire;
 
 /// <summary>Replies on the wire: the request's number, a zxid, an error, and a body if there was no error. Stateless.</summary>
@@ -8,6 +10,16 @@ internal static class ReplyCodec
         JuteWriter to = new JuteWriter().Int(xid).Long(zxid);
         // A multi that failed has its errors in the body.
         return (reply.IsOk || reply.Parts.Count > 0 ? Write(to.Int(0), operation, reply) : to.Int((int)reply.Error)).ToArray();
+    }
+
+    /// <summary>Roughly the size of the frame, without building it.</summary>
+    public static long EstimateSize(Reply reply)
+    {
+        const int HeaderAndStat = 88;
+        return HeaderAndStat + reply.Path.Length + (reply.Data?.Length ?? 0)
+            + reply.Children.Sum(static name => sizeof(int) + (long)Encoding.UTF8.GetByteCount(name))
+            + reply.Acls.Sum(static acl => (long)acl.Identity.Id.Length)
+            + reply.Parts.Sum(EstimateSize);
     }
 
     /// <exception cref="InvalidDataException">The bytes are not the body of such a reply.</exception>

@@ -4,6 +4,7 @@ using System.Reflection;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Discovery;
+using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Schemas;
 using Barnabas.Broker.Tests.Configuration;
@@ -127,7 +128,7 @@ public sealed class AuthorizerTests
                 "Principal = User:a is Denied operation = WRITE from host = 127.0.0.1 on resource = Topic:LITERAL:orders for request = Produce with resourceRefCount = 1 "
                     + "based on rule MatchingAcl(acl=StandardAcl[resourceType=TOPIC, resourceName=or, patternType=PREFIXED, principal=User:a, host=*, operation=WRITE, "
                     + "permissionType=DENY])",
-                "Principal = User:a is Denied operation = DESCRIBE_CONFIGS from host = 127.0.0.1 on resource = Topic:LITERAL:two?lines for request = Produce with "
+                "Principal = User:a is Denied operation = DESCRIBE_CONFIGS from host = 127.0.0.1 on resource = Topic:LITERAL:two\\u000alines for request = Produce with "
                     + "resourceRefCount = 1 based on rule DefaultDeny",
             ],
             _audit.Texts);
@@ -202,7 +203,8 @@ public sealed class AuthorizerTests
     {
         var configuration = BrokerConfiguration.Parse(settings.Concat([("node.id", "1"), ("authorizer.class.name", AuthorizerSettings.StandardAuthorizer)]).ToDictionary());
         var client = new ClientConnection("PLAINTEXT", new IPEndPoint(IPAddress.Parse(address), 1)) { Principal = KafkaPrincipal.User(user) };
-        return new(ApiKey.Produce, 0, 1, "test", client) { Authorizer = new Authorizer(AuthorizerSettings.Of(configuration)!, () => _image, _audit) };
+        var audit = LoggerLevels.Of(_audit).CreateLogger(AuditLog.Name);
+        return new(ApiKey.Produce, 0, 1, "test", client) { Authorizer = new Authorizer(AuthorizerSettings.Of(configuration)!, () => _image, audit) };
     }
 
     private sealed class ForgetfulHandler : ApiHandler<ListGroupsRequest, ListGroupsResponse>

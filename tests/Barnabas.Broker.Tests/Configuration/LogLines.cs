@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Tests.Configuration;
 
 /// <summary>What one log says, kept for the test that drives it.</summary>
-internal sealed class LogLines : ILogger
+internal sealed class LogLines : ILogger, ILoggerFactory
 {
     public List<string> Texts { get; } = [];
 
@@ -19,5 +19,13 @@ internal sealed class LogLines : ILogger
         {
             Texts.Add(formatter(state, exception));
         }
+    }
+
+    ILogger ILoggerFactory.CreateLogger(string categoryName) => this;
+
+    void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+    void IDisposable.Dispose()
+    {
     }
 }

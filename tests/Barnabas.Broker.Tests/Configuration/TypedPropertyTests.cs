@@ -33,6 +33,7 @@ public sealed class TypedPropertyTests
         ["SchemaRegistryGroupId"] = ("barnabas.schema.registry.group.id", 1),
         ["SchemaRegistryListenerName"] = ("barnabas.schema.registry.listener.name", 1),
         ["ConsoleListenerName"] = ("barnabas.console.listener.name", 1),
+        ["IsConsoleReadOnly"] = ("barnabas.console.read.only", 1),
         ["QuorumBootstrapServers"] = ("controller.quorum.bootstrap.servers", 1),
     };
 

@@ -120,6 +120,21 @@ public sealed class SingleNodeStartTests : IAsyncDisposable
         await QuorumSite.UntilAsync(() => _node.Image.Topics.Find(topic) is not null);
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 2)]
+    public async Task Queues_need_no_settings_and_have_dead_letters_without_a_configuration_file(bool hasFile, int shareVersion)
+    {
+        BrokerOptions options = OptionsOf("offsets.topic.replication.factor=1", "share.coordinator.state.topic.num.partitions=1");
+        _node = await KafkaBroker.StartAsync(options with { HasConfigurationFile = hasFile });
+
+        await ZooKeeperSite.CallAsync(
+            _node, new FindCoordinatorRequest { KeyType = 2, CoordinatorKeys = ["g:4L6g3nShT-eMCtK--X86sw:0"] }, 6);
+
+        await QuorumSite.UntilAsync(() => _node.Image.Topics.Find("__share_group_state") is not null);
+        Assert.Equal(shareVersion, _node.Image.Features.LevelOf("share.version"));
+    }
+
     [Fact]
     public async Task First_start_creates_the_cluster_wherever_a_power_cut_has_interrupted_it()
     {

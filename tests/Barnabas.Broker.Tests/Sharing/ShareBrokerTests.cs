@@ -1,6 +1,7 @@
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.Transactions;
+using Barnabas.Client.Administration.Clusters;
 using Barnabas.Client.Sharing;
 using Barnabas.Network.Connecting;
 using Barnabas.Network.Serving;
@@ -129,6 +130,31 @@ public sealed class ShareBrokerTests
             Assert.Equal(value, delivery.Value);
             await delivery.AcceptAsync();
         }
+    }
+
+    [Fact]
+    public async Task A_dead_letter_waits_for_share_version_2_and_a_new_leader_writes_it_without_a_consumer()
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        await cluster.CreateTopicAsync(Topic);
+        await cluster.CreateTopicAsync("dlq.mail", 1, ("errors.deadletterqueue.group.enable", "true"));
+        await cluster.ConfigureGroupAsync(
+            Group, ("errors.deadletterqueue.topic.name", "dlq.mail"), ("share.auto.offset.reset", "earliest"));
+        await using (var producer = cluster.CreateProducer<string?, string>())
+        await using (var consumer = cluster.CreateShareConsumer<string?, string>(Group))
+        {
+            await producer.SendAsync(new(Topic, null, "job"));
+            consumer.Subscribe([Topic]);
+            await Assert.Single(await consumer.PollAsync(2 * ShareMember.Bound)).RejectAsync();
+        }
+
+        await cluster.Node(1).RestartAsync();
+        await using var admin = new Client.Administration.AdminClient(new() { BootstrapServers = cluster.BootstrapServers });
+        (await admin.UpdateFeaturesAsync(new Dictionary<string, FeatureUpdate> { ["share.version"] = new(2) })).EnsureSuccess();
+
+        await cluster.QueueDrainedAsync(Group, Topic, 2 * ShareMember.Bound);
+        cluster.Broker.Partitions.Find("dlq.mail", 0, out var letters);
+        Assert.Equal(1, letters!.HighWatermark);
     }
 
     [Fact]

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Barnabas.Broker.Sharing.DeadLetters;
-using Barnabas.Metadata.Features;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
@@ -176,7 +175,8 @@ public sealed class ShareDeliveryTests : IDisposable
     [Fact]
     public async Task A_dead_letter_is_tried_until_it_is_written_even_without_members()
     {
-        (_bench.HasDeadLetters, _bench.DeadLetterProblem) = (true, "The topic is missing.");
+        _bench.NameDeadLetterTopic();
+        _bench.DeadLetterProblem = "The topic is missing.";
         _bench.Append(3);
         await _a.FetchAsync();
         Assert.Equal(ErrorCode.None, await _a.AcknowledgeAsync(0, 2, Reject, Reject, Accept));
@@ -190,33 +190,6 @@ public sealed class ShareDeliveryTests : IDisposable
         Assert.All(
             _bench.DeadLetterAttempts, static range => Assert.Equal((0L, 1L, DeadLetterReason.Rejected), (range.FirstOffset, range.LastOffset, range.Reason)));
         Assert.Equal([new(0, 1, 4, 1)], _bench.Writes.Last().Batches);
-    }
-
-    [Theory]
-    [InlineData("dlq.mail", 1, true, 1)]
-    [InlineData("dlq.mail", 1, false, 1)]
-    [InlineData("dlq.mail", 2, true, 0)]
-    [InlineData("", 1, true, 0)]
-    public async Task A_group_is_warned_once_if_share_version_costs_it_dead_letters(string topic, short version, bool rejects, int warnings)
-    {
-        _bench.Configure(("errors.deadletterqueue.topic.name", topic), ("share.delivery.count.limit", "2"));
-        _bench.Image = _bench.Image with
-        {
-            Features = _bench.Image.Features with { Levels = _bench.Image.Features.Levels.SetItem(FeatureName.ShareVersion, version) },
-        };
-        _bench.HasDeadLetters = version == 2;
-        _bench.Append(3);
-        await _a.FetchAsync();
-        Assert.Equal(ErrorCode.None, await _a.AcknowledgeAsync(0, 2, Accept, Release, Release));
-        Assert.Empty(_bench.Log.Texts);
-
-        for (int offset = 1; offset <= 2; offset++)
-        {
-            Assert.Equal($"{offset}-{offset}#2", await _a.FetchAsync(1));
-            Assert.Equal(ErrorCode.None, await _a.AcknowledgeAsync(offset, offset, rejects ? Reject : Release));
-        }
-
-        Assert.Equal(warnings, _bench.Log.Texts.Count(static line => line.Contains("upgrade --feature share.version=2")));
     }
 
     [Theory]
@@ -255,7 +228,7 @@ public sealed class ShareDeliveryTests : IDisposable
     [Fact]
     public async Task A_new_leader_writes_the_dead_letters_that_were_left_and_delivers_what_was_in_flight()
     {
-        _bench.HasDeadLetters = true;
+        _bench.NameDeadLetterTopic();
         _bench.Initial = _bench.Initial with { Batches = [new(0, 0, 3, 5), new(2, 2, 2, 1)] };
         _bench.Append(4);
         Assert.Equal("1-1#1 3-3#1", await _a.FetchAsync());

@@ -1,3 +1,5 @@
+using Barnabas.Broker.Requests;
+using Barnabas.Broker.Sharing;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -79,6 +81,31 @@ public sealed class ShareSessionTests : IDisposable
         Assert.Equal(nameof(ErrorCode.ShareSessionLimitReached), await refused);
         await first.CloseAsync();
         Assert.Equal("", await bench.Member("b").FetchAsync());
+    }
+
+    [Theory]
+    [InlineData(1, ShareSessions.MaxPerConnection, ShareSessions.MaxPerConnection)]
+    [InlineData(1000, 10, 60)]
+    public async Task A_connection_gets_only_so_many_sessions_and_so_much_memory(int partitions, int min, int max)
+    {
+        var connection = new ClientConnection("PLAINTEXT", null);
+        List<ShareMember> members = [];
+        ErrorCode error;
+        do
+        {
+            members.Add(_bench.Member("m", $"g{members.Count}", connection: connection));
+            error = await OpenAsync(members[^1]);
+        }
+        while (error == ErrorCode.None);
+
+        Assert.Equal(ErrorCode.ShareSessionLimitReached, error);
+        Assert.InRange(_bench.Sessions.Count, min, max);
+        await members[0].CloseAsync();
+        await members[1].CloseAsync();
+        Assert.Equal(ErrorCode.None, await OpenAsync(_bench.Member("m", connection: connection)));
+
+        async Task<ErrorCode> OpenAsync(ShareMember member) => (await member.SendAsync(request => request.Topics[0].Partitions =
+            [.. Enumerable.Range(0, partitions).Select(static i => new ShareFetchRequest.FetchPartition { PartitionIndex = i })])).ErrorCode;
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.History;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.ShareState;
@@ -9,6 +10,7 @@ using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Coordination.ShareState;
+using Barnabas.Memory;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -37,13 +39,25 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
     {
         Partition = Disk.Add("mail");
         var configuration = BrokerConfiguration.Unchecked(broker.ToDictionary(static pair => pair.Key, static pair => pair.Value));
-        var context = new SharingContext(Disk.Partitions, this, this, () => Image, configuration, TestTasks.On(Disk.Time, Log), _diskThreads, Log);
+        History = new NodeHistory(1, Disk.Time);
+        GiveUps = new GiveUps(History, Disk.Time, Log);
+        var context = new SharingContext(Disk.Partitions, this, this, () => Image, configuration, TestTasks.On(Disk.Time, Log), _diskThreads, Log)
+        {
+            GiveUps = GiveUps,
+            Memory = Memory,
+        };
         (Leaders, Metrics) = (new(context), context.Metrics);
         Sessions = new(Leaders, context);
         (_fetch, _acknowledge) = (new(Sessions, context, new(() => Image), default), new(Sessions, context, new(() => Image)));
     }
 
     public SlowDisk Disk { get; } = new();
+
+    public NodeHistory History { get; }
+
+    public GiveUps GiveUps { get; }
+
+    public MemoryBudget Memory { get; } = new(128 << 20, Threads.System, TimeProvider.System);
 
     public LogLines Log { get; } = new();
 
@@ -69,8 +83,6 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
 
     public ConcurrentQueue<ShareStateWrite> Writes { get; } = [];
 
-    public bool HasDeadLetters { get; set; }
-
     public string? DeadLetterProblem { get; set; }
 
     public ConcurrentQueue<DeadLetterRange> DeadLetterAttempts { get; } = [];
@@ -91,6 +103,15 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
             new(ConfigResourceType.Group, Group),
             ConfigurationsImage.NoValues.AddRange(values.ToDictionary(static pair => pair.Key, static pair => pair.Value)))),
     };
+
+    public void NameDeadLetterTopic() => Configure(("errors.deadletterqueue.topic.name", "dlq.mail"));
+
+    /// <summary>Deletes the group and creates it again, which repeats its state epoch.</summary>
+    public void Recreate(long startOffset)
+    {
+        Initial = Initial with { StartOffset = startOffset };
+        _stored.Clear();
+    }
 
     /// <summary>Makes the next write wait until the test gives it its outcome.</summary>
     public TaskCompletionSource<ErrorCode> HoldNextWrite()
@@ -130,9 +151,9 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
         Assert.Equal(ErrorCode.None, (partition ?? Partition).Append(builder.ToArray()).ErrorCode);
     }
 
-    public ShareMember Member(string id, string group = Group, short version = 2)
+    public ShareMember Member(string id, string group = Group, short version = 2, ClientConnection? connection = null)
     {
-        var connection = new ClientConnection("PLAINTEXT", null);
+        connection ??= new ClientConnection("PLAINTEXT", null);
         return new(
             group, id, Partition.TopicId, request => AskAsync<ShareFetchResponse>(_fetch, request), request => AskAsync<ShareAcknowledgeResponse>(_acknowledge, request));
 
@@ -160,8 +181,6 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
 
         return new(write.StateEpoch == state.StateEpoch ? error : ErrorCode.FencedStateEpoch);
     }
-
-    public bool IsEnabledFor(string groupId) => HasDeadLetters;
 
     public Task<DeadLetterOutcome> WriteAsync(DeadLetterRange range)
     {

@@ -168,6 +168,7 @@ public sealed class SubscriptionTests
         }
 
         Assert.Equal(ClientInstances.MaxInstances, _bench.Instances.Count);
+        Assert.InRange(_bench.Memory.Holdings().Sum(static held => held.Bytes) / ClientInstances.MaxInstances, ClientInstance.BaseBytes, 4096);
         Assert.Equal((ErrorCode.ThrottlingQuotaExceeded, ErrorCode.None), (Get(0), Get(1)));
 
         ErrorCode Get(int id) =>

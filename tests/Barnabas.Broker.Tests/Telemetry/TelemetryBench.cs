@@ -1,11 +1,13 @@
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Telemetry;
+using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Telemetry;
 using Barnabas.Protocol.Wire;
 using Barnabas.Testing.Time;
+using Barnabas.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.Telemetry;
@@ -20,11 +22,14 @@ internal sealed class TelemetryBench
 
     public TelemetryBench(int maxSeries = 20_000)
     {
-        Instances = new(new(ConfigurationsImage.Empty, NullLogger.Instance), maxSeries, Time);
+        Memory = new MemoryBudget(512 << 20, Threads.System, Time);
+        Instances = new(new(ConfigurationsImage.Empty, NullLogger.Instance), maxSeries, Memory, Time);
         (_get, _push) = (new(Instances, MaxBytes, new Random(1)), new(Instances, MaxBytes, NullLogger.Instance));
     }
 
     public ManualTime Time { get; } = new();
+
+    public MemoryBudget Memory { get; }
 
     public ClientInstances Instances { get; }
 

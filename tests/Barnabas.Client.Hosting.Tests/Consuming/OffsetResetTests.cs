@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Hosting.Tests.Telemetry;
 using Barnabas.Testing;
@@ -74,6 +75,48 @@ public sealed class OffsetResetTests(Cluster cluster)
         Assert.Equal(Enumerable.Range(1, handled), _ledger.Numbers);
         Assert.Equal(1, counts.Of("skipped", "expired"));
         Assert.Equal(9 - handled, counts.Of("skipped", "offset_reset"));
+    }
+
+    [Fact]
+    public async Task Partitions_that_appear_while_the_service_is_down_are_read_from_their_beginning()
+    {
+        string old = await cluster.NewTopicAsync(), young = cluster.NewName("young"), added = await cluster.NewTopicAsync();
+        await _kafka.FillAsync(old, 2, first: 100);
+        await RunAsync([old, young], () => _kafka.CommittedIsAsync(_group, old, 2));
+
+        await _kafka.CreateTopicAsync(young);
+        await _kafka.FillAsync(added, 3, first: 200);
+        (await _kafka.Admin.CreatePartitionsAsync(new Dictionary<string, NewPartitions> { [old] = new(2) })).EnsureSuccess();
+        await using var producer = _kafka.CreateProducer<string, string>();
+        await producer.SendAsync(new(old, 1, 1000, "key", "0"));
+        await producer.SendAsync(new(young, "key", "1"));
+        await RunAsync([old, young], () => _ledger.HasAsync(2));
+
+        // A topic that is new to the subscription starts at its end.
+        await RunAsync([old, young, added], () => _kafka.CommittedIsAsync(_group, added, 3));
+        Assert.Equal([0, 1], _ledger.Numbers.Order());
+        var offsets = (await _kafka.Admin.ListConsumerGroupOffsetsAsync(_group)).EnsureSuccess();
+        Assert.Equal(2, CommitNote.Parse(offsets[new TopicPartition(old, 0)]!.Metadata).Skips["offset_reset"].Count);
+
+        async Task RunAsync(string[] topics, Func<Task> until)
+        {
+            await using var service = new Instance(_kafka, _group) { Reset = null, Consumer = static options => options with { GroupInstanceId = null } };
+            await service.StartAsync(Instance.Reading(old) with { Topics = topics }, (record, _) => _ledger.Add(service, record));
+            await until();
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Brokers_that_allow_no_metadata_still_get_the_commits(bool isTransactional)
+    {
+        await using var kafka = await KafkaCluster.StartAsync(("offset.metadata.max.bytes", "1"));
+        await kafka.CreateTopicAsync("orders");
+        await using var service = new Instance(kafka, _group) { Reset = null, Transactions = isTransactional ? static options => options : null };
+        await service.StartAsync(Instance.Reading("orders"), static (_, _) => Task.CompletedTask);
+        await kafka.CommittedIsAsync(_group, "orders", 0);
+        Assert.Single(service.Log, static line => line.Contains("offset.metadata.max.bytes is too low"));
     }
 
     private async Task DeleteBeforeAsync(string topic, long offset) =>

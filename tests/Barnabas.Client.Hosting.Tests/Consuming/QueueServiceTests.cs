@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
@@ -22,6 +23,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
 {
     private readonly string _group = cluster.NewName("workers");
     private readonly ConcurrentQueue<(int Number, int Count)> _attempts = [];
+    private readonly Instance _log = new(cluster.Kafka, "unused");
     private KafkaCluster _kafka = cluster.Kafka;
     private string _topic = "";
     private IHost? _host;
@@ -122,8 +124,14 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
             ("group.share.max.session.timeout.ms", "36000000"),
             ("connections.max.idle.ms", "36000000"));
         int renewals = 0;
+        int confirmed = 0;
         kafka.Replies.On<ShareAcknowledgeRequest>(request =>
-            FakeReply.Change<ShareAcknowledgeResponse>(_ => Interlocked.Add(ref renewals, request.IsRenewAck ? 1 : 0)));
+            FakeReply.Change<ShareAcknowledgeResponse>(_ =>
+            {
+                // A session's next request, here a probe, shows that the consumer has the previous response.
+                Volatile.Write(ref confirmed, renewals);
+                Interlocked.Add(ref renewals, request.IsRenewAck ? 1 : 0);
+            }));
         await FillAsync(1);
         await StartAsync(
             new() { HandlerTimeout = TimeSpan.FromMinutes(15) },
@@ -135,6 +143,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         {
             kafka.Time.Advance(TimeSpan.FromMinutes(6));
             await Poll.UntilAsync("the lock is renewed", Cluster.Bound, () => Volatile.Read(ref renewals) == expected);
+            await Poll.UntilAsync("the consumer knows of the first renewal", Cluster.Bound, () => Volatile.Read(ref confirmed) > 0);
         }
 
         Assert.Single(_attempts);
@@ -342,6 +351,153 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         Assert.Contains(named, (await Assert.ThrowsAsync<ClientConfigurationException>(() => host.StartAsync())).Message);
     }
 
+    [Fact]
+    public async Task The_redrive_topic_takes_no_instance_away_from_the_jobs()
+    {
+        await using KafkaCluster kafka = await StartQuickClusterAsync();
+        await FillAsync(2);
+        TaskCompletionSource proceed = new();
+        await StartAsync(new() { DeadLetters = true }, (_, _) => proceed.Task);
+        await AttemptsAsync(1);
+        using IHost first = _host!;
+        await StartAsync(new() { DeadLetters = true }, (_, _) => proceed.Task);
+
+        await Poll.UntilAsync("both instances have the partition", Cluster.Bound, async () =>
+            (await kafka.Admin.DescribeShareGroupsAsync([_group]))[_group].EnsureSuccess().Members
+            .Count(member => member.Assignment.Contains(new TopicPartition(_topic, 0))) == 2);
+        await AttemptsAsync(2);
+        proceed.SetResult();
+        await first.StopAsync();
+        await kafka.FillAsync($"{_topic}.{_group}.redrive", 1);
+        await kafka.QueueDrainedAsync(_group, $"{_topic}.{_group}.redrive", Cluster.Bound);
+        await _host!.StopAsync();
+        Assert.Equal(0, await MembersAsync());
+    }
+
+    [Fact]
+    public async Task A_job_whose_deliveries_have_ended_in_crashes_is_moved_without_running_again()
+    {
+        await FillAsync(1);
+        await using (var crashing = _kafka.CreateShareConsumer<string, string>(_group))
+        {
+            crashing.Subscribe([_topic]);
+            Assert.Single(await crashing.PollAsync(Cluster.Bound));
+        }
+
+        await StartAsync(new() { DeadLetters = true, DeadLetterAfter = 1 }, static (_, _) => Task.CompletedTask);
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+
+        Assert.Empty(_attempts);
+        var letter = Assert.Single(await _kafka.ReadAsync<string>($"{_topic}.{_group}.dead-letter", 1));
+        Assert.Contains("has crashed", letter.Headers.GetText("barnabas-exception-message"));
+    }
+
+    [Fact]
+    public async Task The_failure_of_a_last_delivery_is_reported_as_a_skip()
+    {
+        await FillAsync(1);
+        await _kafka.ConfigureGroupAsync(_group, ("share.delivery.count.limit", "3"));
+        await StartAsync(new(), static (_, _) => throw new IOException("down"));
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+
+        Assert.Equal(2, _log.Log.Count(static line => line.Contains("It is released")));
+        Assert.Single(_log.Log, static line => line.Contains("Skipped 1 records, because their last delivery"));
+    }
+
+    [Fact]
+    public async Task The_age_of_the_oldest_job_is_published_until_it_is_done()
+    {
+        await FillAsync(1);
+        TaskCompletionSource proceed = new();
+        await StartAsync(new(), (_, _) => proceed.Task);
+        await AttemptsAsync(1);
+        List<double> ages = [];
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = static (instrument, all) =>
+        {
+            if (instrument.Name == "barnabas.service.oldest_waiting.age")
+            {
+                all.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<double>((_, age, tags, _) => ages.AddRange(_group.Equals(tags[0].Value) ? [age] : []));
+        listener.Start();
+
+        listener.RecordObservableInstruments();
+        proceed.SetResult();
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        listener.RecordObservableInstruments();
+
+        Assert.Equal([1, 0], ages.Select(Math.Sign));
+    }
+
+    [Fact]
+    public async Task A_corrupt_batch_is_reported_as_a_skip()
+    {
+        await using KafkaCluster kafka = await StartQuickClusterAsync();
+        using var batch = new Protocol.Records.RecordBatchBuilder();
+        batch.Append(1, null, new byte[5]);
+        byte[] damaged = batch.ToArray();
+        damaged[^2] ^= 1;
+        kafka.Replies.On<ShareFetchRequest>(_ => FakeReply.Change<ShareFetchResponse>(response => response.Responses
+            .ForEach(topic => topic.Partitions.ForEach(data => data.Records = new Protocol.Records.RecordData(damaged)))));
+        await FillAsync(1);
+        await StartAsync(new(), static (_, _) => Task.CompletedTask);
+        await kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        await _host!.StopAsync();
+
+        Assert.Single(_log.Log, line => line.Contains($"because their batch is corrupt: {_topic}-0@0"));
+    }
+
+    [Fact]
+    public async Task A_service_without_a_working_handler_leaves_its_group_until_it_has_one()
+    {
+        await using KafkaCluster kafka = await StartQuickClusterAsync();
+        await FillAsync(2);
+        TaskCompletionSource proceed = new();
+        await StartAsync(
+            new() { HandlerTimeout = TimeSpan.FromMilliseconds(50), RetryIf = static _ => false },
+            (_, _) => proceed.Task,
+            static options => options with { MaxPollIntervalMs = 200 });
+        await AttemptsAsync(1);
+
+        await Poll.UntilAsync("the member has left", Cluster.Bound, async () => await MembersAsync() == 0);
+        proceed.SetResult();
+        await kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        await _host!.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("rejects", "upgrade --feature share.version=2")]
+    [InlineData("retries", "its handlers keep failing")]
+    [InlineData("hangs", "has no HandlerTimeout")]
+    public async Task A_service_that_finishes_no_job_is_degraded_and_names_the_cause(string handler, string cause)
+    {
+        TaskCompletionSource proceed = new();
+        await using KafkaCluster kafka = await StartQuickClusterAsync();
+        await FillAsync(1);
+        await kafka.ConfigureGroupAsync(_group, ("errors.deadletterqueue.topic.name", "dlq.jobs"));
+        await StartAsync(
+            new QueueServiceOptions
+            {
+                RetryIf = _ => handler == "retries",
+                RetryPause = TimeSpan.FromHours(1),
+                RetryPauseMax = TimeSpan.FromHours(1),
+                HandlerTimeout = Timeout.InfiniteTimeSpan,
+            },
+            (_, _) => handler == "hangs" ? proceed.Task : throw new IOException("down"),
+            options => options with { Time = kafka.Time });
+        await AttemptsAsync(1);
+
+        await Poll.UntilAsync("the service is degraded", Cluster.Bound, async () =>
+        {
+            kafka.Time.Advance(TimeSpan.FromMilliseconds(300));
+            return await HealthAsync() is { Status: HealthStatus.Degraded, Description: { } text } && text.Contains(cause);
+        });
+        proceed.SetResult();
+        await _host!.StopAsync();
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (_host is not null)
@@ -349,7 +505,15 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
             await _host.StopAsync().WaitAsync(Cluster.Bound);
             _host.Dispose();
         }
+
+        await _log.DisposeAsync();
     }
+
+    private async Task<KafkaCluster> StartQuickClusterAsync() => _kafka = await KafkaCluster.StartAsync(
+        ("group.share.heartbeat.interval.ms", "200"), ("group.share.min.heartbeat.interval.ms", "200"));
+
+    private async Task<int> MembersAsync() =>
+        (await _kafka.Admin.DescribeShareGroupsAsync([_group]))[_group].EnsureSuccess().Members.Length;
 
     private async Task FillAsync(int records)
     {
@@ -364,6 +528,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         Func<ShareConsumerOptions, ShareConsumerOptions>? configure = null)
     {
         HostApplicationBuilder builder = cluster.NewHost();
+        builder.Logging.AddProvider(_log);
         builder.Services.AddHealthChecks().AddKafkaConsumers();
         configure ??= static options => options;
         builder.Services

@@ -1,3 +1,4 @@
+using Barnabas.Client.Consuming;
 using Barnabas.Testing;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -36,15 +37,46 @@ public sealed class RecreatedTopicTests(Cluster cluster)
         Assert.Equal(Enumerable.Range(100, 200), ledger.Numbers.Where(static number => number >= 100).Distinct());
     }
 
-    [Fact]
-    public async Task A_service_that_has_not_noticed_the_new_topic_commits_nothing_into_it()
+    [Theory]
+    [InlineData("positions")]
+    [InlineData("next offsets")]
+    [InlineData("own offsets")]
+    public async Task A_plain_consumer_commits_nothing_into_the_new_topic(string kind)
+    {
+        KafkaCluster kafka = cluster.Kafka;
+        string topic = await cluster.NewTopicAsync(), group = cluster.NewName("group");
+        var partition = new TopicPartition(topic, 0);
+        await kafka.FillAsync(topic, 10);
+        await using var consumer = kafka.CreateConsumer<string, string>(
+            new() { GroupId = group, AutoOffsetReset = AutoOffsetReset.Earliest, MaxPollRecords = 1 });
+        consumer.Assign([partition]);
+        var records = await consumer.PollAsync(Cluster.Bound);
+
+        (await kafka.Admin.DeleteTopicsAsync([topic])).EnsureSuccess();
+        await kafka.CreateTopicAsync(topic);
+        await kafka.FillAsync(topic, 20);
+        await (kind switch
+        {
+            "positions" => consumer.CommitAsync(),
+            "next offsets" => consumer.CommitAsync(records.NextOffsets),
+            _ => consumer.CommitAsync(new Dictionary<TopicPartition, OffsetAndMetadata> { [partition] = new(1) }),
+        });
+        await consumer.DisposeAsync();
+
+        Assert.Equal(0, await kafka.CommittedAsync(group, topic) ?? 0);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_service_that_has_not_noticed_the_new_topic_commits_nothing_into_it(bool isTransactional)
     {
         KafkaCluster kafka = cluster.Kafka;
         string topic = await cluster.NewTopicAsync(), group = cluster.NewName("group");
         await kafka.FillAsync(topic, 10);
         TaskCompletionSource handling = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource recreated = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var service = new Instance(kafka, group);
+        await using var service = new Instance(kafka, group) { Transactions = isTransactional ? static options => options : null };
         await service.StartBatchesAsync(Instance.Reading(topic), (_, cancellation) =>
         {
             service.Control.Pause();

@@ -21,10 +21,10 @@ public sealed class SingleRecordHandlerTests(Cluster cluster)
         ["Concurrency is 0"] = new() { Topics = ["a"], Concurrency = 0 },
         ["Retries is -1"] = new() { Topics = ["a"], Retries = -1 },
         ["RetryTopicDelays needs DeadLetters"] = new() { Topics = ["a"], RetryTopicDelays = [TimeSpan.Zero] },
-        ["DeadLetters needs Topics"] = new() { Pattern = new("a"), DeadLetters = true },
         ["not a valid name"] = new() { Topics = [new('a', 240)], DeadLetters = true },
         ["Concurrency cannot be combined"] = new() { Topics = ["a"], Concurrency = 2, TransactionalProducer = static _ => null! },
-        ["DeadLetters cannot be combined"] = new() { Topics = ["a"], DeadLetters = true, TransactionalProducer = static _ => null! },
+        ["RetryTopicDelays cannot be combined"] =
+            new() { Topics = ["a"], RetryTopicDelays = [TimeSpan.Zero], DeadLetters = true, TransactionalProducer = static _ => null! },
     };
 
     [Fact]

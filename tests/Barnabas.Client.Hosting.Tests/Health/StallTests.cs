@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Barnabas.Client.Hosting.Tests.Consuming;
 using Barnabas.Protocol.Apis;
 using Barnabas.Testing;
@@ -25,5 +26,51 @@ public sealed class StallTests
         reported.SetResult();
         await kafka.CommittedIsAsync("billing", "orders", 1);
         await service.HealthIsAsync(HealthStatus.Healthy);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_handler_that_hangs_without_a_timeout_is_named_and_its_record_ages(bool inBatches)
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("orders");
+        await kafka.FillAsync("orders", 1);
+        TaskCompletionSource hanging = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource reported = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var service = new Instance(kafka, "hanging") { Consumer = options => options with { Time = kafka.Time } };
+        await (inBatches ? service.StartBatchesAsync(Instance.Reading("orders"), HangAsync) : service.StartAsync(Instance.Reading("orders"), HangAsync));
+        await hanging.Task.WaitAsync(Cluster.Bound);
+
+        kafka.Time.Advance(TimeSpan.FromSeconds(20));
+        await service.HealthIsAsync(HealthStatus.Degraded, "s for the handler of orders-0@0");
+        Assert.InRange(AgeOf("hanging"), 20, 200);
+        reported.SetResult();
+        await kafka.CommittedIsAsync("hanging", "orders", 1);
+        await service.HealthIsAsync(HealthStatus.Healthy);
+        Assert.Equal(0, AgeOf("hanging"));
+
+        Task HangAsync(object records, CancellationToken cancellation)
+        {
+            hanging.TrySetResult();
+            return reported.Task.WaitAsync(cancellation);
+        }
+    }
+
+    private static double AgeOf(string group)
+    {
+        double age = double.NaN;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = static (instrument, all) =>
+        {
+            if (instrument.Name == "barnabas.service.oldest_waiting.age")
+            {
+                all.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<double>((_, value, tags, _) => age = group.Equals(tags[0].Value) ? value : age);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return age;
     }
 }

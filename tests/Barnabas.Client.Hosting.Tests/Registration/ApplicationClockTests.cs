@@ -1,36 +1,43 @@
-using Barnabas.Client.Hosting.Tests.Consuming;
-using Barnabas.Testing;
+using Barnabas.Client.Hosting.Registration;
+using Barnabas.Client.Producing;
+using Barnabas.Testing.Time;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Barnabas.Client.Hosting.Tests.Registration;
 
 public sealed class ApplicationClockTests(Cluster cluster)
 {
-    private readonly KafkaCluster _kafka = cluster.Kafka;
-    private readonly string _group = cluster.NewName("group");
+    private readonly ManualTime _application = new();
+
+    [Fact]
+    public async Task A_send_ends_while_the_clock_stands_still_and_has_its_date()
+    {
+        await using var services = new ServiceCollection()
+            .AddSingleton<TimeProvider>(_application)
+            .AddKafkaProducer<string, string>(options => options with { BootstrapServers = cluster.Kafka.BootstrapServers, LingerMs = 20 })
+            .BuildServiceProvider();
+        var producer = services.GetRequiredService<IKafkaProducer<string, string>>();
+
+        var sent = await producer.SendAsync(new(await cluster.NewTopicAsync(), "key", "value")).WaitAsync(Cluster.Bound);
+        Assert.Equal(_application.GetUtcNow().ToUnixTimeMilliseconds(), sent.Timestamp);
+    }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Only_a_clock_with_its_own_timers_gets_a_warning(bool hasOwnTimers)
+    [InlineData(0, 9, 0)]
+    [InlineData(0, 10, 1)]
+    [InlineData(10, 0, 1)]
+    [InlineData(10, 10, 1)]
+    [InlineData(0, 30, 3)]
+    public void Timers_follow_the_faster_clock(int applicationMs, int realMs, int expected)
     {
-        await using var service = new Instance(_kafka, _group);
-        await service.StartAsync<string>(
-            Instance.Reading(await cluster.NewTopicAsync()),
-            static all => all.Handle(static (_, _, _) => Task.CompletedTask),
-            services => services.AddSingleton<TimeProvider>(hasOwnTimers ? new OwnTimers() : new OwnDates()));
+        var real = new ManualTime();
+        var period = TimeSpan.FromMilliseconds(10);
+        int fired = 0;
+        using ITimer timer = new UnstoppableTime(_application, real).CreateTimer(_ => fired++, null, period, period);
 
-        Assert.Equal(hasOwnTimers, service.Log.Any(static line => line.Contains("Time = TimeProvider.System")));
-    }
-
-    private sealed class OwnDates : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch;
-    }
-
-    private sealed class OwnTimers : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            System.CreateTimer(callback, state, dueTime, period);
+        real.AdvanceMs(realMs - Math.Min(realMs, 1));
+        _application.AdvanceMs(applicationMs);
+        real.AdvanceMs(Math.Min(realMs, 1));
+        Assert.Equal(expected, fired);
     }
 }

@@ -59,6 +59,20 @@ public abstract class DatabaseScenarios : OutboxFixture
         }
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(500)]
+    public async Task Records_of_a_save_keep_their_order_however_the_database_numbers_them(int batch)
+    {
+        await SaveAsync(Numbers(0, 10));
+        await SaveAsync(Numbers(10, 10));
+        await ExecuteAsync("UPDATE kafka_outbox SET id = CASE WHEN id <= 10 THEN 100 - id ELSE 200 + id * 7 % 10 END");
+
+        await using Instance instance = await StartAsync(Steady with { MaxBatchRecords = batch });
+        await RowsLeftAsync(0);
+        Assert.Equal(Numbers(0, 20), await ValuesAsync());
+    }
+
     [Fact]
     public async Task Several_instances_send_each_record_once_and_in_order()
     {

@@ -20,7 +20,7 @@ public abstract class OutboxFixture : IAsyncLifetime
 
     protected static readonly OutboxRelayOptions Quick = Steady with { LeaseTimeout = TimeSpan.FromSeconds(1) };
 
-    protected KafkaCluster Kafka { get; private set; } = null!;
+    protected KafkaCluster Kafka { get; set; } = null!;
 
     public virtual async ValueTask InitializeAsync()
     {
@@ -39,7 +39,7 @@ public abstract class OutboxFixture : IAsyncLifetime
 
     protected static string[] Numbers(int from, int count) => [.. Enumerable.Range(from, count).Select(static number => $"{number}")];
 
-    protected async Task StartClusterAsync(KafkaClusterOptions options)
+    protected virtual async Task StartClusterAsync(KafkaClusterOptions options)
     {
         if (Kafka is not null)
         {

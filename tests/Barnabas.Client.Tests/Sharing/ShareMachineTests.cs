@@ -224,6 +224,63 @@ public sealed class ShareMachineTests : IDisposable
         Assert.Equal(ErrorCode.InvalidRecordState, Assert.IsType<KafkaException>(confirmation.Exception!.InnerException).Code);
     }
 
+    [Fact]
+    public void A_record_that_has_waited_is_renewed_when_it_is_handed_out()
+    {
+        StartHolding(3, taken: 1);
+        _machine.Queue.Take(1, _now);
+        Assert.Empty(Step(2000));
+
+        RecordLock late = _machine.Queue.Take(1, _now)![0];
+        Reply(Assert.Single(Step()));
+
+        Assert.Equal(_now + LockMs, late.ExpiresMs);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_consumer_that_does_not_read_is_inactive_unless_a_handler_of_a_service_runs(bool isService)
+    {
+        StartHolding(1, options: new ShareConsumerOptions { MaxPollIntervalMs = 1000, RenewsDeliveries = isService });
+
+        Assert.Equal((false, !isService), (_machine.CheckActivity(999), _machine.CheckActivity(1000)));
+    }
+
+    [Fact]
+    public void Prefetched_records_are_asked_for_once_however_many_readers_wait()
+    {
+        Start(brokers: 1, new ShareConsumerOptions { Prefetch = 10 });
+        Assert.Empty(Step());
+        _machine.Queue.Wait(1, 1);
+        _machine.Queue.Wait(1, 1);
+
+        Assert.Equal(12, Assert.Single(Step()).Grant!.Value.Records);
+    }
+
+    [Theory]
+    [InlineData("__share_group_state")]
+    [InlineData("no leader for jobs-7")]
+    [InlineData("for broker 0 to respond")]
+    [InlineData("cannot fetch from broker 0")]
+    public void What_keeps_records_away_is_named_after_a_while(string cause)
+    {
+        Start(brokers: 1);
+        _machine.Assign(cause.StartsWith('_') ? [] : [new PartitionId(TopicId, cause.EndsWith('7') ? 7 : 0)]);
+        _machine.Queue.Wait(1, 1);
+        ShareReply refused = new() { Failure = new KafkaException(ErrorCode.NetworkException, "refused") };
+        foreach (int afterMs in (int[])[0, Outage.MaxQuietMs - 1, 1000])
+        {
+            Assert.Null(_machine.FindStall(_now));
+            foreach (ShareCall call in Step(afterMs).Where(_ => cause.Contains("cannot")))
+            {
+                _machine.OnReply(call, refused, _now);
+            }
+        }
+
+        Assert.Contains(cause, _machine.FindStall(_now));
+    }
+
     public void Dispose() => _metrics.Dispose();
 
     private void Start(int brokers, ShareConsumerOptions? options = null, int? partitions = null)

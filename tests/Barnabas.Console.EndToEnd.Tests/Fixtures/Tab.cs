@@ -7,7 +7,7 @@ namespace Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 /// <summary>A browser tab that finds everything as a screen reader does, by role and name.</summary>
 internal sealed class Tab(IPage page)
 {
-    private const int PatienceMs = 60_000, Width = 1200, Height = 720, PhoneWidth = 375;
+    private const int PatienceMs = 60_000, Width = 1200, Height = 720, PhoneWidth = 375, LaptopWidth = 1366, LaptopHeight = 650;
 
     private readonly ConcurrentQueue<string> _faults = [], _requests = [];
     private string _origin = "";
@@ -60,6 +60,7 @@ internal sealed class Tab(IPage page)
     /// <summary>Presses a dialog's button, and waits until the dialog has closed.</summary>
     public async Task ConfirmAsync(string name)
     {
+        await CheckDialogAsync();
         await PressAsync(name);
         await Assertions.Expect(page.Locator("dialog")).ToHaveTextAsync(Array.Empty<string>());
     }
@@ -78,6 +79,7 @@ internal sealed class Tab(IPage page)
     /// <summary>Checks the screen against axe's rules, light on a desktop and dark on a phone. BARNABAS_SCREENSHOTS names a directory for pictures of both.</summary>
     public async Task InspectAsync(string name)
     {
+        await CheckDialogAsync();
         foreach (var (width, scheme, suffix) in new[] { (PhoneWidth, ColorScheme.Dark, "-phone"), (Width, ColorScheme.Light, "") })
         {
             await page.SetViewportSizeAsync(width, Height);
@@ -99,6 +101,39 @@ internal sealed class Tab(IPage page)
         }
 
         AssertUndisturbed();
+    }
+
+    /// <summary>On a small laptop, an open dialog shows its title, its warnings and its buttons without scrolling.</summary>
+    public async Task CheckDialogAsync()
+    {
+        if (await page.Locator("dialog h2").AllInnerTextsAsync() is not [var title])
+        {
+            return;
+        }
+
+        var before = page.ViewportSize!;
+        await page.SetViewportSizeAsync(LaptopWidth, LaptopHeight);
+        string[] hidden = await page.EvaluateAsync<string[]>(
+            """
+            () => {
+                const dialog = document.querySelector('dialog');
+                dialog.scrollTop = 0;
+                const isCovered = part => {
+                    const { x, width, top, bottom } = part.getBoundingClientRect();
+                    return [top + 2, bottom - 2].some(y => !part.contains(document.elementFromPoint(x + width / 2, y)));
+                };
+                const parts = [...dialog.querySelectorAll('h2, .notice, [name=confirmation], .closing button')];
+                return [...parts.filter(isCovered).map(part => part.outerHTML), ...dialog.scrollWidth > dialog.clientWidth ? ['its right edge'] : []];
+            }
+            """);
+        if (Environment.GetEnvironmentVariable("BARNABAS_SCREENSHOTS") is { Length: > 0 } directory)
+        {
+            string path = Machine.InCheckout($"{directory}/laptop-{string.Concat(title.Where(char.IsAsciiLetter).Take(40))}.png");
+            await page.ScreenshotAsync(new() { Path = path, Caret = ScreenshotCaret.Initial });
+        }
+
+        Assert.True(hidden is [], $"The dialog '{title}' hides {string.Join(", ", hidden)}");
+        await page.SetViewportSizeAsync(before.Width, before.Height);
     }
 
     /// <summary>No script has failed, the policy has blocked nothing, and no request has left the host.</summary>

@@ -47,7 +47,7 @@ public sealed class AccessScreenTests(ShopInBrowser shop)
         await tab.FollowAsync("Quotas");
         await tab.PressAsync("Set quota");
         await tab.FillAsync("User", "alice");
-        await tab.FillAsync("Limit", "1048576");
+        await tab.FillAsync("Limit", "1 MiB");
         await tab.ConfirmAsync("Save");
         await tab.SeeAsync(Quota);
         await tab.InspectAsync("quotas");

@@ -73,7 +73,7 @@ public sealed class ClusterScreenTests(ShopInBrowser shop)
         await site.UntilAsync("GET topics", topics => topics["topics"]!.AsArray().All(topic => (int)topic!["outOfSync"]! > 0));
         // Without a node, every request needs a connection, and must not wait there behind those for the controller.
         await using var console = await StandaloneConsole.StartAsync(
-            HttpAddress.Parse("127.0.0.1:0"), new() { BootstrapServers = site.Cluster.BootstrapServers }, null, false, NullLoggerFactory.Instance);
+            HttpAddress.Parse("127.0.0.1:0"), [new ShownCluster(null, new() { BootstrapServers = site.Cluster.BootstrapServers })], false, NullLoggerFactory.Instance);
 
         // Otherwise the controller in node 2 may live just long enough to fence its broker.
         site.Cluster.Node(2).CutOff();

@@ -21,7 +21,7 @@ public sealed class QueueScreenTests(ShopInBrowser shop)
             ("errors.deadletterqueue.topic.name", "dlq.mail"));
         (await cluster.Admin.AlterShareGroupOffsetsAsync("mailers", new Dictionary<TopicPartition, long> { [new("mail", 0)] = 0 })).EnsureSuccess();
         var tab = await shop.OpenAsync("groups", site);
-        await tab.SeeAsync("mailers Empty 0 0 150");
+        await tab.SeeAsync("mailers Empty 0 unknown 150");
 
         ShareConsumerOptions options = new() { GroupId = "mailers", ClientId = "<b>mailer</b>", ShareAcquireMode = ShareAcquireMode.RecordLimit };
         await using (var consumer = cluster.CreateShareConsumer<string?, string>(options))
@@ -47,6 +47,14 @@ public sealed class QueueScreenTests(ShopInBrowser shop)
         await tab.SeeAsync("Skips 150");
         await tab.ConfirmAsync("Reset");
         await tab.SeeAsync("Lag 0");
+        await tab.SeeAsync("dlq.mail 1 record");
+        await tab.SeeAsync("0 0 unknown 0");
+        foreach (string dialog in new[] { "Delete group", "Delete offsets" })
+        {
+            await tab.PressAsync(dialog);
+            await tab.ConfirmAsync("Cancel");
+        }
+
         await tab.FollowAsync("dlq.mail");
         await tab.SeeAsync("rejected");
         tab.AssertUndisturbed();

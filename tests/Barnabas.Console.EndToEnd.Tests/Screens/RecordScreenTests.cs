@@ -48,7 +48,8 @@ public sealed class RecordScreenTests(ShopInBrowser shop)
     public async Task A_search_keeps_saying_which_partition_it_has_left_out()
     {
         await shop.Site.FillAsync("patchy", 2, 400, Shop.Order);
-        shop.Site.Cluster.Replies.On(ApiKey.ListOffsets, FakeReply.Change<ListOffsetsResponse>(answer => answer.Topics.Find(topic => topic.Name == "patchy")?.Partitions.RemoveAt(1)));
+        shop.Site.Cluster.Replies.On(ApiKey.ListOffsets, FakeReply.Change<ListOffsetsResponse>(
+            answer => answer.Topics.Find(topic => topic.Name == "patchy")?.Partitions.RemoveAll(partition => partition.PartitionIndex == 1)));
         var tab = await shop.OpenAsync("topic?topic=patchy");
         await tab.SeeAsync("50 records · 150 offsets to go");
         shop.Site.Cluster.Replies.Reset(ApiKey.ListOffsets);

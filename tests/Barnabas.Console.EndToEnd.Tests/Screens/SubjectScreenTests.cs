@@ -125,7 +125,7 @@ public sealed class SubjectScreenTests(ShopInBrowser shop)
             ApiKey.ApiVersions, FakeReply.Change<ApiVersionsResponse>(answer => answer.ApiKeys.RemoveAll(api => (ApiKey)api.ApiKey == ApiKey.DescribeCluster)));
         string cluster = site.Cluster.BootstrapServers;
         await using var console = await StandaloneConsole.StartAsync(
-            HttpAddress.Parse("127.0.0.1:0"), new() { BootstrapServers = cluster }, registry: null, needsToken: false, NullLoggerFactory.Instance);
+            HttpAddress.Parse("127.0.0.1:0"), [new ShownCluster(null, new() { BootstrapServers = cluster })], needsToken: false, NullLoggerFactory.Instance);
         var tab = await shop.OpenAsync("nowhere");
         await tab.LoadAsync(console.Url, "topic?topic=orders&tab=groups");
         await tab.SeeAsync(cluster);

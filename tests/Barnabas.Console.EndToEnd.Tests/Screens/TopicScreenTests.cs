@@ -116,11 +116,13 @@ public sealed class TopicScreenTests(ShopInBrowser shop)
         await tab.FollowAsync("Configuration");
         await tab.SeeAsync("server.properties log.retention.ms");
         await tab.PressAsync("Edit retention.ms");
-        await tab.FillAsync("Value", "172800000");
+        await tab.FillAsync("Value", "2d");
         await tab.ConfirmAsync("Save");
         await tab.SeeAsync("2 days This topic");
         await tab.InspectAsync("configuration");
         await tab.PressAsync("Unset cleanup.policy");
+        await tab.PressAsync("Unset");
+        await tab.FillAsync("Type the topic's name to confirm", "invoices");
         await tab.ConfirmAsync("Unset");
         await tab.MissAsync("compact This topic");
         var settings = (await shop.Site.Cluster.Admin.DescribeConfigsAsync([ConfigResource.Topic("invoices")])).Values.Single().Value;

@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using Barnabas.Network.Serving;
 using Barnabas.Testing;
 using Barnabas.Tests.Processes;
@@ -34,7 +35,35 @@ public sealed class ConsoleCommandTests(ShopInBrowser shop)
         await tab.Page.GotoAsync(shop.Site.Url);
     }
 
+    [Fact]
+    public async Task Several_clusters_are_shown_read_only()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { SecurityProtocol = SecurityProtocol.SaslPlaintext });
+        await kafka.CreateTopicAsync("salaries");
+        using var directory = new TemporaryDirectory();
+        string file = Path.Combine(directory.Path, "office.properties");
+        await File.WriteAllLinesAsync(file, kafka.ClientProperties().Select(static pair => $"{pair.Key}={pair.Value}"));
+        using var console = await ConsoleProcess.StartAsync(
+            "--cluster", $"shop={shop.Site.Cluster.BootstrapServers}", "--cluster", $"office={file}", "--read-only");
+        using var withoutToken = await console.Http.GetAsync("clusters/office/api/topics");
+        Assert.Contains("with its token", await withoutToken.Content.ReadAsStringAsync());
+        await console.Http.GetStringAsync(console.Url);
+        using var change = await console.Http.PostAsJsonAsync("clusters/office/api/topic?topic=more", new { });
+        Assert.Contains("--read-only", await change.Content.ReadAsStringAsync());
+
+        var tab = await shop.OpenAsync("topics");
+        await tab.Page.GotoAsync(console.Url);
+        await tab.SeeAsync("shop.orders");
+        await tab.ChooseAsync("Shown cluster", "office");
+        await tab.FollowAsync("salaries");
+        await tab.SeeAsync("Formats");
+        await tab.SeeAsync("Read-only");
+        await tab.MissAsync("Delete topic");
+        await tab.Page.GotoAsync(shop.Site.Url);
+    }
+
     [Theory]
+    [InlineData("--cluster", "a=localhost:1", "cannot be combined")]
     [InlineData("--listen", "0.0.0.0:9070", "use a tunnel")]
     [InlineData("--listen", "nowhere", "a port or host:port")]
     [InlineData("--schema-registry", "ftp://localhost", "list of URLs")]

@@ -1,7 +1,9 @@
 using System.Text;
+using Barnabas.Memory;
 using Barnabas.Protocol.Records;
 using Barnabas.Schemas.Rest;
 using Barnabas.Testing.Time;
+using Barnabas.Threading;
 using Barnabas.WebConsole.Records.Decoding;
 using Barnabas.WebConsole.Tests.Fixtures;
 
@@ -16,7 +18,7 @@ public sealed class TopicSchemasTests
     {
         var schemas = Over(target => target switch
         {
-            "/schemas/ids/7" or "/schemas/ids/8" => (200, """{"schema":"\"string\""}"""),
+            "/schemas/ids/7?subject=orders-key" or "/schemas/ids/8?subject=orders-value" => (200, """{"schema":"\"string\""}"""),
             "/schemas?deleted=true&subjectPrefix=orders-key" => (200, """[{"id":7}]"""),
             _ => (404, """{"error_code":40403,"message":"Schema not found"}"""),
         });
@@ -29,6 +31,23 @@ public sealed class TopicSchemasTests
         Assert.NotNull(schemas.Find(new(8), isKey: false).Parsed);
     }
 
+    [Fact]
+    public void Keys_and_values_get_the_schema_that_an_id_has_in_their_own_subject()
+    {
+        var schemas = Over(target => target switch
+        {
+            "/schemas/ids/1?subject=orders-value" => (200, """{"schema":"\"long\""}"""),
+            "/schemas/ids/1/versions?deleted=true&subject=orders-value" =>
+                (200, """[{"subject":":.prod:a","version":1},{"subject":":.prod:orders-value","version":3}]"""),
+            _ => (200, """{"schema":"\"string\""}"""),
+        });
+
+        Assert.Equal("\"string\"", schemas.Find(new(1), isKey: true).Parsed!.Text);
+        var value = schemas.Find(new(1), isKey: false);
+        Assert.Equal("\"long\"", value.Parsed!.Text);
+        Assert.Equal(new TopicSchemas.Origin(":.prod:orders-value", 3, 1), schemas.OriginOf(value, isKey: false));
+    }
+
     [Theory]
     [InlineData(404, """{"error_code":40403,"message":"Schema not found"}""", "no such schema")]
     [InlineData(403, """{"error_code":40301,"message":"Denied"}""", "You may not read schema 7")]
@@ -37,7 +56,7 @@ public sealed class TopicSchemasTests
     {
         var schemas = Over(_ => (status, body));
         Assert.Contains(fault, schemas.Find(new(7), isKey: false).Fault);
-        Assert.Contains(fault, schemas.Find(new(7), isKey: true).Fault);
+        Assert.Contains(fault, schemas.Find(new(7), isKey: false).Fault);
         Assert.Single(_calls);
     }
 
@@ -86,7 +105,21 @@ public sealed class TopicSchemasTests
         Assert.Contains("up to offset 5 has taken more than 5 s", failure.Message);
     }
 
-    private TopicSchemas Over(Func<string, (int Status, string Body)> respond, TimeProvider? time = null) => new(
+    [Fact]
+    public void Parsed_schemas_stay_within_the_memory_budget()
+    {
+        using var lease = new MemoryBudget(100_000, Threads.System, TimeProvider.System).Open("User:ann", MemoryUse.Console);
+        var schemas = Over(_ => (200, """{"schema":"\"int\""}"""), memory: lease);
+
+        var refused = Enumerable.Range(1, 100).Select(id => schemas.Find(new(id), isKey: false)).First(schema => schema.Parsed is null);
+
+        Assert.Contains("memory budget", refused.Fault);
+        Assert.InRange(lease.Bytes, 30_000, 50_000);
+        schemas.Release();
+        Assert.Equal(0, lease.Bytes);
+    }
+
+    private TopicSchemas Over(Func<string, (int Status, string Body)> respond, TimeProvider? time = null, MemoryLease? memory = null) => new(
         (request, _) =>
         {
             _calls.Add(request.Target);
@@ -95,7 +128,10 @@ public sealed class TopicSchemasTests
         },
         "orders",
         time ?? TimeProvider.System,
-        default);
+        default)
+    {
+        Memory = memory,
+    };
 
     /// <summary>A second passes between any two readings.</summary>
     private sealed class SlowTime : TimeProvider

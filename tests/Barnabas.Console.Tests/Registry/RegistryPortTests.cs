@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
-using Barnabas.WebConsole.Registry;
+using Barnabas.Memory;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Tests.Fixtures;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -81,14 +81,17 @@ public sealed class RegistryPortTests(RegistryPortTests.Node node) : IClassFixtu
     }
 
     [Fact]
-    public async Task A_large_response_gives_its_place_back()
+    public async Task Large_bodies_need_memory_and_give_it_back()
     {
-        string schema = $$"""{"type":"record","name":"Long","doc":"{{new string('x', RegistryPages.LargeResponseBytes)}}","fields":[]}""";
+        string schema = $$"""{"type":"record","name":"Long","doc":"{{new string('x', 256 << 10)}}","fields":[]}""";
         await Http.AskAsync(node.Site.Url, "POST /subjects/long/versions", 200, JsonContent.Create(new { schema }));
-        for (int call = 0; call <= RegistryPages.MaxLargeResponses; call++)
-        {
-            await Http.AskAsync(node.Site.Url, "GET /subjects/long/versions/1", 200);
-        }
+        await Http.AskAsync(node.Site.Url, "GET /subjects/long/versions/1", 200);
+        MemoryBudget memory = node.Site.Cluster.Broker.Memory;
+        await Wait.UntilAsync(() => Task.FromResult(!memory.Holdings().Exists(static held => held.Use == MemoryUse.Http)));
+
+        using MemoryLease everything = memory.Open("others", MemoryUse.Http);
+        everything.ForceGrow(memory.Limit);
+        await Http.AskAsync(node.Site.Url, "GET /subjects/long/versions/1", 429);
     }
 
     [Fact]

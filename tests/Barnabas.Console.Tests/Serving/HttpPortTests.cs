@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Barnabas.Memory;
 using Barnabas.Testing.Time;
+using Barnabas.Threading;
 using Barnabas.WebConsole.Serving;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -11,13 +13,18 @@ namespace Barnabas.WebConsole.Tests.Serving;
 public sealed class HttpPortTests : IAsyncLifetime
 {
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(1);
+    private static readonly byte[] Large = new byte[16 << 20];
 
     private readonly ManualTime _time = new();
     private readonly List<Socket> _sockets = [];
     private HttpPort _port = null!;
+    private MemoryBudget _memory = null!;
 
-    public async ValueTask InitializeAsync() =>
-        _port = await HttpPort.OpenAsync(HttpAddress.Parse("127.0.0.1:0"), null, ServeAsync, _time, NullLoggerFactory.Instance);
+    public async ValueTask InitializeAsync()
+    {
+        _memory = new MemoryBudget(4L * Large.Length, Threads.System, _time);
+        _port = await HttpPort.OpenAsync(HttpAddress.Parse("127.0.0.1:0"), null, ServeAsync, _time, NullLoggerFactory.Instance, () => _memory);
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -59,11 +66,46 @@ public sealed class HttpPortTests : IAsyncLifetime
         }
 
         Assert.True(await IsTurnedAwayAsync(2));
+        Assert.True(await IsServedAsync(await ConnectAsync(2), "/health/live"));
         Assert.True(await IsServedAsync(await ConnectAsync(1)));
+    }
+
+    [Fact]
+    public async Task A_connection_that_does_not_read_makes_room_like_an_idle_one()
+    {
+        for (int i = 0; i < HttpConnections.MaxPerAddress; i++)
+        {
+            Assert.True(await IsServedAsync(await ConnectAsync(2), i == 0 ? "/large" : "/endless"));
+        }
+
+        Assert.True(await IsTurnedAwayAsync(2));
+        await Wait.UntilAsync(async () => !await IsTurnedAwayAsync(2), () => _time.Advance(HttpConnections.StallTimeout));
+    }
+
+    [Fact]
+    public async Task An_unread_response_holds_memory_until_others_need_it()
+    {
+        Assert.True(await IsServedAsync(await ConnectAsync(2), "/large"));
+        Assert.Equal([new MemoryHolding("127.0.0.2", MemoryUse.Http, Large.Length)], _memory.Holdings());
+
+        using var client = new HttpClient(new HttpClientHandler { UseProxy = false });
+        string url = $"http://127.0.0.1:{_port.Address.Port}/large";
+        using HttpResponseMessage refused = await client.GetAsync(url);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
+        Assert.Contains("memory budget", await refused.Content.ReadAsStringAsync());
+
+        await Wait.UntilAsync(
+            () => Task.FromResult(_memory.TryReserve("others", MemoryUse.Http, Large.Length) is not null),
+            () => _time.Advance(MemoryBudget.ShortageInterval));
     }
 
     private static async Task ServeAsync(HttpContext http)
     {
+        if (http.Request.Path == "/large")
+        {
+            await http.Response.WriteInPiecesAsync(Large);
+        }
+
         if (http.Request.Path == "/endless")
         {
             await http.Response.Body.FlushAsync();
@@ -94,7 +136,7 @@ public sealed class HttpPortTests : IAsyncLifetime
     {
         try
         {
-            return !await ReceivesAsync(await ConnectAsync(from));
+            return !await IsServedAsync(await ConnectAsync(from));
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionReset)
         {

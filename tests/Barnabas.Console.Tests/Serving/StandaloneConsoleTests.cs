@@ -83,5 +83,5 @@ public sealed class StandaloneConsoleTests(Shop shop)
     }
 
     private static Task<StandaloneConsole> StartAsync(HttpAddress address, AdminOptions client, bool needsToken = false) =>
-        StandaloneConsole.StartAsync(address, client, null, needsToken, NullLoggerFactory.Instance);
+        StandaloneConsole.StartAsync(address, [new ShownCluster(null, client)], needsToken, NullLoggerFactory.Instance);
 }

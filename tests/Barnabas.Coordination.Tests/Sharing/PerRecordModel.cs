@@ -171,7 +171,7 @@ internal sealed class PerRecordModel
     }
 
     /// <summary>Records travel together only within a class: 0 for ordinary ones, and the delivery count for those that have failed often.</summary>
-    private int ClassOf(long offset) => offset < End && this[offset].Count >= Math.Max(2, Math.Ceiling(Settings.DeliveryLimit / 2.0)) ? this[offset].Count : 0;
+    private int ClassOf(long offset) => offset < End && this[offset].Count >= Math.Ceiling(Settings.DeliveryLimit / 2.0) ? this[offset].Count : 0;
 
     private RecordState Returned(Entry record, bool isRejected) =>
         !isRejected && record.Count < Settings.DeliveryLimit ? RecordState.Available : Settings.HasDeadLetters ? RecordState.Archiving : RecordState.Archived;

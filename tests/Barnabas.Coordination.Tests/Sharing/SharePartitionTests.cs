@@ -8,7 +8,7 @@ public sealed class SharePartitionTests
     private static readonly LockHolder Member = new("a");
 
     [Theory]
-    [InlineData(2, 16, 16)]
+    [InlineData(2, 16, 1)]
     [InlineData(3, 16, 16, 1)]
     [InlineData(5, 16, 16, 16, 8, 1)]
     [InlineData(8, 16, 16, 16, 16, 8, 4, 2, 1)]
@@ -48,8 +48,8 @@ public sealed class SharePartitionTests
     [Fact]
     public void A_billion_records_are_one_range_and_one_stored_batch()
     {
-        var partition = new SharePartition(0, [], new());
-        partition.Acquire(Member, 0, [new(0, 999_999_999)], 1, roundsUp: true, 0);
+        var partition = new SharePartition(0, [], new SharePartitionSettings { MaxInFlight = int.MaxValue });
+        partition.Acquire(Member, 0, [new(0, 999_999_999)], int.MaxValue, roundsUp: true, 0);
         Assert.Equal(1, partition.Ranges.Length);
         Assert.Null(partition.Acknowledge(Member, [new(0, 999_999_999, AcknowledgeType.Accept)], 0, out _));
         Assert.Equal([new StateBatch(0, 999_999_999, 2, 1)], partition.BeginWrite(1, 1).Batches);

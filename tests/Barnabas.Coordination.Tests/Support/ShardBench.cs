@@ -275,7 +275,7 @@ public class ShardBench<TShard>
         }
 
         using var writer = new CoordinatorBatchWriter(_codec, CompressionCodec.None);
-        return writer.Write(decision).Length > MaxBatchBytes;
+        return writer.Write(decision) is not { } batch || batch.Length > MaxBatchBytes;
     }
 
     private void Fail(Decision decision, ErrorCode error)

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Barnabas.Network.Brokers;
+using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Wire;
 using Barnabas.Testing.Time;
 
@@ -27,6 +28,24 @@ public sealed class SocketDialerTests : IDisposable
         Assert.False(connection.HasFailed);
         // What a certificate will have to show.
         Assert.Equal("kafka", connection.Host);
+    }
+
+    [Fact]
+    public async Task Last_address_stands_in_for_a_silent_dns_but_not_for_a_name_that_is_gone()
+    {
+        var answer = Task.FromResult<IPAddress[]>([IPAddress.Loopback]);
+        var dialer = new SocketDialer(TimeProvider.System, (_, _) => answer);
+        await using var first = await ConnectAsync();
+
+        answer = Task.FromException<IPAddress[]>(new SocketException((int)SocketError.TryAgain));
+        await using var second = await ConnectAsync();
+        Assert.False(second.HasFailed);
+
+        answer = Task.FromException<IPAddress[]>(new SocketException((int)SocketError.HostNotFound));
+        await Assert.ThrowsAsync<IOException>(ConnectAsync);
+
+        Task<KafkaConnection> ConnectAsync() =>
+            dialer.ConnectAsync("kafka", Port, new KafkaConnectionOptions(), TestContext.Current.CancellationToken);
     }
 
     [Fact]

@@ -70,5 +70,23 @@ public sealed class Lz4FrameTests
         }
     }
 
+    [Fact]
+    public void Linked_blocks_and_several_frames_are_read_piece_by_piece()
+    {
+        byte[] frames = [.. Linked, .. LargeBlock, .. Linked];
+        using var decoder = PieceDecoder.Open(CompressionCodec.Lz4, frames);
+        using var window = new PooledBuffer();
+        List<byte> read = [];
+        for (bool hasMore = true; hasMore;)
+        {
+            window.Drop(Math.Max(window.Length - PieceDecoder.HistoryBytes, 0));
+            int start = window.Length;
+            hasMore = decoder.Read(window);
+            read.AddRange(window.WrittenSpan[start..]);
+        }
+
+        Assert.Equal(Compression.For(CompressionCodec.Lz4).Decompress(frames, int.MaxValue), read.ToArray());
+    }
+
     private static byte[] Frame(byte[] block) => [.. Header, (byte)block.Length, 0, 0, 0, .. block, 0, 0, 0, 0];
 }

@@ -39,14 +39,15 @@ public sealed class RegistryBoundsTests(ITestOutputHelper output)
     [Fact]
     public void The_cache_of_parsed_schemas_keeps_the_recently_used_ones_within_its_bound()
     {
-        var parser = new SchemaParser(maxBytes: 20_000);
+        var cache = new SchemaCache(maxBytes: 20_000);
+        var parser = new SchemaParser(cache);
         object Parse(int number) => parser.Parse(Catalog.Empty, new SchemaContent(".", SchemaContent.Avro, Record($"R{number}"), [], null, null));
         var (used, unused) = (Parse(0), Parse(1));
         for (int number = 2; number < 50; number++)
         {
             Parse(number);
             Assert.Same(used, Parse(0));
-            Assert.InRange(parser.CachedBytes, 1, 20_000);
+            Assert.InRange(cache.Bytes, 1, 20_000);
         }
 
         Assert.NotSame(unused, Parse(1));
@@ -97,6 +98,16 @@ public sealed class RegistryBoundsTests(ITestOutputHelper output)
         var request = new RegistryRequest(method, target, Encoding.UTF8.GetBytes(Body(Record("A", "n:int=0"))));
         var decision = new RegistryApi("cluster-1").Decide(_registry.State, request, FullAccess.Instance, new CancellationToken(canceled: true));
         Assert.Equal((500, 0, false), (decision.Response.Status, decision.Records.Count, decision.SafeWhenBehind));
+    }
+
+    [Fact]
+    public void The_cache_counts_the_subschemas_of_a_short_text()
+    {
+        var cache = new SchemaCache();
+        string text = $$"""{"anyOf":[{{string.Join(',', Enumerable.Repeat("{}", 1000))}}]}""";
+        new SchemaParser(cache).Parse(Catalog.Empty, new SchemaContent(".", SchemaContent.Json, text, [], null, null));
+
+        Assert.InRange(cache.Bytes, 400_000, 1_000_000);
     }
 
     private void Fill(int from, int to)

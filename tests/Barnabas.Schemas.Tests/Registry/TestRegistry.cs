@@ -7,9 +7,9 @@ using Barnabas.Schemas.Rest;
 namespace Barnabas.Schemas.Tests.Registry;
 
 /// <summary>A registry over a list that stands for <c>_schemas</c>.</summary>
-internal sealed class TestRegistry
+internal sealed class TestRegistry(RegistryMemory? memory = null)
 {
-    private readonly RegistryApi _api = new("cluster-1");
+    private readonly RegistryApi _api = new("cluster-1", memory);
 
     public List<RegistryRecord> Log { get; } = [];
 
@@ -18,6 +18,8 @@ internal sealed class TestRegistry
     public RegistryState State { get; private set; } = RegistryState.Empty;
 
     public IRegistryAccess Access { get; set; } = FullAccess.Instance;
+
+    public CallMemory? CallMemory { get; set; }
 
     /// <summary>An Avro record. A field is <c>name:type</c>, or <c>name:type=default</c>.</summary>
     public static string Record(string name, params string[] fields) =>
@@ -38,7 +40,7 @@ internal sealed class TestRegistry
 
     public RegistryDecision Decide(RegistryRequest request)
     {
-        var decision = _api.Decide(State, request, Access);
+        var decision = CallMemory is null ? _api.Decide(State, request, Access) : _api.Decide(State, request, Access, CallMemory, default);
         Assert.True(decision.Records.Count == 0 || (RegistryApi.IsWrite(request) && decision.Response.Status == 200 && !decision.SafeWhenBehind));
         return decision;
     }
@@ -80,6 +82,7 @@ internal sealed class TestRegistry
         {
             Log.Add(record);
             State = State.Apply(record.Key, record.Value, out string? problem);
+            memory?.Hold(State);
             Problems.AddRange(problem is null ? [] : [problem]);
         }
     }

@@ -35,4 +35,7 @@ internal enum QueueAnomaly
 
     /// <summary>A valid request got an error that no client can recover from.</summary>
     UnexpectedError,
+
+    /// <summary>A record was neither accepted nor dead-lettered, and no broker has reported that.</summary>
+    SilentDrop,
 }

@@ -124,6 +124,25 @@ internal sealed class QueueLedger(World world, QueuePlan plan)
         }
     }
 
+    public void OnDropReported(SourcePartition partition, long first, long count)
+    {
+        for (long offset = first; offset < first + count; offset++)
+        {
+            HistoryOf(partition, offset).IsReported = true;
+        }
+    }
+
+    /// <summary>
+    /// Returns a record that was not accepted, has no dead letter, and that no broker has reported; or null. Records
+    /// that retention has deleted after a delivery count too. Call it when all records are finished.
+    /// </summary>
+    public string? FindSilentDrop() => _records
+        .Where(static pair => pair.Value is { Deliveries: > 0, HasDeadLetter: false, IsReported: false })
+        .Where(static pair => pair.Value.Accepts == 0 || pair.Value.Confirmed?.Type == AcknowledgeType.Reject)
+        .Where(static pair => pair.Key.Partition.Records().Any(known => known.Key == pair.Key.Offset))
+        .Select(static pair => $"{pair.Key.Partition}@{pair.Key.Offset} is gone without a trace")
+        .FirstOrDefault();
+
     public void OnDeadLetter(SourcePartition partition, long offset, int? value)
     {
         RecordHistory record = HistoryOf(partition, offset);

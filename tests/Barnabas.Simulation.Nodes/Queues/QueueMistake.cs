@@ -31,4 +31,7 @@ internal enum QueueMistake
 
     /// <summary>The share coordinator confirms writes from other brokers, but stores neither start offsets nor the number of finished records.</summary>
     ForgetsProgress,
+
+    /// <summary>A group without dead letters archives rejected records without reporting them.</summary>
+    DropsSilently,
 }

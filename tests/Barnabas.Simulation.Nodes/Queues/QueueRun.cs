@@ -38,7 +38,7 @@ internal sealed class QueueRun
         QueuePlan.DrawProperties(_settings.Properties, random);
         QueuePlan[] plans = mistake == QueueMistake.None
             ? [.. new[] { "mailers", "billers" }.Take(random.Next(1, 3)).Select(group => QueuePlan.Draw(group, random))]
-            : [QueuePlan.Draw("mailers", random) with { Members = 4, DeliveryLimit = 5, ReadsCommitted = true, HasDeadLetters = true }];
+            : [QueuePlan.Draw("mailers", random) with { Members = 4, DeliveryLimit = 5, ReadsCommitted = true, HasDeadLetters = mistake != QueueMistake.DropsSilently }];
         TopicPlan jobs = QueueSources.DrawJobs(_settings, random);
         TopicPlan[] topics = [jobs, StateTopic, DeadLetterReader.Topic, .. TopicPlan.OfCoordinators(_settings)];
         _world.Trace.Line(0, "world", $"seed {seed}, {_settings}, {jobs}, {string.Join<QueuePlan>(", ", plans)}");
@@ -46,6 +46,7 @@ internal sealed class QueueRun
         _machines = new Machines(_world, ledger, _settings, random);
         _sources = new QueueSources(_world, _machines, ledger, _settings, jobs);
         _ledgers = [.. plans.Select(plan => new QueueLedger(_world, plan))];
+        _world.Listeners[DropReports.Category] = new DropReports(_ledgers, _sources.Partitions);
         _groups = [.. _ledgers.Select(queue => new ShareGroup(queue, _sources, _machines))];
         _operator = new Operator(_machines.NewClient(), _settings, topics);
     }
@@ -131,6 +132,11 @@ internal sealed class QueueRun
         if (!_world.Poll(limit, () => FindMissing() is null))
         {
             group.Ledger.Report(QueueAnomaly.MissingDeadLetter, FindMissing()!);
+        }
+
+        if (!_world.Poll(limit, () => group.Ledger.FindSilentDrop() is null))
+        {
+            group.Ledger.Report(QueueAnomaly.SilentDrop, group.Ledger.FindSilentDrop()!);
         }
     }
 }

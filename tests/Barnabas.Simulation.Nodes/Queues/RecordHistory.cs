@@ -23,4 +23,7 @@ internal sealed class RecordHistory
     public List<RecordLock> Locks { get; } = [];
 
     public bool HasDeadLetter { get; set; }
+
+    /// <summary>Whether a broker has logged that it dropped the record.</summary>
+    public bool IsReported { get; set; }
 }

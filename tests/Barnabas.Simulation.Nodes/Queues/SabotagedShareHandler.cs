@@ -19,6 +19,7 @@ internal sealed class SabotagedShareHandler(IApiHandler real, QueueMistake mista
     {
         (QueueMistake.ReleasesOnRenew, _) => ReplaceAsync(context, body, AcknowledgeType.Renew, AcknowledgeType.Release),
         (QueueMistake.DropsDeadLetters, _) => ReplaceAsync(context, body, AcknowledgeType.Reject, AcknowledgeType.Accept),
+        (QueueMistake.DropsSilently, _) => ReplaceAsync(context, body, AcknowledgeType.Reject, AcknowledgeType.Gap),
         (QueueMistake.RejectsOnRelease, _) => ReplaceAsync(context, body, AcknowledgeType.Release, AcknowledgeType.Reject),
         (QueueMistake.IgnoresAcquireMode, ApiKey.ShareFetch) =>
             real.HandleChangedAsync<ShareFetchRequest>(context, body, static request => request.ShareAcquireMode = 0),

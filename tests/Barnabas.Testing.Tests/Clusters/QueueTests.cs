@@ -105,6 +105,23 @@ public sealed class QueueTests
         Assert.Equal("job 0", Assert.Single(await letters.PollAsync(Bound)).Value);
     }
 
+    [Fact]
+    public async Task The_lag_of_a_group_without_members_leaves_deleted_records_out()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await FillAsync(kafka, partitions: 1);
+        Dictionary<Client.TopicPartition, long> offsets = new() { [new("jobs", 0)] = 0 };
+        (await kafka.Admin.AlterShareGroupOffsetsAsync("workers", offsets)).EnsureSuccess();
+        Assert.Equal(1, await LagAsync());
+
+        offsets[new("jobs", 0)] = 1;
+        (await kafka.Admin.DeleteRecordsAsync(offsets)).EnsureSuccess();
+
+        Assert.Equal(0, await LagAsync());
+
+        async Task<long?> LagAsync() => (await kafka.Admin.ListShareGroupOffsetsAsync("workers")).EnsureSuccess().Single().Value!.Lag;
+    }
+
     private static async Task FillAsync(KafkaCluster kafka, int partitions)
     {
         await kafka.CreateTopicAsync("jobs", partitions);

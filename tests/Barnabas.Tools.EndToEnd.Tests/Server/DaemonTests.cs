@@ -35,6 +35,23 @@ public sealed class DaemonTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Hangup_stops_a_broker_in_the_foreground_cleanly()
+    {
+        const string Stop = "bin/barnabas server stop config/server.properties --signal HUP";
+        string log = Path.Combine(_checkout.Root, "foreground.out");
+        await File.WriteAllTextAsync(log, "");
+        await using var broker = _checkout.Start(
+            $"env --default-signal=HUP bin/barnabas server start config/server.properties {FreePorts("")} >> foreground.out");
+        await Until.ReachedAsync("it is ready", async () => (await File.ReadAllTextAsync(log)).Contains("Barnabas listens", StringComparison.Ordinal));
+
+        Assert.Contains("No kafka server", (await RunAsync($"{Stop} --no-config")).Failed().Error);
+        (await RunAsync(Stop)).Succeeded();
+
+        (await broker.EndAsync()).Succeeded();
+        Assert.True(File.Exists(Path.Combine(_checkout.Root, "data", ".kafka_cleanshutdown")));
+    }
+
+    [Fact]
     public async Task Taken_port_stops_the_start_only_if_the_operator_chose_it()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);

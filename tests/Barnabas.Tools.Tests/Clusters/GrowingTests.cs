@@ -1,6 +1,5 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using System.Text.Json;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Client;
@@ -52,11 +51,8 @@ public sealed class GrowingTests : IAsyncDisposable
 
         await Poll.UntilAsync("three voters", Bound, async () =>
             (await RunAsync("metadata-quorum", 1, "describe --replication")).Lines.Count(static line => line.Contains("Follower")) == 2);
-        string plan = Path.Combine(_directory.Path, "plan.json");
-        var partitions = (await PartitionsAsync(1)).Select(static id => new { topic = id.Topic, partition = id.Partition, replicas = Enumerable.Range(id.Partition, 3).Select(static n => (n % 3) + 1) });
-        await File.WriteAllTextAsync(plan, JsonSerializer.Serialize(new { version = 1, partitions }));
-        await RunAsync("reassign-partitions", 1, $"--execute --reassignment-json-file {plan}");
-        await Poll.UntilAsync("every partition on three nodes", Bound, async () => (await RunAsync("reassign-partitions", 1, "--list")).Out.StartsWith("No ", StringComparison.Ordinal));
+        var grown = await RunAsync("topics", 1, "--alter --topic .* --replication-factor 3");
+        Assert.Contains("Set min.insync.replicas=2 for __consumer_offsets.", grown.Lines);
 
         await RunAsync("configs", 1, "--alter --entity-type brokers --entity-default --add-config min.insync.replicas=2");
         await Poll.UntilAsync("the broker has the new default", Bound, async () =>

@@ -1,6 +1,8 @@
+using Barnabas.Client;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
+using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
@@ -34,6 +36,25 @@ public sealed class WhyToolTests
         await leader.StopAsync();
         told = await UntilToldAsync(cluster, "topic orders", $"leads because broker {leader.Id} shut down");
         Assert.Contains($"The events of broker {leader.Id} are unknown", told.Error);
+    }
+
+    [Fact]
+    public async Task A_group_and_its_partition_tell_what_a_service_has_skipped()
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        await cluster.CreateTopicAsync("orders", 2);
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = new()
+        {
+            [new TopicPartition("orders", 0)] = new(0, "barnabas later=1 skipped.expired=17@1760000000000"),
+            [new TopicPartition("orders", 1)] = new(0, "barnabas skipped.handler=1@999999999999999999 skipped.handler=x@1 old=99999999999"),
+        };
+        (await cluster.Admin.AlterConsumerGroupOffsetsAsync("billing", offsets)).EnsureSuccess();
+
+        foreach (string subject in new[] { "group billing", "topic orders", "partition orders-0" })
+        {
+            var told = await UntilToldAsync(cluster, subject, "client      orders-0: group billing has skipped 17 records so far: deleted");
+            Assert.Single(told.Lines, static line => line.Contains("skipped"));
+        }
     }
 
     [Fact]
@@ -161,6 +182,15 @@ public sealed class WhyToolTests
         Assert.Contains("keeps no events", (await WhyAsync(cluster, "topic orders")).Failed().Error);
         Assert.Contains("for example orders-0", (await WhyAsync(cluster, "partition orders")).Failed().Error);
         Assert.Contains("Name a topic", (await WhyAsync(cluster, "")).Failed().Error);
+    }
+
+    [Fact]
+    public async Task Memory_names_who_holds_it()
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        using var held = cluster.Broker.Memory.TryReserve("User:alice", MemoryUse.FetchSessions, 3 << 20);
+        Assert.Contains("User:alice holds 3 MiB for fetch_sessions", (await WhyAsync(cluster, "memory")).Succeeded().Out);
+        Assert.DoesNotContain("alice", (await WhyAsync(cluster, "memory User:bob")).Succeeded().Out);
     }
 
     private static Task<ToolResult> WhyAsync(KafkaCluster cluster, string arguments) => OurTool.RunAsync("why", $"{arguments} --bootstrap-server {cluster.BootstrapServers}");

@@ -115,6 +115,23 @@ public sealed partial class MetricsTests
     }
 
     [Fact]
+    public async Task Long_names_are_shortened_and_stay_apart()
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        using var scraper = new Scraper(cluster.Broker);
+        await cluster.CreateTopicAsync("orders");
+        string longest = new('x', 256);
+        string[] groups = [longest, longest + "a", longest + "b", new('\t', 200), new('\t', 32_000)];
+        await Task.WhenAll(groups.Select(group => CommitAsync(cluster, group, partitions: 1, offset: 0)));
+
+        var seen = (await scraper.ScrapeAsync()).Keys;
+
+        Assert.Equal(groups.Length, seen.Count(static series => series.StartsWith("kafka_consumergroup_lag{", StringComparison.Ordinal)));
+        Assert.Contains(seen, series => series.Contains($"\"{longest}\""));
+        Assert.InRange(seen.Max(static series => series.Length), 256, 450);
+    }
+
+    [Fact]
     public async Task Lag_spans_brokers_and_a_stopped_broker_shows()
     {
         await using var cluster = await KafkaCluster.StartAsync(3);

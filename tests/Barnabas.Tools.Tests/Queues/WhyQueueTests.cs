@@ -63,7 +63,7 @@ public sealed class WhyQueueTests
             ],
         });
         await StartQueueAsync(cluster, "mail", 1, ("errors.deadletterqueue.topic.name", "dlq.mail"));
-        await UntilToldAsync(cluster, $"group {Group} {As("admin")}", "dead letters are discarded.*share.version");
+        await UntilToldAsync(cluster, $"group {Group} {As("admin")}", "dead letters need share.version");
         (await OurTool.RunAsync("features", $"--bootstrap-server {cluster.BootstrapServers} {As("admin")} upgrade --feature share.version=2")).Succeeded();
         await using var consumer = Join(cluster, "mail", "worker");
         (await consumer.ReadAllAsync().FirstAsync()).Reject();
@@ -79,6 +79,8 @@ public sealed class WhyQueueTests
         await cluster.CreateTopicAsync("dlq.mail", 1, ("errors.deadletterqueue.group.enable", "true"));
         told = await UntilToldAsync(cluster, $"group {Group} {As("admin")}", "the lag is 0, 0 in flight, 1 dead letter written");
         Assert.DoesNotContain("cannot be written, and are retried", told);
+        Assert.Contains("mail-0: dead-lettered the record at offset 0: rejected by a consumer", told);
+        Assert.DoesNotContain("mail-0", await UntilToldAsync(cluster, $"group {Group} {As("group")}", ""));
 
         string As(string user)
         {

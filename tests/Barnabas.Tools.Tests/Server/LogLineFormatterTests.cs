@@ -25,6 +25,10 @@ public sealed class LogLineFormatterTests
         Assert.Equal(["[2026-01-31 08:15:00,250] ERROR Broker 1 started (Barnabas.Broker.KafkaBroker)", "System.IO.IOException: no space", ""], lines);
     }
 
+    [Fact]
+    public void An_exception_cannot_begin_an_entry() =>
+        Assert.EndsWith(": a\n\t[2030] INFO \\u001b[8m\\u000d.\n", Write(LogLevel.Error, new IOException("a\n[2030] INFO \e[8m\r.")));
+
     private static string Write(LogLevel level, Exception? exception)
     {
         var text = new StringWriter();

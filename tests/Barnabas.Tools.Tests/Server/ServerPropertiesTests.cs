@@ -56,6 +56,18 @@ public sealed class ServerPropertiesTests : IDisposable
     [InlineData("PLAINTEXT://0.0.0.0:9092", "localhost:9092")]
     [InlineData("CONTROLLER://:9093,BROKER://10.0.0.5:9094", "10.0.0.5:9094")]
     [InlineData("BROKER://[::]:9094", "localhost:9094")]
-    public void Health_is_asked_of_the_first_listener_for_clients(string listeners, string address) =>
+    [InlineData("CONTROLLER://:9093", "localhost:9093")]
+    public void Health_is_asked_of_the_first_listener_for_clients_if_there_is_one(string listeners, string address) =>
         Assert.Equal(address, ServerHealthCommand.AddressOf(new Dictionary<string, string> { ["listeners"] = listeners, ["controller.listener.names"] = "CONTROLLER" }));
+
+    [Theory]
+    [InlineData("SASL_SSL://:9092", "", true)]
+    [InlineData("outside://:9092", "OUTSIDE:SSL", true)]
+    [InlineData("SSL://:9092", "SSL:PLAINTEXT", false)]
+    public void Health_check_knows_a_listener_with_tls(string listeners, string protocols, bool hasTls)
+    {
+        Dictionary<string, string> properties = new() { ["listeners"] = listeners, ["listener.security.protocol.map"] = protocols };
+
+        Assert.Equal(hasTls, ServerHealthCommand.HasTls(properties));
+    }
 }

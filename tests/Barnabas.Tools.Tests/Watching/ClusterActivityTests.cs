@@ -142,6 +142,19 @@ public sealed class ClusterActivityTests
         Assert.Matches(@"\n\[a\]\w+…\w+z-7 +1 +1,234 +10 B", text);
     }
 
+    [Fact]
+    public void Names_and_remarks_do_not_control_the_terminal()
+    {
+        using var terminal = new StringWriter();
+        using var screen = new TopScreen(terminal, static () => (120, 40));
+        var look = Look(1, ("b-0", 5)) with { Groups = Groups(("shop\e]0;T\a\n", "b-0", 1)) };
+
+        screen.Draw(ClusterActivity.Of([look], withInternal: false), "failed\a");
+
+        Assert.Contains(@"shop\u001b]0;T\u0007\u000a", terminal.ToString());
+        Assert.DoesNotContain('\a', terminal.ToString());
+    }
+
     private static ClusterSample Look(int seconds, params (string Partition, long End)[] ends) => new()
     {
         At = TimeSpan.FromSeconds(seconds),

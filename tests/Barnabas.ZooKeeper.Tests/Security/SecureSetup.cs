@@ -48,10 +48,10 @@ internal sealed class SecureSetup(Lab lab)
         """);
 
     /// <summary>The keys for a key store and a trust store. The certificate is a trusted one, unless another issuer is given.</summary>
-    public string[] Stores(string prefix, string store, TestAuthority? issuer = null)
+    public string[] Stores(string prefix, string store, TestAuthority? issuer = null, string host = "127.0.0.1")
     {
         (string keys, string trusted) = (lab.NewPath(".p12"), lab.NewPath(".pem"));
-        File.WriteAllBytes(keys, (issuer ?? _authority).Issue("peer", "127.0.0.1", "localhost").Export(X509ContentType.Pkcs12, "changeit"));
+        File.WriteAllBytes(keys, (issuer ?? _authority).Issue("peer", host, "localhost").Export(X509ContentType.Pkcs12, "changeit"));
         File.WriteAllText(trusted, _authority.Certificate.ExportCertificatePem());
         return [$"{prefix}key{store}.location={keys}", $"{prefix}key{store}.password=changeit", $"{prefix}trust{store}.location={trusted}"];
     }

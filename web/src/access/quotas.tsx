@@ -3,6 +3,7 @@ import { Dialog, Field, Opens, type Values } from "../page/forms";
 import { Await, Notice, Search, searched } from "../page/layout";
 import { useResource } from "../page/live";
 import { actions, Table, text } from "../page/table";
+import { hintOf, withoutUnit } from "../page/units";
 import { bytes, count, visible } from "../page/words";
 
 interface Quota {
@@ -26,12 +27,21 @@ function sentence({ key, value, user, clientId, ip }: Quota) {
         .filter(([, name]) => name !== null)
         .map(([kind, name]) => (name === "<default>" ? `each ${kind}` : `${kind} ${name}`))
         .join(" with ");
-    return who && visible(`${who[0].toUpperCase()}${who.slice(1)} may ${limits[key]?.words(value) ?? `use ${key}=${value}`}`);
+    return !Number.isFinite(value) ? "" : who && visible(`${who[0].toUpperCase()}${who.slice(1)} may ${limits[key]?.words(value) ?? `use ${key}=${value}`}`);
+}
+
+/** NaN while the text is no limit; the field's hint says why. */
+function limitOf(key = "", typed = "") {
+    try {
+        return Number(withoutUnit(key, typed) || NaN);
+    } catch {
+        return NaN;
+    }
 }
 
 const quotaOf = ({ key, value, user, clientId, ip }: Values): Quota => ({
     key,
-    value: Number(value),
+    value: limitOf(key, value),
     user: user || null,
     clientId: clientId || null,
     ip: ip || null,
@@ -43,8 +53,9 @@ const Edit = () => (
             <>
                 <div class="fields">
                     <Field label="Kind" name="key" options={Object.fromEntries(Object.entries(limits).map(([key, { label }]) => [key, label]))} />
-                    <Field label="Limit" name="value" type="number" min={0} step="any" required />
+                    <Field label="Limit" name="value" required />
                 </div>
+                <small>{hintOf(values.key ?? "", values.value)}</small>
                 {values.key === "connection_creation_rate" ? (
                     <Field label="IP address" name="ip" />
                 ) : (

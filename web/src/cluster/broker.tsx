@@ -1,16 +1,13 @@
-import { change, url } from "../page/api";
-import { Dialog, Field, Opens, type Values } from "../page/forms";
+import { url } from "../page/api";
+import { ChangeSetting } from "../page/change";
+import { Field, Opens, type Values } from "../page/forms";
 import { Heading, Notice } from "../page/layout";
 import { useResource } from "../page/live";
 import { parameter } from "../page/route";
 import { NewValue, Settings, type Setting } from "../page/settings";
 
-const set = (broker: string, name: string, value: string | null) => change("PUT", url("broker/config", { broker }), { [name]: value });
-
-const keepsRecords = (name: string) => /^log\.(retention|cleanup)\./.test(name);
-
 const Edit = ({ broker, setting }: { broker: string; setting: Setting }) => (
-    <Dialog title={`Set ${setting.name}`} action="Save" submit={({ scope, value }) => set(scope, setting.name, value)}>
+    <ChangeSetting kind="broker" target={broker} name={setting.name}>
         {({ scope, value }: Values) => (
             <>
                 <NewValue setting={setting} typed={value} />
@@ -24,25 +21,23 @@ const Edit = ({ broker, setting }: { broker: string; setting: Setting }) => (
                 <Notice tone="warn">
                     {scope === "all" && setting.source === "DynamicBroker" && `Broker ${broker} keeps its own value until you unset that.`}
                 </Notice>
-                <Notice tone="warn">
-                    {keepsRecords(setting.name) && "Topics without a value of their own follow this one. If it keeps less, older records are deleted."}
-                </Notice>
             </>
         )}
-    </Dialog>
+    </ChangeSetting>
 );
 
 function Unset({ broker, setting: { name, setAs, source } }: { broker: string; setting: Setting }) {
     const isOwn = source === "DynamicBroker";
     return (
-        <Dialog title={`Unset ${name}?`} action="Unset" submit={() => set(isOwn ? broker : "all", setAs ?? name, null)}>
-            <p>
-                {isOwn
-                    ? `Broker ${broker} will follow the cluster's value, or else its server.properties or the default.`
-                    : "All brokers without a value of their own will follow their server.properties or the default."}{" "}
-                {keepsRecords(name) && "If that keeps less, older records are deleted."}
-            </p>
-        </Dialog>
+        <ChangeSetting kind="broker" target={isOwn ? broker : "all"} name={setAs ?? name} isUnset>
+            {() => (
+                <p>
+                    {isOwn
+                        ? `Broker ${broker} will follow the cluster's value, or else its server.properties or the default.`
+                        : "All brokers without a value of their own will follow their server.properties or the default."}
+                </p>
+            )}
+        </ChangeSetting>
     );
 }
 

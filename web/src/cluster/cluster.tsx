@@ -5,6 +5,7 @@ import { useResource } from "../page/live";
 import { href } from "../page/route";
 import { actions, amount, minor, Table, text } from "../page/table";
 import { bytes, number, time, total } from "../page/words";
+import { Balancing } from "./balance";
 import { Drain, Moves, type Move } from "./moves";
 import { Old, Problems, Troubles, type Problem, type Trouble } from "./troubles";
 
@@ -80,6 +81,7 @@ export function Cluster() {
                             }}
                         />
                         <Brokers brokers={brokers} isOld={lacksController} />
+                        {brokers.length > 1 && !lacksController && <Balancing />}
                         {moves.length > 0 && <Moves moves={moves} />}
                         {troubles.length > 0 && <Troubles troubles={troubles} isOld={lacksController} />}
                         <Directories brokers={brokers} />

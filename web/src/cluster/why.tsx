@@ -15,6 +15,8 @@ interface Entry {
     count: number;
 }
 
+const sources: Partial<Record<number, string>> = { [-1]: "Controller", [-2]: "Client" };
+
 export function Events({ kind, name, partition }: { kind: string; name: string; partition?: string }) {
     return (
         <Await resource={useResource<{ events: Entry[] }>(url("why", { kind, name, partition: partition || "-1" }))}>
@@ -33,7 +35,7 @@ export function Events({ kind, name, partition }: { kind: string; name: string; 
                                 </time>
                             ),
                         },
-                        text("Where", (entry) => (entry.node < 0 ? "Controller" : `Broker ${entry.node}`), "minor"),
+                        text("Where", (entry) => sources[entry.node] ?? `Broker ${entry.node}`, "minor"),
                         ...(kind !== "group" || events.some((entry) => entry.partition >= 0)
                             ? [text<Entry>("Partition", (entry) => (entry.partition < 0 ? "–" : `${entry.topic ?? name}-${entry.partition}`), "short")]
                             : []),

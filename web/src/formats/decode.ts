@@ -80,6 +80,8 @@ const textIn = (encoding: string) => decoder("Text", (bytes, { isCut }) => toTex
 export const asText = textIn("utf-8"),
     asHex = decoder("Hex", toHex);
 
+export const asInteger = decoder("Integer", toInteger);
+
 /** Small binary numbers are valid UTF-8 too. */
 export const isBinary = (text: string) => /[\0-\x08\x0e-\x1a]/.test(text);
 
@@ -108,5 +110,5 @@ export const hasSchema = ({ name }: Format) => name === "Avro" || name === "Prot
 export function decoderOf({ name, encoding }: Format): Decoder {
     if (hasSchema({ name })) return asHex;
     if (name === "Text") return textIn(new TextDecoder(encoding || "utf-8").encoding);
-    return { JSON: decoder(name, toJsonText), Hex: asHex, Integer: decoder(name, toInteger), Float: decoder(name, toFloat) }[name] ?? detect;
+    return { JSON: decoder(name, toJsonText), Hex: asHex, Integer: asInteger, Float: decoder(name, toFloat) }[name] ?? detect;
 }

@@ -1,5 +1,6 @@
 import { useMemo } from "preact/hooks";
 import type { Figure } from "../page/api";
+import { storageKey } from "../page/session";
 import { duration, number, time } from "../page/words";
 
 const spanMs = 3_600_000,
@@ -13,11 +14,11 @@ interface Sample {
 
 /** Adds a reading to the group's last hour, which outlasts a reload of the tab. */
 function record(group: string, at: number, lag: Figure) {
-    const histories = new Map<string, Sample[]>(JSON.parse(sessionStorage.getItem("lag") ?? "[]"));
+    const histories = new Map<string, Sample[]>(JSON.parse(sessionStorage.getItem(storageKey("lag")) ?? "[]"));
     const samples = histories.get(group)?.filter((sample) => sample.at < at && at - sample.at < spanMs) ?? [];
     if (lag !== null) samples.push({ at, lag });
     histories.delete(group);
-    sessionStorage.setItem("lag", JSON.stringify([...histories.set(group, samples)].slice(-mostGroups)));
+    sessionStorage.setItem(storageKey("lag"), JSON.stringify([...histories.set(group, samples)].slice(-mostGroups)));
     return samples;
 }
 

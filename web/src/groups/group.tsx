@@ -8,6 +8,7 @@ import { session } from "../page/session";
 import { amount, minor, Table, text } from "../page/table";
 import { count, number, spaced, total, visible } from "../page/words";
 import { LagChart } from "./chart";
+import { LagReason } from "./groups";
 import { Members, topicsOf, type Member } from "./members";
 import { Queue, type QueueDescription } from "./queue";
 import { Reset } from "./reset";
@@ -19,10 +20,12 @@ interface Offset {
     end: Figure;
     lag: Figure;
     owner: string | null;
+    reason: string | null;
 }
 
 interface Description {
     time: number;
+    reason: string | null;
     state: string;
     type: string;
     assignor: string;
@@ -40,7 +43,7 @@ export function Group() {
     const data = found,
         resource = { data, error };
     const committed = data?.offsets.filter((offset) => offset.committed !== null);
-    const lags = committed?.map((offset) => offset.lag);
+    const lags = data?.offsets.map((offset) => offset.lag);
     const lag = lags?.length ? total(lags) : null;
     const remove = (
         <Dialog title={`Delete ${group}?`} action="Delete" isDangerous submit={() => change("DELETE", path).then(() => (location.hash = "/groups"))}>
@@ -67,11 +70,17 @@ export function Group() {
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ time, state, type, assignor, coordinator, members, offsets }) => (
+                {({ time, state, type, assignor, coordinator, members, offsets, reason }) => (
                     <>
                         <Facts
                             facts={{
-                                Lag: lags?.length ? figure(lag) : <NoCommits />,
+                                Lag: lags?.length ? (
+                                    <>
+                                        {figure(lag)} <LagReason reason={reason} />
+                                    </>
+                                ) : (
+                                    <NoCommits />
+                                ),
                                 State: spaced(state),
                                 Members: members.length,
                                 Protocol: type.toLowerCase(),
@@ -121,7 +130,16 @@ const Offsets = ({ offsets }: { offsets: Offset[] }) => (
         sort="Topic"
         empty="The group has no offsets."
         columns={[
-            { title: "Topic", order: (row) => row.topic, cell: (row) => link("topic", row.topic) },
+            {
+                title: "Topic",
+                style: offsets.some((row) => row.reason) ? "wrapped" : undefined,
+                order: (row) => row.topic,
+                cell: (row) => (
+                    <>
+                        {link("topic", row.topic)} <LagReason reason={row.reason} />
+                    </>
+                ),
+            },
             { title: "Partition", order: (row) => row.partition, cell: (row) => row.partition },
             minor(text("Read by", (row) => row.owner ?? "–", "short")),
             {

@@ -11,6 +11,7 @@ export interface GroupSummary {
     type: string;
     topics: Figure;
     lag: Figure;
+    reason: string | null;
 }
 
 interface QueueTotals {
@@ -31,7 +32,19 @@ const stateColumn: Column<GroupSummary> = {
     cell: ({ state }) => <Badge tone={state === "Stable" ? "good" : state === "Empty" ? undefined : "warn"}>{spaced(state)}</Badge>,
 };
 
-const lagColumn: Column<GroupSummary> = { ...amount("Lag", (group) => group.lag), cell: (group) => (group.topics === 0 ? <NoCommits /> : figure(group.lag)) };
+export const LagReason = ({ reason }: Pick<GroupSummary, "reason">) => (reason ? <small class="reason">{reason}</small> : null);
+
+const lagColumn: Column<GroupSummary> = {
+    ...amount("Lag", (group) => group.lag),
+    cell: (group) =>
+        group.topics === 0 ? (
+            <NoCommits />
+        ) : (
+            <>
+                {figure(group.lag)} <LagReason reason={group.reason} />
+            </>
+        ),
+};
 
 export const GroupTable = ({ groups, empty }: { groups: GroupSummary[]; empty: string }) => (
     <Table<GroupSummary>
@@ -71,7 +84,7 @@ function QueueTable({ groups }: { groups: GroupSummary[] }) {
                     nameColumn,
                     { ...stateColumn, cell: state },
                     minor(amount("In flight", sum("inFlight"))),
-                    minor(amount("Dead letters", sum("deadLetters"))),
+                    minor(amount("Dead letters", (group) => (group.state === "Empty" && !totals.has(group.name) ? null : sum("deadLetters")(group)))),
                     lagColumn,
                 ]}
             />

@@ -5,7 +5,7 @@ import { Facts, figure, Gaps, Heading, Lines, link, NoCommits, Outdated, Tabs } 
 import { href } from "../page/route";
 import { session } from "../page/session";
 import { amount, minor, Table } from "../page/table";
-import { number, spaced, total, visible } from "../page/words";
+import { count, number, spaced, total, visible } from "../page/words";
 import { LagChart } from "./chart";
 import { Members, topicsOf, type Member } from "./members";
 import { Reset } from "./reset";
@@ -34,6 +34,7 @@ export interface QueueDescription {
     members: Member[];
     /** Empty if the group keeps no dead letters, and null if that is unknown. */
     deadLetterTopic: string | null;
+    deadLetterRecords: Figure;
     deadLetterWarning: string | null;
     partitions: SharePartition[];
 }
@@ -77,7 +78,17 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
                 facts={{
                     Lag: lags.length ? figure(lag) : <NoCommits />,
                     "In flight": figure(total(partitions.map((row) => row.inFlight))),
-                    "Dead-letter topic": deadLetterTopic === null ? figure(null) : deadLetterTopic ? link("topic", deadLetterTopic) : "None",
+                    "Dead-letter topic":
+                        deadLetterTopic === null ? (
+                            figure(null)
+                        ) : deadLetterTopic ? (
+                            <>
+                                {link("topic", deadLetterTopic)}
+                                {data.deadLetterRecords !== null && <small>{count(data.deadLetterRecords, "record")}</small>}
+                            </>
+                        ) : (
+                            "None"
+                        ),
                     State: spaced(state),
                     Members: members.length,
                     Protocol: "share",

@@ -2,6 +2,7 @@ import { render, type ComponentChildren, type VNode } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { messageOf } from "./api";
 import { Notice, type Parent } from "./layout";
+import { session } from "./session";
 import { visible } from "./words";
 
 export type Values = Record<string, string>;
@@ -62,8 +63,18 @@ export function Field({ label, initial, hint, options, ...rest }: FieldProps) {
     );
 }
 
+interface OpensProps extends Parent {
+    dialog: VNode;
+    label?: string;
+    style?: string;
+    /** Keeps the button in a read-only console. */
+    onlyReads?: boolean;
+}
+
 /** A button that opens a dialog. The dialog lives outside the page, so a refresh cannot change which row it acts on. */
-export function Opens({ dialog, label, style, children }: Parent & { dialog: VNode; label?: string; style?: string }) {
+export function Opens({ dialog, label, style, onlyReads, children }: OpensProps) {
+    if (session().isReadOnly && !onlyReads) return null;
+
     function open() {
         const host = document.body.appendChild(document.createElement("dialog"));
         const closed = new AbortController();
@@ -83,6 +94,9 @@ export function Opens({ dialog, label, style, children }: Parent & { dialog: VNo
         </button>
     );
 }
+
+/** What an action returns if its dialog has more to say. */
+export const staysOpen = Symbol();
 
 interface DialogProps {
     title: string;
@@ -113,8 +127,8 @@ export function Dialog({ title, action, isDangerous, isReady, submit, onValues, 
     async function run(values: Values) {
         setBusy(true);
         try {
-            await submit?.(values);
-            close();
+            if ((await submit?.(values)) === staysOpen) setBusy(false);
+            else close();
         } catch (failure) {
             setError(messageOf(failure));
             setBusy(false);
@@ -123,19 +137,12 @@ export function Dialog({ title, action, isDangerous, isReady, submit, onValues, 
 
     // Fields come and go with the values of other fields.
     useLayoutEffect(read);
-    // In a tall dialog, the error would be below the fold.
-    useLayoutEffect(() => void (error && form.current!.lastElementChild!.previousElementSibling!.scrollIntoView({ block: "nearest" })), [error]);
-    // In a long dialog the error would lie below the fold.
-    useLayoutEffect(
-        () => void (error && form.current!.querySelector(":scope > [role=alert]:nth-last-child(2)")?.scrollIntoView({ block: "nearest" })),
-        [error],
-    );
     return (
         <form class="stack" ref={form} onInput={read} onSubmit={submitting(run)}>
             <h2 id="dialog-title">{visible(title)}</h2>
             {typeof children === "function" ? children(values) : children}
-            <Notice tone="bad">{visible(error)}</Notice>
             <div class="row end closing">
+                <Notice tone="bad">{visible(error)}</Notice>
                 <button type="button" onClick={close}>
                     {action ? "Cancel" : "Close"}
                 </button>

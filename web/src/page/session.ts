@@ -7,11 +7,18 @@ export interface Session {
     hasRegistry: boolean;
     /** Only Barnabas keeps the events that the Why pages show. */
     hasHistory: boolean;
+    isReadOnly: boolean;
+    /** The names of all clusters, if this console shows several. */
+    clusters: string[];
+    clusterName: string | null;
 }
 
 let current: Session | undefined;
 
 /** Pages are rendered only after the session has been loaded. */
 export const session = () => current!;
+
+/** Clusters share the browser's storage, and may have topics and groups of the same name. */
+export const storageKey = (key: string) => (session().clusterName ? `${session().clusterName}:${key}` : key);
 
 export const remember = (loaded: Session) => (current = loaded);

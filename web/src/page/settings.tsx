@@ -3,7 +3,8 @@ import type { Loaded } from "./api";
 import { Field, type Values } from "./forms";
 import { Await, Badge, Search, searched, wrapping } from "./layout";
 import { actions, Table } from "./table";
-import { bytes, duration, visible } from "./words";
+import { hintOf, inWords } from "./units";
+import { visible } from "./words";
 
 export interface Setting {
     name: string;
@@ -23,23 +24,25 @@ const sources: Values = {
     Default: "Default",
 };
 
+/** A description of this length may scroll, so keyboards must reach it. */
+const longText = 200;
+
 const rank = (setting: Setting) => Object.keys(sources).indexOf(setting.source);
 
-/** Says that 604800000 is 7 days. */
-function meaning(name: string, text: string | null) {
-    const value = Number(text);
-    if (!(value >= 1000 && Number.isSafeInteger(value))) return "";
-    return name.endsWith(".ms") ? duration(value) : name.endsWith(".bytes") ? bytes(value) : "";
-}
+const firstSentence = (text: string | null) => text?.split(/(?<=\.)(?<!e\.g\.|i\.e\.) (?=[A-Z])/)[0];
 
 /** The part of a dialog that explains a setting, and takes its new value. */
 export const NewValue = ({ setting: { name, value, documentation, isSensitive }, typed }: { setting: Setting; typed: string }) => (
     <>
-        <p>{documentation}</p>
+        {documentation && (
+            <p class="documentation" tabIndex={documentation.length > longText ? 0 : undefined}>
+                {documentation}
+            </p>
+        )}
         {isSensitive ? (
             <Field label="Value" name="value" type="password" autocomplete="new-password" hint="A secret can be replaced, but never shown." required />
         ) : (
-            <Field label="Value" name="value" initial={value ?? ""} hint={meaning(name, typed)} />
+            <Field label="Value" name="value" initial={value ?? ""} hint={hintOf(name, typed)} />
         )}
     </>
 );
@@ -66,7 +69,9 @@ export function Settings({ resource, actionsOf }: { resource: Loaded<Setting[]>;
                                 cell: (row) => (
                                     <>
                                         {wrapping(row.name)}
-                                        <small class="minor">{row.documentation}</small>
+                                        <small class="minor" title={row.documentation ?? undefined}>
+                                            {firstSentence(row.documentation)}
+                                        </small>
                                     </>
                                 ),
                             },
@@ -80,7 +85,7 @@ export function Settings({ resource, actionsOf }: { resource: Loaded<Setting[]>;
                                         ) : (
                                             <span class="muted">{row.isSensitive && row.source !== "Default" ? "Secret" : "Not set"}</span>
                                         )}
-                                        <small>{meaning(row.name, row.value)}</small>
+                                        <small>{inWords(row.name, row.value)}</small>
                                     </>
                                 ),
                             },

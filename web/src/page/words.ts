@@ -9,7 +9,10 @@ export function bytes(value: number) {
 }
 
 export function duration(ms: number) {
-    const [unit, size] = Object.entries({ day: 86_400_000, hour: 3_600_000, minute: 60_000 }).find(([, size]) => ms >= size) ?? ["second", 1000];
+    const [unit, size] = Object.entries({ day: 86_400_000, hour: 3_600_000, minute: 60_000, second: 1000 }).find(([, size]) => ms >= size) ?? [
+        "millisecond",
+        1,
+    ];
     return count(ms / size, unit);
 }
 

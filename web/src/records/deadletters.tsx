@@ -1,8 +1,8 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import { detect } from "../formats/decode";
+import { asInteger, detect } from "../formats/decode";
 import { call, change, messageOf, url, type Loaded } from "../page/api";
-import { Dialog, Field, type Values } from "../page/forms";
-import { Await, Notice } from "../page/layout";
+import { Dialog, Field, staysOpen, type Values } from "../page/forms";
+import { Await, link, Notice } from "../page/layout";
 import { amount, Table, text } from "../page/table";
 import { count, visible } from "../page/words";
 import type { KafkaRecord } from "./search";
@@ -19,17 +19,45 @@ interface Preview {
 
 export const holdsDeadLetters = (topic: string) => topic.endsWith(".dead-letter");
 
+/** Where a copy of a record goes unless the user chooses. A dead letter has no use in its own topic. */
+export function resendTarget(topic: string, record: KafkaRecord) {
+    if (holdsDeadLetters(topic)) return topic.replace(/dead-letter$/, "redrive");
+    return failureOf(record) || topic.startsWith("dlq.") ? "" : topic;
+}
+
+/** Spring writes these as big-endian numbers. */
+const numericHeaders = /^kafka_(dlt-)?original-(offset|partition|timestamp)$|^retry_topic-attempts$/;
+
+export function headerText({ key, value }: KafkaRecord["headers"][number], isCut = false) {
+    const detected = detect(value, { isCut });
+    return (detected.format === "Hex" && numericHeaders.test(key) ? asInteger(value) : detected).text;
+}
+
 const headerReader =
     ({ headers, whole }: KafkaRecord, prefix: string) =>
     (name: string) => {
         const found = headers.filter(({ key }) => key === prefix + name).pop();
-        return found ? visible(detect(found.value, { isCut: !!whole }).text ?? "") : "?";
+        return found ? visible(headerText(found, !!whole) ?? "") : "?";
     };
 
-/** Why a share group or a hosted consumer gave up on a record, by the headers that were added; undefined for other records. */
+/** Why a share group, a hosted consumer or Spring gave up on a record, by the headers that were added; undefined for other records. */
 export function failureOf(record: KafkaRecord) {
     const has = (name: string) => record.headers.some(({ key }) => key === name);
-    return has("__dlq.errors.offset") ? queueFailure(record) : has("barnabas-exception-type") ? handlerFailure(record) : undefined;
+    if (has("__dlq.errors.offset")) return queueFailure(record);
+    if (has("barnabas-exception-type")) return handlerFailure(record);
+    const prefix = ["kafka_dlt-", "kafka_"].find((prefix) => has(`${prefix}exception-fqcn`));
+    return prefix ? springFailure(record, prefix, has(`${prefix}exception-cause-fqcn`)) : undefined;
+}
+
+function springFailure(record: KafkaRecord, prefix: string, hasCause: boolean) {
+    const header = headerReader(record, prefix);
+    // The outer exception only says that the listener failed.
+    const type = header(hasCause ? "exception-cause-fqcn" : "exception-fqcn");
+    const origin = `offset ${header("original-offset")} of ${header("original-topic")}-${header("original-partition")}`;
+    return {
+        brief: `${type.split(".").pop()}: ${header("exception-message")}`,
+        full: `A listener could not handle ${origin}. ${type}: ${header("exception-message")}`,
+    };
 }
 
 function queueFailure(record: KafkaRecord) {
@@ -63,13 +91,23 @@ export function Redrive({ topic }: { topic: string }) {
         return () => closed.abort();
     }, [topic]);
 
+    const [done, setDone] = useState<{ records: number; target: string }>();
+    async function run({ target }: Values) {
+        const { records } = await change<{ records: number }>("POST", url("redrive", { topic }), { target, ends: preview.data!.ends });
+        setDone({ records, target });
+        return staysOpen;
+    }
+
+    if (done)
+        return (
+            <Dialog title="Put the dead letters back">
+                <Notice tone="good">
+                    Copied {count(done.records, "record")} to {link("topic", done.target)}. {preview.data!.isCut && "More are waiting."}
+                </Notice>
+            </Dialog>
+        );
     return (
-        <Dialog
-            title="Put the dead letters back"
-            action="Put back"
-            isReady={() => !!preview.data?.records}
-            submit={({ target }: Values) => change("POST", url("redrive", { topic }), { target, ends: preview.data!.ends })}
-        >
+        <Dialog title="Put the dead letters back" action="Put back" isReady={() => !!preview.data?.records} submit={run}>
             <Await resource={preview}>
                 {({ target, records, strays, old, isCut, kinds }) =>
                     records === 0 ? (
@@ -80,6 +118,14 @@ export function Redrive({ topic }: { topic: string }) {
                                 {count(records, "record")} will be copied, and will also stay in this topic.{" "}
                                 {isCut && "More are waiting: repeat this afterwards, or use barnabas redrive."}
                             </p>
+                            <Notice tone="warn">
+                                {strays > 0 && `The headers of ${count(strays, "record")} do not name ${target}. All records go to the topic below.`}
+                            </Notice>
+                            <Notice tone="warn">
+                                {old > 0 &&
+                                    `An earlier redrive may have put back ${count(old, "record")} older than 7 days: its offsets expire after that time.`}
+                            </Notice>
+                            <Field label="Into the topic" name="target" initial={target ?? ""} required />
                             <Table<Preview["kinds"][number]>
                                 label="Dead letters"
                                 rows={kinds}
@@ -89,14 +135,6 @@ export function Redrive({ topic }: { topic: string }) {
                                     amount("Records", (kind) => kind.records),
                                 ]}
                             />
-                            <Notice tone="warn">
-                                {strays > 0 && `The headers of ${count(strays, "record")} do not name ${target}. All records go to the topic below.`}
-                            </Notice>
-                            <Notice tone="warn">
-                                {old > 0 &&
-                                    `An earlier redrive may have put back ${count(old, "record")} older than 7 days: its offsets expire after that time.`}
-                            </Notice>
-                            <Field label="Into the topic" name="target" initial={target ?? ""} required />
                         </>
                     )
                 }

@@ -1,12 +1,13 @@
 import { decoderOf, formatNames, hasSchema, type Format } from "../formats/decode";
 import { call, url } from "../page/api";
 import { Dialog, Field, type Values } from "../page/forms";
+import { storageKey } from "../page/session";
 import type { PastedSchema } from "./search";
 
 type Choice = Record<"key" | "value", Format>;
 
 export const savedFormats = (topic: string): Choice =>
-    JSON.parse(localStorage.getItem(`formats/${topic}`) ?? "null") ?? { key: { name: "Detect" }, value: { name: "Detect" } };
+    JSON.parse(localStorage.getItem(storageKey(`formats/${topic}`)) ?? "null") ?? { key: { name: "Detect" }, value: { name: "Detect" } };
 
 const pasted = (format: Format): PastedSchema | undefined =>
     hasSchema(format) ? { type: format.name, text: format.schema?.trim() ?? "", message: format.message || undefined } : undefined;
@@ -29,7 +30,7 @@ export function Formats({ topic, onSave }: { topic: string; onSave: (choice: Cho
         Object.values(choice).forEach(decoderOf);
         // A search of no offsets only checks the schemas.
         if (Object.values(choice).some(hasSchema)) await call("POST", url("records/search", { topic }), { ...pastedSchemas(choice), rest: [] });
-        localStorage.setItem(`formats/${topic}`, JSON.stringify(choice));
+        localStorage.setItem(storageKey(`formats/${topic}`), JSON.stringify(choice));
         onSave(choice);
     }
 

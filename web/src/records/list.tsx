@@ -31,7 +31,7 @@ function preview(record: KafkaRecord, part: Part, decoders: Decoders) {
             </>
         );
     }
-    const label = part === "value" && (schema?.json || message) && [message?.split(".").pop() ?? format, schema?.version && `v${schema.version}`];
+    const label = (schema?.json || message || format === "Long") && [message?.split(".").pop() ?? format, schema?.version && `v${schema.version}`];
     return (
         <>
             {label && <Badge>{label.filter(Boolean).join(" ")}</Badge>} <code>{coloured(text.slice(0, previewLength), format)}</code>
@@ -93,6 +93,7 @@ export function RecordTable({ topic, records, decoders, empty }: { topic: string
                     style: "number",
                     cell: ({ record }) => (
                         <Opens
+                            onlyReads
                             style="whole-row"
                             label={`Open offset ${record.offset} of partition ${record.partition}`}
                             dialog={<RecordDetail topic={topic} preview={record} decoders={decoders} />}

@@ -6,6 +6,7 @@ import { Notice } from "../page/layout";
 import { session } from "../page/session";
 import { visible } from "../page/words";
 import { coloured } from "./colours";
+import { resendTarget } from "./deadletters";
 import { draftOf, isEdited, recordOf } from "./draft";
 import { languageOf } from "./reading";
 import type { KafkaRecord, Part, SchemaType } from "./search";
@@ -23,23 +24,24 @@ interface Version {
     id: number;
     type: SchemaType;
     schema: string;
+    example: string | null;
 }
 
 const typingMs = 250;
 
-function useVersion(subject?: string, version?: string, delayMs = typingMs) {
+function useVersion(subject?: string, version?: string, message?: string, delayMs = typingMs) {
     const [found, setFound] = useState<Loaded<Version>>({});
     useLayoutEffect(() => {
         if (!subject) return setFound({});
         const outdated = new AbortController();
-        const path = url("records/schema", version ? { subject, version } : { subject });
+        const path = url("records/schema", { subject, ...(version && { version }), ...(message && { message }) });
         const ask = () => loaded(call<Version>("GET", path, undefined, outdated.signal)).then((news) => outdated.signal.aborted || setFound(news));
         const timer = setTimeout(ask, delayMs);
         return () => {
             clearTimeout(timer);
             outdated.abort();
         };
-    }, [subject, version]);
+    }, [subject, version, message]);
     return found;
 }
 
@@ -49,7 +51,10 @@ export function Produce({ topic, original }: { topic: string; original?: KafkaRe
     const bySchema: Values = session().hasRegistry ? { schema: "By schema" } : {};
     const keyFormats = { text: "Text", hex: "Hex", ...bySchema },
         valueFormats = { text: "Text", json: "JSON", hex: "Hex", ...bySchema, null: "Tombstone" };
-    const hasSubject = !!useVersion(original || !session().hasRegistry ? undefined : `${topic}-value`, undefined, 0).data;
+    const useFormat = (part: Part) =>
+        useVersion(original || !session().hasRegistry ? undefined : `${topic}-${part}`, "", "", 0).data ? "schema" : draft[`${part}Format`];
+    const keyFormat = useFormat("key"),
+        valueFormat = useFormat("value");
     const destination = useRef<HTMLDivElement>(null);
     // The button that has led here is gone.
     useLayoutEffect(() => destination.current?.querySelector("input")?.focus(), []);
@@ -76,15 +81,15 @@ export function Produce({ topic, original }: { topic: string; original?: KafkaRe
                                 {summaryOf(draft, values)}
                             </p>
                             <div class="fields" ref={destination}>
-                                <Field label="To the topic" name="topic" initial={topic} required />
+                                <Field label="To the topic" name="topic" initial={resendTarget(topic, original)} required />
                                 {partition(values)}
                             </div>
                         </>
                     )}
                     <div class="fields">
                         <Field label="Key" name="key" placeholder={original?.key === "" ? "Empty" : "None"} initial={draft.key} />
-                        <Field label="Key format" name="keyFormat" options={keyFormats} initial={draft.keyFormat} />
-                        <Field label="Value format" name="valueFormat" options={valueFormats} initial={hasSubject ? "schema" : draft.valueFormat} />
+                        <Field label="Key format" name="keyFormat" options={keyFormats} initial={keyFormat} />
+                        <Field label="Value format" name="valueFormat" options={valueFormats} initial={valueFormat} />
                         {!original && partition(values)}
                     </div>
                     {values.keyFormat === "schema" && <SchemaFields title="Key" part="key" topic={topic} draft={draft} values={values} />}
@@ -112,10 +117,19 @@ function summaryOf(draft: Values, values: Values) {
 
 function SchemaFields({ title, part, topic, draft, values }: { title: string; part: Part; topic: string; draft: Values; values: Values }) {
     const [subject, version, message] = ["Subject", "Version", "Message"].map((name) => part + name);
-    const { data, error } = useVersion(values[subject], values[version]);
+    const { data, error } = useVersion(values[subject], values[version], values[message]);
+    const fields = useRef<HTMLDivElement>(null),
+        offered = useRef("");
+    useLayoutEffect(() => {
+        const field = fields.current!.closest("form")!.elements.namedItem(part) as HTMLInputElement;
+        // An example replaces only an earlier one, never the user's text or a part of the original.
+        if (!data?.example || part in draft || (field.value && field.value !== offered.current)) return;
+        offered.current = part === "key" ? data.example : indent(data.example);
+        field.value = offered.current;
+    }, [data?.example]);
     return (
         <>
-            <div class="fields">
+            <div class="fields" ref={fields}>
                 <Field label={`${title} subject`} name={subject} initial={draft[subject] ?? `${topic}-${part}`} required />
                 <Field label={`${title} version`} name={version} type="number" min={1} placeholder="Latest" initial={draft[version]} />
                 {(data ? data.type === "Protobuf" : !!draft[message]) && (

@@ -1,15 +1,16 @@
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { fromBase64 } from "../formats/bytes";
-import { detect, type Decoders } from "../formats/decode";
+import { type Decoders } from "../formats/decode";
 import { indent } from "../formats/json";
 import { loaded, type Loaded } from "../page/api";
 import { Dialog } from "../page/forms";
 import { Await, Badge, Notice } from "../page/layout";
 import { href } from "../page/route";
+import { session } from "../page/session";
 import { Table, text } from "../page/table";
 import { bytes, time, visible } from "../page/words";
 import { coloured, isJson } from "./colours";
-import { failureOf } from "./deadletters";
+import { failureOf, headerText } from "./deadletters";
 import { download } from "./download";
 import { HexDump } from "./hex";
 import { Produce } from "./produce";
@@ -30,9 +31,11 @@ export function RecordDetail({ topic, preview, decoders }: { topic: string; prev
         <Dialog title={`Partition ${preview.partition}, offset ${preview.offset}`}>
             <div class="row">
                 <p class="muted">{time(preview.timestamp)}</p>
-                <button type="button" disabled={!whole.data} onClick={() => setResending(true)}>
-                    Send again
-                </button>
+                {!session().isReadOnly && (
+                    <button type="button" disabled={!whole.data} onClick={() => setResending(true)}>
+                        Send again
+                    </button>
+                )}
             </div>
             <Await resource={whole}>
                 {(record) => (
@@ -47,10 +50,7 @@ export function RecordDetail({ topic, preview, decoders }: { topic: string; prev
                             <Table<KafkaRecord["headers"][number]>
                                 label="Headers"
                                 rows={record.headers}
-                                columns={[
-                                    text("Header", (row) => row.key, "prose"),
-                                    text("Value", (row) => detect(row.value).text ?? "null", "prose multiline"),
-                                ]}
+                                columns={[text("Header", (row) => row.key, "prose"), text("Value", (row) => headerText(row) ?? "null", "prose multiline")]}
                             />
                         )}
                     </>

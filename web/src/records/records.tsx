@@ -28,6 +28,7 @@ const examples = {
 export function Records({ topic }: { topic: string }) {
     const from = parameter("from") || "newest",
         at = optionalNumber(parameter("at")),
+        until = optionalNumber(parameter("until")),
         filter = parameter("filter");
     const [formats, setFormats] = useState(() => savedFormats(topic));
     const decoders = useMemo(() => ({ key: decoderOf(formats.key), value: decoderOf(formats.value) }), [formats]);
@@ -35,6 +36,7 @@ export function Records({ topic }: { topic: string }) {
     const search = useSearch(topic, {
         from,
         at,
+        until,
         filter,
         partition: optionalNumber(parameter("partition")),
         preview: !hasPastedSchema,
@@ -62,8 +64,10 @@ export function Records({ topic }: { topic: string }) {
         );
     }
 
-    function apply({ from, filter, partition, offset, when }: Values) {
-        setParameters({ from, filter, partition, at: from === "time" && when ? String(+new Date(when)) : from === "offset" ? offset : "" });
+    function apply({ from, filter, partition, offset, when, end }: Values) {
+        // The field has whole seconds, and the last one counts.
+        const until = end && from !== "live" ? String(+new Date(end) + 999) : "";
+        setParameters({ from, filter, partition, until, at: from === "time" && when ? String(+new Date(when)) : from === "offset" ? offset : "" });
     }
 
     function submit(values: Values) {
@@ -75,6 +79,7 @@ export function Records({ topic }: { topic: string }) {
     const status = [
         search.isLive ? (search.isBusy ? "Live" : "Paused") : search.isBusy && "Searching…",
         count(search.records.length, "record"),
+        until && !search.isLive && "each partition ends at its first later record",
         filter && search.bytesRead && `${bytes(search.bytesRead)} read`,
         left && `${count(left, "offset")} to go`,
         search.skipped && `${count(search.skipped, "offset")} skipped to keep up`,
@@ -89,6 +94,7 @@ export function Records({ topic }: { topic: string }) {
                 <Field label="Show" name="from" options={origins} initial={from} />
                 {from === "offset" && <Field label="Offset" name="offset" type="number" min={0} initial={parameter("at")} />}
                 {from === "time" && <Field label="Local time" name="when" type="datetime-local" step="1" initial={at ? time(at).slice(0, -4) : ""} />}
+                {from !== "live" && <Field label="Until" name="end" type="datetime-local" step="1" initial={until ? time(until).slice(0, -4) : ""} />}
                 <Field label="Partition" name="partition" type="number" min={0} placeholder="All" initial={parameter("partition")} />
                 <Field label="Filter" name="filter" type="search" placeholder="Any text, key=order-17 or .total>100" initial={filter} />
                 <button>Search</button>
@@ -106,7 +112,9 @@ export function Records({ topic }: { topic: string }) {
                     <button onClick={search.isBusy ? search.stop : search.resume}>{search.isBusy ? "Pause" : "Resume"}</button>
                 )}
                 <div class="row">
-                    <Opens dialog={<Formats topic={topic} onSave={setFormats} />}>Formats</Opens>
+                    <Opens onlyReads dialog={<Formats topic={topic} onSave={setFormats} />}>
+                        Formats
+                    </Opens>
                     <button disabled={saving.isBusy} onClick={() => save(downloadJson)}>
                         Download JSON
                     </button>

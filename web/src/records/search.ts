@@ -45,6 +45,7 @@ export interface PastedSchema {
 export interface Query {
     from: string;
     at?: number;
+    until?: number;
     partition?: number;
     filter: string;
     preview: boolean;

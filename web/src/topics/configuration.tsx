@@ -1,19 +1,20 @@
-import { change, url } from "../page/api";
-import { Dialog, Opens, type Values } from "../page/forms";
+import { url } from "../page/api";
+import { ChangeSetting } from "../page/change";
+import { Opens, type Values } from "../page/forms";
 import { useResource } from "../page/live";
 import { NewValue, Settings, type Setting } from "../page/settings";
 
 export function Configuration({ topic }: { topic: string }) {
     const path = url("topic/config", { topic });
     const edit = (setting: Setting) => (
-        <Dialog title={`Set ${setting.name}`} action="Save" submit={({ value }) => change("PUT", path, { [setting.name]: value })}>
+        <ChangeSetting kind="topic" target={topic} name={setting.name}>
             {({ value }: Values) => <NewValue setting={setting} typed={value} />}
-        </Dialog>
+        </ChangeSetting>
     );
     const unset = ({ name }: Setting) => (
-        <Dialog title={`Unset ${name}?`} action="Unset" submit={() => change("PUT", path, { [name]: null })}>
-            <p>The topic will follow the brokers' setting. {/^(retention|cleanup)\./.test(name) && "If that keeps less, older records are deleted."}</p>
-        </Dialog>
+        <ChangeSetting kind="topic" target={topic} name={name} isUnset>
+            {() => <p>The topic will follow the brokers' setting.</p>}
+        </ChangeSetting>
     );
     const actionsOf = (row: Setting) => (
         <>

@@ -4,7 +4,7 @@ import { Events } from "../cluster/why";
 import { GroupTable, type GroupSummary } from "../groups/groups";
 import { change, url, type Figure } from "../page/api";
 import { Dialog, Field, Opens } from "../page/forms";
-import { Await, Badge, Facts, figure, Heading, Tabs } from "../page/layout";
+import { Await, Badge, Facts, figure, Heading, Lines, Tabs } from "../page/layout";
 import { useResource } from "../page/live";
 import { parameter } from "../page/route";
 import { session } from "../page/session";
@@ -35,7 +35,11 @@ interface Description {
     cleanupPolicy: string[] | null;
     partitions: Partition[];
     groups: GroupSummary[];
+    transactions: { partition: number; ageMs: Figure; reason: string }[];
 }
+
+/** A topic with transactional producers nearly always has a younger transaction. */
+const notableTransactionMs = 5000;
 
 export function Topic() {
     const topic = parameter("topic");
@@ -72,8 +76,15 @@ export function Topic() {
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ summary, cleanupPolicy, partitions, groups }) => (
+                {({ summary, cleanupPolicy, partitions, groups, transactions }) => (
                     <>
+                        <Lines
+                            tone="warn"
+                            most={3}
+                            lines={transactions
+                                .filter(({ ageMs }) => ageMs === null || ageMs >= notableTransactionMs)
+                                .map(({ partition, reason }) => `Partition ${partition} is ${reason}.`)}
+                        />
                         <Facts
                             facts={{
                                 Records: records(summary.records, !!cleanupPolicy?.includes("compact")),

@@ -1,9 +1,10 @@
-import { change, url, type Figure } from "../page/api";
+import { change, messageOf, url, type Figure } from "../page/api";
 import { Dialog, Field, Opens, optionalNumber, type Values } from "../page/forms";
 import { Await, Badge, Facts, figure, Heading, link, NoCommits, Search, searched } from "../page/layout";
 import { useAnswer, useResource } from "../page/live";
 import { parameter, setParameters } from "../page/route";
 import { amount, minor, Table } from "../page/table";
+import { inWords, withoutUnit } from "../page/units";
 import { bytes, number, pairs, total } from "../page/words";
 
 export interface TopicSummary {
@@ -126,21 +127,36 @@ export function Topics() {
     );
 }
 
+const settingsIn = (text: string) => pairs(text).map(([name, value]) => [name, withoutUnit(name, value)]);
+
+function settingsHint(text = "") {
+    try {
+        const sentences = settingsIn(text).map(([name, value]) => inWords(name, value) && `${name} is ${inWords(name, value)}.`);
+        return sentences.join(" ").trim() || "Optional. One setting a line, such as cleanup.policy=compact or retention.ms=30d.";
+    } catch (failure) {
+        return messageOf(failure);
+    }
+}
+
 function Create() {
     const create = ({ topic, partitions, replicas, config }: Values) =>
         change("POST", url("topic", { topic }), {
             partitions: optionalNumber(partitions),
             replicas: optionalNumber(replicas),
-            config: Object.fromEntries(pairs(config)),
+            config: Object.fromEntries(settingsIn(config)),
         });
     return (
         <Dialog title="Create a topic" action="Create" submit={create}>
-            <Field label="Name" name="topic" required />
-            <div class="fields">
-                <Field label="Partitions" name="partitions" type="number" min={1} placeholder="Cluster default" />
-                <Field label="Replication factor" name="replicas" type="number" min={1} placeholder="Cluster default" />
-            </div>
-            <Field label="Configuration" name="config" rows={3} hint="Optional. One setting a line, such as cleanup.policy=compact." />
+            {({ config }: Values) => (
+                <>
+                    <Field label="Name" name="topic" required />
+                    <div class="fields">
+                        <Field label="Partitions" name="partitions" type="number" min={1} placeholder="Cluster default" />
+                        <Field label="Replication factor" name="replicas" type="number" min={1} placeholder="Cluster default" />
+                    </div>
+                    <Field label="Configuration" name="config" rows={3} hint={settingsHint(config)} />
+                </>
+            )}
         </Dialog>
     );
 }

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Security;
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Authorization;
@@ -15,18 +16,18 @@ internal static partial class AuditLog
     public static void Write(ILogger logger, LogLevel level, RequestContext context, Right right, string name, bool isAllowed, string rule) => Decided(
         logger,
         level,
-        Printable(context.Connection.PrincipalText),
+        Shortened(context.Connection.PrincipalText),
         isAllowed ? "Allowed" : "Denied",
         UpperCase(right.Operation),
         context.Connection.Host,
         right.Type,
-        Printable(name),
+        Shortened(name),
         context.AuditName ?? context.ApiKey.ToString(),
         rule);
 
     public static string Describe(Verdict verdict, bool isAllowed) => verdict.Rule is not { } acl
         ? isAllowed ? "DefaultAllow" : "DefaultDeny"
-        : Printable(
+        : Shortened(
             $"MatchingAcl(acl=StandardAcl[resourceType={UpperCase((ResourceType)acl.ResourceType)}, resourceName={acl.ResourceName}, "
             + $"patternType={(acl.PatternType == Acl.Prefixed ? "PREFIXED" : "LITERAL")}, principal={acl.Principal}, host={acl.Host}, "
             + $"operation={(acl.Operation == Acl.AllOperations ? "ALL" : UpperCase((AclOperation)acl.Operation))}, permissionType={(isAllowed ? "ALLOW" : "DENY")}])");
@@ -40,8 +41,8 @@ internal static partial class AuditLog
     private static string UpperCase(Enum value) =>
         string.Concat(value.ToString().Select(static (letter, index) => index > 0 && char.IsUpper(letter) ? $"_{letter}" : $"{letter}")).ToUpperInvariant();
 
-    /// <summary>Clients choose the names, and must not be able to forge lines with them.</summary>
-    private static string Printable(string text) => string.Concat(text.Take(MaxName).Select(static character => char.IsControl(character) ? '?' : character));
+    /// <summary>Clients choose the names, and must not be able to fill the log with them.</summary>
+    private static string Shortened(string text) => PrintableText.Truncate(text, MaxName);
 
     [LoggerMessage(
         Message = "Principal = {Principal} is {Outcome} operation = {Operation} from host = {Host} on resource = {Type}:LITERAL:{Resource} for request = {Api} "

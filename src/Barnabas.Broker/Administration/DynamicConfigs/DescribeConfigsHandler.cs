@@ -46,11 +46,17 @@ public sealed class DescribeConfigsHandler(BrokerIdentity identity, Func<Metadat
                 result.Configs.Add(Describe(entry, request, context.ApiVersion));
             }
 
+            // Any invented group has all the defaults, so limiting repeated names is not enough.
+            context.Memory?.Reserve(result.Configs.Sum(SizeOf));
             response.Results.Add(result);
         }
 
         return new(response);
     }
+
+    /// <summary>An estimate in bytes.</summary>
+    private static int SizeOf(DescribeConfigsResponse.DescribeConfigsResourceResult entry) =>
+        128 + (64 * entry.Synonyms.Count) + (entry.Documentation?.Length ?? 0);
 
     private static bool IsKnown(ConfigResourceType type) => type != ConfigResourceType.Unknown && Enum.IsDefined(type);
 

@@ -7,6 +7,7 @@ using Barnabas.Metadata.Control.Features;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
 using Barnabas.Raft;
 using Barnabas.Raft.Formatting;
@@ -135,6 +136,16 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         };
     }
 
+    /// <summary>A single node without a configuration file has no older peer to suit, so it gets dead letters.</summary>
+    private IEnumerable<VersionedRecord> NewClusterRecords()
+    {
+        var records = BootstrapRecords.Create(MetadataVersion.Default);
+        var deadLetters = new VersionedRecord(new FeatureLevelRecord { Name = FeatureName.ShareVersion, FeatureLevel = 2 }, 0);
+        return options.HasConfigurationFile || _configuration.ExpectsOtherNodes
+            ? records
+            : records.Select(record => record is (FeatureLevelRecord { Name: FeatureName.ShareVersion }, _) ? deadLetters : record);
+    }
+
     /// <summary>A migration begins at the version of the brokers, even if the controllers were formatted for a release that has no ZooKeeper mode.</summary>
     private IReadOnlyList<VersionedRecord> FirstRecords(VersionedRecord[] formatted)
     {
@@ -180,7 +191,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
             MetadataDirectory = _metadataDirectory,
             ClusterId = facts.MetadataDirectory.ClusterId ?? GivenClusterId ?? _formatter.NewClusterId(),
             NodeId = _configuration.NodeId,
-            BootstrapRecords = [.. BootstrapRecords.Create(MetadataVersion.Default).Select(record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
+            BootstrapRecords = [.. NewClusterRecords().Select(record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
         });
         foreach (string directory in formatted)
         {

@@ -92,7 +92,7 @@ internal static class Registration
         QuorumVoter? self = configuration.QuorumVoters.FirstOrDefault(voter => voter.Id == configuration.NodeId);
         return self is not null && listener.Name == configuration.ControllerListenerNames[0]
             ? chosen with { Host = self.Host, Port = self.Port }
-            : chosen with { Host = System.Net.Dns.GetHostName() };
+            : chosen with { Host = MachineName.Full };
     }
 
     /// <summary>A broker in ZooKeeper mode offers only the version that it uses with other brokers, so that the quorum cannot leave them behind.</summary>

@@ -1,4 +1,3 @@
-using System.Net;
 using Barnabas.Broker.Configuration;
 using Barnabas.Network.Serving;
 using Barnabas.Raft.Consensus;
@@ -36,5 +35,5 @@ internal static class QuorumEndpoints
     private static NodeAddress AddressOf(ListenerEndpoint listener, BrokerConfiguration configuration) =>
         listener.Name == configuration.ControllerListenerNames[0] && configuration.QuorumVoters.FirstOrDefault(voter => voter.Id == configuration.NodeId) is { } self
             ? new NodeAddress(self.Host, self.Port)
-            : new NodeAddress(listener.Host.Length == 0 || listener.Host == "0.0.0.0" ? Dns.GetHostName() : listener.Host, listener.Port);
+            : new NodeAddress(listener.Host.Length == 0 || listener.Host == "0.0.0.0" ? MachineName.Full : listener.Host, listener.Port);
 }

@@ -3,6 +3,7 @@ using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
+using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;
 using Barnabas.Metadata.Znodes.Formats;
@@ -16,10 +17,11 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// Offers the metadata as read-only znodes (<c>barnabas.zookeeper.listener</c>), for tools that still look there. Its clients do not log in, so it exposes
 /// brokers, topics and their settings, and nothing about users. Runs on the metadata loop.
 /// </summary>
-internal sealed class ZnodeEndpoint(BrokerOptions options, ListenerEndpoint address, BrokerIdentity identity) : NodePart, IMetadataPublisher
+internal sealed class ZnodeEndpoint(BrokerOptions options, ListenerEndpoint address, BrokerIdentity identity, MemoryBudget memory)
+    : NodePart, IMetadataPublisher
 {
     private readonly ReadOnlyEndpoint _endpoint = new(
-        new() { Host = address.Host, Port = address.Port, Sockets = new() { Bind = options.Bind, Threads = options.Threads } },
+        new() { Host = address.Host, Port = address.Port, Memory = memory, Sockets = new() { Bind = options.Bind, Threads = options.Threads } },
         options.Time,
         options.Logging.CreateLogger<ZnodeEndpoint>(),
         ZooKeeperConfigs.ZooKeeperListener.Name);

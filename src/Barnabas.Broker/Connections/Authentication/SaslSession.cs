@@ -2,6 +2,7 @@ using Barnabas.Network.Brokers;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
@@ -65,7 +66,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
             case Stage.LoggedIn:
                 _stage = Stage.Ended;
                 listener.Metrics.Expired();
-                request.CloseConnection(Printable($"the SASL session of {connection.Principal} has expired (connections.max.reauth.ms, or the end of its token)"));
+                request.CloseConnection(Shortened($"the SASL session of {connection.Principal} has expired (connections.max.reauth.ms, or the end of its token)"));
                 return false;
             case Stage.Ended:
                 request.CloseConnection("the SASL session has ended");
@@ -80,8 +81,8 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
         return false;
     }
 
-    /// <summary>Keeps client-supplied text from forging log lines or flooding the log.</summary>
-    public static string Printable(string text) => string.Concat(text.Take(500).Select(static character => char.IsControl(character) ? '?' : character));
+    /// <summary>Keeps client-supplied text from flooding the log.</summary>
+    public static string Shortened(string text) => PrintableText.Truncate(text, 500);
 
     private async Task StepAsync(InboundRequest request, ApiKey? key)
     {
@@ -160,7 +161,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
                 Reply(accepted.Reply, _lifetimeMs);
                 break;
             case LoginStep.Refused refused:
-                SaslAuthenticateResponse response = new() { ErrorCode = ErrorCode.SaslAuthenticationFailed, ErrorMessage = Printable(refused.Message) };
+                SaslAuthenticateResponse response = new() { ErrorCode = ErrorCode.SaslAuthenticationFailed, ErrorMessage = Shortened(PrintableText.Line(refused.Message)) };
                 await FailAsync(request, header is null ? null : LoginFrames.Encode(header, response), refused.Detail).ConfigureAwait(false);
                 break;
         }
@@ -208,7 +209,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
         listener.Metrics.Failed(isRenewal: _renewalMs is not null);
         request.Release();
         await listener.Threads.Delay(listener.FailureDelay, listener.Time, connection.Closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        string reason = Printable($"failed authentication with {_mechanism?.Name ?? "SASL"}: {detail}");
+        string reason = Shortened($"failed authentication with {_mechanism?.Name ?? "SASL"}: {detail}");
         if (response is null)
         {
             request.CloseConnection(reason);

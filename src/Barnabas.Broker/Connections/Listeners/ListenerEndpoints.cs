@@ -1,4 +1,3 @@
-using System.Net;
 using Barnabas.Broker.Configuration;
 using Barnabas.Network.Serving;
 
@@ -11,7 +10,7 @@ internal static class ListenerEndpoints
     public static IEnumerable<ListenerEndpoint> Advertised(BrokerConfiguration configuration, IReadOnlyList<ListenerEndpoint> bound) =>
         configuration.AdvertisedListeners.Select(advertised => advertised with
         {
-            Host = advertised.Host.Length > 0 ? advertised.Host : Dns.GetHostName(),
+            Host = advertised.Host.Length > 0 ? advertised.Host : MachineName.Full,
             Port = advertised.Port != 0 ? advertised.Port : bound.First(socket => socket.Name == advertised.Name).Port,
         });
 }

@@ -36,7 +36,14 @@ internal sealed class ListenersPart(NodeContext node, bool isOfController, NodeT
         }
 
         var server = Server = new(
-            ListenerLimits.Of(configuration, _addresses) with { Threads = node.Threads, Bind = node.Options.Bind, Tls = name => tls.Of(name).Server!, ChecksLogins = true },
+            ListenerLimits.Of(configuration, _addresses) with
+            {
+                Threads = node.Threads,
+                Memory = node.Memory,
+                Bind = node.Options.Bind,
+                Tls = name => tls.Of(name).Server!,
+                ChecksLogins = true,
+            },
             sasl.Guard(dispatcher()),
             node.Time,
             node.Logging.CreateLogger<SocketServer>());

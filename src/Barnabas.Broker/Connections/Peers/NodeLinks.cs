@@ -12,7 +12,10 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Peers;
 
 /// <summary>Connects this node to other nodes, with the security settings of the target listener. Thread-safe.</summary>
-internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
+/// <param name="options">The node's settings.</param>
+/// <param name="tls">Its certificates.</param>
+/// <param name="clusterId">Returns its cluster, which is known before the first connection.</param>
+internal sealed class NodeLinks(BrokerOptions options, NodeTls tls, Func<string?> clusterId)
 {
     /// <summary>By listener name. Created first, so that incomplete settings stop the node before it opens a log.</summary>
     private readonly Dictionary<string, SaslLogin?> _logins = options.Configuration.ControllerListenerNames.Take(1).Append(options.Configuration.InterBrokerListenerName)
@@ -40,6 +43,9 @@ internal sealed class NodeLinks(BrokerOptions options, NodeTls tls)
         Logger = logger,
         Connection = Connection,
         ConnectTimeoutMaxMs = MaxConnectMs,
+
+        // A stale name may lead to another broker. The link then fails, and resolves the name again.
+        Check = new ClusterCheck(clusterId, OnMismatch: static () => { }),
     };
 
     /// <summary>Creates links for the requests between a controller and brokers in ZooKeeper mode. Callers log their own failures.</summary>

@@ -17,6 +17,9 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
 {
     private volatile int _partitionCount;
 
+    /// <summary>Set by the coordinator's part before the first request, if clients can make its state grow.</summary>
+    public CoordinatorMemory<TShard>? Memory { get; set; }
+
     protected abstract CoordinatorRuntime<TShard> Runtime { get; }
 
     /// <summary>Returns the partition of the internal topic that a key, such as a group id, belongs to.</summary>
@@ -29,6 +32,17 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
     /// <summary>Sends a request to the coordinator of a key, and gives it a moment to load if it has just moved to this broker.</summary>
     public Task<CoordinatorAnswer<TResponse>> AskLoadedAsync<TResponse>(string key, Action<TShard, Decision, PendingReply<TResponse>> request)
         where TResponse : class => Runtime.AskLoadedAsync(PartitionOf(key), request);
+
+    /// <summary>Wraps a request, so that it runs only if there is memory for the bytes that it may add to its key.</summary>
+    public Action<TShard, Decision, PendingReply<TResponse>> WithinBudget<TResponse>(
+        string owner, string key, Func<TShard, long> growth, Action<TShard, Decision, PendingReply<TResponse>> request)
+        where TResponse : class => (shard, decision, reply) =>
+        {
+            if (Memory?.Admit(owner, key, growth(shard), reply) != false)
+            {
+                request(shard, decision, reply);
+            }
+        };
 
     /// <summary>Sends a request about several keys to the coordinator that they share.</summary>
     public Task<CoordinatorAnswer<TResponse>> AskAsync<TResponse>(int partition, Action<TShard, Decision, PendingReply<TResponse>> request)

@@ -23,8 +23,12 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups) : G
         }
 
         var origin = SubscriberOf(context);
-        var answer = await groups.AskAsync<ConsumerGroupHeartbeatResponse>(
-            request.GroupId, (shard, decision, reply) => shard.Consumers.Heartbeat(decision, origin, request, reply)).ConfigureAwait(false);
+        var decide = groups.WithinBudget<ConsumerGroupHeartbeatResponse>(
+            context.Connection.MemoryOwner,
+            request.GroupId,
+            shard => GroupGrowth.By(request, shard, origin),
+            (shard, decision, reply) => shard.Consumers.Heartbeat(decision, origin, request, reply));
+        var answer = await groups.AskAsync(request.GroupId, decide).ConfigureAwait(false);
         return answer.Response ?? new() { ErrorCode = answer.Error };
     }
 }

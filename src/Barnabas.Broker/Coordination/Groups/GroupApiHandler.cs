@@ -21,7 +21,8 @@ internal abstract class GroupApiHandler<TRequest, TResponse> : IApiHandler
 
     public async ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
-        var request = RequestBody.Decode<TRequest>(body.ToArray(), context.ApiVersion);
+        context.Memory?.Reserve(body.Length);
+        var request = RequestBody.Decode<TRequest>(body.ToArray(), context.ApiVersion, context.Memory);
         context.ReleaseBody();
         return (context.Authorizer is null ? null : Authorize(context, request)) ?? await AnswerAsync(context, request).ConfigureAwait(false);
     }

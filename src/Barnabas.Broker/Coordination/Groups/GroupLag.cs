@@ -1,5 +1,6 @@
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups;
+using Barnabas.Protocol.History;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker.Groups;
@@ -11,29 +12,66 @@ internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvide
     private readonly long _began = time.GetTimestamp();
     private Dictionary<TopicPartition, EndOffsetHistory> _histories = [];
 
-    /// <summary>Copies the committed offsets of a shard. Runs on the shard's loop.</summary>
-    public static IEnumerable<Position> PositionsOf(GroupShard shard, ITopicCatalog topics) =>
-        shard.Offsets.Current(topics).Select(static current => new Position(current.Group, current.Topic, current.Offsets));
+    /// <summary>Copies the committed offsets and the subscriptions of a shard. Runs on the shard's loop.</summary>
+    public static IEnumerable<Position> PositionsOf(GroupShard shard, ITopicCatalog topics)
+    {
+        Dictionary<(string Group, string Topic), Position> positions = [];
+        foreach (var current in shard.Offsets.Current(topics))
+        {
+            positions[(current.Group, current.Topic)] = new Position(current.Group, current.Topic, current.Offsets);
+        }
 
-    /// <summary>Returns the lag of each committed offset, largest first.</summary>
-    public async Task<PartitionLag[]> MeasureAsync(IReadOnlyList<Position> positions)
+        foreach (var group in shard.Groups.All.Where(static group => !group.IsEmpty))
+        {
+            foreach (var topic in group.TopicsToCommit.Select(topics.Find).OfType<CatalogTopic>())
+            {
+                var position = positions.GetValueOrDefault((group.Id, topic.Name)) ?? new Position(group.Id, topic.Name, []);
+                positions[(group.Id, topic.Name)] = position with { Subscribed = topic.PartitionCount };
+            }
+        }
+
+        return positions.Values;
+    }
+
+    /// <summary>Returns the lag of each committed offset, largest first, and the totals that are fully known.</summary>
+    public async Task<(PartitionLag[] Lags, TopicLag[] Totals)> MeasureAsync(IReadOnlyList<Position> positions)
+    {
+        var logs = await endOffsets.ReadBoundsAsync(positions.SelectMany(static position => position.Partitions)).ConfigureAwait(false);
+        return (LagsOf(positions, logs), [.. positions.Select(position => TotalOf(position, logs)).OfType<TopicLag>()]);
+    }
+
+    private static TopicLag? TotalOf(Position position, Dictionary<TopicPartition, LogBounds> logs)
+    {
+        var commits = position.Offsets.Where(static at => at.Offset >= 0)
+            .ToDictionary(static at => at.Partition, static at => (long?)at.Offset);
+        var parts = position.Partitions
+            .Select(id => new GroupPosition(logs.GetValueOrDefault(id), commits.GetValueOrDefault(id.Partition))).ToList();
+        return parts.Exists(static part => part.Lag is null) ? null : new TopicLag(
+            position.Group,
+            position.Topic,
+            parts.Sum(static part => part.Lag ?? 0),
+            parts.Sum(static part => part.Committed is null ? part.Lag ?? 0 : 0),
+            parts.Sum(static part => part.Held),
+            parts.Sum(static part => part.DeletedUnread));
+    }
+
+    private PartitionLag[] LagsOf(IReadOnlyList<Position> positions, Dictionary<TopicPartition, LogBounds> logs)
     {
         var commits = positions
             .SelectMany(static position => position.Offsets.Select(at => (position.Group, Id: new TopicPartition(position.Topic, at.Partition), at.Offset)))
             .Where(static commit => commit.Offset >= 0).ToList();
-        var ends = await endOffsets.ReadAsync(commits.Select(static commit => commit.Id)).ConfigureAwait(false);
         var lags = commits
             .Select(commit =>
-                new PartitionLag(commit.Group, commit.Id, commit.Offset, ends.TryGetValue(commit.Id, out long end) ? Math.Max(end - commit.Offset, 0) : null))
+                new PartitionLag(commit.Group, commit.Id, commit.Offset, new GroupPosition(logs.GetValueOrDefault(commit.Id), commit.Offset).CommitToEnd))
             .OrderByDescending(static lag => lag.Offsets).ToList();
         lock (_gate)
         {
             long nowMs = (long)time.GetElapsedTime(_began).TotalMilliseconds;
             _histories = lags.Select(static lag => lag.Partition).Distinct().Take(maxSeries)
                 .ToDictionary(static id => id, id => _histories.GetValueOrDefault(id) ?? new());
-            foreach (var (id, history) in _histories.Where(pair => ends.ContainsKey(pair.Key)))
+            foreach (var (id, history) in _histories.Where(pair => logs.ContainsKey(pair.Key)))
             {
-                history.Add(ends[id], nowMs);
+                history.Add(logs[id].End!.Value, nowMs);
             }
 
             return
@@ -46,7 +84,17 @@ internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvide
     }
 
     /// <summary>A group's committed offsets for a topic.</summary>
-    internal sealed record Position(string Group, string Topic, (int Partition, long Offset)[] Offsets);
+    internal sealed record Position(string Group, string Topic, (int Partition, long Offset)[] Offsets)
+    {
+        /// <summary>The topic's number of partitions if a member subscribes to it, and otherwise 0.</summary>
+        public int Subscribed { get; init; }
+
+        public IEnumerable<TopicPartition> Partitions => Offsets.Where(static at => at.Offset >= 0).Select(static at => at.Partition)
+            .Union(Enumerable.Range(0, Subscribed)).Select(index => new TopicPartition(Topic, index));
+    }
+
+    /// <summary>The figures of <see cref="GroupPosition"/>, summed over a topic.</summary>
+    internal sealed record TopicLag(string Group, string Topic, long Backlog, long NeverCommitted, long Held, long DeletedUnread);
 
     /// <summary>How far a group is behind in a partition. Both figures are null if the leader did not respond.</summary>
     internal sealed record PartitionLag(string Group, TopicPartition Partition, long Committed, long? Offsets, long? Seconds = null);

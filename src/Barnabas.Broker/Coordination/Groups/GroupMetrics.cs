@@ -11,7 +11,7 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, NodeTa
 {
     public void Declare(Instruments instruments, bool isLagByTopic)
     {
-        SampleCache<Figures> cache = new(new([], [], [], 0), TakeAsync, tasks);
+        SampleCache<Figures> cache = new(new([], [], [], 0, []), TakeAsync, tasks);
         instruments.BeforeCollecting(cache.RefreshAsync);
         instruments.Gauges(
             "barnabas.groups",
@@ -33,6 +33,25 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, NodeTa
             "Estimated time for which the first record after a group's commit has been waiting.",
             () => ByPartition(static lag => lag.Seconds).OrderByDescending(static series => series.Value));
         instruments.Gauge("barnabas.consumergroup.unknown_lags", "Pairs of group and topic whose lag is unknown, because a leader did not answer.", () => cache.Latest.UnknownLags);
+        instruments.Gauges(
+            "barnabas.consumergroup.backlog",
+            "Offsets in the log that a group has not committed, also in subscribed partitions without a commit.",
+            () => ByTopic(static total => total.Backlog));
+        instruments.Gauges(
+            "barnabas.consumergroup.backlog.held",
+            "The part of the backlog that lies behind an open transaction.",
+            () => ByTopic(static total => total.Held));
+        instruments.Gauges(
+            "barnabas.consumergroup.backlog.never_committed",
+            "The part of the backlog in partitions without a commit.",
+            () => ByTopic(static total => total.NeverCommitted));
+        instruments.Gauges(
+            "barnabas.consumergroup.deleted_unread",
+            "Offsets from a group's commit to the log start offset.",
+            () => ByTopic(static total => total.DeletedUnread));
+
+        IEnumerable<Measurement<long>> ByTopic(Func<GroupLag.TopicLag, long> read) => cache.Latest.Totals.OrderByDescending(read)
+            .Select(total => Instruments.Series(read(total), "consumergroup", total.Group, "topic", total.Topic));
 
         IEnumerable<Measurement<long>> Each(Func<GroupSample, long> read) => cache.Latest.Groups.Select(group => Instruments.Series(read(group), "consumergroup", group.Id));
 
@@ -49,7 +68,7 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, NodeTa
             PeerQuestions.RequestTimeout,
             tasks.Time).ConfigureAwait(false);
         GroupLag.Position[] positions = [.. shards.SelectMany(static shard => shard.Positions)];
-        var lags = await lag.MeasureAsync(positions).ConfigureAwait(false);
+        var (lags, totals) = await lag.MeasureAsync(positions).ConfigureAwait(false);
         var topics = lags.ToLookup(static one => (one.Group, one.Partition.Topic), static one => one.Offsets);
 
         // A sum with an unknown part is left out, because it would look better than it is.
@@ -59,8 +78,8 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, NodeTa
                 .Select(static topic => Instruments.Series(topic.Sum() ?? 0, "consumergroup", topic.Key.Group, "topic", topic.Key.Topic))
                 .OrderByDescending(static series => series.Value),
         ];
-        return new([.. shards.SelectMany(static shard => shard.Groups)], lags, sums, topics.Count - sums.Length);
+        return new([.. shards.SelectMany(static shard => shard.Groups)], lags, sums, topics.Count - sums.Length, totals);
     }
 
-    private sealed record Figures(GroupSample[] Groups, GroupLag.PartitionLag[] Lags, Measurement<long>[] Sums, int UnknownLags);
+    private sealed record Figures(GroupSample[] Groups, GroupLag.PartitionLag[] Lags, Measurement<long>[] Sums, int UnknownLags, GroupLag.TopicLag[] Totals);
 }

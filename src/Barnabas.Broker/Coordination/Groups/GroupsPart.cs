@@ -6,6 +6,7 @@ using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.ShareState;
+using Barnabas.Memory;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Groups;
@@ -26,6 +27,8 @@ internal sealed class GroupsPart : BackgroundPart
         (_node, _metadata) = (node, metadata);
         BrokerShareGroupHost shareHost = new(node.Current, metadata.Image, shareState);
         Coordinator = new(node.Id, partitions, node.Current, shareHost, node.DiskThreads, node.Time, node.NewRandom(), node.Logging, node.History.Add);
+        Coordinator.Memory = new(
+            Coordinator, GroupSizes.Of, node.Memory, MemoryUse.Groups, Tasks, node.Logging.CreateLogger<GroupCoordinator>());
         EndOffsets = new(partitions, peers, metadata.Image);
         _lag = new(EndOffsets, node.Configuration.Monitoring.MaxSeries, node.Time);
         ShareLag = new ShareLag(shareState, EndOffsets, node.Time);

@@ -21,7 +21,12 @@ internal sealed class JoinGroupHandler(GroupCoordinator groups) : GroupApiHandle
     protected override async Task<JoinGroupResponse> AnswerAsync(RequestContext context, JoinGroupRequest request)
     {
         var origin = SubscriberOf(context);
-        var answer = await groups.AskAsync<JoinGroupResponse>(request.GroupId, (shard, decision, reply) => shard.Join(decision, origin, request, reply)).ConfigureAwait(false);
+        var decide = groups.WithinBudget<JoinGroupResponse>(
+            context.Connection.MemoryOwner,
+            request.GroupId,
+            shard => GroupGrowth.By(request, shard, origin),
+            (shard, decision, reply) => shard.Join(decision, origin, request, reply));
+        var answer = await groups.AskAsync(request.GroupId, decide).ConfigureAwait(false);
         var response = answer.Response ?? new() { ErrorCode = answer.Error };
         response.ProtocolName = context.ApiVersion < FirstVersionWithNullProtocolName ? response.ProtocolName ?? ""
             : response.ProtocolName is "" ? null

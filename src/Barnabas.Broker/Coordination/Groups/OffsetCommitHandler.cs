@@ -24,24 +24,29 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
             return null;
         }
 
-        var response = new OffsetCommitResponse();
+        var response = new ResponseBuilder();
         request.Topics.ForEach(topic => Refuse(response, topic, topic.Partitions, ErrorCode.GroupAuthorizationFailed));
-        return response;
+        return response.Message;
     }
 
     protected override async Task<OffsetCommitResponse> AnswerAsync(RequestContext context, OffsetCommitRequest request)
     {
-        var response = new OffsetCommitResponse();
+        var response = new ResponseBuilder();
         var asked = request.Topics;
         var existing = Existing(context, asked, image(), response);
         if (existing.Count == 0)
         {
-            return response;
+            return response.Message;
         }
 
         request.Topics = existing;
         var origin = OriginOf(context);
-        var answer = await groups.AskLoadedAsync<OffsetCommitResponse>(request.GroupId, (shard, decision, reply) => shard.Offsets.Commit(decision, origin, request, reply)).ConfigureAwait(false);
+        var decide = groups.WithinBudget<OffsetCommitResponse>(
+            context.Connection.MemoryOwner,
+            request.GroupId,
+            shard => GroupGrowth.By(request, shard),
+            (shard, decision, reply) => shard.Offsets.Commit(decision, origin, request, reply));
+        var answer = await groups.AskLoadedAsync(request.GroupId, decide).ConfigureAwait(false);
 
         // The coordinator got the topics' ids in every version, but the response has them only if the request had.
         bool byId = context.ApiVersion >= FirstVersionWithTopicIds;
@@ -49,7 +54,7 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
         {
             foreach (var topic in committed.Topics)
             {
-                PartitionsOf(response, topic.Name, byId ? topic.TopicId : Guid.Empty).AddRange(topic.Partitions);
+                response.PartitionsOf(topic.Name, byId ? topic.TopicId : Guid.Empty).AddRange(topic.Partitions);
             }
         }
         else
@@ -60,11 +65,11 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
             }
         }
 
-        return response;
+        return response.Message;
     }
 
     /// <summary>Returns the existing topics and partitions that the client may read, with names and ids filled in. The others get an error in the response.</summary>
-    private static List<OffsetCommitRequestTopic> Existing(RequestContext context, List<OffsetCommitRequestTopic> asked, MetadataImage current, OffsetCommitResponse response)
+    private static List<OffsetCommitRequestTopic> Existing(RequestContext context, List<OffsetCommitRequestTopic> asked, MetadataImage current, ResponseBuilder response)
     {
         bool byId = context.ApiVersion >= FirstVersionWithTopicIds;
         List<OffsetCommitRequestTopic> existing = [];
@@ -102,24 +107,32 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
         return existing;
     }
 
-    private static void Refuse(OffsetCommitResponse response, OffsetCommitRequestTopic topic, List<OffsetCommitRequestPartition> partitions, ErrorCode error)
+    private static void Refuse(ResponseBuilder response, OffsetCommitRequestTopic topic, List<OffsetCommitRequestPartition> partitions, ErrorCode error)
     {
-        var refused = PartitionsOf(response, topic.Name, topic.TopicId);
+        var refused = response.PartitionsOf(topic.Name, topic.TopicId);
         foreach (var partition in partitions)
         {
             refused.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = error });
         }
     }
 
-    private static List<OffsetCommitResponse.OffsetCommitResponsePartition> PartitionsOf(OffsetCommitResponse response, string name, Guid id)
+    /// <summary>Finds topics by a table, because a request can name tens of thousands.</summary>
+    private sealed class ResponseBuilder
     {
-        var topic = response.Topics.Find(known => known.Name == name && known.TopicId == id);
-        if (topic is null)
-        {
-            topic = new() { Name = name, TopicId = id };
-            response.Topics.Add(topic);
-        }
+        private readonly Dictionary<(string, Guid), OffsetCommitResponse.OffsetCommitResponseTopic> _topics = [];
 
-        return topic.Partitions;
+        public OffsetCommitResponse Message { get; } = new();
+
+        public List<OffsetCommitResponse.OffsetCommitResponsePartition> PartitionsOf(string name, Guid id)
+        {
+            if (!_topics.TryGetValue((name, id), out var topic))
+            {
+                topic = new() { Name = name, TopicId = id };
+                _topics.Add((name, id), topic);
+                Message.Topics.Add(topic);
+            }
+
+            return topic.Partitions;
+        }
     }
 }

@@ -23,7 +23,12 @@ internal sealed class SyncGroupHandler(GroupCoordinator groups) : GroupApiHandle
         }
 
         var origin = OriginOf(context);
-        var answer = await groups.AskAsync<SyncGroupResponse>(request.GroupId, (shard, decision, reply) => shard.Sync(decision, origin, request, reply)).ConfigureAwait(false);
+        var decide = groups.WithinBudget<SyncGroupResponse>(
+            context.Connection.MemoryOwner,
+            request.GroupId,
+            shard => GroupGrowth.By(request, shard),
+            (shard, decision, reply) => shard.Sync(decision, origin, request, reply));
+        var answer = await groups.AskAsync(request.GroupId, decide).ConfigureAwait(false);
         return answer.Response ?? new() { ErrorCode = answer.Error };
     }
 }

@@ -10,6 +10,7 @@ using Barnabas.Broker.Peers;
 using Barnabas.Broker.Producing;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Transactions;
+using Barnabas.Memory;
 using Barnabas.Protocol.History;
 using Microsoft.Extensions.Logging;
 
@@ -49,6 +50,7 @@ internal sealed class TransactionsPart : BackgroundPart
         _writer = new(partitions, groups, node.DiskThreads, node.Time);
         _markers = new(node.Id, _writer, _toLeaders, image, _metrics, Tasks, logger);
         Coordinator = new(node.Id, partitions, node.Current, ProducerIds, _markers.Send, OnRecorded, image, _metrics, node.DiskThreads, node.Time, node.Logging);
+        Coordinator.Memory = new(Coordinator, TransactionSizes.Of, node.Memory, MemoryUse.Transactions, Tasks, logger);
         Gate = new(node.Id, Coordinator, _toCoordinators, image, () => TransactionGateSettings.Of(node.Current.Value), _metrics, node.Threads, node.Time);
     }
 

@@ -78,8 +78,12 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
         if (error == ErrorCode.None)
         {
             var origin = OriginOf(context);
-            var answer = await groups.AskAsync<TxnOffsetCommitResponse>(
-                request.GroupId, (shard, decision, reply) => shard.TransactionalOffsets.Commit(decision, origin, request, topicIdOf, reply)).ConfigureAwait(false);
+            var decide = groups.WithinBudget<TxnOffsetCommitResponse>(
+                context.Connection.MemoryOwner,
+                request.GroupId,
+                shard => GroupGrowth.By(request, shard),
+                (shard, decision, reply) => shard.TransactionalOffsets.Commit(decision, origin, request, topicIdOf, reply));
+            var answer = await groups.AskAsync(request.GroupId, decide).ConfigureAwait(false);
             (response, error) = (answer.Response, answer.Error);
         }
 

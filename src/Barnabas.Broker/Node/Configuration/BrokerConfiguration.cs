@@ -129,6 +129,8 @@ public sealed class BrokerConfiguration
     internal bool SchemaRegistryEnable => Get(SchemasConfigs.SchemaRegistryEnable);
     internal string SchemaRegistryGroupId => Get(SchemasConfigs.SchemaRegistryGroupId);
     internal IReadOnlyList<string> HttpHostNames => Get(ListenersConfigs.HttpHostNames);
+
+    internal bool IsConsoleReadOnly => Get(ListenersConfigs.ConsoleReadOnly);
     internal string? SchemaRegistryListenerName => Get(ListenersConfigs.SchemaRegistryListenerName);
     internal MonitoringSettings Monitoring => new(_layers);
     public long LogRetentionCheckIntervalMs => Get(LogsConfigs.LogRetentionCheckIntervalMs);

@@ -34,6 +34,7 @@ public sealed class ConfigTable
         QuotasConfigs.Theme,
         MetricsConfigs.Theme,
         SchemasConfigs.Theme,
+        BalancerConfigs.Theme,
         SecurityConfigs.Theme,
         TlsConfigs.Theme,
         SaslConfigs.Theme,

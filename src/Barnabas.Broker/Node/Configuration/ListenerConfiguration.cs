@@ -179,7 +179,7 @@ internal sealed class ListenerConfiguration
         return [.. advertised.Select(WithHost)];
     }
 
-    private static ListenerEndpoint WithHost(ListenerEndpoint endpoint) => endpoint.Host.Length > 0 ? endpoint : endpoint with { Host = System.Net.Dns.GetHostName() };
+    private static ListenerEndpoint WithHost(ListenerEndpoint endpoint) => endpoint.Host.Length > 0 ? endpoint : endpoint with { Host = MachineName.Full };
 
     private void CheckRoles(ConfigLayers layers)
     {

@@ -25,14 +25,21 @@ internal static class AppliedChanges
         result => result.ErrorCode != ErrorCode.None
             || image.Topics.Find(result.Name)?.Partitions.Length >= request.Topics.Find(topic => topic.Name == result.Name)?.Count);
 
-    public static bool Shows(this MetadataImage image, AlterConfigsRequest request, AlterConfigsResponse response) => request.Resources.TrueForAll(resource =>
-        response.Responses.Find(answer => answer.ResourceType == resource.ResourceType && answer.ResourceName == resource.ResourceName)?.ErrorCode != ErrorCode.None
-            || AreAll(ValuesOf(image, resource.ResourceType, resource.ResourceName), resource.Configs));
+    public static bool Shows(this MetadataImage image, AlterConfigsRequest request, AlterConfigsResponse response)
+    {
+        var answers = response.Responses.ToLookup(static answer => (answer.ResourceType, answer.ResourceName));
+        return request.Resources.TrueForAll(resource =>
+            answers[(resource.ResourceType, resource.ResourceName)].FirstOrDefault()?.ErrorCode != ErrorCode.None
+                || AreAll(ValuesOf(image, resource.ResourceType, resource.ResourceName), resource.Configs));
+    }
 
-    public static bool Shows(this MetadataImage image, IncrementalAlterConfigsRequest request, IncrementalAlterConfigsResponse response) =>
-        request.Resources.TrueForAll(resource =>
-            response.Responses.Find(answer => answer.ResourceType == resource.ResourceType && answer.ResourceName == resource.ResourceName)?.ErrorCode != ErrorCode.None
+    public static bool Shows(this MetadataImage image, IncrementalAlterConfigsRequest request, IncrementalAlterConfigsResponse response)
+    {
+        var answers = response.Responses.ToLookup(static answer => (answer.ResourceType, answer.ResourceName));
+        return request.Resources.TrueForAll(resource =>
+            answers[(resource.ResourceType, resource.ResourceName)].FirstOrDefault()?.ErrorCode != ErrorCode.None
                 || resource.Configs.TrueForAll(config => IsAltered(ValuesOf(image, resource.ResourceType, resource.ResourceName), config)));
+    }
 
     public static bool Shows(this MetadataImage image, UpdateFeaturesRequest request, UpdateFeaturesResponse response) =>
         response.ErrorCode != ErrorCode.None || request.FeatureUpdates.TrueForAll(update => image.Features.LevelOf(update.Feature) == update.MaxVersionLevel);

@@ -54,6 +54,7 @@ internal sealed class EnvelopeHandler(Func<HandlerTable> handlers) : ApiHandler<
         RequestContext forwarded = new(key, header.RequestApiVersion, header.CorrelationId, header.ClientId, client, origin: null, context.Threads)
         {
             IsForwarded = true,
+            Memory = context.Memory,
         };
         try
         {

@@ -15,6 +15,11 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>By <see cref="HistoryKind"/>. Each has its own budget, so that short-lived groups do not push out the partitions.</summary>
     private readonly EventRings[] _rings = [new(8 * MiB), new(4 * MiB), new(MiB), new(MiB)];
 
+    private readonly EventRings _ofBalancer = new(MiB);
+
+    /// <summary>Describes what the balancer is doing, if it runs on this broker.</summary>
+    public Func<IEnumerable<string>>? BalancerStatus { get; set; }
+
     /// <summary>Describes what a group is waiting for now. Set before the node starts.</summary>
     public Func<string, Task<List<string>>>? GroupStatus { get; set; }
 
@@ -24,7 +29,11 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>Describes the stalls of the disks that hold a topic's replicas. Set before the node starts.</summary>
     public Func<HistoryQuery, IEnumerable<HistoryEvent>>? DiskStatus { get; set; }
 
-    public List<HistoryEvent> Find(HistoryQuery query) => query.Kind == HistoryKind.Queues ? [] : Of(query.Kind).Find(query.Name, query.Partition);
+    /// <summary>Describes the memory budget for one owner or, if the name is empty, for all.</summary>
+    public Func<string, Task<List<string>>>? MemoryStatus { get; set; }
+
+    public List<HistoryEvent> Find(HistoryQuery query) =>
+        query.Kind is HistoryKind.Queues or HistoryKind.Memory ? [] : Of(query.Kind).Find(query.Name, query.Partition);
 
     /// <summary>The share partitions on this broker that a query concerns.</summary>
     public IEnumerable<QueueStatus> FindQueues(HistoryQuery query)
@@ -48,6 +57,8 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     public async Task<IEnumerable<HistoryEvent>> FindPendingAsync(HistoryQuery query) => query.Kind switch
     {
         HistoryKind.Group when GroupStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
+        HistoryKind.Memory when MemoryStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
+        HistoryKind.Balancer when BalancerStatus is { } status => status().Select(Now),
         HistoryKind.Topic when DiskStatus is { } status => status(query),
         _ => [],
     };
@@ -67,9 +78,23 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     public void Add(TopicPartition id, string text, string sort) =>
         Of(HistoryKind.Topic).Add(id.Topic, id.Partition, Now(text) with { Topic = id.Topic, Partition = id.Partition }, sort);
 
+    /// <summary>Records an event of the balancer, also for its partition if it has one.</summary>
+    public void AddOfBalancer(string? topic, int partition, string text)
+    {
+        _ofBalancer.Add("", -1, Now(text) with { Topic = topic, Partition = partition }, $"{topic} {partition} {text}");
+        if (topic is not null)
+        {
+            Add(new TopicPartition(topic, partition), $"{text} (balancer)", text);
+        }
+    }
+
     /// <summary>Records a decision of the controller.</summary>
     public void Add(HistoryEvent decision) =>
         Of(HistoryKind.Topic).Add(decision.Topic!, decision.Partition, decision with { Text = HistoryText.Printable(decision.Text) }, sort: null);
+
+    /// <summary>A share group's give-ups have a ring of their own, so that its rebalances do not push them out.</summary>
+    public void OnGivenUp(string group, TopicPartition id, string text) =>
+        Of(HistoryKind.Group).Add(group, 0, Now(text) with { Topic = id.Topic, Partition = id.Partition }, sort: null);
 
     /// <summary>Records a batch that a partition refused or already had, both for the partition and for its producer.</summary>
     public void OnNotAppended(TopicPartition id, ReadOnlySpan<byte> batch, in AppendResult result)
@@ -85,7 +110,7 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
         }
     }
 
-    private EventRings Of(HistoryKind kind) => _rings[(int)kind];
+    private EventRings Of(HistoryKind kind) => kind == HistoryKind.Balancer ? _ofBalancer : _rings[(int)kind];
 
     private HistoryEvent Now(string text) => new(time.GetUtcNow().ToUnixTimeMilliseconds(), nodeId, HistoryText.Printable(text));
 }

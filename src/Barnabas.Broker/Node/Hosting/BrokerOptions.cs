@@ -3,6 +3,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Requests;
 using Barnabas.Client.Clusters;
+using Barnabas.Memory;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Transports;
@@ -25,6 +26,9 @@ public sealed record BrokerOptions
 
     /// <summary>Runs the loops of the broker, and everything else that runs in the background.</summary>
     internal Threads Threads { get; init; } = Threads.System;
+
+    /// <summary>The size of the heap, from which the memory budget follows.</summary>
+    internal long HeapBytes { get; init; } = MemoryBudget.HeapOfProcess;
 
     /// <summary>Connects the broker to other nodes; through sockets if null.</summary>
     internal IBrokerDialer? Dialer { get; init; }

@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Loggers;
 
 /// <summary>
 /// The loggers of a broker, with levels that can be changed at run time (KIP-412). Messages below a logger's level are dropped. The underlying logging may drop
-/// more, and a level set here cannot change that. Thread-safe.
+/// more, and a level set here cannot change that. Control characters in messages are escaped, because clients choose much of their text. Thread-safe.
 /// </summary>
 /// <param name="inner">The underlying logging, which this class owns.</param>
 /// <param name="root">The level of loggers that have none of their own.</param>
@@ -71,7 +72,8 @@ public sealed class LoggerLevels(ILoggerFactory inner, LogLevel root) : ILoggerF
         {
             if (logLevel >= Level)
             {
-                inner.Log(logLevel, eventId, state, exception, formatter);
+                // Every message of a server passes here, also in a program that embeds it with logging of its own.
+                inner.Log(logLevel, eventId, state, exception, (values, failure) => PrintableText.Line(formatter(values, failure)));
             }
         }
     }

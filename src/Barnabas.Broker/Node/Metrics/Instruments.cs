@@ -64,12 +64,13 @@ internal sealed class Instruments(Meter meter, int maxSeries)
 
     private IEnumerable<Measurement<long>> Limited(IEnumerable<Measurement<long>> all)
     {
+        var labels = new LabelLimit();
         int count = 0;
         foreach (var series in all)
         {
             if (count++ < maxSeries)
             {
-                yield return series;
+                yield return labels.Apply(series);
             }
         }
 

@@ -5,6 +5,7 @@ using Barnabas.Broker.History;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
+using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage.Disk.Watching;
 using Barnabas.Threading;
@@ -39,6 +40,8 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
     public required ThreadsWithSpares DiskThreads { get; init; }
 
     public TimeProvider Time => options.Time;
+
+    public required MemoryBudget Memory { get; init; }
 
     public ILoggerFactory Logging => options.Logging;
 

@@ -18,7 +18,7 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
 
     public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
-        var request = RequestBody.Decode<TRequest>(body, context.ApiVersion);
+        var request = RequestBody.Decode<TRequest>(body, context.ApiVersion, context.Memory);
         if (context.Authorizer is not null && Authorize(context, request) is { } refusal)
         {
             return new(refusal);

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using Barnabas.Memory;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 
@@ -9,6 +10,8 @@ namespace Barnabas.Broker.Requests;
 /// <summary>What the broker knows about an open client connection. Only the connection's receive loop changes it.</summary>
 public sealed class ClientConnection(string listenerName, EndPoint? remote)
 {
+    private string? _memoryOwner;
+
     public string ListenerName { get; } = listenerName;
 
     public EndPoint? Remote { get; } = remote;
@@ -31,12 +34,16 @@ public sealed class ClientConnection(string listenerName, EndPoint? remote)
             if (!ReferenceEquals(field, value))
             {
                 (field, PrincipalText) = (value, value.ToString());
+                _memoryOwner = null;
             }
         }
     } = KafkaPrincipal.Anonymous;
 
     /// <summary>The principal as ACLs name it, kept so that a check allocates nothing.</summary>
     internal string PrincipalText { get; private set; } = KafkaPrincipal.Anonymous.ToString();
+
+    /// <summary>Whose share of the memory budget the client uses.</summary>
+    internal string MemoryOwner => _memoryOwner ??= MemoryOwners.Of(PrincipalText, Address);
 
     /// <summary>The security protocol of the listener.</summary>
     internal SecurityProtocol Protocol { get; init; }

@@ -25,6 +25,7 @@ public sealed partial class RequestContext
         ClientId = clientId;
         Connection = connection;
         _origin = origin;
+        Memory = origin?.Memory;
         Threads = threads;
     }
 
@@ -62,6 +63,9 @@ public sealed partial class RequestContext
 
     /// <summary>The request's network connection; null for a request from this process.</summary>
     internal ConnectionContext? Network => _origin?.Connection;
+
+    /// <summary>Reserves memory until the response is ready; null for a request from this process.</summary>
+    internal RequestMemory? Memory { get; init; }
 
     /// <summary>Counts the request towards its client's quotas; null if there are none.</summary>
     internal MeteredRequest? Quotas { get; init; }

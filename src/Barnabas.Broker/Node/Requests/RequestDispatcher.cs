@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Text;
 using Barnabas.Broker.Quotas;
+using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
@@ -117,7 +118,10 @@ public sealed partial class RequestDispatcher : IRequestProcessor
             return;
         }
 
-        var writer = new MessageWriter { LongStrings = LongStrings.Shorten };
+        // These responses are counted when they are complete. Their handlers have reserved for them, and a refusal halfway
+        // would leave a fetch's files open, or hide that records were written.
+        bool hasRecords = context.ApiKey is ApiKey.Produce or ApiKey.Fetch or ApiKey.ShareFetch or ApiKey.FetchSnapshot;
+        var writer = new MessageWriter { LongStrings = LongStrings.Shorten, Meter = hasRecords ? null : request.Memory };
         writer.WriteInt32(0);
         writer.WriteInt32(context.CorrelationId);
         if (HeaderVersions.OfResponse(context.ApiKey, context.ApiVersion) >= 1)
@@ -134,7 +138,7 @@ public sealed partial class RequestDispatcher : IRequestProcessor
     {
         switch (failure)
         {
-            case ProtocolException or ConnectionRefusedException:
+            case ProtocolException or ConnectionRefusedException or MemoryLimitException:
                 request.CloseConnection($"{key} version {version}: {failure.Message}");
                 break;
             default:

@@ -5,6 +5,7 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Telemetry;
+using Barnabas.Memory;
 
 namespace Barnabas.Broker.Monitoring;
 
@@ -18,6 +19,8 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
     public BrokerConfiguration Configuration => node.Configuration;
 
     public NodeHistory History => node.History;
+
+    public MemoryBudget Memory => node.Memory;
 
     public Instruments Instruments => node.Instruments;
 

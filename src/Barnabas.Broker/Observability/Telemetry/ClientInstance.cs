@@ -1,4 +1,6 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Memory;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Telemetry;
 
 namespace Barnabas.Broker.Telemetry;
@@ -10,6 +12,9 @@ internal sealed class ClientInstance
 {
     public const int MaxSeries = 4000;
 
+    /// <summary>An estimate for an instance without series.</summary>
+    public const int BaseBytes = 2048;
+
     private const int MaxLabelLength = 255;
 
     private static readonly TimeSpan ShortestLifetime = TimeSpan.FromMinutes(1);
@@ -17,8 +22,9 @@ internal sealed class ClientInstance
     private readonly Dictionary<SeriesKey, Series> _series = [];
     private readonly KeyValuePair<string, string>[] _identity;
 
-    public ClientInstance(TelemetryClient client, PushSchedule schedule)
+    public ClientInstance(TelemetryClient client, PushSchedule schedule, MemoryLease lease)
     {
+        Lease = lease;
         (Key, Schedule) = (client.Key, schedule);
         _identity =
             [Label(ClientSelector.InstanceId), Label(ClientSelector.ClientId), new(SeriesKey.PrincipalLabel, Shortened(client.Connection.PrincipalText))];
@@ -32,6 +38,9 @@ internal sealed class ClientInstance
 
     /// <summary>The instance id and the principal, which together identify the client, and the labels that are not repeated in each series.</summary>
     public KeyValuePair<string, string>[] Description { get; }
+
+    /// <summary>Grows and shrinks with the series.</summary>
+    public MemoryLease Lease { get; }
 
     public PushSchedule Schedule { get; set; }
 
@@ -64,7 +73,7 @@ internal sealed class ClientInstance
         {
             bool isKnown = _series.TryGetValue(key, out var series);
             double value = point.Value + (point.Kind is MetricKind.CounterDelta or MetricKind.GaugeDelta ? series.Value : 0);
-            if (!double.IsFinite(value) || (!isKnown && _series.Count >= limit))
+            if (!double.IsFinite(value) || (!isKnown && (_series.Count >= limit || !Lease.TryGrow(key.Bytes))))
             {
                 dropped++;
                 continue;
@@ -86,9 +95,7 @@ internal sealed class ClientInstance
         }
     }
 
-    private static string Shortened(string text) =>
-        SeriesKey.Printable(
-            text.Length <= MaxLabelLength ? text : text[..(char.IsHighSurrogate(text[MaxLabelLength - 1]) ? MaxLabelLength - 1 : MaxLabelLength)]);
+    private static string Shortened(string text) => SeriesKey.Printable(PrintableText.Truncate(text, MaxLabelLength));
 
     private void Remove(Predicate<Series> isGone)
     {
@@ -98,6 +105,7 @@ internal sealed class ClientInstance
             if (isGone(series))
             {
                 _series.Remove(key);
+                Lease.Shrink(key.Bytes);
             }
         }
 

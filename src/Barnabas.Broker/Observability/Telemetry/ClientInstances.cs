@@ -1,3 +1,4 @@
+using Barnabas.Memory;
 using Barnabas.Protocol.Telemetry;
 
 namespace Barnabas.Broker.Telemetry;
@@ -6,7 +7,7 @@ namespace Barnabas.Broker.Telemetry;
 /// The client instances that this broker has asked for metrics, with their values. Clients choose their ids, so their number and that of their series are
 /// limited. Requests and collections remove the expired ones, which saves a timer. Thread-safe; patterns are matched and payloads are read outside its lock.
 /// </summary>
-internal sealed class ClientInstances(Subscriptions initial, int maxSeries, TimeProvider time)
+internal sealed class ClientInstances(Subscriptions initial, int maxSeries, MemoryBudget memory, TimeProvider time)
 {
     /// <summary>Apache Kafka's limit. Beyond it, the instance that has been silent for longest is forgotten.</summary>
     public const int MaxInstances = 16_384;
@@ -67,7 +68,7 @@ internal sealed class ClientInstances(Subscriptions initial, int maxSeries, Time
         lock (_gate)
         {
             bool isRemembered = HasSubscriptions && (schedule.Requested.Prefixes.Length > 0 || _byKey.ContainsKey(client.Key));
-            return decide(isRemembered ? Begin(client, schedule).Schedule : schedule, Now);
+            return decide(isRemembered ? Begin(client, schedule)?.Schedule ?? schedule : schedule, Now);
         }
     }
 
@@ -96,6 +97,10 @@ internal sealed class ClientInstances(Subscriptions initial, int maxSeries, Time
                 int before = instance.SeriesCount;
                 dropped += instance.Store(points, maxSeries - _seriesCount, Now, time.GetUtcNow());
                 _seriesCount += instance.SeriesCount - before;
+            }
+            else
+            {
+                dropped += points.Count;
             }
         }
 
@@ -127,16 +132,23 @@ internal sealed class ClientInstances(Subscriptions initial, int maxSeries, Time
         }
     }
 
-    private ClientInstance Begin(TelemetryClient client, PushSchedule schedule)
+    /// <summary>Returns null if there is no memory for a new client.</summary>
+    private ClientInstance? Begin(TelemetryClient client, PushSchedule schedule)
     {
         if (!_byKey.TryGetValue(client.Key, out var node))
         {
+            long bytes = ClientInstance.BaseBytes + (sizeof(char) * (client.ClientId?.Length ?? 0));
+            if (memory.TryReserve(client.Connection.MemoryOwner, MemoryUse.Telemetry, bytes) is not { } lease)
+            {
+                return null;
+            }
+
             if (_byKey.Count == MaxInstances)
             {
                 Remove(_byLastRequest.First!);
             }
 
-            _byKey[client.Key] = node = _byLastRequest.AddLast(new ClientInstance(client, schedule));
+            _byKey[client.Key] = node = _byLastRequest.AddLast(new ClientInstance(client, schedule, lease));
         }
         else if (!node.Value.Schedule.IsValidFor(_subscriptions))
         {
@@ -174,6 +186,7 @@ internal sealed class ClientInstances(Subscriptions initial, int maxSeries, Time
 
     private void Remove(LinkedListNode<ClientInstance> node)
     {
+        node.Value.Lease.Dispose();
         _byKey.Remove(node.Value.Key);
         _byLastRequest.Remove(node);
         _seriesCount -= node.Value.SeriesCount;

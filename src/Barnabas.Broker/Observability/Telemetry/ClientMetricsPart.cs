@@ -12,6 +12,7 @@ internal sealed class ClientMetricsPart(NodeContext node) : NodePart
     public ClientInstances Instances { get; } = new(
         new Subscriptions(ConfigurationsImage.Empty, node.Logging.CreateLogger<TelemetryPart>()),
         node.Configuration.Monitoring.MaxSeries,
+        node.Memory,
         node.Time);
 
     public override void DeclareMetrics(Instruments instruments)

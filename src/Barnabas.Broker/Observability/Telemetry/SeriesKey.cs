@@ -18,6 +18,9 @@ internal sealed record SeriesKey(string Name, KeyValuePair<string, string>[] Lab
     private const int MaxNameLength = 240;
     private const string CounterSuffix = ".total";
 
+    /// <summary>An estimate of the memory that a series with this key takes.</summary>
+    public int Bytes => 256 + (sizeof(char) * Name.Length) + Labels.Sum(static label => 64 + (sizeof(char) * (label.Key.Length + label.Value.Length)));
+
     public bool IsCounter => Name.EndsWith(CounterSuffix, StringComparison.Ordinal);
 
     /// <summary>Returns null if no usable name remains, or two labels get the same name.</summary>

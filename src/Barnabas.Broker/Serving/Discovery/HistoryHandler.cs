@@ -23,7 +23,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
 
     public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
-        if (HistoryQuery.Of(RequestBody.Decode<DescribeClusterRequest>(body, context.ApiVersion)) is not { } query)
+        if (HistoryQuery.Of(RequestBody.Decode<DescribeClusterRequest>(body, context.ApiVersion, context.Memory)) is not { } query)
         {
             return describeCluster.HandleAsync(context, body);
         }
@@ -36,6 +36,8 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
     {
         _ when !Enum.IsDefined(query.Kind) => ErrorCode.InvalidRequest,
         _ when query.IsLocal => context.May(Right.ClusterAction) ? ErrorCode.None : ErrorCode.ClusterAuthorizationFailed,
+        HistoryKind.Memory when !context.May(Right.DescribeCluster) => ErrorCode.ClusterAuthorizationFailed,
+        HistoryKind.Balancer when !context.May(Right.DescribeCluster) => ErrorCode.ClusterAuthorizationFailed,
         HistoryKind.Topic when !context.May(Right.DescribeTopic, query.Name) => ErrorCode.TopicAuthorizationFailed,
         HistoryKind.Group when !context.May(Right.DescribeGroup, query.Name) => ErrorCode.GroupAuthorizationFailed,
         HistoryKind.Queues when query.Name.Length > 0 && !context.May(Right.DescribeGroup, query.Name) => ErrorCode.GroupAuthorizationFailed,
@@ -86,9 +88,9 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
         }
 
         events.AddRange(await pending.ConfigureAwait(false));
-        if (query is { Kind: HistoryKind.Producer, IsLocal: false })
+        if (query is { Kind: HistoryKind.Producer or HistoryKind.Group or HistoryKind.Balancer, IsLocal: false })
         {
-            events.RemoveAll(happened => !context.Has(Right.DescribeTopic, happened.Topic!));
+            events.RemoveAll(happened => happened.Topic is { } topic && !context.Has(Right.DescribeTopic, topic));
         }
 
         events = Newest(events);

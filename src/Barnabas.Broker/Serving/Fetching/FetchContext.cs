@@ -93,6 +93,12 @@ public sealed partial class FetchContext
                 session.Forget(key);
             }
 
+            if (!session.TryKeepPartitions())
+            {
+                cache.Remove(session.Id);
+                return ErrorCode.FetchSessionIdNotFound;
+            }
+
             if (session.Count == 0)
             {
                 cache.Remove(session.Id);
@@ -145,7 +151,7 @@ public sealed partial class FetchContext
             partition.HasNews(result, remember: true);
         }
 
-        var opened = _cache.TryCreate(_request.Partitions, _request.UsesTopicIds, _request.IsFromFollower, _request.Principal, Watch, _terms);
+        var opened = _cache.TryCreate(_request, Watch, _terms);
         _isKept = opened is not null;
         return opened?.Id ?? FetchSession.InvalidId;
     }

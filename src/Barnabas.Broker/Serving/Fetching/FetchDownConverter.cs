@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
@@ -24,7 +25,11 @@ public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logge
 
     public static bool Converts(short version) => version < FirstVersionWithMagic2;
 
-    public FetchPartitionResult Convert(FetchPartitionResult result, FetchedPartition asked, short version)
+    public FetchPartitionResult Convert(FetchPartitionResult result, FetchedPartition asked, short version) =>
+        Convert(result, asked, version, memory: null);
+
+    /// <summary>If there is no memory for the conversion, the result has no records, and the client fetches them again.</summary>
+    internal FetchPartitionResult Convert(FetchPartitionResult result, FetchedPartition asked, short version, RequestMemory? memory)
     {
         if (result.Error == ErrorCode.KafkaStorageError && version < FirstVersionWithStorageError)
         {
@@ -38,12 +43,17 @@ public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logge
 
         using (file)
         {
-            byte[] batches = new byte[file.Length];
             sbyte magic = version >= FirstVersionWithMagic1 ? (sbyte)1 : (sbyte)0;
             try
             {
-                int length = file.Read(0, batches);
-                return result with { Records = new(LegacyConverter.DownConvert(batches.AsMemory(0, length), magic, asked.FetchOffset, MaxUnfoldedBytes)) };
+                byte[] messages = memory is null
+                    ? Read(file, magic, asked.FetchOffset, MaxUnfoldedBytes)
+                    : ReadWithin(memory, file, magic, asked.FetchOffset);
+                return result with { Records = new RecordData(messages) };
+            }
+            catch (InvalidRecordsException refused) when (refused.ErrorCode == DecompressionMemory.Busy)
+            {
+                return result with { Records = RecordData.Empty };
             }
             catch (InvalidRecordsException invalid)
             {
@@ -56,6 +66,21 @@ public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logge
                 return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);
             }
         }
+    }
+
+    private static byte[] ReadWithin(RequestMemory memory, FileRegionSource file, sbyte magic, long offset)
+    {
+        byte[] messages = memory.Budget.Rewrite(memory.Owner, file.Length, MaxUnfoldedBytes, limit => Read(file, magic, offset, limit));
+
+        // They are copied into the response, whose buffer grows by doubling.
+        return memory.TryReserve(3L * messages.Length) ? messages : [];
+    }
+
+    private static byte[] Read(FileRegionSource file, sbyte magic, long offset, int maxBytes)
+    {
+        byte[] batches = new byte[file.Length];
+        int length = file.Read(0, batches);
+        return LegacyConverter.DownConvert(batches.AsMemory(0, length), magic, offset, maxBytes);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The records of {Topic}-{Partition} at offset {Offset} cannot be down-converted for an old client: {Reason}")]

@@ -3,8 +3,10 @@ using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Requests;
+using Barnabas.Memory;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 
 namespace Barnabas.Broker.Fetching;
 
@@ -58,7 +60,8 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
         bool claimsToFollow = ReplicaIdOf(request, version) >= 0;
         bool isFollower = claimsToFollow && context.May(Right.ClusterAction);
         context.IsFromFollower = isFollower;
-        var error = FetchContext.Resolve(_sessions, SessionOf(request, version, isFollower, context.Connection.PrincipalText), out var fetch);
+        context.Network?.IsOfConsumer = !isFollower;
+        var error = FetchContext.Resolve(_sessions, SessionOf(request, version, isFollower, context.Connection), out var fetch);
         if (fetch is null)
         {
             return new(new FetchResponse { ErrorCode = error });
@@ -76,6 +79,11 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
         }
 
         int maxBytes = Math.Min(Math.Min(request.MaxBytes, _fetchMaxBytes), context.Quotas?.MaxFetchBytes ?? int.MaxValue);
+        if (FetchDownConverter.Converts(version) && context.Memory is { } memory)
+        {
+            maxBytes = Math.Min(maxBytes, memory.Budget.MaxRewrittenBytes() / 4);
+        }
+
         var limits = new FetchLimits(
             maxBytes,
             Math.Min(request.MinBytes, maxBytes),
@@ -125,6 +133,10 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
                 FetchReader.ReleaseRecords(read);
                 context.ReleaseBody();
                 var left = limit - _time.GetElapsedTime(began);
+
+                // The client chooses the limit, so a request that holds memory looks now and then whether others need it.
+                bool isInterrupted = left > MemoryBudget.ShortageInterval && context.Memory is { IsCounted: true };
+                left = isInterrupted ? MemoryBudget.ShortageInterval : left;
                 using var wait = new FetchWait(MissingBytes(limits, outcome, read), left > TimeSpan.Zero ? left : TimeSpan.Zero, _time);
                 if (limits.ReplicaId >= 0)
                 {
@@ -139,7 +151,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
                     _followers.Remove(limits.ReplicaId, wait);
                 }
 
-                isExpired = wait.IsExpired || left <= TimeSpan.Zero;
+                isExpired = isInterrupted ? context.Memory!.Budget.IsShort : wait.IsExpired || left <= TimeSpan.Zero;
             }
         }
         finally
@@ -180,7 +192,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
                 response.Responses.Add(topic);
             }
 
-            topic.Partitions.Add(ToMessage(partition, _downConverter.Convert(result, partition, context.ApiVersion)));
+            topic.Partitions.Add(ToMessage(partition, _downConverter.Convert(result, partition, context.ApiVersion, context.Memory)));
         }
 
         _hints.AddTo(response, context);
@@ -215,7 +227,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
     private static int ReplicaIdOf(FetchRequest request, short version) =>
         version >= FirstVersionWithReplicaState ? request.ReplicaState.ReplicaId : request.ReplicaId;
 
-    private static FetchSessionRequest SessionOf(FetchRequest request, short version, bool isFollower, string principal)
+    private static FetchSessionRequest SessionOf(FetchRequest request, short version, bool isFollower, ClientConnection client)
     {
         bool byId = version >= FirstVersionWithTopicIds;
         int count = 0;
@@ -259,6 +271,10 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
             }
         }
 
-        return new(request.SessionId, request.SessionEpoch, byId, isFollower, partitions, forgotten) { Principal = principal };
+        return new(request.SessionId, request.SessionEpoch, byId, isFollower, partitions, forgotten)
+        {
+            Principal = client.PrincipalText,
+            MemoryOwner = isFollower ? MemoryOwners.Followers : client.MemoryOwner,
+        };
     }
 }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Barnabas.Broker.Partitions;
+using Barnabas.Memory;
 
 namespace Barnabas.Broker.Fetching;
 
@@ -14,7 +15,10 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
     public const int InitialEpoch = 0;
     public const int FinalEpoch = -1;
 
+    private const int BytesPerPartition = 320;
+
     private readonly Dictionary<FetchKey, PartitionWatch> _byKey = [];
+    private long _bytes;
 
     /// <summary>Held while a request of this session reads or changes it.</summary>
     public Lock Gate { get; } = new();
@@ -28,6 +32,9 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
 
     /// <summary>The principal that opened the session.</summary>
     internal string? Owner { get; init; }
+
+    /// <summary>Null outside a node. It never shrinks, like the tables of the session.</summary>
+    internal MemoryLease? Lease { get; init; }
 
     /// <summary>Knows which partitions the next request has to read.</summary>
     internal FetchWatch Watch { get; init; } = new();
@@ -60,12 +67,14 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
 
         Watch.Add(partition);
         _byKey.Add(partition.Key, partition.Watch!);
+        _bytes += BytesOf(partition.Key);
     }
 
     public void Forget(FetchKey key)
     {
         if (_byKey.Remove(key, out var known))
         {
+            _bytes -= BytesOf(key);
             End(known);
         }
     }
@@ -89,6 +98,11 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
         int.MaxValue => 1,
         _ => epoch + 1,
     };
+
+    internal static long BytesOf(FetchKey key) => BytesPerPartition + (sizeof(char) * (key.Topic?.Length ?? 0));
+
+    /// <summary>Reserves for the partitions that a request has added, which the request itself has covered so far.</summary>
+    internal bool TryKeepPartitions() => Lease is null || _bytes <= Lease.Bytes || Lease.TryResize(_bytes);
 
     /// <summary>Adopts the terms of a request. If they have changed, no partition can stay quiet.</summary>
     internal void Apply(in FetchTerms terms)
@@ -115,6 +129,7 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
             }
         }
 
+        Lease?.Dispose();
         Watch.Close();
     }
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Barnabas.Broker.Partitions;
+using Barnabas.Memory;
 using Barnabas.Network.Brokers;
 
 namespace Barnabas.Broker.Fetching;
@@ -29,6 +30,9 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
         }
     }
 
+    /// <summary>Null outside a node.</summary>
+    internal MemoryBudget? Memory { get; init; }
+
     public FetchSession? Find(int id)
     {
         lock (_lock)
@@ -56,10 +60,49 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
 
     /// <summary>Creates a session with these partitions, or returns null if there is no free slot.</summary>
     public FetchSession? TryCreate(IReadOnlyCollection<FetchedPartition> partitions, bool usesTopicIds, bool isFromFollower) =>
-        TryCreate(partitions, usesTopicIds, isFromFollower, owner: null, new(), default);
+        TryCreate(partitions, usesTopicIds, isFromFollower, owner: null, new(), default, lease: null);
 
-    internal FetchSession? TryCreate(
-        IReadOnlyCollection<FetchedPartition> partitions, bool usesTopicIds, bool isFromFollower, string? owner, FetchWatch watch, FetchTerms terms)
+    /// <summary>Also returns null if the memory budget has no room.</summary>
+    internal FetchSession? TryCreate(FetchSessionRequest request, FetchWatch watch, FetchTerms terms)
+    {
+        long bytes = request.Partitions.Sum(static partition => FetchSession.BytesOf(partition.Key));
+        MemoryLease? lease = Memory?.Open(request.MemoryOwner, MemoryUse.FetchSessions);
+        if (lease?.TryGrow(bytes) == false)
+        {
+            RemoveUnused();
+            return null;
+        }
+
+        var session = TryCreate(request.Partitions, request.UsesTopicIds, request.IsFromFollower, request.Principal, watch, terms, lease);
+        if (session is null)
+        {
+            lease?.Dispose();
+        }
+
+        return session;
+    }
+
+    /// <summary>Makes room for the fetcher's next attempt.</summary>
+    private void RemoveUnused()
+    {
+        List<FetchSession> unused;
+        lock (_lock)
+        {
+            long now = NowMs();
+            unused = [.. _sessions.Values.Where(session => now - session.LastUsedMs > EvictionMs)];
+        }
+
+        unused.ForEach(session => Remove(session.Id));
+    }
+
+    private FetchSession? TryCreate(
+        IReadOnlyCollection<FetchedPartition> partitions,
+        bool usesTopicIds,
+        bool isFromFollower,
+        string? owner,
+        FetchWatch watch,
+        FetchTerms terms,
+        MemoryLease? lease)
     {
         FetchSession session;
         FetchSession? evicted = null;
@@ -71,7 +114,7 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
                 return null;
             }
 
-            session = new FetchSession(NewId(), usesTopicIds, isFromFollower, now) { Owner = owner, Watch = watch, Terms = terms };
+            session = new FetchSession(NewId(), usesTopicIds, isFromFollower, now) { Owner = owner, Watch = watch, Terms = terms, Lease = lease };
             foreach (var partition in partitions)
             {
                 session.Put(partition);

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Memory;
 
 namespace Barnabas.Broker.Fetching;
 
@@ -14,4 +15,6 @@ public sealed record FetchSessionRequest(
 {
     /// <summary>The principal that fetches.</summary>
     internal string? Principal { get; init; }
+
+    internal string MemoryOwner { get; init; } = MemoryOwners.Node;
 }

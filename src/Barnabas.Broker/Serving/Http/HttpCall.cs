@@ -26,6 +26,9 @@ internal sealed class HttpCall
     /// <summary>Whether a host name is that of the server, by its address or its certificate.</summary>
     public Predicate<string> IsNameOfServer { get; init; } = static _ => false;
 
+    /// <summary>Tells the server whose memory the bodies take.</summary>
+    public Action<KafkaPrincipal>? OnAuthenticated { get; init; }
+
     /// <summary>The header <c>Host</c> without its port.</summary>
     public string Host => Header("Host") is not { } host ? "" : host.LastIndexOf(':') is var colon && colon > host.LastIndexOf(']') ? host[..colon] : host;
 

@@ -45,7 +45,7 @@ internal sealed partial class HttpLogins(NodeContext node, Func<MetadataImage> i
         if (verdict is LoginStep.Refused refused)
         {
             listeners[0].Metrics.Failed(isRenewal: false);
-            string detail = SaslSession.Printable(refused.Detail);
+            string detail = SaslSession.Shortened(refused.Detail);
             LogRefused(_logger, peer, detail);
             await node.Threads.Delay(listeners[0].FailureDelay, node.Time, cancellation).ConfigureAwait(false);
         }

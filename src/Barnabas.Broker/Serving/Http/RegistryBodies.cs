@@ -8,17 +8,12 @@ namespace Barnabas.Broker.Http;
 /// <summary>Reads the bodies of the registry's requests, and bounds their size, their time and how many are handled at once. Thread-safe.</summary>
 internal sealed class RegistryBodies(TimeProvider time)
 {
-    /// <summary>Nearly all schemas are smaller. This much is read before a request needs a place, so that slow clients cannot keep others waiting.</summary>
-    private const int SmallBytes = 64 << 10;
-
-    private const int MaxLargeAtOnce = 4;
-
     /// <summary>Parsing takes the processor, and a write may wait for a leader.</summary>
-    private const int MaxSmallAtOnce = 32;
+    private const int MaxAtOnce = 32;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
-    private readonly SemaphoreSlim _small = new(MaxSmallAtOnce), _large = new(MaxLargeAtOnce);
+    private readonly SemaphoreSlim _places = new(MaxAtOnce);
 
     /// <summary>Passes the whole body to <paramref name="serve"/>, or returns an error.</summary>
     public async Task<RegistryResponse> ServeAsync(Stream input, Func<ReadOnlyMemory<byte>, Task<RegistryResponse>> serve, CancellationToken cancellation)
@@ -26,34 +21,32 @@ internal sealed class RegistryBodies(TimeProvider time)
         using CancellationTokenSource timeout = new(Timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         ArrayBufferWriter<byte> body = new();
-        SemaphoreSlim? held = null;
         try
         {
-            try
+            // The server's stream reserves the memory. A place is taken only afterwards, so slow clients hold none.
+            if (!await ReadAsync(input, body, RegistryApi.MaxBodyBytes, either.Token).ConfigureAwait(false))
             {
-                bool isSmall = await ReadAsync(input, body, SmallBytes, either.Token).ConfigureAwait(false);
-                SemaphoreSlim places = isSmall ? _small : _large;
-                await places.WaitAsync(either.Token).ConfigureAwait(false);
-                held = places;
-                if (!isSmall && !await ReadAsync(input, body, RegistryApi.MaxBodyBytes, either.Token).ConfigureAwait(false))
-                {
-                    return TooLarge();
-                }
-            }
-            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-            {
-                return RegistryErrors.Of(408, $"The request took over {Timeout.TotalSeconds} s to arrive, or the registry is too busy. Try again.");
-            }
-            catch (IOException e)
-            {
-                return RegistryErrors.Of(400, $"The request's body cannot be read: {e.Message}");
+                return TooLarge();
             }
 
+            await _places.WaitAsync(either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return RegistryErrors.Of(408, $"The request took over {Timeout.TotalSeconds} s to arrive, or the registry is too busy. Try again.");
+        }
+        catch (IOException e)
+        {
+            return RegistryErrors.Of(400, $"The request's body cannot be read: {e.Message}");
+        }
+
+        try
+        {
             return await serve(body.WrittenMemory).ConfigureAwait(false);
         }
         finally
         {
-            held?.Release();
+            _places.Release();
         }
     }
 

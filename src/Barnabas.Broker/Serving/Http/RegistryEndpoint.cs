@@ -52,6 +52,7 @@ internal sealed class RegistryEndpoint(NodeContext node, NodeTls tls, BrokerSasl
             }
         }
 
+        call.OnAuthenticated?.Invoke(principal);
         if (call.Method is not ("POST" or "PUT"))
         {
             return await ServeAsync(default).ConfigureAwait(false);

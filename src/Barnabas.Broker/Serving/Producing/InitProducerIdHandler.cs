@@ -19,9 +19,9 @@ public sealed partial class InitProducerIdHandler : ApiHandler<InitProducerIdReq
     private const short NoProducerEpoch = -1;
 
     private readonly ProducerIdAllocator _ids;
-    private readonly Func<ProducerStart, Task<ProducerAnswer>> _startTransactional;
+    private readonly Func<ProducerStart, string, Task<ProducerAnswer>> _startTransactional;
 
-    internal InitProducerIdHandler(ProducerIdAllocator ids, Func<ProducerStart, Task<ProducerAnswer>> startTransactional)
+    internal InitProducerIdHandler(ProducerIdAllocator ids, Func<ProducerStart, string, Task<ProducerAnswer>> startTransactional)
     {
         _ids = ids;
         _startTransactional = startTransactional;
@@ -48,17 +48,18 @@ public sealed partial class InitProducerIdHandler : ApiHandler<InitProducerIdReq
 
         if (request.TransactionalId is { } transactionalId)
         {
-            return await StartAsync(context.ApiVersion, transactionalId, request).ConfigureAwait(false);
+            return await StartAsync(context, transactionalId, request).ConfigureAwait(false);
         }
 
         var (error, producerId) = await _ids.NextAsync().ConfigureAwait(false);
         return error == ErrorCode.None ? new() { ProducerId = producerId, ProducerEpoch = 0 } : Failed(error);
     }
 
-    private async Task<InitProducerIdResponse> StartAsync(short version, string transactionalId, InitProducerIdRequest request)
+    private async Task<InitProducerIdResponse> StartAsync(RequestContext context, string transactionalId, InitProducerIdRequest request)
     {
+        short version = context.ApiVersion;
         var start = new ProducerStart(transactionalId, request.TransactionTimeoutMs, request.ProducerId, request.ProducerEpoch);
-        var started = await _startTransactional(start).ConfigureAwait(false);
+        var started = await _startTransactional(start, context.Connection.MemoryOwner).ConfigureAwait(false);
         return started.Error switch
         {
             ErrorCode.None => new() { ProducerId = started.ProducerId, ProducerEpoch = started.ProducerEpoch },

@@ -52,6 +52,9 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     /// <inheritdoc cref="SchemaValidator.Validate"/>
     internal delegate Task? ValidateSchemas(RequestContext context, ValidatedBatches batches, int timeoutMs);
 
+    /// <summary>Null outside a node.</summary>
+    internal ProducerMemory? Producers { get; init; }
+
     /// <summary>Also needs WRITE on each topic: see <see cref="TakeRefused"/>.</summary>
     private protected override ProduceResponse? Authorize(RequestContext context, ProduceRequest request) =>
         request.TransactionalId is { } id && IsTransactional(request) && !context.May(Right.WriteTransactionalId, id)
@@ -261,7 +264,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         }
 
         var batches = data.Records.IsNull ? Memory<byte>.Empty : MemoryMarshal.AsMemory(data.Records.Memory);
-        var refusal = ProducedRecords.Admit(version, ref batches);
+        var refusal = ProducedRecords.Admit(version, ref batches, context.Memory);
         if (refusal.Error != ErrorCode.None)
         {
             return Refused(data.Index, refusal.Error, refusal.Message);
@@ -290,10 +293,11 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         var answer = new ProduceResponse.PartitionProduceResponse { Index = data.Index };
         if (partition.SchemaRules is not null && !batches.IsEmpty && ValidatedBatches.RefusalOf(admission.Validated, data, partition) is { } invalid)
         {
-            ProducedBatches.Refuse(answer, partition, invalid);
+            produced.Refuse(answer, partition, invalid);
             return answer;
         }
 
+        Producers?.BeforeAppend(partition);
         var appended = Append(context, partition, batches, mayWait, request.TimeoutMs);
         produced.Add(answer, partition, appended, mustBeCommitted: request.Acks == AcksAll && partition.IsReplicated);
         return answer;

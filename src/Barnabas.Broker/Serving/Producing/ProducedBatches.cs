@@ -2,6 +2,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage;
+using Barnabas.Storage.Logs;
 
 namespace Barnabas.Broker.Producing;
 
@@ -15,6 +16,7 @@ internal sealed class ProducedBatches
 
     private List<Task>? _unfinished;
     private List<Replicated>? _replicated;
+    private long _recordErrors;
 
     public ProduceResponse Response { get; } = new();
 
@@ -47,7 +49,7 @@ internal sealed class ProducedBatches
     }
 
     /// <summary>Fills in the part of a batch that is refused instead of appended.</summary>
-    public static void Refuse(ProduceResponse.PartitionProduceResponse answer, Partition partition, in AppendResult refusal) => Fill(answer, partition, null, refusal);
+    public void Refuse(ProduceResponse.PartitionProduceResponse answer, Partition partition, in AppendResult refusal) => Fill(answer, partition, null, refusal);
 
     /// <summary>Waits for the appends. Their bytes are not needed any more afterwards.</summary>
     public Task FinishAsync() => _unfinished is null ? Task.CompletedTask : Task.WhenAll(_unfinished);
@@ -66,10 +68,10 @@ internal sealed class ProducedBatches
         }
     }
 
-    private static async Task FillAsync(ProduceResponse.PartitionProduceResponse answer, Partition partition, Replicated? replicated, ValueTask<AppendResult> appending) =>
+    private async Task FillAsync(ProduceResponse.PartitionProduceResponse answer, Partition partition, Replicated? replicated, ValueTask<AppendResult> appending) =>
         Fill(answer, partition, replicated, await appending.ConfigureAwait(false));
 
-    private static void Fill(ProduceResponse.PartitionProduceResponse answer, Partition partition, Replicated? replicated, in AppendResult result)
+    private void Fill(ProduceResponse.PartitionProduceResponse answer, Partition partition, Replicated? replicated, in AppendResult result)
     {
         answer.ErrorCode = result.ErrorCode;
         answer.BaseOffset = result.BaseOffset;
@@ -77,13 +79,17 @@ internal sealed class ProducedBatches
         answer.LogStartOffset = TellsLogStart(result.ErrorCode) ? partition.Log.LogStartOffset : UnknownOffset;
         answer.ErrorMessage = result.ErrorMessage;
         answer.RecordErrors = result.RecordErrors is { } errors
-            ? [.. errors.Select(static reason => new ProduceResponse.BatchIndexAndErrorMessage { BatchIndex = reason.BatchIndex, BatchIndexErrorMessage = reason.Message })]
+            ? [.. Reported(errors).Select(static reason => new ProduceResponse.BatchIndexAndErrorMessage { BatchIndex = reason.BatchIndex, BatchIndexErrorMessage = reason.Message })]
             : [];
         if (replicated is not null && result.ErrorCode == ErrorCode.None)
         {
             replicated.Appended = result;
         }
     }
+
+    /// <summary>A few compressed bytes can be thousands of invalid records, so the limit of a batch holds for the request too.</summary>
+    private IEnumerable<RecordError> Reported(IReadOnlyList<RecordError> errors) =>
+        Interlocked.Add(ref _recordErrors, errors.Count) <= BatchValidation.MaxReportedRecords ? errors : errors.Take(1);
 
     /// <summary>Like Apache Kafka, returns the log start offset only if the contents of the records were checked.</summary>
     private static bool TellsLogStart(ErrorCode error) =>

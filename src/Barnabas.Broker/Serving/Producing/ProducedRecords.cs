@@ -1,3 +1,5 @@
+using Barnabas.Memory;
+using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
@@ -25,11 +27,11 @@ internal static class ProducedRecords
         version < FirstVersionWithBatches || (RecordBatchValidator.CheckFrame(records.Memory.Span, out _) == RecordBatchFault.None && log.OpensRecords(records.Memory.Span));
 
     /// <summary>Checks the records and converts old message sets to a batch.</summary>
-    public static (ErrorCode Error, string? Message) Admit(short version, ref Memory<byte> records)
+    public static (ErrorCode Error, string? Message) Admit(short version, ref Memory<byte> records, RequestMemory? memory)
     {
         if (version < FirstVersionWithBatches)
         {
-            return AdmitOld(ref records);
+            return AdmitOld(ref records, memory);
         }
 
         switch (RecordBatchValidator.CheckFrame(records.Span, out int size))
@@ -62,15 +64,30 @@ internal static class ProducedRecords
             : (ErrorCode.None, null);
     }
 
+    private static byte[] UpConvert(ReadOnlyMemory<byte> messages, RequestMemory? memory)
+    {
+        if (memory is null)
+        {
+            return Convert(MaxUnfoldedBytes);
+        }
+
+        byte[] batch = memory.Budget.Rewrite(memory.Owner, messages.Length, MaxUnfoldedBytes, Convert);
+        return memory.TryReserve(batch.Length)
+            ? batch
+            : throw new InvalidRecordsException(memory.Budget.Refusal(memory.Owner, MemoryUse.Requests, batch.Length), DecompressionMemory.Busy);
+
+        byte[] Convert(int maxBytes) => LegacyConverter.UpConvert(messages, maxBytes, firstOffset: 0);
+    }
+
     /// <summary>Checks the records of an old version, whose last batch or message may be incomplete.</summary>
-    private static (ErrorCode, string?) AdmitOld(ref Memory<byte> records)
+    private static (ErrorCode, string?) AdmitOld(ref Memory<byte> records, RequestMemory? memory)
     {
         try
         {
             records = records[..RecordFrames.SizeOfWhole(records.Span)];
             if (LegacyConverter.IsLegacy(records.Span))
             {
-                records = LegacyConverter.UpConvert(records, MaxUnfoldedBytes, firstOffset: 0);
+                records = UpConvert(records, memory);
             }
 
             return (ErrorCode.None, null);

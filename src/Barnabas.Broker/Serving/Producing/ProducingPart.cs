@@ -13,6 +13,8 @@ internal sealed class ProducingPart(NodeContext node, MetadataPart metadata, Par
 {
     private readonly StalledAppends _stalled = new(node.Threads, node.Time, node.Configuration.QueuedMaxRequests, node.Configuration.QueuedMaxRequestBytes);
 
+    public ProducerMemory Memory { get; } = new(partitions, node.Memory, node.Time);
+
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [new AllocateProducerIdsHandler(site.Controller)] :
     [
         NewProduceHandler(),
@@ -21,5 +23,8 @@ internal sealed class ProducingPart(NodeContext node, MetadataPart metadata, Par
     ];
 
     public ProduceHandler NewProduceHandler() => new(
-        partitions, transactions.Gate.AskAsync, new SchemaValidator(schemas).Validate, new LeaderHints(metadata.Image), _stalled);
+        partitions, transactions.Gate.AskAsync, new SchemaValidator(schemas).Validate, new LeaderHints(metadata.Image), _stalled)
+    {
+        Producers = Memory,
+    };
 }

@@ -1,9 +1,11 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Records.Walking;
 using Barnabas.Schemas.Registry;
 using Barnabas.Schemas.Wire;
 using Barnabas.Storage;
+using Barnabas.Storage.Logs;
 using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Producing;
@@ -13,6 +15,8 @@ internal ref struct SchemaCheck(RegistryState registry, string topic, SchemaRule
 {
     /// <summary>A small batch can have millions of records.</summary>
     private const int MaxReportedRecords = 100;
+
+    private static readonly byte[][] IdHeaders = [[.. SchemaHeaders.Utf8Name(isKey: true)], [.. SchemaHeaders.Utf8Name(isKey: false)]];
 
     // Nearly always, a record has the schema of the one before it.
     private SchemaId? _acceptedKey;
@@ -59,10 +63,15 @@ internal ref struct SchemaCheck(RegistryState registry, string topic, SchemaRule
 
     private AppendResult? CheckRecords(ReadOnlyMemory<byte> batch, BatchOpener opener)
     {
+        if (RecordBatchValidator.CheckFrame(batch.Span, out _) == RecordBatchFault.None && DeclaredSize.RefusalOf(batch.Span) is { } tooLarge)
+        {
+            MayBeBehind = false;
+            return tooLarge;
+        }
+
         List<RecordError>? errors = null;
         int index = 0;
-        using var records = opener.Open(batch);
-        foreach (var record in records)
+        foreach (var record in new RecordWalk(batch, opener.ForProduced with { KeptHeaders = IdHeaders }))
         {
             string? fault = rules.Key is { } key && record.HasKey ? ErrorOf(record, isKey: true, key) : null;
             fault ??= rules.Value is { } value && record.HasValue ? ErrorOf(record, isKey: false, value) : null;

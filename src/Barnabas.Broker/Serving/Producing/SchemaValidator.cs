@@ -36,7 +36,7 @@ internal sealed class SchemaValidator(SchemasPart schemas)
             return null;
         }
 
-        if (batches.TakesLong || schemas.Loaded is not { } registry || !Check(batches, registry.Follower.Known))
+        if (batches.TakesLong || schemas.Loaded is not { } registry || !Check(context, batches, registry.Follower.Known))
         {
             return OffloadValidationAsync(context, batches, timeoutMs);
         }
@@ -47,7 +47,7 @@ internal sealed class SchemaValidator(SchemasPart schemas)
 
     private async Task OffloadValidationAsync(RequestContext context, ValidatedBatches batches, int timeoutMs)
     {
-        bool isDecided = await context.RunUnordered(() => Check(batches, schemas.Registry.Follower.Known)).ConfigureAwait(false);
+        bool isDecided = await context.RunUnordered(() => Check(context, batches, schemas.Registry.Follower.Known)).ConfigureAwait(false);
         string? error = isDecided ? null : await CatchUpAsync(context, batches, timeoutMs).ConfigureAwait(false);
         Conclude(context.Connection, batches, error);
     }
@@ -68,7 +68,7 @@ internal sealed class SchemaValidator(SchemasPart schemas)
             {
                 (var snapshot, error) = await follower.CatchUpAsync().WaitAsync(either.Token).ConfigureAwait(false);
                 var state = error is null ? snapshot.State : follower.Known;
-                if (await context.RunUnordered(() => Check(batches, state)).ConfigureAwait(false) || error is null)
+                if (await context.RunUnordered(() => Check(context, batches, state)).ConfigureAwait(false) || error is null)
                 {
                     return null;
                 }
@@ -83,7 +83,7 @@ internal sealed class SchemaValidator(SchemasPart schemas)
     }
 
     /// <summary>Returns whether all batches are decided.</summary>
-    private bool Check(ValidatedBatches batches, RegistryState registry)
+    private bool Check(RequestContext context, ValidatedBatches batches, RegistryState registry)
     {
         bool areDecided = true;
         foreach (var batch in batches.All)
@@ -93,11 +93,23 @@ internal sealed class SchemaValidator(SchemasPart schemas)
                 continue;
             }
 
-            // What fails here is refused for the same reason before the append.
             var records = MemoryMarshal.AsMemory(batch.Records);
-            bool isAdmitted = ProducedRecords.Admit(batches.Version, ref records).Error == ErrorCode.None && !records.IsEmpty;
+            (ErrorCode error, string? message) = ProducedRecords.Admit(batches.Version, ref records, context.Memory);
+            if (error != ErrorCode.None)
+            {
+                // If memory was lacking, the conversion may succeed before the append, and must not pass unchecked then.
+                batch.Refusal = AppendResult.Failed(error, message!);
+                batch.IsDecided = true;
+                continue;
+            }
+
             var check = new SchemaCheck(registry, batch.Partition.Id.Topic, batch.Rules);
-            batch.Refusal = isAdmitted ? check.Run(records, schemas.Context.Batches) : null;
+            batch.Refusal = records.IsEmpty ? null : check.Run(records, schemas.Context.Batches);
+            if (batch.Refusal?.RecordErrors is { } errors)
+            {
+                context.Memory?.Reserve((long)errors.Count * RequestBody.BytesPerElement);
+            }
+
             batch.IsDecided = batch.Refusal is null || !check.MayBeBehind;
             areDecided &= batch.IsDecided;
         }
@@ -120,7 +132,7 @@ internal sealed class SchemaValidator(SchemasPart schemas)
                 schemas.Metrics.OnRefusedBatch();
             }
 
-            KeepOrder(connection, batch, isPostponed);
+            KeepOrder(connection, batch, isPostponed || batch.Refusal?.ErrorCode == DecompressionMemory.Busy);
         }
     }
 

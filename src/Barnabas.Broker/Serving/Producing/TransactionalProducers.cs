@@ -8,7 +8,7 @@ namespace Barnabas.Broker.Producing;
 /// <summary>Gets the id and the epoch of a transactional producer from its coordinator. Thread-safe.</summary>
 internal sealed class TransactionalProducers(ProducerIdAllocator ids, TransactionCoordinator coordinator, CurrentConfiguration configuration)
 {
-    public async Task<ProducerAnswer> StartAsync(ProducerStart start)
+    public async Task<ProducerAnswer> StartAsync(ProducerStart start, string memoryOwner)
     {
         if (start.TimeoutMs <= 0 || start.TimeoutMs > configuration.Value.TransactionMaxTimeoutMs)
         {
@@ -20,8 +20,12 @@ internal sealed class TransactionalProducers(ProducerIdAllocator ids, Transactio
             return new(error);
         }
 
-        var answer = await coordinator.AskAsync<ProducerAnswer>(start.TransactionalId, (shard, decision, reply) => shard.Start(decision, start, reply))
-            .ConfigureAwait(false);
+        var decide = coordinator.WithinBudget<ProducerAnswer>(
+            memoryOwner,
+            start.TransactionalId,
+            shard => TransactionSizes.OfStart(shard, start.TransactionalId),
+            (shard, decision, reply) => shard.Start(decision, start, reply));
+        var answer = await coordinator.AskAsync(start.TransactionalId, decide).ConfigureAwait(false);
         return answer.Response ?? new(answer.Error);
     }
 }

@@ -30,8 +30,9 @@ internal sealed class NodeRegistry
     {
         _warnings = new OnceAMinute(context.Node.Time);
         _context = context;
-        Follower = new(context);
-        _decider = new(context);
+        var memory = new RegistryMemory(context.Node.Memory);
+        Follower = new(context, memory);
+        _decider = new(context, memory);
         _writer = new(context, Follower, _decider);
         _creation = new("creating the topic of the schema registry", context.Tasks, CreateTopicAsync);
         context.Tasks.StartLoop("refreshing the schema registry", Follower.RefreshAsync);
@@ -43,11 +44,12 @@ internal sealed class NodeRegistry
     public async Task<RegistryResponse> ServeAsync(RegistryRequest request, KafkaPrincipal principal, IPAddress client, CancellationToken cancellation)
     {
         var response = _context.Topic.FindError() is { } error ? RegistryRefusals.Unusable(Warn(error)) : null;
-        Call call = new(request, principal, client, RegistryAccess.Of(_context, principal, client));
+        using var memory = _decider.OpenMemory(principal, client);
+        Call call = new(request, principal, client, RegistryAccess.Of(_context, principal, client), memory);
         if (response is null && RegistryDecider.IsQuick(request))
         {
             call.DecidedOn = Follower.Known;
-            call.Decision = _decider.Decide(call.DecidedOn, request, call.Access);
+            call.Decision = _decider.Decide(call.DecidedOn, request, call.Access, call.Memory);
             response = call.Decision.SafeWhenBehind ? call.Decision.Response : null;
         }
 
@@ -166,7 +168,9 @@ internal sealed class NodeRegistry
     {
         if (!ReferenceEquals(call.DecidedOn, state))
         {
-            call.Decision = await _decider.DecideAsync(state, call.Request, call.Access, cancellation).ConfigureAwait(false);
+            // The earlier response must not stay in memory beside the new one.
+            call.Decision = default;
+            call.Decision = await _decider.DecideAsync(state, call.Request, call.Access, call.Memory, cancellation).ConfigureAwait(false);
             call.DecidedOn = state;
         }
 
@@ -233,7 +237,7 @@ internal sealed class NodeRegistry
     }
 
     /// <summary>A call, with what its attempts have achieved.</summary>
-    private sealed record Call(RegistryRequest Request, KafkaPrincipal Principal, IPAddress Client, IRegistryAccess Access)
+    private sealed record Call(RegistryRequest Request, KafkaPrincipal Principal, IPAddress Client, IRegistryAccess Access, CallMemory Memory)
     {
         public RegistryState? DecidedOn { get; set; }
 

@@ -15,13 +15,15 @@ internal sealed class RegistryFollower
     private const int LoggedOddRecords = 100;
 
     private readonly RegistryContext _context;
+    private readonly RegistryMemory _memory;
     private readonly SharedRounds<CatchUp> _rounds;
     private volatile RegistrySnapshot _snapshot = RegistrySnapshot.Empty;
     private int _oddRecords;
 
-    public RegistryFollower(RegistryContext context)
+    public RegistryFollower(RegistryContext context, RegistryMemory memory)
     {
         _context = context;
+        _memory = memory;
         _rounds = new("reading the schema registry", context.Tasks, GuardedRoundAsync);
     }
 
@@ -156,6 +158,8 @@ internal sealed class RegistryFollower
     {
         _snapshot = snapshot;
         _context.Metrics.OnState(snapshot.State.SubjectCount, snapshot.State.SchemaCount);
+        _context.Metrics.OnSize(snapshot.State.Bytes, _memory.MaxStoredBytes);
+        _memory.Hold(snapshot.State);
     }
 
     private void OnOddRecord(long offset, string problem)

@@ -19,7 +19,7 @@ internal sealed class RegistryQueryHandler(IApiHandler describeCluster, string l
     public short HighestVersion => describeCluster.HighestVersion;
 
     public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body) =>
-        RegistryQuery.Of(RequestBody.Decode<DescribeClusterRequest>(body, context.ApiVersion)) is { } query
+        RegistryQuery.Of(RequestBody.Decode<DescribeClusterRequest>(body, context.ApiVersion, context.Memory)) is { } query
             ? AnswerAsync(context, query)
             : describeCluster.HandleAsync(context, body);
 

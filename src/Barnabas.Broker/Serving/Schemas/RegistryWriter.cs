@@ -68,7 +68,8 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
             return error is null ? context.Replica.NotLeader : new(ErrorCode.LeaderNotAvailable, error);
         }
 
-        var decision = await decider.DecideAsync(snapshot.State, request, access, cancellation).ConfigureAwait(false);
+        using var memory = decider.OpenMemory(call.Principal, call.Client);
+        var decision = await decider.DecideAsync(snapshot.State, request, access, memory, cancellation).ConfigureAwait(false);
         if (decision.Records.Count == 0)
         {
             return Respond(decision.Response);

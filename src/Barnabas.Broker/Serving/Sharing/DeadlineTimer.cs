@@ -22,13 +22,6 @@ internal sealed class DeadlineTimer(TimeProvider time, TimerCallback onDue) : ID
         }
     }
 
-    /// <summary>Returns whether a time has come. If not, the timer fires by then.</summary>
-    public bool HasReached(long dueMs, long nowMs)
-    {
-        FireBy(dueMs > nowMs ? dueMs : RecordRange.Never, nowMs);
-        return dueMs <= nowMs;
-    }
-
     public void OnFired() => _dueMs = RecordRange.Never;
 
     public void Dispose() => _timer?.Dispose();

@@ -16,8 +16,10 @@ internal sealed class PartitionAcknowledgements(Guid topicId, int index, bool ma
 
     public int Index => index;
 
-    /// <summary>Final after <see cref="EndAsync"/>.</summary>
+    /// <summary>Final after <see cref="End"/>.</summary>
     public ApiError Error { get; private set; }
+
+    public Task Ended => _outcome.IsCompleted ? Task.CompletedTask : _outcome.AsTask();
 
     /// <summary>Adds a batch of the request, which has one type for all its offsets or one for each.</summary>
     public void Add(long first, long last, List<sbyte> types)
@@ -57,10 +59,10 @@ internal sealed class PartitionAcknowledgements(Guid topicId, int index, bool ma
             : new(ShareErrors.NothingHeld);
     }
 
-    /// <summary>Waits until the acknowledgements are stored or have failed.</summary>
-    public async ValueTask EndAsync(ShareMetrics metrics)
+    /// <summary>Takes the outcome. A write that is still in flight counts as failed, although it may yet succeed.</summary>
+    public void End(ShareMetrics metrics)
     {
-        Error = await _outcome.ConfigureAwait(false);
+        Error = _outcome.IsCompleted ? _outcome.Result : ShareErrors.Unconfirmed;
         if (!Error.IsFailure)
         {
             metrics.OnAcknowledged(_ranges);

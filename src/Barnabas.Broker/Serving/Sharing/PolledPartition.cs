@@ -12,7 +12,7 @@ internal sealed class PolledPartition(SessionPartition asked)
     public ApiError Error { get; set; }
 
     /// <summary>Null until the session is attached.</summary>
-    public SharePartitionLeader? Leader { get; set; }
+    public SharePartitionHost? Leader { get; set; }
 
     /// <summary>The version of the share partition when the poll last found nothing.</summary>
     public long SeenVersion { get; set; } = -1;
@@ -26,4 +26,10 @@ internal sealed class PolledPartition(SessionPartition asked)
     public List<Delivery>? Deliveries { get; set; }
 
     public FileRecords? Records { get; set; }
+
+    /// <summary>The batches in <see cref="Records"/>, if the delivery is a small part of them.</summary>
+    public List<LogBatch>? LargeBatches { get; set; }
+
+    /// <summary>What is sent if <see cref="Records"/> is null.</summary>
+    public ReadOnlyMemory<byte> Excerpt { get; set; }
 }

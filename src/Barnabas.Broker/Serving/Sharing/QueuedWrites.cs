@@ -14,15 +14,20 @@ internal sealed class QueuedWrites(int leaderEpoch)
     private const int RetryMs = 1000;
 
     private List<TaskCompletionSource<ApiError>>? _waiting;
-    private long _notBeforeMs = long.MinValue;
+    private StoredExtent _writing;
 
-    public int LeaderEpoch => leaderEpoch;
+    public long NotBeforeMs { get; private set; } = long.MinValue;
+
+    /// <summary>What the coordinator has confirmed.</summary>
+    public StoredExtent Stored { get; private set; }
+
+    public bool IsAwaited => _waiting is not null;
 
     /// <summary>The epoch of the state that was loaded.</summary>
-    public int StateEpoch { get; set; }
+    public int StateEpoch { get; private set; }
 
     /// <summary>Whether the last write failed.</summary>
-    public bool IsFailing => _notBeforeMs != long.MinValue;
+    public bool IsFailing => NotBeforeMs != long.MinValue;
 
     /// <summary>Returns the outcome of the next write to begin.</summary>
     public Task<ApiError> AwaitNext()
@@ -32,13 +37,24 @@ internal sealed class QueuedWrites(int leaderEpoch)
         return _waiting[^1].Task;
     }
 
-    /// <summary>Returns the write to start now, if there is one, and the acknowledgements that get its outcome.</summary>
-    public (ShareStateWrite Write, List<TaskCompletionSource<ApiError>>? Waiting)? TryBegin(SharePartition state, DeadlineTimer timer, long nowMs) =>
-        state is { NeedsWrite: true, IsWriting: false } && (_waiting is not null || timer.HasReached(_notBeforeMs, nowMs))
-            ? (state.BeginWrite(StateEpoch, leaderEpoch), TakeWaiting())
-            : null;
+    public void OnLoaded(ShareStateResult stored)
+    {
+        StateEpoch = stored.StateEpoch;
+        Stored = StoredExtent.Of(stored.StartOffset, stored.Batches);
+    }
 
-    public void OnEnded(bool isCommitted, long nowMs) => _notBeforeMs = isCommitted ? long.MinValue : nowMs + RetryMs;
+    public ShareStateWrite Begin(SharePartition state)
+    {
+        var write = state.BeginWrite(StateEpoch, leaderEpoch);
+        _writing = StoredExtent.Of(write.StartOffset, write.Batches);
+        return write;
+    }
+
+    public void OnEnded(bool isCommitted, long nowMs)
+    {
+        NotBeforeMs = isCommitted ? long.MinValue : nowMs + RetryMs;
+        Stored = isCommitted ? Stored.After(_writing) : Stored;
+    }
 
     public List<TaskCompletionSource<ApiError>>? TakeWaiting()
     {

@@ -48,12 +48,35 @@ internal sealed class RequestAcknowledgements
         }
     }
 
-    /// <summary>Waits until every partition has its outcome.</summary>
-    public async ValueTask EndAsync(ShareMetrics metrics)
+    /// <summary>
+    /// Waits until every partition has its outcome. A member that holds other records waits for a third of a lock at
+    /// most, because it cannot renew them until it has the response.
+    /// </summary>
+    public async ValueTask EndAsync(ShareSession session, SharingContext context)
+    {
+        Task written = AwaitWritesAsync();
+        if (!written.IsCompleted)
+        {
+            await written.WaitAsync(TimeSpan.FromMilliseconds(session.LockDurationMs / 3), context.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (!written.IsCompleted && !session.HasLocks())
+        {
+            await written.ConfigureAwait(false);
+        }
+
+        foreach (var partition in Partitions)
+        {
+            partition.End(context.Metrics);
+        }
+    }
+
+    private async Task AwaitWritesAsync()
     {
         foreach (var partition in Partitions)
         {
-            await partition.EndAsync(metrics).ConfigureAwait(false);
+            await partition.Ended.ConfigureAwait(false);
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class SessionPartition(Guid topicId, int index)
     public bool WasUnknown { get; init; }
 
     /// <summary>The share partition that the session is attached to, if any.</summary>
-    public SharePartitionLeader? Leader { get; set; }
+    public SharePartitionHost? Leader { get; set; }
 
     /// <summary>The error in the last response that had the partition; null if there has been none. Only the session's current fetch uses it.</summary>
     public ErrorCode? LastError { get; set; }

@@ -36,7 +36,7 @@ internal sealed class ShareAcknowledgeHandler(ShareSessions sessions, SharingCon
             sessions.Close(session!);
         }
 
-        await acknowledgements.EndAsync(sharing.Metrics).ConfigureAwait(false);
+        await acknowledgements.EndAsync(session!, sharing).ConfigureAwait(false);
         var response = new ShareAcknowledgeResponse { AcquisitionLockTimeoutMs = session!.LockDurationMs };
         OrderedDictionary<Guid, ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse> topics = [];
         foreach (var partition in acknowledgements.Partitions)

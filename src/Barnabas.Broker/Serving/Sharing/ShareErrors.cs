@@ -12,6 +12,9 @@ internal static class ShareErrors
     public static ApiError NothingHeld =>
         new(ErrorCode.InvalidRecordState, "The member holds no records of this partition. Its session has ended, or the leader has changed.");
 
+    public static ApiError Unconfirmed =>
+        new(ErrorCode.CoordinatorNotAvailable, "The share coordinator has not confirmed the acknowledgements in time.");
+
     public static ApiError Of(ErrorCode error) => error == ErrorCode.None ? default : new(error, error.Facts.Message);
 
     /// <summary>Whether the coordinator may accept the same request later. Otherwise the state in memory no longer counts.</summary>

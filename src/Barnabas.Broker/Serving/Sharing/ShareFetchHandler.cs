@@ -58,7 +58,7 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
             poll.Begin();
         }
 
-        await acknowledgements.EndAsync(sharing.Metrics).ConfigureAwait(false);
+        await acknowledgements.EndAsync(session!, sharing).ConfigureAwait(false);
         var left = TimeSpan.FromMilliseconds(maxRecords > 0 ? request.MaxWaitMs : 0) - sharing.Time.GetElapsedTime(began);
         Fill(response, poll is null ? [] : await poll.RunAsync(left).ConfigureAwait(false), acknowledgements);
         response.AcquisitionLockTimeoutMs = session!.LockDurationMs;
@@ -87,13 +87,16 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
         }
         else if ((session = sessions.Open(context, request.GroupId!, request.MemberId!)) is null)
         {
-            error = new(ErrorCode.ShareSessionLimitReached, "The broker has as many share sessions as group.share.max.share.sessions allows.");
+            error = new ApiError(
+                ErrorCode.ShareSessionLimitReached,
+                "The broker has as many share sessions as group.share.max.share.sessions allows, "
+                + $"or this connection has {ShareSessions.MaxPerConnection}.");
         }
 
-        if (!error.IsFailure && request.ShareSessionEpoch != ShareSessions.FinalEpoch && !session!.TryUpdate(request))
+        if (!error.IsFailure && request.ShareSessionEpoch != ShareSessions.FinalEpoch && session!.Update(request) is { IsFailure: true } refusal)
         {
             sessions.Close(session);
-            return new(ErrorCode.InvalidRequest, "The share session is closed, because it names too many partitions that do not exist.");
+            return refusal;
         }
 
         return error;
@@ -126,7 +129,7 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
             {
                 var data = acknowledged.GetValueOrDefault((asked.TopicId, asked.Index)) ?? Add(asked.TopicId, asked.Index);
                 (data.ErrorCode, data.ErrorMessage, asked.LastError) = (partition.Error.Code, partition.Error.Message, partition.Error.Code);
-                data.Records = partition.Records is { } records ? new(records) : RecordData.Empty;
+                data.Records = partition.Records is { } records ? new RecordData(records) : new RecordData(partition.Excerpt);
                 foreach (var (first, last, count) in partition.Deliveries ?? [])
                 {
                     data.AcquiredRecords.Add(new() { FirstOffset = first, LastOffset = last, DeliveryCount = count });

@@ -2,6 +2,7 @@ using System.Globalization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Constraints;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Coordination.Sharing;
 using Barnabas.Metadata.Images;
 
@@ -22,6 +23,7 @@ internal sealed class ShareGroupSettings
             LockDurationMs = Bounded(GroupConfigs.ShareRecordLockDurationMs),
             DeliveryLimit = Bounded(GroupConfigs.ShareDeliveryCountLimit),
             MaxInFlight = Bounded(GroupConfigs.SharePartitionMaxRecordLocks),
+            HasDeadLetters = DeadLetterSettings.TopicIn(own) is not null,
             AllowsRenewal = Read(GroupConfigs.ShareRenewAcknowledgeEnable),
             Backoff = Read(GroupConfigs.ShareReleaseBackoffMode) switch
             {

@@ -1,408 +1,340 @@
-using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Coordination.Sharing;
 using Barnabas.Metadata.Control;
-using Barnabas.Network.Brokers;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 
 namespace Barnabas.Broker.Sharing;
 
 /// <summary>
-/// Runs one <see cref="SharePartition"/> for one leader epoch and one state epoch: it keeps the timer, wakes fetches, and decides which calls to start. It
-/// closes when it is stale or fenced, or has neither sessions nor work. Thread-safe, with one short lock: every event changes the state under the lock, and
-/// <see cref="Proceed"/> then does what follows from it without the lock.
+/// Leads one <see cref="SharePartition"/> for one leader epoch and one stored state, as a pure state machine. A step
+/// is <see cref="Observe"/>, an event, and <see cref="TakeEffects"/>; <see cref="SharePartitionHost"/> carries the
+/// effects out. It closes when it is deposed or fenced, or has neither sessions nor work. Not thread-safe.
 /// </summary>
-internal sealed class SharePartitionLeader
+internal sealed class SharePartitionLeader(int leaderEpoch)
 {
-    private readonly Lock _gate = new();
-    private readonly SharingContext _context;
-    private readonly Action<SharePartitionLeader> _onClosed;
-    private readonly SharePartitionCalls _calls;
     private readonly FetchQueue _fetches = new();
-    private readonly QueuedWrites _writes;
+    private readonly QueuedWrites _writes = new(leaderEpoch);
     private readonly DeadLetterAttempts _deadLetters = new();
-    private readonly DeadlineTimer _timer;
-    private ShareGroupSettings _settings;
+    private LeaderInputs _inputs;
     private SharePartition? _state;
-    private ApiError _failure;
-    private int _sessions = 1;
-    private volatile bool _needsRead = true;
-    private bool _isReading;
-    private bool _isDelivering;
-    private volatile bool _isOutdated;
+    private int _sessions;
+    private bool _isVerificationDue;
 
-    /// <summary>Its first session is attached.</summary>
-    public SharePartitionLeader(SharePartitionKey key, Partition partition, SharingContext context, Action<SharePartitionLeader> onClosed)
+    /// <summary>What was known to be stored when the running verification began; null if none runs.</summary>
+    private StoredExtent? _verifying;
+
+    public LeaderPhase Phase { get; private set; }
+
+    /// <summary>Why the leader has closed.</summary>
+    public ApiError Failure { get; private set; }
+
+    /// <summary>Whether it has closed because the stored state was replaced.</summary>
+    public bool IsOutdated { get; private set; }
+
+    /// <summary>When <see cref="OnReview"/> is due, as of the last effects.</summary>
+    public long DueMs { get; private set; } = RecordRange.Never;
+
+    /// <inheritdoc cref="FetchQueue.Version"/>
+    public long Version => _fetches.Version;
+
+    /// <summary>Whether a write that fails now is the first in a row.</summary>
+    public bool WritesSucceed => !IsClosed && !_writes.IsFailing;
+
+    private bool IsClosed => Phase is LeaderPhase.Closing or LeaderPhase.Closed;
+
+    /// <summary>Follows the settings, the log and the time. Returns the number of locks that have expired.</summary>
+    public long Observe(in LeaderInputs inputs)
     {
-        (Key, Partition, _context, _onClosed) = (key, partition, context, onClosed);
-        (_calls, _writes) = (new(this, context), new(partition.LeaderEpoch));
-        _settings = context.SettingsOf(key.GroupId, null);
-        _timer = new(context.Time, _ => Review(hasTimerFired: true));
-        partition.HighWatermarkMoved += OnReadable;
-        partition.RoleOrStartChanged += ReviewSoon;
+        _inputs = inputs;
+        if (!inputs.IsLeader)
+        {
+            Close(ShareErrors.NotLeader);
+        }
+
+        if (_state is null)
+        {
+            return 0;
+        }
+
+        if (!ReferenceEquals(_state.Settings, inputs.Settings) || inputs.NowMs >= _state.NextDueMs)
+        {
+            _state.Settings = inputs.Settings;
+            _fetches.Version++;
+        }
+
+        _state.FollowLogStart(inputs.LogStart);
+        return _state.Advance(inputs.NowMs);
     }
-
-    public SharePartitionKey Key { get; }
-
-    public Partition Partition { get; }
-
-    /// <summary>Whether the leader epoch has ended, or the stored state has been replaced. Sessions then attach to a new instance.</summary>
-    public bool IsStale => _isOutdated || (Partition.Role is var role && (!role.IsLeader || role.LeaderEpoch != _writes.LeaderEpoch));
-
-    private bool IsClosed => _failure.IsFailure;
-
-    private long ReadableEnd => _settings.IsReadCommitted ? Math.Min(Partition.Log.LastStableOffset, Partition.HighWatermark) : Partition.HighWatermark;
-
-    private bool CanDeliver => _isDelivering && _state!.CanDeliver(ReadableEnd);
-
-    private bool IsUnused => _sessions == 0 && !_isReading && !_deadLetters.IsRunning && _state?.IsIdle != false;
 
     public bool TryAttach()
     {
-        lock (_gate)
+        if (IsClosed)
         {
-            if (IsClosed || IsStale)
-            {
-                return false;
-            }
-
-            // The group may have been empty in the meantime, and an operator may have reset its offsets.
-            if (_sessions++ == 0 && _state is not null)
-            {
-                (_needsRead, _isDelivering) = (true, false);
-            }
-
-            return true;
+            return false;
         }
+
+        VerifyIfUnattended();
+        _sessions++;
+        return true;
     }
 
     /// <summary>
-    /// Checks the stored state while deliveries go on. Sessions can outlive their members, so a group with sessions may have been reset too, and without
-    /// records to deliver no write would ever notice.
+    /// Verifies the state while deliveries go on. Sessions can outlive their members, so a group with sessions may
+    /// have been reset too, and without records to deliver no write would ever notice.
     /// </summary>
-    public void OnMemberJoined()
-    {
-        lock (_gate)
-        {
-            _needsRead |= _isDelivering;
-        }
-    }
+    public void OnMemberJoined() => _isVerificationDue |= Phase == LeaderPhase.Serving;
 
     /// <summary>Releases the records of a session that has ended.</summary>
     public void Detach(LockHolder holder)
     {
-        lock (_gate)
-        {
-            _sessions--;
-            _state?.ReleaseAll(holder, Refresh());
-        }
-
-        Proceed();
+        _sessions--;
+        _state?.ReleaseAll(holder, _inputs.NowMs);
     }
 
-    /// <summary>Returns what a fetch should read from the log.</summary>
-    public ReadPlan Plan(int maxRecords)
+    /// <summary>The timer has fired, or the log's start or role has changed.</summary>
+    public void OnReview()
     {
-        if (_needsRead || IsStale)
-        {
-            Proceed();
-        }
-
-        ReadPlan plan;
-        bool hasNewWork;
-        lock (_gate)
-        {
-            bool? neededWrite = _state?.NeedsWrite;
-            Refresh();
-            long end = ReadableEnd;
-            plan = new(_failure, _isDelivering ? _state!.Plan(end, maxRecords) : null, end, _settings.IsReadCommitted, _fetches.Version);
-            hasNewWork = _state?.NeedsWrite != neededWrite;
-        }
-
-        if (hasNewWork)
-        {
-            Proceed();
-        }
-
-        return plan;
+        _fetches.Version++;
+        VerifyIfUnattended();
     }
 
-    /// <summary>Acquires records among the batches that were read for a plan. Returns null if the session or this leader has ended.</summary>
-    public List<Delivery>? Acquire(ShareSession session, in ReadPlan plan, ReadOnlySpan<LogBatch> batches, int maxRecords, bool roundsUp)
+    /// <summary>The log has grown. Returns the fetch to wake, which is the only effect.</summary>
+    public WaitingFetch? OnReadable(long readableEnd)
     {
-        lock (_gate)
-        {
-            if (!_isDelivering || session.IsClosed || IsStale)
-            {
-                return null;
-            }
-
-            _fetches.Version++;
-            return _state!.Acquire(session.Holder, plan.Delivery!.Value.First, batches, maxRecords, roundsUp, _context.Time.MonotonicMs);
-        }
+        _fetches.Version++;
+        return TakeFetchToWake(readableEnd);
     }
 
-    /// <summary>Completes when the acknowledgements are stored, or have been rolled back.</summary>
-    public ValueTask<ApiError> AcknowledgeAsync(LockHolder holder, ReadOnlySpan<Acknowledgement> acknowledgements)
+    public DeliveryPlan? Plan(int maxRecords, bool hasCompany) =>
+        Phase == LeaderPhase.Serving ? _state!.Plan(_inputs.ReadableEnd, maxRecords, hasCompany) : null;
+
+    /// <summary>Returns null unless the leader is serving.</summary>
+    public List<Delivery>? Acquire(
+        LockHolder holder, long readFrom, ReadOnlySpan<LogBatch> batches, Demand demand, long nowMs, out bool isLast)
     {
-        ValueTask<ApiError> outcome = default;
-        lock (_gate)
+        isLast = false;
+        if (Phase != LeaderPhase.Serving)
         {
-            long now = Refresh();
-            if (_state is null || IsStale)
-            {
-                outcome = new(_failure.Code == ErrorCode.NotLeaderOrFollower ? _failure : ShareErrors.NothingHeld);
-            }
-            else if (_state.Acknowledge(holder, acknowledgements, now, out bool awaitsWrite) is { } refusal)
-            {
-                outcome = new(new ApiError(ErrorCode.InvalidRecordState, refusal));
-            }
-            else if (awaitsWrite)
-            {
-                outcome = new(_writes.AwaitNext());
-            }
+            return null;
         }
 
-        Proceed();
-        return outcome;
+        _fetches.Version++;
+        var deliveries =
+            _state!.Acquire(holder, readFrom, batches, demand.MaxRecords, demand.RoundsUp, nowMs, demand.HasCompany);
+        isLast = deliveries is [var only] && only.DeliveryCount >= _state.Settings.DeliveryLimit;
+        return deliveries;
     }
+
+    /// <summary>Returns the refusal, if any. If a write is needed, the host gives its outcome to the task.</summary>
+    public ApiError Acknowledge(LockHolder holder, ReadOnlySpan<Acknowledgement> ranges, out Task<ApiError>? written)
+    {
+        written = null;
+        if (_state is null)
+        {
+            return Failure.Code == ErrorCode.NotLeaderOrFollower ? Failure : ShareErrors.NothingHeld;
+        }
+
+        if (_state.Acknowledge(holder, ranges, _inputs.NowMs, out bool awaitsWrite) is { } refusal)
+        {
+            return new ApiError(ErrorCode.InvalidRecordState, refusal);
+        }
+
+        written = awaitsWrite ? _writes.AwaitNext() : null;
+        return default;
+    }
+
+    public bool HasLocksOf(LockHolder holder) => _state?.HasLocksOf(holder) == true;
 
     /// <summary>Queues a fetch that has found nothing. Returns null instead if it should read again at once.</summary>
-    public LinkedListNode<QueuedFetch>? Enqueue(WaitingFetch wait, long seenVersion)
-    {
-        lock (_gate)
-        {
-            return IsClosed || (seenVersion != _fetches.Version && CanDeliver) ? null : _fetches.Add(wait, seenVersion);
-        }
-    }
+    public LinkedListNode<QueuedFetch>? Enqueue(WaitingFetch wait, long seenVersion, long readableEnd) =>
+        IsClosed || (seenVersion != Version && CanDeliver(readableEnd)) ? null : _fetches.Add(wait, seenVersion);
 
-    /// <summary>Ends a fetch's turn, and its place in the queue if it has one. Must follow <see cref="Acquire"/>.</summary>
     public void EndTurn(LinkedListNode<QueuedFetch>? place)
     {
         if (place is not null)
         {
-            lock (_gate)
-            {
-                _fetches.Remove(place);
-            }
+            _fetches.Remove(place);
         }
-
-        Proceed();
     }
 
     /// <summary>Returns null unless the state is loaded.</summary>
-    public QueueStatus? Describe()
-    {
-        lock (_gate)
-        {
-            return _state is null ? null : QueueStatuses.Of(Key.GroupId, Partition.Id.Topic, Key.Partition, _state, _deadLetters, _context.Time.MonotonicMs);
-        }
-    }
+    public QueueStatus? Describe(SharePartitionKey key, string topic, long nowMs) =>
+        _state is null ? null : QueueStatuses.Of(key.GroupId, topic, key.Partition, _state, _deadLetters, nowMs);
 
     public void OnLoaded(ShareStateResult stored)
     {
-        lock (_gate)
+        if (stored.Error != ErrorCode.None)
         {
-            if (!IsClosed)
-            {
-                (_state, _writes.StateEpoch) = (new(stored.StartOffset, stored.Batches, _settings.Partition), stored.StateEpoch);
-            }
+            Close(ShareErrors.OfLoad(stored));
         }
-
-        OnVerified(isCurrent: true);
-    }
-
-    public void OnVerified(bool isCurrent)
-    {
-        lock (_gate)
+        else if (Phase == LeaderPhase.Loading)
         {
-            (_isReading, _isOutdated) = (false, !isCurrent);
-            _isDelivering = isCurrent && !IsClosed && (_isDelivering || !_needsRead);
-            Refresh();
+            Phase = LeaderPhase.Serving;
+            _state = new SharePartition(stored.StartOffset, stored.Batches, _inputs.Settings);
+            _state.FollowLogStart(_inputs.LogStart);
+            _writes.OnLoaded(stored);
             _fetches.Version++;
         }
-
-        Proceed();
     }
 
-    /// <summary>Also returns whether more changes are waiting. <see cref="Proceed"/> or <see cref="ReviewSoon"/> must follow.</summary>
-    public (bool IsFirstFailure, bool HasMore) OnWritten(bool isCommitted)
+    public void OnVerified(ShareStateResult stored)
     {
-        lock (_gate)
+        StoredExtent known = _verifying!.Value;
+        _verifying = null;
+        if (IsClosed)
         {
-            long now = _context.Time.MonotonicMs;
-            bool isFirstFailure = !isCommitted && !_writes.IsFailing && !IsClosed;
-            _writes.OnEnded(isCommitted, now);
-            _state?.EndWrite(isCommitted, now);
-            Refresh();
-            _fetches.Version++;
-            return (isFirstFailure, _state?.NeedsWrite == true);
+            return;
         }
+
+        if (!MayBeOurs(stored, known))
+        {
+            IsOutdated = true;
+            Close(ShareErrors.NotLeader);
+        }
+        else if (!_isVerificationDue)
+        {
+            Phase = LeaderPhase.Serving;
+            _fetches.Version++;
+        }
+    }
+
+    /// <summary>Returns the number of locks that have run out during a write that has failed.</summary>
+    public long OnWritten(ShareStateResult result)
+    {
+        bool isCommitted = result.Error == ErrorCode.None;
+        if (!isCommitted && !ShareErrors.IsTransient(result.Error))
+        {
+            Close(ShareErrors.OfWrite(result));
+        }
+
+        _writes.OnEnded(isCommitted, _inputs.NowMs);
+        _state?.EndWrite(isCommitted, _inputs.NowMs);
+        _fetches.Version++;
+        return _state?.Advance(_inputs.NowMs) ?? 0;
     }
 
     /// <summary>Archives the records between two offsets, both included, which need no more attempts.</summary>
     public void OnDeadLettersEnded(long first, long last, long written, string? problem)
     {
-        lock (_gate)
+        _state?.OnDeadLettersWritten(first, last);
+        _deadLetters.OnEnded(written, problem, _inputs.NowMs);
+        if (last >= first)
         {
-            _state?.OnDeadLettersWritten(first, last);
-            _deadLetters.OnEnded(written, problem, _context.Time.MonotonicMs);
+            VerifyIfUnattended();
         }
-
-        Proceed();
     }
 
-    /// <summary>Starts whatever the state asks for. Called after each event, with no lock held.</summary>
-    public void Proceed()
+    /// <summary>Drops the state. A write in flight still reports its true outcome.</summary>
+    public void Close(ApiError reason)
     {
-        if (IsStale)
+        if (!IsClosed)
+        {
+            Phase = LeaderPhase.Closing;
+            Failure = reason;
+            _state = null;
+        }
+    }
+
+    /// <summary>Returns what follows from the events since the last call, and counts it as begun.</summary>
+    public LeaderEffects TakeEffects()
+    {
+        LeaderEffects effects = new() { Dropped = _state?.TakeDropped() };
+        DueMs = RecordRange.Never;
+        if (_sessions == 0 && _verifying is null && !_deadLetters.IsRunning && _state is { IsIdle: true })
         {
             Close(ShareErrors.NotLeader);
-            return;
         }
 
-        (ShareStateWrite Write, List<TaskCompletionSource<ApiError>>? Waiting)? write = null;
-        RecordRange? deadLetters = null;
-        WaitingFetch? woken;
-        bool reads, isLoaded, isUnused, hasDropped = false;
-        lock (_gate)
+        switch (Phase)
         {
-            (reads, isLoaded) = (_needsRead && !_isReading && _sessions > 0, _state is not null);
-            (_needsRead, _isReading) = (_needsRead && !reads, _isReading || reads);
-            if (_state is { } state)
-            {
-                long now = _context.Time.MonotonicMs;
-                _timer.FireBy(state.NextDueMs, now);
-                (write, deadLetters) = (_writes.TryBegin(state, _timer, now), _deadLetters.TryBegin(state, _timer, now));
-                (hasDropped, state.HasDropped) = (state.HasDropped, false);
-            }
-
-            woken = TakeFetchToWake();
-            isUnused = IsUnused;
+            case LeaderPhase.New:
+                Phase = LeaderPhase.Loading;
+                effects.Loads = true;
+                break;
+            case LeaderPhase.Serving or LeaderPhase.Verifying:
+                BeginWork(_state!, ref effects);
+                break;
+            case LeaderPhase.Closing:
+                Phase = LeaderPhase.Closed;
+                effects.Closure = (Failure, _fetches.TakeAll());
+                effects.Acknowledgements = _writes.TakeWaiting();
+                break;
         }
 
-        if (hasDropped)
+        if (Invariants.AreChecked)
         {
-            _context.Dropped.Report(Key.GroupId);
+            CheckInvariants();
         }
 
-        if (reads && isLoaded)
-        {
-            _calls.Verify(_writes.StateEpoch, _writes.LeaderEpoch);
-        }
-        else if (reads)
-        {
-            _calls.Load(_writes.LeaderEpoch);
-        }
-
-        if (write is var (change, waiting))
-        {
-            _calls.Write(change, waiting);
-        }
-
-        if (deadLetters is { } records)
-        {
-            _calls.WriteDeadLetters(records);
-        }
-
-        woken?.Wake();
-        if (isUnused)
-        {
-            Close(ShareErrors.NotLeader, onlyIfUnused: true);
-        }
+        return effects;
     }
 
-    public void ReviewSoon() => _context.Threads.Post(() => Review(hasTimerFired: false));
-
-    public void Fail(Exception failure)
+    private void BeginWork(SharePartition state, ref LeaderEffects effects)
     {
-        _context.Logger.SharePartitionFailed(failure, Key.GroupId, Partition.Id);
-        Close(ShareErrors.Of(ErrorCode.UnknownServerError));
+        if (_isVerificationDue && _verifying is null)
+        {
+            _isVerificationDue = false;
+            _verifying = _writes.Stored;
+            effects.Verifies = true;
+        }
+
+        DueMs = state.NextDueMs;
+        bool isServing = Phase == LeaderPhase.Serving;
+        if (state is { NeedsWrite: true, IsWriting: false }
+            && (_writes.IsAwaited || (isServing && HasReached(_writes.NotBeforeMs))))
+        {
+            effects.Write = _writes.Begin(state);
+            effects.Acknowledgements = _writes.TakeWaiting();
+        }
+
+        if (isServing && state.NextDeadLetters is { } due && !_deadLetters.IsRunning && HasReached(_deadLetters.NotBeforeMs))
+        {
+            _deadLetters.Begin();
+            effects.DeadLetters = due;
+        }
+
+        effects.Woken = TakeFetchToWake(_inputs.ReadableEnd);
     }
 
-    /// <summary>Drops the state, and fails the waiting requests. A write in flight still reports its true outcome.</summary>
-    public void Close(ApiError reason) => Close(reason, onlyIfUnused: false);
-
-    private void Close(ApiError reason, bool onlyIfUnused)
+    /// <summary>Returns whether a time has come. If not, a review is due by then.</summary>
+    private bool HasReached(long timeMs)
     {
-        List<WaitingFetch> fetches;
-        List<TaskCompletionSource<ApiError>>? acknowledgements;
-        lock (_gate)
+        if (timeMs > _inputs.NowMs)
         {
-            if (IsClosed || (onlyIfUnused && !IsUnused))
-            {
-                return;
-            }
-
-            (_failure, _state, _isDelivering, _needsRead) = (reason, null, false, false);
-            (fetches, acknowledgements) = (_fetches.TakeAll(), _writes.TakeWaiting());
-            _timer.Dispose();
+            DueMs = Math.Min(DueMs, timeMs);
         }
 
-        Partition.HighWatermarkMoved -= OnReadable;
-        Partition.RoleOrStartChanged -= ReviewSoon;
-        _onClosed(this);
-        acknowledgements?.ForEach(waiting => waiting.SetResult(reason));
-        fetches.ForEach(static fetch => fetch.Wake());
+        return timeMs <= _inputs.NowMs;
     }
 
-    /// <summary>Brings the state up to date with the settings, the log and the time, and returns the time. Called under the lock.</summary>
-    private long Refresh()
+    private void VerifyIfUnattended()
     {
-        long now = _context.Time.MonotonicMs;
-        if (_state is not null)
+        if (_sessions == 0 && _state is not null)
         {
-            var (settings, hasDeadLetters) = (_context.SettingsOf(Key.GroupId, _settings), _context.DeadLetters.IsEnabledFor(Key.GroupId));
-            if (settings != _settings || hasDeadLetters != _state.Settings.HasDeadLetters)
-            {
-                (_settings, _state.Settings) = (settings, settings.Partition with { HasDeadLetters = hasDeadLetters });
-                _fetches.Version++;
-            }
-
-            _fetches.Version += now >= _state.NextDueMs ? 1 : 0;
-            _state.FollowLogStart(Partition.Log.LogStartOffset);
-            _context.Metrics.OnExpired(_state.Advance(now));
+            Phase = LeaderPhase.Verifying;
+            _isVerificationDue = true;
         }
-
-        return now;
     }
 
-    /// <summary>Runs on the timer or the thread pool, where an exception would stop the process.</summary>
-    private void Review(bool hasTimerFired)
+    /// <summary>Without a response the state stays, because a new load could miss a write in flight.</summary>
+    private bool MayBeOurs(ShareStateResult stored, StoredExtent known) => stored.Error != ErrorCode.None
+        ? ShareErrors.IsTransient(stored.Error)
+        : stored.StateEpoch == _writes.StateEpoch
+            && stored.StartOffset <= _state!.StartOffset
+            && StoredExtent.Of(stored.StartOffset, stored.Batches).CanFollow(known);
+
+    private bool CanDeliver(long readableEnd) => Phase == LeaderPhase.Serving && _state!.CanDeliver(readableEnd);
+
+    private WaitingFetch? TakeFetchToWake(long readableEnd) =>
+        _fetches.CanWake && CanDeliver(readableEnd) ? _fetches.TakeNext() : null;
+
+    private void CheckInvariants()
     {
-        try
-        {
-            lock (_gate)
-            {
-                if (hasTimerFired)
-                {
-                    _timer.OnFired();
-                }
-
-                Refresh();
-                _fetches.Version++;
-            }
-
-            Proceed();
-        }
-        catch (Exception failure)
-        {
-            Fail(failure);
-        }
+        bool needsState = Phase is LeaderPhase.Serving or LeaderPhase.Verifying;
+        Invariants.Require(needsState == _state is not null, $"The state does not fit the phase {Phase}.");
+        Invariants.Require(IsClosed == Failure.IsFailure, $"The phase is {Phase}, but the failure is {Failure.Code}.");
+        Invariants.Require(Phase != LeaderPhase.Verifying || _verifying is not null, $"No read will end {Phase}.");
     }
-
-    private void OnReadable()
-    {
-        WaitingFetch? woken;
-        lock (_gate)
-        {
-            _fetches.Version++;
-            woken = TakeFetchToWake();
-        }
-
-        woken?.Wake();
-    }
-
-    private WaitingFetch? TakeFetchToWake() => _fetches.CanWake && CanDeliver ? _fetches.TakeNext() : null;
 }

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.ShareState;
+using Barnabas.Memory;
 using Barnabas.Protocol.History;
 
 namespace Barnabas.Broker.Sharing;
@@ -8,18 +9,46 @@ namespace Barnabas.Broker.Sharing;
 internal sealed class SharePartitions(SharingContext context)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<SharePartitionKey, SharePartitionLeader> _leaders = [];
+    private readonly Dictionary<SharePartitionKey, SharePartitionHost> _leaders = [];
     private bool _isStopped;
 
-    /// <summary>Returns a group's share partition, which stays in memory until the session detaches; null if the broker is stopping.</summary>
-    public SharePartitionLeader? Attach(string groupId, Partition partition)
+    /// <summary>Returns a share partition, which stays until the session detaches; null if it cannot be served.</summary>
+    public SharePartitionHost? Attach(string groupId, Partition partition, string owner)
     {
         var key = new SharePartitionKey(groupId, partition.TopicId, partition.Id.Partition);
         lock (_gate)
         {
-            return _isStopped ? null
-                : _leaders.TryGetValue(key, out var leader) && leader.TryAttach() ? leader
-                : _leaders[key] = new(key, partition, context, Remove);
+            if (_isStopped)
+            {
+                return null;
+            }
+
+            if (_leaders.TryGetValue(key, out var leader) && !leader.IsStale && leader.TryAttach())
+            {
+                return leader;
+            }
+
+            leader = Add(key, partition, owner);
+            return leader.TryAttach() ? leader : null;
+        }
+    }
+
+    /// <summary>Starts to load a share partition without a session. Returns true if it is loaded already.</summary>
+    public bool Resume(SharePartitionKey key, Partition partition)
+    {
+        lock (_gate)
+        {
+            if (_leaders.TryGetValue(key, out var leader) && !leader.IsStale)
+            {
+                return leader.Describe() is not null;
+            }
+
+            if (!_isStopped)
+            {
+                Add(key, partition, MemoryOwners.Node).ReviewSoon();
+            }
+
+            return false;
         }
     }
 
@@ -37,7 +66,10 @@ internal sealed class SharePartitions(SharingContext context)
         All().ForEach(static leader => leader.Close(ShareErrors.NotLeader));
     }
 
-    private List<SharePartitionLeader> All()
+    private SharePartitionHost Add(SharePartitionKey key, Partition partition, string owner) =>
+        _leaders[key] = new SharePartitionHost(key, partition, owner, context, Remove);
+
+    private List<SharePartitionHost> All()
     {
         lock (_gate)
         {
@@ -45,7 +77,7 @@ internal sealed class SharePartitions(SharingContext context)
         }
     }
 
-    private void Remove(SharePartitionLeader leader)
+    private void Remove(SharePartitionHost leader)
     {
         lock (_gate)
         {

@@ -22,9 +22,14 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
     private long _records;
     private long _bytes;
     private long _emptyReads;
+    private bool _hasLastDelivery;
     private WaitingFetch? _wait;
     private volatile bool _isExpired;
     private volatile bool _isCancelled;
+
+    /// <summary>A record's last delivery is alone in its response, so that it takes no other record with it.</summary>
+    private Demand Demand =>
+        new(_hasLastDelivery ? 0 : (int)Math.Max(limits.MaxRecords - _records, 0), limits.RoundsUp, _records > 0);
 
     /// <summary>Joins the session. Call it before the request first waits, so that polls replace each other in the order of their requests.</summary>
     public void Begin()
@@ -69,6 +74,14 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
                 if (!_isExpired && !_isCancelled && TryEnqueue(wait))
                 {
                     await wait.Ended.ConfigureAwait(false);
+                }
+            }
+
+            foreach (var partition in _partitions)
+            {
+                if (partition.LargeBatches is { } batches)
+                {
+                    await CutAsync(partition, batches).ConfigureAwait(false);
                 }
             }
 
@@ -193,8 +206,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
             return null;
         }
 
-        int maxRecords = (int)Math.Max(limits.MaxRecords - _records, 0);
-        var plan = partition.Leader!.Plan(maxRecords);
+        var plan = partition.Leader!.Plan(Demand);
         if (plan.Error.IsFailure && partition.Leader.IsStale)
         {
             // Planning has just found that out, and this broker may still lead the partition.
@@ -203,7 +215,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
                 return null;
             }
 
-            plan = partition.Leader.Plan(maxRecords);
+            plan = partition.Leader.Plan(Demand);
         }
 
         (partition.Error, partition.SeenVersion) = (plan.Error, plan.Version);
@@ -244,15 +256,18 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
             }
 
             partition.HasTurn = true;
-            var deliveries = partition.Leader.Acquire(session, plan, CollectionsMarshal.AsSpan(batches), (int)(limits.MaxRecords - _records), limits.RoundsUp);
+            var deliveries = partition.Leader.Acquire(session, plan, CollectionsMarshal.AsSpan(batches), Demand, out _hasLastDelivery);
             if (deliveries is not [_, ..])
             {
                 return deliveries is not null;
             }
 
             int start = 0, end = 0;
+            long offsets = 0;
             foreach (var batch in batches)
             {
+                bool isSent = batch.Last >= deliveries[0].First && batch.First <= deliveries[^1].Last;
+                offsets += isSent ? batch.Last - batch.First + 1 : 0;
                 start = batch.Last < deliveries[0].First ? batch.EndPosition : start;
                 end = batch.First <= deliveries[^1].Last ? batch.EndPosition : end;
             }
@@ -260,8 +275,36 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
             // Other members may have left only offsets that compaction has removed.
             (partition.Deliveries, partition.Records) = (deliveries, end > start ? records.Narrow(start, end - start) : null);
             _bytes += end - start;
-            _records += deliveries.Sum(static delivery => delivery.Last - delivery.First + 1);
+            long acquired = deliveries.Sum(static delivery => delivery.Last - delivery.First + 1);
+            _records += acquired;
+            if (BatchExcerpts.IsWorthwhile(acquired, offsets, end - start))
+            {
+                partition.LargeBatches = Between(batches, start, end);
+            }
+
             return false;
+        }
+    }
+
+    private static List<LogBatch> Between(List<LogBatch> batches, int start, int end) =>
+    [
+        .. batches.Where(batch => batch.EndPosition > start && batch.EndPosition <= end)
+            .Select(batch => batch with { EndPosition = batch.EndPosition - start }),
+    ];
+
+    private async ValueTask CutAsync(PolledPartition partition, List<LogBatch> batches)
+    {
+        var excerpts = partition.Leader!.Excerpts;
+        var deliveries = partition.Deliveries!;
+        var file = partition.Records!;
+        ReadOnlyMemory<byte>? excerpt = excerpts.CutFromMemory(batches, deliveries) is { } quick
+            ? new ReadOnlyMemory<byte>(quick)
+            : await request.RunUnordered(() => excerpts.Cut(file, batches, deliveries)).ConfigureAwait(false);
+        if (excerpt is { IsEmpty: false } bytes)
+        {
+            file.Dispose();
+            partition.Records = null;
+            partition.Excerpt = bytes;
         }
     }
 }

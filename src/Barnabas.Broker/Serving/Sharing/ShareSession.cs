@@ -1,5 +1,6 @@
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Sharing;
+using Barnabas.Memory;
 using Barnabas.Metadata.Control;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -15,7 +16,11 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
     /// <summary>Partitions that do not exist are kept, because this broker's metadata may be behind the client's. But a client can invent any number.</summary>
     private const int MaxUnknownPartitions = 1000;
 
+    /// <summary>The memory of a session, and of each of its partitions with its place in a waiting fetch.</summary>
+    private const int EntryBytes = 1024;
+
     private readonly Lock _gate = new();
+    private readonly MemoryLease _memory = context.Memory.Open(connection.MemoryOwner, MemoryUse.ShareSessions);
     private readonly Dictionary<(Guid, int), SessionPartition> _partitions = [];
     private readonly List<SessionPartition> _fetched = [];
     private int _unknown;
@@ -83,8 +88,8 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
         }
     }
 
-    /// <summary>Adds and forgets the partitions of a request. Returns false if there are too many that do not exist.</summary>
-    public bool TryUpdate(ShareFetchRequest request)
+    /// <summary>Adds and forgets the partitions of a request. After an error, the session must be closed.</summary>
+    public ApiError Update(ShareFetchRequest request)
     {
         lock (_gate)
         {
@@ -94,7 +99,9 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
                 {
                     if (!TryAdd(topic.TopicId, asked.PartitionIndex))
                     {
-                        return false;
+                        return new ApiError(
+                            ErrorCode.InvalidRequest,
+                            "The share session is closed, because it names too many partitions that do not exist.");
                     }
                 }
             }
@@ -111,7 +118,12 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
             }
 
             _fetched.RemoveAll(static partition => !partition.IsFetched);
-            return true;
+            long bytes = ((_partitions.Count + 1L) * EntryBytes) + (sizeof(char) * groupId.Length);
+            return _isClosed || bytes == _memory.Bytes || _memory.TryResize(bytes)
+                ? default
+                : new ApiError(
+                    ErrorCode.ShareSessionLimitReached,
+                    context.Memory.Refusal(connection.MemoryOwner, MemoryUse.ShareSessions, bytes));
         }
     }
 
@@ -142,14 +154,14 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
     public void CancelPoll() => Volatile.Read(ref _poll)?.Cancel();
 
     /// <summary>Finds the share partition for one of the session's partitions, and attaches to it.</summary>
-    public ApiError Attach(SessionPartition partition, out SharePartitionLeader? leader)
+    public ApiError Attach(SessionPartition partition, out SharePartitionHost? leader)
     {
         var error = context.Partitions.Find(partition.TopicId, partition.Index, out var hosted);
         lock (_gate)
         {
             if (hosted is not null && !_isClosed && partition.IsFetched && partition.Leader is not { IsStale: false })
             {
-                partition.Leader = leaders.Attach(groupId, hosted);
+                partition.Leader = leaders.Attach(groupId, hosted, connection.MemoryOwner);
             }
 
             leader = hosted is null ? null : partition.Leader;
@@ -159,7 +171,7 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
     }
 
     /// <summary>Lets go of a share partition that has closed, so that the next fetch loads it again.</summary>
-    public void OnClosed(SessionPartition partition, SharePartitionLeader leader)
+    public void OnClosed(SessionPartition partition, SharePartitionHost leader)
     {
         lock (_gate)
         {
@@ -168,7 +180,7 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
     }
 
     /// <summary>Returns the share partition in which the member may hold records of a partition.</summary>
-    public SharePartitionLeader? LeaderOf(Guid topicId, int index)
+    public SharePartitionHost? LeaderOf(Guid topicId, int index)
     {
         lock (_gate)
         {
@@ -176,10 +188,19 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
         }
     }
 
+    /// <summary>Whether the member holds records that it has not acknowledged.</summary>
+    public bool HasLocks()
+    {
+        lock (_gate)
+        {
+            return _partitions.Values.Any(partition => partition.Leader?.HasLocksOf(Holder) == true);
+        }
+    }
+
     /// <summary>Releases all records that the member holds.</summary>
     public void Close()
     {
-        List<SharePartitionLeader> attached;
+        List<SharePartitionHost> attached;
         Action? unsubscribe;
         lock (_gate)
         {
@@ -189,9 +210,10 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
             }
 
             (_isClosed, unsubscribe) = (true, _unsubscribe);
-            attached = [.. _partitions.Values.Select(static partition => partition.Leader).OfType<SharePartitionLeader>()];
+            attached = [.. _partitions.Values.Select(static partition => partition.Leader).OfType<SharePartitionHost>()];
         }
 
+        _memory.Dispose();
         unsubscribe?.Invoke();
         CancelPoll();
         attached.ForEach(leader => leader.Detach(Holder));

@@ -14,6 +14,9 @@ internal sealed class ShareSessions(SharePartitions leaders, SharingContext cont
 {
     public const int OpeningEpoch = 0, FinalEpoch = -1;
 
+    /// <summary>A consumer needs one.</summary>
+    public const int MaxPerConnection = 100;
+
     /// <summary>The length of a UUID with hyphens, which is what Apache Kafka allows.</summary>
     private const int MaxMemberId = 36;
 
@@ -51,7 +54,9 @@ internal sealed class ShareSessions(SharePartitions leaders, SharingContext cont
         ShareSession session;
         lock (_gate)
         {
-            if (!_sessions.TryGetValue((groupId, memberId), out earlier) && _sessions.Count >= _limit)
+            earlier = _sessions.GetValueOrDefault((groupId, memberId));
+            if ((earlier is null && _sessions.Count >= _limit)
+                || (earlier?.Connection != request.Connection && CountOn(request.Connection) >= MaxPerConnection))
             {
                 return null;
             }
@@ -103,4 +108,6 @@ internal sealed class ShareSessions(SharePartitions leaders, SharingContext cont
 
         session.Close();
     }
+
+    private int CountOn(ClientConnection connection) => _sessions.Values.Count(session => session.Connection == connection);
 }

@@ -3,7 +3,9 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Sharing.DeadLetters;
+using Barnabas.Memory;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Storage.Disk;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
@@ -28,7 +30,11 @@ internal sealed record SharingContext(
 
     public ShareMetrics Metrics { get; } = new();
 
-    public DroppedRecords Dropped { get; } = new(Image, Logger);
+    public required MemoryBudget Memory { get; init; }
+
+    public required GiveUps GiveUps { get; init; }
+
+    public OnceAMinute LoadWarnings { get; } = new(Calls.Time);
 
     /// <summary>Returns a group's current settings, which are the known ones unless its configuration has changed.</summary>
     public ShareGroupSettings SettingsOf(string groupId, ShareGroupSettings? known)

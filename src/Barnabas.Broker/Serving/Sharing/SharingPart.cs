@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Sharing;
 
 /// <summary>
-/// Serves share consumers from the partitions that this broker leads. It does nothing until one fetches. It comes after the listeners in the list, so that
+/// Serves share consumers from the partitions that this broker leads. It comes after the listeners in the list, so that
 /// long polls end before the listeners wait for them.
 /// </summary>
 internal sealed class SharingPart : BackgroundPart
@@ -26,11 +26,18 @@ internal sealed class SharingPart : BackgroundPart
         : base(node.NewTasks(node.Logging.CreateLogger<SharingPart>()))
     {
         var logger = node.Logging.CreateLogger<SharingPart>();
-        _context = new(partitions, state.Store, deadLetters, metadata.Image, node.Configuration, state.Tasks, disk, logger);
+        _context = new(partitions, state.Store, deadLetters, metadata.Image, node.Configuration, state.Tasks, disk, logger)
+        {
+            Memory = node.Memory,
+            GiveUps = new GiveUps(node.History, node.Time, node.Logging.CreateLogger<GiveUps>()),
+        };
         _partitions = new(_context);
         _sessions = new(_partitions, _context);
         node.History.Queues = _partitions.Describe;
+        Subscribers = [new DeadLetterRecovery(node.Id, _partitions, _context, Tasks)];
     }
+
+    public override IEnumerable<IMetadataPublisher> Subscribers { get; }
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site)
     {
@@ -40,8 +47,11 @@ internal sealed class SharingPart : BackgroundPart
             : [new ShareFetchHandler(_sessions, _context, hints, Tasks.Stopping), new ShareAcknowledgeHandler(_sessions, _context, hints)];
     }
 
-    public override void DeclareMetrics(Instruments instruments) =>
+    public override void DeclareMetrics(Instruments instruments)
+    {
         _context.Metrics.Declare(instruments, _sessions, _partitions);
+        _context.GiveUps.Declare(instruments);
+    }
 
     public override ValueTask DisposeAsync()
     {

@@ -35,7 +35,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     private readonly BatchSizer _sizer = new(context.Consumer.MaxPollRecords, TimeLimitOf(context, transactions, timesBatches));
 
     /// <summary>The records that have not been handled, in the order of the polls.</summary>
-    private ConsumerRecords<TKey, TValue> _backlog = ConsumerRecords<TKey, TValue>.Empty;
+    private volatile ConsumerRecords<TKey, TValue> _backlog = ConsumerRecords<TKey, TValue>.Empty;
 
     /// <summary>This many records at the start of the backlog go to the handler one by one, to find the one that fails.</summary>
     private int _suspects;
@@ -52,9 +52,21 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     public Trouble? Trouble =>
         Volatile.Read(ref _handlingSince) is not NotHandling and var since && context.Time.GetElapsedTime(since) > context.MaxPollInterval ? TooSlow : _trouble;
 
+    public Trouble? SlowHandler => Volatile.Read(ref _handlingSince) is not NotHandling and var since && _backlog is [var first, ..]
+        ? HandlerTimeouts.IfSlow(context, first, since, 2 * BatchSizer.Target)
+        : null;
+
+    public long? OldestTimestamp => _backlog.DistinctBy(static record => record.TopicPartition).Min(static record => (long?)record.Timestamp);
+
+    public IDeadLetteringHandler<TKey, TValue>? DeadLetters { get; init; }
+
     private TimeSpan PauseLeft => _pause == TimeSpan.Zero ? TimeSpan.Zero : _pause - context.Time.GetElapsedTime(_failedAt);
 
-    public Task StartAsync(CancellationToken stopping) => transactions?.StartAsync(stopping) ?? Task.CompletedTask;
+    public async Task StartAsync(CancellationToken stopping)
+    {
+        await (transactions?.StartAsync(stopping) ?? Task.CompletedTask).ConfigureAwait(false);
+        await (DeadLetters?.StartAsync(stopping) ?? Task.CompletedTask).ConfigureAwait(false);
+    }
 
     public bool Accepts(TopicPartition partition) => _backlog.Count == 0 && _pause == TimeSpan.Zero;
 
@@ -125,7 +137,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
                     PauseAfter(_attempts);
                     break;
                 case AfterFailure.Skip or AfterFailure.SkipFailingRecord:
-                    context.Outcomes.Skipped(unreadable.TopicPartition, unreadable.Offset, unreadable.Offset, 1, SkipReason.Unreadable);
+                    context.Skip(unreadable.TopicPartition, unreadable.Offset, unreadable.Offset, 1, SkipReason.Unreadable);
                     consumer.Seek(unreadable.TopicPartition, unreadable.Offset + 1);
                     OnSucceeded();
                     break;
@@ -135,7 +147,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         }
     }
 
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    public ValueTask DisposeAsync() => DeadLetters?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     private static TimeSpan TimeLimitOf(ServiceContext context, ServiceTransactions? transactions, bool timesBatches)
     {
@@ -218,7 +230,12 @@ internal sealed class BatchDispatcher<TKey, TValue>(
                 }
 
                 ConsumerServiceLog.Failed(context.Logger, failure, batch.Count, OnFailed(ref _attempts, failure));
-                if (!Follow(await handler.OnFailureAsync(batch, failure, _attempts, context.Abort).ConfigureAwait(false), batch, failure))
+                AfterFailure answer = await handler.OnFailureAsync(batch, failure, _attempts, context.Abort).ConfigureAwait(false);
+                if (DeadLetters is not null && answer == AfterFailure.Skip)
+                {
+                    await MoveAsync(DeadLetters, batch, failure).ConfigureAwait(false);
+                }
+                else if (!Follow(answer, batch, failure))
                 {
                     throw;
                 }
@@ -226,10 +243,34 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         }
     }
 
-    private async Task RunAsync(IBatchHandler<TKey, TValue> handler, ConsumerRecords<TKey, TValue> batch, CancellationToken cancellation)
+    private async Task MoveAsync(IDeadLetteringHandler<TKey, TValue> deadLetters, ConsumerRecords<TKey, TValue> single, Exception failure)
+    {
+        try
+        {
+            await deadLetters.MoveAsync(single[0], failure, _attempts, write => commits.CompleteAsync(write, OffsetsAfter(single), context.Abort))
+                .ConfigureAwait(false);
+        }
+        catch (KafkaException aborted) when (transactions is { CanBegin: true } && TransientFailures.Includes(aborted))
+        {
+            OnAborted(single, aborted, isLate: false);
+            return;
+        }
+
+        Remove(1);
+        _suspects = 0;
+        _sizer.Restart();
+    }
+
+    private Dictionary<TopicPartition, OffsetAndMetadata> OffsetsAfter(ConsumerRecords<TKey, TValue> batch)
     {
         Dictionary<TopicPartition, OffsetAndMetadata> offsets = consumer.Positions();
         HoldBack(offsets, batch.Count);
+        return context.Notes.AddTo(offsets);
+    }
+
+    private async Task RunAsync(IBatchHandler<TKey, TValue> handler, ConsumerRecords<TKey, TValue> batch, CancellationToken cancellation)
+    {
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = OffsetsAfter(batch);
         TimeSpan elapsed = TimeSpan.Zero;
         await context.Telemetry.RunAsync(batch, () => commits.CompleteAsync(TimeHandlerAsync, offsets, context.Abort)).ConfigureAwait(false);
         Remove(batch.Count);
@@ -286,7 +327,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
             case AfterFailure.Skip or AfterFailure.SkipFailingRecord:
                 foreach (var records in batch.GroupBy(static record => record.TopicPartition))
                 {
-                    context.Outcomes.Skipped(records.Key, records.First().Offset, records.Last().Offset, records.Count(), SkipReason.Handler);
+                    context.Skip(records.Key, records.First().Offset, records.Last().Offset, records.Count(), SkipReason.Handler);
                 }
 
                 Remove(batch.Count);

@@ -11,7 +11,7 @@ internal sealed class BatchSizer(int largest, TimeSpan limit)
     private const int Growth = 10;
 
     /// <summary>A third of the host's default shutdown timeout.</summary>
-    private static readonly TimeSpan Target = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan Target = TimeSpan.FromSeconds(10);
 
     private TimeSpan _timeOfOne;
 

@@ -12,7 +12,7 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 /// Creates the retry, redrive and dead-letter topics. A record that moves there is committed in its source topic, so they are replicated like that one.
 /// They also take its largest records.
 /// </summary>
-internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topics, ILogger logger)
+internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topics, IReadOnlyList<string> names, ILogger logger)
 {
     private const string MinInSyncReplicas = "min.insync.replicas";
     private const string MaxMessageBytes = "max.message.bytes";
@@ -20,14 +20,14 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
     /// <summary>Room for the <see cref="FailureHeaders"/>, and for what compression adds to bytes that it cannot shrink.</summary>
     private const int ExtraBytes = 16 * 1024;
 
-    /// <summary>Kafka's default limit. A record may have fitted under a lower one only with a better codec than ours.</summary>
+    /// <summary>Kafka's default limit. A record may have fitted under a lower one only with a higher compression level than ours.</summary>
     private const int DefaultMaxBytes = 1_048_588;
 
     /// <summary>Lists the topics first, because a client that may not create topics is refused even if they exist.</summary>
     public async Task CreateMissingAsync(CancellationToken cancellation)
     {
         var existing = await admin.ListTopicsAsync(cancellation: cancellation).ConfigureAwait(false);
-        foreach (var missing in topics.All.Except(existing.Select(static topic => topic.Name)).GroupBy(topics.SourceOf))
+        foreach (var missing in names.Except(existing.Select(static topic => topic.Name)).GroupBy(topics.SourceOf))
         {
             NewTopic source = await SettingsOfAsync(missing.Key, cancellation).ConfigureAwait(false);
             await CreateAsync([.. missing.Select(name => source with { Name = name })], cancellation).ConfigureAwait(false);
@@ -104,7 +104,7 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
                     await CreateAsync([new(topic.Name)], cancellation).ConfigureAwait(false);
                     break;
                 case var error:
-                    throw error.Told($"The topic {topic.Name} cannot be created: {error.Message} Create these topics: {string.Join(", ", topics.All)}.");
+                    throw error.Told($"The topic {topic.Name} cannot be created: {error.Message} Create these topics: {string.Join(", ", names)}.");
             }
         }
     }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 
@@ -7,33 +8,32 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 /// The retry, dead-letter and redrive topics of a hosted consumer; none unless it has dead letters. Their names include the group, because other groups must
 /// not see a record again that only this one has failed to handle. Immutable.
 /// </summary>
-internal sealed class FailureTopics
+internal sealed partial class FailureTopics
 {
     private const int MaxNameLength = 249;
 
     private readonly string _group;
     private readonly IReadOnlyList<TimeSpan> _delays;
+    private readonly HashSet<string> _sources;
 
-    /// <summary>The topics that failed records come back from. A redrive topic is stage 0, like the original topic.</summary>
-    private readonly Dictionary<string, (string Original, int Stage)> _stages = new(StringComparer.Ordinal);
+    /// <summary>Null unless the service has both a pattern and dead letters.</summary>
+    private readonly Regex? _sourcePattern;
+
+    /// <summary>The endings of the topics that failed records come back from, by stage. The redrive topic is stage 0.</summary>
+    private readonly string[] _endings;
 
     /// <exception cref="ClientConfigurationException">The group and a topic do not form a valid topic name.</exception>
     public FailureTopics(ConsumerServiceOptions service, string group)
     {
         _group = group;
         _delays = [.. service.RetryTopicDelays];
-        string[] originals = service.DeadLetters ? [.. service.Topics.Distinct()] : [];
-        foreach (string topic in originals)
-        {
-            _stages[RedriveTopicOf(topic)] = (topic, 0);
-            for (int stage = 1; stage <= _delays.Count; stage++)
-            {
-                _stages[RetryTopicOf(topic, stage)] = (topic, stage);
-            }
-        }
-
-        All = [.. _stages.Keys, .. originals.Select(DeadLetterTopicOf)];
-        if (All.FirstOrDefault(static name => name.Length > MaxNameLength || !name.All(IsAllowed)) is { } invalid)
+        _sources = service.DeadLetters ? [.. service.Topics] : [];
+        _sourcePattern = service.DeadLetters ? service.Pattern : null;
+        _endings = service.DeadLetters ? [RedriveTopicOf(""), .. Enumerable.Range(1, _delays.Count).Select(stage => RetryTopicOf("", stage))] : [];
+        Pattern = _sourcePattern is null ? service.Pattern : AnyName();
+        Read = [.. _sources.SelectMany(source => _endings.Select(ending => source + ending))];
+        All = [.. Read, .. _sources.Select(DeadLetterTopicOf)];
+        if ((_sourcePattern is null ? All : Of("topic")).FirstOrDefault(static name => name.Length > MaxNameLength || !name.All(IsAllowed)) is { } invalid)
         {
             throw new ClientConfigurationException(
                 $"DeadLetters needs the topic '{invalid}', which is not a valid name. "
@@ -41,13 +41,24 @@ internal sealed class FailureTopics
         }
     }
 
-    /// <summary>The topics that the service reads in addition to the application's.</summary>
-    public IReadOnlyCollection<string> Read => _stages.Keys;
+    /// <summary>The topics that the service reads in addition to the application's. Empty for a pattern, like <see cref="All"/>.</summary>
+    public IReadOnlyCollection<string> Read { get; }
 
     public IReadOnlyList<string> All { get; }
 
+    /// <summary>The pattern to subscribe with, which <see cref="IsSubscribed"/> narrows.</summary>
+    public Regex? Pattern { get; }
+
+    /// <summary>Whether failed records come back from this topic.</summary>
+    public bool IsRead(string topic) => StageOf(topic) is not null;
+
+    public bool IsSubscribed(string topic) => _sourcePattern is null || IsSource(topic) || IsRead(topic);
+
+    /// <summary>The topics for the failures of one of the application's topics.</summary>
+    public string[] Of(string source) => [.. _endings.Select(ending => source + ending), DeadLetterTopicOf(source)];
+
     /// <summary>The application's topic that one of <see cref="All"/> belongs to.</summary>
-    public string SourceOf(string topic) => _stages.TryGetValue(topic, out var from) ? from.Original : topic[..^DeadLetterTopicOf("").Length];
+    public string SourceOf(string topic) => StageOf(topic)?.Original ?? topic[..^DeadLetterTopicOf("").Length];
 
     public string DeadLetterTopicOf(string original) => $"{original}.{_group}.dead-letter";
 
@@ -56,14 +67,14 @@ internal sealed class FailureTopics
     /// <summary>The retry topic for a record that has failed in this topic; null after the last one.</summary>
     public string? RetryTopicAfter(string topic)
     {
-        var (original, stage) = _stages.GetValueOrDefault(topic, (topic, 0));
+        var (original, stage) = StageOf(topic) ?? (topic, 0);
         return stage < _delays.Count ? RetryTopicOf(original, stage + 1) : null;
     }
 
     /// <summary>When a record may be handled. It waits no longer than its topic's delay from now, even if another member's clock is ahead.</summary>
     public DateTimeOffset DueTime(ConsumerRecord<byte[]?, byte[]?> record, DateTimeOffset now)
     {
-        if (!_stages.TryGetValue(record.Topic, out var from) || from.Stage == 0
+        if (StageOf(record.Topic) is not { } from || from.Stage == 0
             || FailureHeaders.TimeOf(record.Headers, FailureHeaders.FailedAt) is not { } failed)
         {
             return DateTimeOffset.MinValue;
@@ -76,7 +87,7 @@ internal sealed class FailureTopics
     /// The failed attempts in earlier topics. Headers in the application's topics do not count, because a handler may have copied them there.
     /// </summary>
     public int EarlierAttempts(ConsumerRecord<byte[]?, byte[]?> record) =>
-        _stages.ContainsKey(record.Topic) ? (int)Math.Clamp(FailureHeaders.NumberOf(record.Headers, FailureHeaders.Attempts) ?? 0, 0, int.MaxValue / 2) : 0;
+        IsRead(record.Topic) ? (int)Math.Clamp(FailureHeaders.NumberOf(record.Headers, FailureHeaders.Attempts) ?? 0, 0, int.MaxValue / 2) : 0;
 
     /// <summary>
     /// The record as it was in the application's topic: deserializers may depend on the topic, and handlers recognize duplicates by the offset. A record that
@@ -84,7 +95,7 @@ internal sealed class FailureTopics
     /// </summary>
     public ConsumerRecord<byte[]?, byte[]?> Original(ConsumerRecord<byte[]?, byte[]?> record)
     {
-        if (!_stages.TryGetValue(record.Topic, out var from))
+        if (StageOf(record.Topic) is not { } from)
         {
             return record;
         }
@@ -102,10 +113,34 @@ internal sealed class FailureTopics
             Value = record.Value,
             Headers = record.Headers,
             DeliveryCount = record.DeliveryCount,
+            Codec = record.Codec,
         };
     }
 
     private static bool IsAllowed(char character) => char.IsAsciiLetterOrDigit(character) || character is '.' or '_' or '-';
+
+    [GeneratedRegex(".")]
+    private static partial Regex AnyName();
+
+    [GeneratedRegex(@"\..+\.(dead-letter|redrive|retry-[0-9]+)$")]
+    private static partial Regex FailureTopicName();
+
+    /// <summary>A pattern leaves out the failure topics of all groups, or two services would pass a bad record back and forth.</summary>
+    private bool IsSource(string topic) =>
+        _sourcePattern is null ? _sources.Contains(topic) : _sourcePattern.IsMatch(topic) && !FailureTopicName().IsMatch(topic);
+
+    private (string Original, int Stage)? StageOf(string topic)
+    {
+        for (int stage = 0; stage < _endings.Length; stage++)
+        {
+            if (topic.EndsWith(_endings[stage], StringComparison.Ordinal) && topic[..^_endings[stage].Length] is var source && IsSource(source))
+            {
+                return (source, stage);
+            }
+        }
+
+        return null;
+    }
 
     private string RetryTopicOf(string original, int stage) => $"{original}.{_group}.retry-{stage}";
 }

@@ -1,7 +1,10 @@
+using System.Collections.Concurrent;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Client.Redriving;
@@ -22,77 +25,157 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     /// <summary>How often a write that waits checks whether its topic still exists.</summary>
     private static readonly TimeSpan TopicCheckInterval = TimeSpan.FromSeconds(3);
 
-    // The original may have fitted into its topic only because it was compressed.
-    private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(Connect(
-        new ProducerOptions { LingerMs = 0, CompressionType = CompressionCodec.Lz4, MaxRequestSize = MaxRecordBytes, BufferMemory = MaxRecordBytes },
-        context.Client));
+    /// <summary>A record keeps its codec: it may fit only with that one, and the cluster may refuse others.</summary>
+    private readonly ConcurrentDictionary<CompressionCodec, Lazy<KafkaProducer<byte[]?, byte[]?>>> _producers = [];
+
+    /// <summary>The topics of a pattern whose failure topics have been created.</summary>
+    private readonly ConcurrentDictionary<string, bool> _prepared = [];
 
     private bool _isRecreating;
 
     /// <summary>Whether a record that its topic refuses is sent again until the topic accepts it, instead of stopping the service.</summary>
     public bool RetriesRefusals { get; init; }
 
+    /// <summary>The metadata of a consumer with a pattern, which has to learn of new retry topics.</summary>
+    public ClusterClient? Reader { get; init; }
+
     /// <summary>The caller disposes the client.</summary>
     public AdminClient CreateAdmin() => new(Connect(new AdminOptions(), context.Client));
 
-    public async Task CreateTopicsAsync(CancellationToken cancellation)
-    {
-        AdminClient admin = CreateAdmin();
-        await using (admin.ConfigureAwait(false))
-        {
-            FailureTopicCreator creator = new(admin, topics, context.Logger);
-            await context.RetryAsync("create its retry and dead-letter topics", () => creator.CreateMissingAsync(cancellation), cancellation)
-                .ConfigureAwait(false);
-        }
-    }
+    public Task CreateTopicsAsync(CancellationToken cancellation) => CreateTopicsAsync(topics.All, cancellation);
 
     /// <summary>Completes when the brokers have the record, so that the original may be committed.</summary>
     /// <exception cref="KafkaException">The topic refuses the record.</exception>
     public async Task WriteAsync(
         string topic, ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts, CancellationToken leaving, CancellationToken cancellation)
     {
-        Headers headers = FailureHeaders.Of(
-            original, failure, attempts, context.Time.GetUtcNow(), context.Group, topics.RedriveTopicOf(original.Topic));
-        // The timestamp is new, because retention would soon delete a record with an old one.
-        var record = new ProducerRecord<byte[]?, byte[]?>(topic, null, null, original.Key, original.Value, headers);
+        await PrepareAsync(original.Topic, leaving).ConfigureAwait(false);
+        ProducerRecord<byte[]?, byte[]?> record = LetterOf(topic, original, failure, attempts);
         try
         {
-            await context.RetryAsync($"write to {topic}", () => SendAsync(record, cancellation), leaving, IsTransient).ConfigureAwait(false);
+            await context.RetryAsync($"write to {topic}", () => WithCodecAsync(original.Codec, SendAsync), leaving, IsTransient).ConfigureAwait(false);
         }
         catch (KafkaException refusal)
         {
-            throw new KafkaException(
-                refusal.Code,
-                $"{original.TopicPartition}@{original.Offset} has failed and cannot be moved to {topic}, so the consumer stops: {refusal.Message} "
-                + "Change the topic's settings, such as max.message.bytes, so that it accepts the record and its headers.",
-                new AggregateException(refusal, failure.Exception));
+            throw Refused(topic, original, failure, refusal);
         }
+
+        Task SendAsync(CompressionCodec codec)
+        {
+            KafkaProducer<byte[]?, byte[]?> producer = ProducerOf(codec);
+            return WatchAsync(producer.SendAsync(record, cancellation), producer.Cluster, topic, cancellation);
+        }
+    }
+
+    /// <summary>Writes with the producer of an exactly-once service. Transient failures are the caller's to retry.</summary>
+    public async Task WriteInTransactionAsync(
+        ICopyingProducer producer,
+        string topic,
+        ConsumerRecord<byte[]?, byte[]?> original,
+        RecordFailure failure,
+        int attempts,
+        Func<Func<Task>, Task> inTransaction)
+    {
+        await PrepareAsync(original.Topic, context.Abort).ConfigureAwait(false);
+        ProducerRecord<byte[]?, byte[]?> record = LetterOf(topic, original, failure, attempts);
+        using Waits.Call wait = context.Waits.Begin($"write to {topic}");
+        try
+        {
+            await WithCodecAsync(original.Codec, codec => inTransaction(() => SendAsync(codec))).ConfigureAwait(false);
+        }
+        catch (KafkaException refusal) when (!refusal.IsFatal && !TransientFailures.Includes(refusal))
+        {
+            throw Refused(topic, original, failure, refusal);
+        }
+
+        Task SendAsync(CompressionCodec codec) =>
+            WatchAsync(producer.CopyAsync(record, codec, context.Abort), producer.Cluster, topic, context.Abort);
     }
 
     /// <summary>Records that are still unsent belong to cancelled deliveries, which were not committed.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _producer.CloseAsync(context.Abort.IsCancellationRequested ? TimeSpan.Zero : CloseTime).ConfigureAwait(false);
-        await _producer.DisposeAsync().ConfigureAwait(false);
+        TimeSpan timeout = context.Abort.IsCancellationRequested ? TimeSpan.Zero : CloseTime;
+        await Task.WhenAll(_producers.Values.Select(producer => producer.Value.CloseAsync(timeout))).ConfigureAwait(false);
     }
 
-    private async Task SendAsync(ProducerRecord<byte[]?, byte[]?> record, CancellationToken cancellation)
+    /// <summary>A topic that the service has not created may have no room for the headers, unless the record is compressed.</summary>
+    private static async Task WithCodecAsync(CompressionCodec codec, Func<CompressionCodec, Task> send)
     {
-        Task sent = _producer.SendAsync(record, cancellation);
+        try
+        {
+            await send(codec).ConfigureAwait(false);
+        }
+        catch (KafkaException refusal) when (refusal.Code == ErrorCode.MessageTooLarge && codec != CompressionCodec.Lz4)
+        {
+            await send(CompressionCodec.Lz4).ConfigureAwait(false);
+        }
+    }
+
+    private static KafkaException Refused(string topic, ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, KafkaException refusal) => new(
+        refusal.Code,
+        $"{original.TopicPartition}@{original.Offset} has failed and cannot be moved to {topic}, so the consumer stops: {refusal.Message} "
+        + "Change the topic's settings, such as max.message.bytes, so that it accepts the record and its headers.",
+        new AggregateException(refusal, failure.Exception));
+
+    private ProducerRecord<byte[]?, byte[]?> LetterOf(string topic, ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts)
+    {
+        Headers headers = FailureHeaders.Of(
+            original, failure, attempts, context.Time.GetUtcNow(), context.Group, topics.RedriveTopicOf(original.Topic));
+        // The timestamp is new, because retention would soon delete a record with an old one.
+        return new(topic, null, null, original.Key, original.Value, headers);
+    }
+
+    private KafkaProducer<byte[]?, byte[]?> ProducerOf(CompressionCodec codec)
+    {
+        return _producers.GetOrAdd(codec, _ => new Lazy<KafkaProducer<byte[]?, byte[]?>>(Create)).Value;
+
+        KafkaProducer<byte[]?, byte[]?> Create() => new(Connect(
+            new ProducerOptions { LingerMs = 0, CompressionType = codec, MaxRequestSize = MaxRecordBytes, BufferMemory = MaxRecordBytes },
+            context.Client));
+    }
+
+    /// <summary>The topics of a pattern get their failure topics at their first failure.</summary>
+    private async Task PrepareAsync(string source, CancellationToken cancellation)
+    {
+        if (topics.Pattern is not null && !_prepared.ContainsKey(source))
+        {
+            await CreateTopicsAsync(topics.Of(source), cancellation).ConfigureAwait(false);
+            _prepared[source] = true;
+        }
+    }
+
+    private async Task CreateTopicsAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        AdminClient admin = CreateAdmin();
+        await using (admin.ConfigureAwait(false))
+        {
+            FailureTopicCreator creator = new(admin, topics, names, context.Logger);
+            await context.RetryAsync("create its retry and dead-letter topics", () => creator.CreateMissingAsync(cancellation), cancellation)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private async Task WatchAsync(Task sent, ClusterClient cluster, string topic, CancellationToken cancellation)
+    {
         for (int attempt = 1; !sent.IsCompleted; attempt++)
         {
             await sent.WaitAsync(TopicCheckInterval, context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!sent.IsCompleted && _producer.Cluster.View.FindTopic(record.Topic) is { Error: ErrorCode.UnknownTopicOrPartition })
+            if (!sent.IsCompleted && cluster.View.FindTopic(topic) is { Error: ErrorCode.UnknownTopicOrPartition })
             {
-                await RecreateTopicsAsync(attempt, cancellation).ConfigureAwait(false);
+                await RecreateTopicsAsync(topics.SourceOf(topic), attempt, cancellation).ConfigureAwait(false);
             }
         }
 
         await sent.ConfigureAwait(false);
+        if (topics.Pattern is not null && Reader?.View.FindTopic(topic) is null)
+        {
+            Reader?.RequestUpdate();
+        }
     }
 
     /// <summary>Operators delete a dead-letter topic to empty it. One of the writes that wait for it creates it again.</summary>
-    private async Task RecreateTopicsAsync(int attempt, CancellationToken cancellation)
+    private async Task RecreateTopicsAsync(string source, int attempt, CancellationToken cancellation)
     {
         if (Interlocked.Exchange(ref _isRecreating, true))
         {
@@ -104,7 +187,8 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
             AdminClient admin = CreateAdmin();
             await using (admin.ConfigureAwait(false))
             {
-                await new FailureTopicCreator(admin, topics, context.Logger).CreateMissingAsync(cancellation).ConfigureAwait(false);
+                FailureTopicCreator creator = new(admin, topics, topics.Of(source), context.Logger);
+                await creator.CreateMissingAsync(cancellation).ConfigureAwait(false);
             }
         }
         catch (KafkaException failure)

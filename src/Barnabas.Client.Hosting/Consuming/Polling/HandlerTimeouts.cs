@@ -1,3 +1,4 @@
+using Barnabas.Client.Consuming;
 using Barnabas.Client.Hosting.Health;
 
 namespace Barnabas.Client.Hosting.Consuming.Polling;
@@ -5,6 +6,14 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 /// <summary>Applies <see cref="ConsumerServiceOptions.HandlerTimeout"/>. Stateless.</summary>
 internal static class HandlerTimeouts
 {
+    /// <summary>Reports a handler that has run for <paramref name="expected"/>, unless the application has said how long it may take.</summary>
+    public static Trouble? IfSlow<TKey, TValue>(HandlingContext context, ConsumerRecord<TKey, TValue> record, long since, TimeSpan expected)
+    {
+        TimeSpan elapsed = context.Time.GetElapsedTime(since);
+        return context.Service.HasHandlerTimeout || elapsed < expected ? null : new Trouble(
+            $"has waited {(long)elapsed.TotalSeconds} s for the handler of {record.TopicPartition}@{record.Offset}, which has no HandlerTimeout");
+    }
+
     /// <param name="context">The service.</param>
     /// <param name="subject">Names the record or the batch.</param>
     /// <param name="handle">Calls the handler.</param>

@@ -1,7 +1,9 @@
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Health;
+using Barnabas.Client.Hosting.Telemetry;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Hosting.Consuming.Polling;
@@ -10,13 +12,12 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 /// Owns a hosted consumer's client: polls, gives the records to a dispatcher, and commits what it has finished. The loop keeps polling while the service is
 /// paused, retries or has no room, so it stays in its group. It retries <see cref="TransientFailures"/>; any other exception ends it.
 /// </summary>
-/// <remarks><c>retryTopics</c> are read in addition to the application's topics.</remarks>
 internal sealed class PollLoop<TKey, TValue>(
     KafkaConsumer<TKey, TValue> consumer,
     IDispatcher<TKey, TValue> dispatcher,
     ServiceCommits<TKey, TValue> commits,
     ServiceResets resets,
-    IReadOnlyCollection<string> retryTopics,
+    FailureTopics failureTopics,
     IConsumerRebalanceListener? listener,
     ServiceContext context) : IServiceLoop, IConsumerRebalanceListener
 {
@@ -26,7 +27,7 @@ internal sealed class PollLoop<TKey, TValue>(
     /// <summary>How long joining the group may take before it is reported.</summary>
     private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(30);
 
-    private readonly string[] _topics = [.. context.Service.Topics, .. retryTopics];
+    private readonly string[] _topics = [.. context.Service.Topics, .. failureTopics.Read];
     private readonly HashSet<TopicPartition> _assigned = [];
     private readonly HashSet<TopicPartition> _paused = [];
     private bool _wasPaused;
@@ -40,11 +41,14 @@ internal sealed class PollLoop<TKey, TValue>(
     /// <summary>Why the service makes no progress; null if it does, or has nothing to do. Thread-safe.</summary>
     public Trouble? Trouble => Stall ?? (context.Control.IsPaused ? new("is paused") : null);
 
-    private Trouble? Stall => _trouble ?? context.Waits.Failing ?? dispatcher.Trouble ?? commits.Trouble ?? ClusterTrouble() ?? context.Waits.Overdue;
+    private Trouble? Stall => _trouble ?? context.Waits.Failing ?? dispatcher.Trouble ?? commits.Trouble ?? ClusterTrouble()
+        ?? context.Waits.Overdue ?? dispatcher.SlowHandler;
 
     public async Task RunAsync(CancellationToken stopping)
     {
         using ITimer stalls = context.LogStalls(() => stopping.IsCancellationRequested ? null : Stall);
+        using var threads = new ThreadReserve(context.Service.Concurrency);
+        using var age = new WaitingAge(context.Group, context.Time, () => dispatcher.OldestTimestamp);
         try
         {
             await resets.StartAsync(consumer, stopping).ConfigureAwait(false);
@@ -94,7 +98,7 @@ internal sealed class PollLoop<TKey, TValue>(
 
     private void Subscribe()
     {
-        if (context.Service.Pattern is { } pattern)
+        if (failureTopics.Pattern is { } pattern)
         {
             consumer.Subscribe(pattern, this);
         }
@@ -158,7 +162,8 @@ internal sealed class PollLoop<TKey, TValue>(
     {
         Dictionary<TopicPartition, OffsetAndMetadata> positions = consumer.Positions();
         dispatcher.HoldBack(positions);
-        return positions;
+        resets.LeaveOutUnreported(positions);
+        return context.Notes.AddTo(positions);
     }
 
     private void ApplyPauses()
@@ -193,7 +198,7 @@ internal sealed class PollLoop<TKey, TValue>(
 
     private async Task<IReadOnlyDictionary<TopicPartition, long>> ReplayAsync(DateTimeOffset from, CancellationToken stopping)
     {
-        TopicPartition[] partitions = [.. _assigned.Where(partition => !retryTopics.Contains(partition.Topic))];
+        TopicPartition[] partitions = [.. _assigned.Where(partition => !failureTopics.IsRead(partition.Topic))];
         Dictionary<TopicPartition, long> offsets = [];
         foreach (TopicPartition partition in partitions)
         {
@@ -255,8 +260,8 @@ internal sealed class PollLoop<TKey, TValue>(
                 try
                 {
                     await dispatcher.DrainAsync([.. _assigned], reason, () => commits.BeginIfDue(Progress)).ConfigureAwait(false);
-                    await commits.FlushAsync(Progress(), isClosing: true).ConfigureAwait(false);
                     await resets.ReportAsync(consumer, context.Abort).ConfigureAwait(false);
+                    await commits.FlushAsync(Progress(), isClosing: true).ConfigureAwait(false);
                 }
                 finally
                 {

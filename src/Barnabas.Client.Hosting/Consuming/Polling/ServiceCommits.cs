@@ -1,6 +1,7 @@
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Health;
+using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Hosting.Consuming.Polling;
 
@@ -22,7 +23,7 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromHours(1);
 
     /// <summary>The last offset sent for each partition. A partition is added when its first commit has succeeded.</summary>
-    private readonly Dictionary<TopicPartition, long> _sent = [];
+    private readonly Dictionary<TopicPartition, OffsetAndMetadata> _sent = [];
     private long _sentAt = context.Time.GetTimestamp();
     private int _inFlight;
     private volatile Trouble? _trouble;
@@ -74,7 +75,7 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
             return;
         }
 
-        await transactions.RunAsync(work, offsets, () => consumer.GroupMetadata, cancellation).ConfigureAwait(false);
+        await AwaitAsync(transactions.RunAsync(work, offsets, () => consumer.GroupMetadata, cancellation)).ConfigureAwait(false);
         OnSent(offsets);
     }
 
@@ -82,7 +83,7 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
     public async Task CommitAsync(Dictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation)
     {
         using Waits.Call wait = context.Waits.Begin("commit its offsets");
-        await (transactions?.RunAsync(static () => Task.CompletedTask, offsets, () => consumer.GroupMetadata, cancellation)
+        await AwaitAsync(transactions?.RunAsync(static () => Task.CompletedTask, offsets, () => consumer.GroupMetadata, cancellation)
             ?? consumer.CommitAsync(offsets, cancellation)).ConfigureAwait(false);
         OnSent(offsets);
         _trouble = null;
@@ -130,7 +131,39 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
     }
 
     private bool HasChanged(Dictionary<TopicPartition, OffsetAndMetadata> offsets) =>
-        _trouble is not null || offsets.Any(pair => _sent.GetValueOrDefault(pair.Key, -1) != pair.Value.Offset);
+        _trouble is not null || offsets.Any(pair => !IsSent(pair.Key, pair.Value));
+
+    private bool IsSent(TopicPartition partition, OffsetAndMetadata offset) => _sent.TryGetValue(partition, out OffsetAndMetadata? sent)
+        && sent.Offset == offset.Offset && sent.TopicId == offset.TopicId && sent.Metadata == offset.Metadata;
+
+    /// <summary>Awaits a commit. If the next one can succeed where this one fails, it prepares for that.</summary>
+    private async Task AwaitAsync(Task commit)
+    {
+        try
+        {
+            await commit.ConfigureAwait(false);
+        }
+        catch (KafkaException failure) when (failure.Code == ErrorCode.UnknownTopicId)
+        {
+            consumer.Cluster.RequestUpdate();
+            throw;
+        }
+        catch (KafkaException failure) when (DropsNotes(failure))
+        {
+            throw new KafkaException(ErrorCode.CoordinatorNotAvailable, "The commit is repeated without metadata.", failure);
+        }
+    }
+
+    private bool DropsNotes(KafkaException failure)
+    {
+        if (failure.Code != ErrorCode.OffsetMetadataTooLarge || !context.Notes.TurnOff())
+        {
+            return false;
+        }
+
+        ConsumerServiceLog.NotesRefused(context.Logger);
+        return true;
+    }
 
     private void Begin(Dictionary<TopicPartition, OffsetAndMetadata> offsets)
     {
@@ -139,7 +172,7 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
         _sentAt = context.Time.GetTimestamp();
         foreach (var (partition, offset) in offsets.Where(pair => _sent.ContainsKey(pair.Key)))
         {
-            _sent[partition] = offset.Offset;
+            _sent[partition] = offset;
         }
     }
 
@@ -148,7 +181,7 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
         _sentAt = context.Time.GetTimestamp();
         foreach (var (partition, offset) in offsets)
         {
-            _sent[partition] = offset.Offset;
+            _sent[partition] = offset;
         }
     }
 
@@ -156,7 +189,7 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
     {
         _inFlight--;
         _trouble = failure is null ? null : new("cannot commit its offsets", failure);
-        if (failure is not null)
+        if (failure is not null && !DropsNotes(failure))
         {
             LogFailure(offsets, failure);
         }

@@ -19,7 +19,16 @@ internal sealed class ServiceContext(
 
     public ConsumerServiceControl Control => control;
 
+    public CommitNotes Notes { get; } = new(consumer.Time);
+
     public TimeSpan MaxPollInterval => TimeSpan.FromMilliseconds(Consumer.MaxPollIntervalMs);
+
+    /// <summary>The one path of skipped records: to the log, to the metrics, and with the next commit to the brokers.</summary>
+    public void Skip(TopicPartition partition, long first, long last, long count, SkipReason reason)
+    {
+        Outcomes.Skipped(partition, first, last, count, reason);
+        Notes.OnSkipped(partition, count, reason);
+    }
 
     /// <summary>The failure that stops the service at a record that cannot be read. It tells the operator how to get past the record.</summary>
     /// <param name="unreadable">Names the record.</param>

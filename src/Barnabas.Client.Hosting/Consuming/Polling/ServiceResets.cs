@@ -1,8 +1,13 @@
+using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Hosting.Consuming.Polling;
@@ -10,16 +15,25 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 /// <summary>
 /// Decides where a hosted consumer reads a partition that has no valid offset, and reports the records that this skips. Unless
 /// the application has set <c>auto.offset.reset</c>, only partitions that are older than the subscription start at their end.
+/// What the group subscribed to before this instance started is in the notes of its offsets.
 /// </summary>
-/// <remarks><c>retryTopics</c> always start at their beginning. The consumer's loop calls the members of the policy.</remarks>
-internal sealed class ServiceResets(IReadOnlyCollection<string> retryTopics, ServiceContext context) : IResetPolicy
+/// <remarks>Retry topics always start at their beginning. The consumer's loop calls the members of the policy.</remarks>
+internal sealed class ServiceResets(FailureTopics topics, ServiceContext context) : IResetPolicy
 {
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Each topic as the brokers first described it. A missing one has no partitions.</summary>
     private readonly ConcurrentDictionary<string, (Guid Id, int Partitions)> _first = [];
     private readonly ConcurrentQueue<PositionReset> _unreported = [];
+    private readonly long _subscription = HashOf(context.Service);
+    private readonly long _startedMs = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
     private ClusterClient? _cluster;
+
+    /// <summary>From the group's notes: the partitions that each topic had at first, and when this subscription began.</summary>
+    private volatile GroupPast _past = new([], null);
+
+    /// <summary>The partitions whose notes wait for <see cref="_past"/>.</summary>
+    private readonly ConcurrentQueue<TopicPartition> _unnoted = [];
 
     /// <summary>Called once, before the consumer subscribes.</summary>
     public async Task StartAsync<TKey, TValue>(KafkaConsumer<TKey, TValue> consumer, CancellationToken stopping)
@@ -33,6 +47,7 @@ internal sealed class ServiceResets(IReadOnlyCollection<string> retryTopics, Ser
         if (context.Service.Pattern is null)
         {
             _cluster.Updated += () => Remember(_cluster.View.Topics.Values);
+            _cluster.AddTopics(context.Service.Topics);
             return;
         }
 
@@ -43,7 +58,7 @@ internal sealed class ServiceResets(IReadOnlyCollection<string> retryTopics, Ser
 
     public AutoOffsetReset PlaceOf(TopicPartition partition, ResetCause cause)
     {
-        if (retryTopics.Contains(partition.Topic))
+        if (topics.IsRead(partition.Topic))
         {
             return AutoOffsetReset.Earliest;
         }
@@ -53,10 +68,66 @@ internal sealed class ServiceResets(IReadOnlyCollection<string> retryTopics, Ser
             return chosen;
         }
 
-        return cause == ResetCause.NoOffset && !IsNew(partition) ? AutoOffsetReset.Latest : AutoOffsetReset.Earliest;
+        if (cause != ResetCause.NoOffset || partition.Partition >= OldPartitionsOf(partition.Topic))
+        {
+            return AutoOffsetReset.Earliest;
+        }
+
+        // Either the topic was created while the service was down, or another instance has subscribed a moment ago.
+        return _past.SinceMs is { } sinceMs ? AutoOffsetReset.ByDuration(TimeSpan.Zero) with { FromMs = sinceMs } : AutoOffsetReset.Latest;
     }
 
-    public void OnReset(PositionReset reset) => _unreported.Enqueue(reset);
+    public void OnReset(PositionReset reset)
+    {
+        if (reset.Cause == ResetCause.TopicRecreated)
+        {
+            context.Notes.Change(reset.Partition, static note => note.OldPartitions is null ? note : note with { OldPartitions = 0 });
+        }
+
+        _unreported.Enqueue(reset);
+    }
+
+    public bool OnCommitted(IReadOnlyCollection<TopicPartition> partitions, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
+    {
+        bool needsPast = false;
+        foreach (TopicPartition partition in partitions)
+        {
+            var note = CommitNote.Parse(offsets.GetValueOrDefault(partition)?.Metadata ?? "");
+            context.Notes.Change(partition, _ => note);
+            if (context.Consumer.ChosenReset is null && note.Subscription?.Hash != _subscription)
+            {
+                _unnoted.Enqueue(partition);
+                needsPast = true;
+            }
+        }
+
+        return needsPast;
+    }
+
+    public void OnGroupOffsets(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
+    {
+        var notes = offsets.Select(static pair => (pair.Key.Topic, pair.Key.Partition, Note: CommitNote.Parse(pair.Value.Metadata))).ToArray();
+        // Other clients and earlier releases leave no notes, but their offsets show which partitions they knew.
+        var old = notes.GroupBy(static one => one.Topic).ToDictionary(
+            static topic => topic.Key,
+            static topic => topic.Min(static one => one.Note.OldPartitions) ?? (topic.Max(static one => one.Partition) + 1));
+        long? sinceMs = notes.Where(one => one.Note.Subscription?.Hash == _subscription).Min(static one => one.Note.Subscription?.SinceMs);
+        _past = new GroupPast(old, sinceMs);
+        while (_unnoted.TryDequeue(out TopicPartition partition))
+        {
+            int count = OldPartitionsOf(partition.Topic);
+            context.Notes.Change(partition, note => note with { OldPartitions = count, Subscription = (_subscription, sinceMs ?? _startedMs) });
+        }
+    }
+
+    /// <summary>A position that has moved is not committed before its skip is reported, or a crash would hide the skip.</summary>
+    public void LeaveOutUnreported(Dictionary<TopicPartition, OffsetAndMetadata> positions)
+    {
+        foreach (PositionReset reset in _unreported.Where(static reset => reset.Cause == ResetCause.OutOfRange))
+        {
+            positions.Remove(reset.Partition);
+        }
+    }
 
     /// <summary>Reports the resets since the last call. If the token is cancelled, it does so without asking the brokers.</summary>
     public async Task ReportAsync<TKey, TValue>(KafkaConsumer<TKey, TValue> consumer, CancellationToken cancellation)
@@ -82,26 +153,34 @@ internal sealed class ServiceResets(IReadOnlyCollection<string> retryTopics, Ser
 
     private static bool MayPassRecords(PositionReset reset) => reset.Place != AutoOffsetReset.Earliest && reset.To > 0;
 
-    private void Remember(IEnumerable<TopicView> topics)
+    private static long HashOf(ConsumerServiceOptions service)
+    {
+        string subscription = $"{service.Pattern} {string.Join(' ', service.Topics.Order(StringComparer.Ordinal))}";
+        return BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(subscription)));
+    }
+
+    private void Remember(IEnumerable<TopicView> described)
     {
         // Any other error, such as a missing ACL, leaves open whether the topic exists.
-        foreach (TopicView topic in topics.Where(static topic => topic.Error is ErrorCode.None or ErrorCode.UnknownTopicOrPartition))
+        foreach (TopicView topic in described.Where(static topic => topic.Error is ErrorCode.None or ErrorCode.UnknownTopicOrPartition))
         {
             _first.TryAdd(topic.Name, (topic.Id, topic.Partitions.Length));
         }
     }
 
-    private bool IsNew(TopicPartition partition)
+    /// <summary>How many of a topic's partitions are older than the subscription; the maximum if that is unknown.</summary>
+    private int OldPartitionsOf(string topic)
     {
-        if (!_first.TryGetValue(partition.Topic, out var first))
+        int noted = _past.OldPartitions.GetValueOrDefault(topic, int.MaxValue);
+        if (!_first.TryGetValue(topic, out var first))
         {
-            return context.Service.Pattern is not null;
+            return context.Service.Pattern is null ? noted : 0;
         }
 
-        TopicView? now = _cluster!.View.FindTopic(partition.Topic);
+        TopicView? now = _cluster!.View.FindTopic(topic);
         bool isRecreated = now is { Error: ErrorCode.UnknownTopicOrPartition }
             || (now is { Error: ErrorCode.None } && first.Id != Guid.Empty && now.Id != first.Id);
-        return isRecreated || partition.Partition >= first.Partitions;
+        return isRecreated ? 0 : Math.Min(noted, first.Partitions);
     }
 
     private async Task<IReadOnlyDictionary<TopicPartition, long>> StartsOfAsync<TKey, TValue>(
@@ -145,7 +224,9 @@ internal sealed class ServiceResets(IReadOnlyCollection<string> retryTopics, Ser
     {
         if (from < to)
         {
-            context.Outcomes.Skipped(partition, from, to - 1, to - from, reason);
+            context.Skip(partition, from, to - 1, to - from, reason);
         }
     }
+
+    private sealed record GroupPast(Dictionary<string, int> OldPartitions, long? SinceMs);
 }

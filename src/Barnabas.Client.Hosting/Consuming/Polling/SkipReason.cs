@@ -7,6 +7,10 @@ internal sealed record SkipReason(string Name, string Text)
 {
     public static SkipReason Handler { get; } = new("handler", "as the handler asked");
 
+    public static SkipReason Corrupt { get; } = new("corrupt", "because their batch is corrupt");
+
+    public static SkipReason Exhausted { get; } = new("delivery_limit", "because their last delivery has failed");
+
     public static SkipReason Unreadable { get; } = new("deserialization", "as the handler asked");
 
     public static SkipReason Expired { get; } = new("expired", "because they were deleted before the service read them");

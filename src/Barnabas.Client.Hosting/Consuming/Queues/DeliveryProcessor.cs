@@ -17,7 +17,8 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 /// topic does not use up the record's deliveries. Thread-safe.
 /// </summary>
 internal sealed class DeliveryProcessor<TKey, TValue>(
-    QueueServiceOptions queue, RecordAttempts<TKey, TValue> handler, FailureTopics topics, HandlingContext context) : IAsyncDisposable
+    QueueServiceOptions queue, RecordAttempts<TKey, TValue> handler, FailureTopics topics, QueueWatch watch, HandlingContext context)
+    : IAsyncDisposable
 {
     // Stopping at a refused dead letter would cost the record a delivery at every restart, until the group gives up on it.
     private readonly FailureWriter? _writer = queue.DeadLetters ? new(topics, context) { RetriesRefusals = true } : null;
@@ -38,7 +39,13 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
         }
 
         await _writer.CreateTopicsAsync(stopping).ConfigureAwait(false);
-        if (await DeliveryLimitAsync(_writer.CreateAdmin(), stopping).ConfigureAwait(false) is { } limit && limit < _deadLetterAfter)
+        if (await DeliveryLimitAsync(_writer.CreateAdmin(), stopping).ConfigureAwait(false) is not { } limit || limit > _deadLetterAfter)
+        {
+            return;
+        }
+
+        QueueLog.NoSpareDelivery(context.Logger, context.Group, limit);
+        if (limit < _deadLetterAfter)
         {
             ConsumerServiceLog.DeliveryLimitIsLower(context.Logger, context.Group, limit, _deadLetterAfter);
             _deadLetterAfter = limit;
@@ -54,11 +61,15 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
         using CancellationTokenRegistration link = interrupted.Token.Register(handling.Cancel);
         ConsumerRecord<byte[]?, byte[]?> original = topics.Original(delivery.Record);
         // On another thread, so that a handler that blocks times out too.
-        Task<RecordFailure?> attempt = Task.Run(
+        Task<RecordFailure?> attempt = FailureOfEarlier(delivery) is { } earlier ? Task.FromResult<RecordFailure?>(earlier) : Task.Run(
             () => handler.AttemptAsync(original, () => handling.CancelAfter(queue.HandlerTimeout), leaving.Token, handling.Token), CancellationToken.None);
         try
         {
-            await EndOfAsync(attempt, handling.Token).ConfigureAwait(false);
+            using (WatchIfUnlimited(original))
+            {
+                await EndOfAsync(attempt, handling.Token).ConfigureAwait(false);
+            }
+
             RecordFailure? failure = handling.IsCancellationRequested && !interrupted.IsCancellationRequested
                 ? new(new TimeoutException($"The handler has not finished within the HandlerTimeout of {queue.HandlerTimeout}."), IsUnreadable: false)
                 : await attempt.ConfigureAwait(false);
@@ -67,6 +78,7 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
                 // A handler may return early because its token is cancelled.
                 interrupted.Token.ThrowIfCancellationRequested();
                 delivery.Accept();
+                watch.OnProgress();
             }
             else
             {
@@ -92,6 +104,24 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
 
     private static async Task EndOfAsync(Task attempt, CancellationToken cancellation) =>
         await attempt.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>Without a timeout, nothing else would show a handler that hangs.</summary>
+    private Waits.Call? WatchIfUnlimited(ConsumerRecord<byte[]?, byte[]?> record) => queue.HandlerTimeout == Timeout.InfiniteTimeSpan
+        ? context.Waits.Begin($"finish {record.TopicPartition}@{record.Offset}, and has no HandlerTimeout")
+        : null;
+
+    /// <summary>A record that kills its process never gets as far as a failure, so its count has to decide.</summary>
+    private RecordFailure? FailureOfEarlier(Delivery<byte[]?, byte[]?> delivery)
+    {
+        if (_writer is null || delivery.DeliveryCount <= _deadLetterAfter)
+        {
+            return null;
+        }
+
+        string message = $"The record was delivered {delivery.DeliveryCount - 1} times without being finished. "
+            + "The service has crashed, was stopped, or has lost the record's lock.";
+        return new RecordFailure(new InvalidOperationException(message), IsUnreadable: false);
+    }
 
     /// <summary>Null if the service may not read the group's settings, or the brokers do not report that one. Disposes the client.</summary>
     private async Task<int?> DeliveryLimitAsync(AdminClient admin, CancellationToken stopping)
@@ -132,18 +162,33 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
             context.Outcomes.Moved(original, failure, attempts, target, isDeadLetter: true);
             // Rejecting it would make a second dead letter if the group has a topic for them.
             delivery.Accept();
+            watch.OnProgress();
         }
         else if (!isWorthRetrying)
         {
             context.Outcomes.Rejected(original, failure, attempts);
             delivery.Reject();
+            watch.OnProgress();
+        }
+        else if (_writer is null && await watch.IsLastDeliveryAsync(delivery.DeliveryCount, leaving).ConfigureAwait(false))
+        {
+            QueueLog.Exhausted(context.Logger, failure.Exception, delivery.DeliveryCount, original.TopicPartition, original.Offset);
+            context.Outcomes.Skipped(original.TopicPartition, original.Offset, original.Offset, 1, SkipReason.Exhausted);
+            await ReleaseAfterBackoffAsync(delivery, failure, leaving).ConfigureAwait(false);
         }
         else
         {
-            TimeSpan pause = context.Service.PauseAfter(delivery.DeliveryCount);
-            context.Outcomes.Released(original, failure, attempts, pause);
-            await Task.Delay(pause, context.Time, leaving).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            delivery.Release();
+            context.Outcomes.Released(original, failure, attempts, context.Service.PauseAfter(delivery.DeliveryCount));
+            await ReleaseAfterBackoffAsync(delivery, failure, leaving).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Also waits after a last delivery, so that an outage uses up the next records slowly.</summary>
+    private async Task ReleaseAfterBackoffAsync(Delivery<byte[]?, byte[]?> delivery, RecordFailure failure, CancellationToken leaving)
+    {
+        TimeSpan backoff = context.Service.PauseAfter(delivery.DeliveryCount);
+        watch.OnRetry($"{delivery.Record.TopicPartition}@{delivery.Record.Offset}", failure.Exception, backoff);
+        await Task.Delay(backoff, context.Time, leaving).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        delivery.Release();
     }
 }

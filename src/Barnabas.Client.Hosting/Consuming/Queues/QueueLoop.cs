@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Health;
+using Barnabas.Client.Hosting.Telemetry;
 using Barnabas.Client.Sharing;
 
 namespace Barnabas.Client.Hosting.Consuming.Queues;
@@ -10,32 +12,52 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 /// exactly what can be handled at once. Owns the consumer, the processor and the context.
 /// </summary>
 internal sealed class QueueLoop<TKey, TValue>(
-    KafkaShareConsumer<byte[]?, byte[]?> consumer, string[] topics, int concurrency, DeliveryProcessor<TKey, TValue> processor, HandlingContext context)
+    KafkaShareConsumer<byte[]?, byte[]?> consumer,
+    string[] topics,
+    int concurrency,
+    DeliveryProcessor<TKey, TValue> processor,
+    QueueWatch watch,
+    HandlingContext context)
     : IServiceLoop
 {
     /// <summary>The consumer repeats a refusal while it lasts, and says nothing when it is over. This is how long one counts without a repeat.</summary>
     private readonly TimeSpan _refusalLifetime = TimeSpan.FromMilliseconds(2000 + (2.0 * context.Client.RetryBackoffMaxMs));
 
+    /// <summary>The timestamps of the jobs that the workers have.</summary>
+    private readonly ConcurrentDictionary<Delivery<byte[]?, byte[]?>, long> _unfinished = [];
     private Refusal? _refusal;
 
-    public Trouble? Trouble =>
-        context.Waits.Failing
-        ?? (Volatile.Read(ref _refusal) is { } refusal && IsRecent(refusal) ? new($"cannot read: {refusal.Failure.Message.TrimEnd('.')}", refusal.Failure)
-            : consumer.MembershipFailure is { } reason ? new($"cannot reach its group: {reason.TrimEnd('.')}")
-            : processor.Trouble)
-        ?? context.Waits.Overdue;
+    public Trouble? Trouble => context.Waits.Failing ?? ReadTrouble ?? processor.Trouble ?? context.Waits.Overdue ?? watch.Trouble;
+
+    private Trouble? ReadTrouble
+    {
+        get
+        {
+            if (Volatile.Read(ref _refusal) is { } refusal && IsRecent(refusal))
+            {
+                return new Trouble($"cannot read: {refusal.Failure.Message.TrimEnd('.')}", refusal.Failure);
+            }
+
+            string? reason = consumer.MembershipFailure is { } failure ? $"cannot reach its group: {failure}" : consumer.Loop.Stall;
+            return reason is null ? null : new Trouble(reason.TrimEnd('.'));
+        }
+    }
 
     public async Task RunAsync(CancellationToken stopping)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         using ITimer stalls = context.LogStalls(() => stopping.IsCancellationRequested ? null : Trouble);
+        using var threads = new ThreadReserve(concurrency);
+        using var age = new WaitingAge(context.Group, context.Time, () => _unfinished.Min(static job => (long?)job.Value));
         Task workers = Task.CompletedTask;
         try
         {
             await processor.StartAsync(stopping).ConfigureAwait(false);
+            consumer.Loop.Rejected += (partition, range) =>
+                context.Outcomes.Skipped(partition, range.First, range.Last, range.Last - range.First + 1, SkipReason.Corrupt);
             consumer.Subscribe(topics);
             workers = Task.WhenAll(Enumerable.Range(0, concurrency).Select(_ => Task.Run(() => WorkAsync(ending), CancellationToken.None)));
-            await Task.Delay(Timeout.InfiniteTimeSpan, context.Time, ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await watch.RunAsync(ending.Token).ConfigureAwait(false);
             ConsumerServiceLog.Stopping(context.Logger, context.Service.Subscription);
             await workers.WaitAsync(context.Abort).ConfigureAwait(false);
         }
@@ -61,7 +83,9 @@ internal sealed class QueueLoop<TKey, TValue>(
             {
                 if (await ReceiveAsync(stopping).ConfigureAwait(false) is { } delivery)
                 {
+                    _unfinished[delivery] = delivery.Record.Timestamp;
                     await processor.ProcessAsync(delivery, stopping).ConfigureAwait(false);
+                    _unfinished.TryRemove(delivery, out _);
                 }
             }
         }

@@ -45,15 +45,20 @@ internal static class QueueServiceFactory
                 ValueDeserializer = null,
                 ShareAcquireMode = ShareAcquireMode.RecordLimit,
                 RenewsDeliveries = true,
-            });
+                Prefetch = queue.Prefetch,
+            })
+            {
+                SideTopics = topics.Read,
+            };
             ILogger logger = services.GetRequiredService<ILoggerFactory>().CreateLogger($"Barnabas.Client.Hosting.Consuming.{name}");
             var context = new HandlingContext(service, options, options.GroupId!, services.GetRequiredService<IServiceScopeFactory>(), logger, abort)
             {
                 // RetryPause is zero for a group with a back-off, which does not slow down the service's own calls.
                 ShortestPause = TimeSpan.FromSeconds(1),
             };
-            var processor = new DeliveryProcessor<TKey, TValue>(queue, new(handlers, deserializer, context), topics, context);
-            return new QueueLoop<TKey, TValue>(consumer, [.. queue.Topics, .. topics.Read], queue.Concurrency, processor, context);
+            var watch = new QueueWatch(consumer.Inspector, context);
+            var processor = new DeliveryProcessor<TKey, TValue>(queue, new(handlers, deserializer, context), topics, watch, context);
+            return new QueueLoop<TKey, TValue>(consumer, [.. queue.Topics, .. topics.Read], queue.Concurrency, processor, watch, context);
         });
     }
 
@@ -64,6 +69,7 @@ internal static class QueueServiceFactory
             _ when queue.Topics.Count == 0 || queue.Topics.Any(string.IsNullOrWhiteSpace) => "A queue service needs Topics to subscribe to, each with a name.",
             _ when string.IsNullOrWhiteSpace(consumer.GroupId) => "group.id is not set. A queue service needs the name of its share group.",
             { Concurrency: < 1 } => $"Concurrency is {queue.Concurrency}, but must be 1 or more.",
+            { Prefetch: < 0 } => $"Prefetch is {queue.Prefetch}, but must not be negative.",
             { DeadLetterAfter: < 1 } => $"DeadLetterAfter is {queue.DeadLetterAfter}, but must be 1 or more.",
             { RetryPause.Ticks: < 0 } or { RetryPauseMax.Ticks: < 0 } => "RetryPause and RetryPauseMax must not be negative.",
             _ => null,

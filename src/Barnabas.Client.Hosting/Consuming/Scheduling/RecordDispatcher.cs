@@ -55,6 +55,30 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
         }
     }
 
+    public Trouble? SlowHandler
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _runningSince
+                    .Select(running => HandlerTimeouts.IfSlow(context, running.Key.Record, running.Value, Waits.MaxQuietTime))
+                    .FirstOrDefault(static trouble => trouble is not null);
+            }
+        }
+    }
+
+    public long? OldestTimestamp
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _schedule.Heads.Min(static delivery => (long?)delivery.Record.Timestamp);
+            }
+        }
+    }
+
     public Task StartAsync(CancellationToken stopping) => processor.StartAsync(stopping);
 
     public bool Accepts(TopicPartition partition)

@@ -19,6 +19,9 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
     /// <summary>The size of the unfinished records.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The first unfinished record of each partition.</summary>
+    public IEnumerable<T> Heads => _partitions.Keys.Select(FirstUnfinished).OfType<T>();
+
     /// <summary>Adds a record after the others of its partition. Whether there is room is the caller's concern.</summary>
     /// <param name="partition">The record's partition.</param>
     /// <param name="orderKey">Null if the record may run in any order.</param>

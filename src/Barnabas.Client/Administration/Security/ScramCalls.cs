@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Barnabas.Client.Administration.Calls;
+using Barnabas.Network.Sasl.Scram;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
@@ -10,8 +11,6 @@ namespace Barnabas.Client.Administration.Security;
 /// <summary>Calls about SCRAM credentials. Thread-safe.</summary>
 internal sealed class ScramCalls(CallRunner runner)
 {
-    private const int SaltBytes = 32;
-
     /// <summary>Describes the credentials of these users, or of all users that have one if none are named.</summary>
     public async Task<Outcomes<string, ImmutableArray<ScramCredential>>> DescribeAsync(IReadOnlyCollection<string>? users, CallOptions? options, CancellationToken cancellation)
     {
@@ -58,7 +57,7 @@ internal sealed class ScramCalls(CallRunner runner)
 
     private static AlterUserScramCredentialsRequest.ScramCredentialUpsertion UpsertionOf(ScramAlteration upsertion)
     {
-        byte[] salt = RandomNumberGenerator.GetBytes(SaltBytes);
+        byte[] salt = ScramSalt.New();
         var (hash, length) = upsertion.Mechanism switch
         {
             ScramMechanism.Sha256 => (HashAlgorithmName.SHA256, SHA256.HashSizeInBytes),

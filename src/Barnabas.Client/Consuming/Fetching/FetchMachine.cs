@@ -17,8 +17,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     private readonly PollFailures _failures = new(assignment);
 
     /// <summary>Decompresses batches. Tests replace it to fail in ways that no data can cause.</summary>
-    public FetchedRecords.BatchOpener OpenBatch { get; init; } =
-        options.MaxBatchBytes is { } most ? (bytes, _) => BatchRecords.Open(bytes, most) : BatchRecords.Open;
+    public FetchedRecords.BatchOpener OpenBatch { get; init; } = options.OpenBatch ?? BatchRecords.Open;
 
     /// <summary>The requests to send now. Each must be reported back by <see cref="OnResponse"/> or <see cref="OnFailure"/>.</summary>
     public List<PlannedFetch> Plan(ClusterView view, long nowMs) => _planner.Plan(view, nowMs);

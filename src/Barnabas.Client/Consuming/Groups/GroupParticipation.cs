@@ -313,7 +313,11 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
         }
 
         _patternSeenVersion = view.Version;
-        Want(new([.. view.Topics.Values.Where(topic => !(topic.IsInternal && options.ExcludeInternalTopics) && _pattern.IsMatch(topic.Name)).Select(static topic => topic.Name).Order(StringComparer.Ordinal)], null) { Matcher = _pattern });
+        IEnumerable<string> topics = view.Topics.Values
+            .Where(topic => !(topic.IsInternal && options.ExcludeInternalTopics))
+            .Select(static topic => topic.Name)
+            .Where(name => _pattern.IsMatch(name) && options.TopicFilter?.Invoke(name) != false);
+        Want(new GroupSubscription([.. topics.Order(StringComparer.Ordinal)], null) { Matcher = _pattern });
     }
 
     private void Begin(bool isConsumerProtocol)

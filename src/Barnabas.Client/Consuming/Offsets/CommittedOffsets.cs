@@ -14,7 +14,7 @@ namespace Barnabas.Client.Consuming.Offsets;
 /// </summary>
 internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions options, Backoff backoff, PushedMetrics.Samples commitLatency)
 {
-    /// <summary>Later versions identify topics by id, which only the offsets of hosted consumers have.</summary>
+    /// <summary>Later versions identify topics by id, which only the offsets of assigned partitions have.</summary>
     private const short LastVersionWithNames = 9;
 
     private const short FirstFetchOfStable = 7;
@@ -158,7 +158,9 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
     };
 
     /// <summary>The committed offsets. Partitions that have none are left out.</summary>
-    public Task<Dictionary<TopicPartition, OffsetAndMetadata>> FetchAsync(IReadOnlyCollection<TopicPartition> partitions, Func<MemberIdentity> member, CancellationToken cancellation) =>
+    /// <remarks>Null asks for all offsets of the group, and does not wait for open transactions.</remarks>
+    public Task<Dictionary<TopicPartition, OffsetAndMetadata>> FetchAsync(
+        IReadOnlyCollection<TopicPartition>? partitions, Func<MemberIdentity> member, CancellationToken cancellation) =>
         WithCoordinatorAsync(
             async node =>
             {
@@ -187,18 +189,18 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
         _ => throw new KafkaException(error, $"The offset of {partition} was not committed: {error.Facts.Message}"),
     };
 
-    private OffsetFetchRequest Request(IReadOnlyCollection<TopicPartition> partitions, MemberIdentity member, short version)
+    private OffsetFetchRequest Request(IReadOnlyCollection<TopicPartition>? partitions, MemberIdentity member, short version)
     {
-        var topics = partitions.GroupBy(static partition => partition.Topic);
+        var topics = partitions?.GroupBy(static partition => partition.Topic);
         // At every isolation level: wait for offsets that a transaction is about to commit. Otherwise a consumer that takes over the partition would start
         // before them (KIP-447).
-        bool stable = version >= FirstFetchOfStable;
+        bool stable = version >= FirstFetchOfStable && partitions is not null;
         return version < FirstFetchVersionWithGroups
             ? new()
             {
                 GroupId = GroupId,
                 RequireStable = stable,
-                Topics = [.. topics.Select(static topic => new OffsetFetchRequest.OffsetFetchRequestTopic { Name = topic.Key, PartitionIndexes = [.. topic.Select(static p => p.Partition)] })],
+                Topics = topics is null ? null : [.. topics.Select(static topic => new OffsetFetchRequest.OffsetFetchRequestTopic { Name = topic.Key, PartitionIndexes = [.. topic.Select(static p => p.Partition)] })],
             }
             : new()
             {
@@ -210,7 +212,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
                         GroupId = GroupId,
                         MemberId = member.IsConsumerProtocol && version >= LastVersionWithNames ? member.MemberId : null,
                         MemberEpoch = member.IsConsumerProtocol && version >= LastVersionWithNames ? member.Epoch : -1,
-                        Topics = [.. topics.Select(static topic => new OffsetFetchRequest.OffsetFetchRequestTopics { Name = topic.Key, PartitionIndexes = [.. topic.Select(static p => p.Partition)] })],
+                        Topics = topics is null ? null : [.. topics.Select(static topic => new OffsetFetchRequest.OffsetFetchRequestTopics { Name = topic.Key, PartitionIndexes = [.. topic.Select(static p => p.Partition)] })],
                     },
                 ],
             };

@@ -1,4 +1,5 @@
 using Barnabas.Client.Clusters;
+using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Consuming.Positions;
 
@@ -41,7 +42,7 @@ internal sealed class Assignment
     public Dictionary<TopicPartition, OffsetAndMetadata> Positions() => Offsets(static state => state.Position);
 
     /// <summary>
-    /// Like <see cref="Positions"/>, with topic ids, and without those in topics that have been deleted and created again. Takes the lock itself.
+    /// Like <see cref="Positions"/>, without those in topics that have been deleted. Takes the lock itself.
     /// </summary>
     public Dictionary<TopicPartition, OffsetAndMetadata> PositionsIn(ClusterView view)
     {
@@ -50,8 +51,9 @@ internal sealed class Assignment
         {
             foreach (PartitionState state in All)
             {
-                Guid current = view.FindTopic(state.Partition.Topic)?.Id ?? Guid.Empty;
-                if (state.HasPosition && !state.PrecedesTopic(current))
+                TopicView? topic = view.FindTopic(state.Partition.Topic);
+                Guid current = topic?.Id ?? Guid.Empty;
+                if (state.HasPosition && !state.PrecedesTopic(current) && topic?.Error != ErrorCode.UnknownTopicOrPartition)
                 {
                     positions[state.Partition] = new(state.Position.Offset, "", state.Position.LeaderEpoch) { TopicId = state.TopicIdOr(current) };
                 }
@@ -65,6 +67,23 @@ internal sealed class Assignment
     /// For each partition, the offset after the last record that the application has finished with: what an automatic commit covers. Takes the lock itself.
     /// </summary>
     public Dictionary<TopicPartition, OffsetAndMetadata> DonePositions() => Offsets(static state => state.Done);
+
+    /// <summary>
+    /// Copies the application's offsets, with the ids of the topics that they were read from. Those of unassigned partitions
+    /// get none, because they may come from another cluster. Takes the lock itself.
+    /// </summary>
+    public Dictionary<TopicPartition, OffsetAndMetadata> WithTopicIds(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
+    {
+        lock (Gate)
+        {
+            return offsets.ToDictionary(static pair => pair.Key, pair => Find(pair.Key) switch
+            {
+                null => pair.Value with { TopicId = Guid.Empty },
+                var state when pair.Value.TopicId == Guid.Empty => pair.Value with { TopicId = TopicIdOf(state) },
+                _ => pair.Value,
+            });
+        }
+    }
 
     /// <summary>Replaces the assignment. Partitions that were assigned before keep their position.</summary>
     public void Replace(IReadOnlyCollection<TopicPartition> partitions)
@@ -135,6 +154,8 @@ internal sealed class Assignment
         _active.RemoveAll(static state => !state.IsActive);
     }
 
+    private Guid TopicIdOf(PartitionState state) => state.TopicIdOr(_view?.FindTopic(state.Partition.Topic)?.Id ?? Guid.Empty);
+
     private Dictionary<TopicPartition, OffsetAndMetadata> Offsets(Func<PartitionState, Position> positionOf)
     {
         lock (Gate)
@@ -142,7 +163,7 @@ internal sealed class Assignment
             return All.Where(static state => state.HasPosition).ToDictionary(static state => state.Partition, state =>
             {
                 Position position = positionOf(state);
-                return new OffsetAndMetadata(position.Offset, "", position.LeaderEpoch);
+                return new OffsetAndMetadata(position.Offset, "", position.LeaderEpoch) { TopicId = TopicIdOf(state) };
             });
         }
     }

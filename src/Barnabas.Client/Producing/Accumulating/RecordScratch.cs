@@ -30,6 +30,8 @@ internal sealed class RecordScratch : IBufferWriter<byte>
     /// <summary>Whether it holds a record. A serializer may itself send a record, which then needs another instance.</summary>
     public bool IsInUse { get; set; }
 
+    public bool IgnoresMaxRequestSize { get; init; }
+
     public long Timestamp { get; private set; }
 
     /// <summary>In bytes; -1 for a null key.</summary>

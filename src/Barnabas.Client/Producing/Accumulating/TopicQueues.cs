@@ -1,5 +1,6 @@
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Producing.Partitioning;
+using Barnabas.Protocol.Records;
 
 namespace Barnabas.Client.Producing.Accumulating;
 
@@ -16,6 +17,9 @@ internal sealed class TopicQueues(string name, RecordAccumulator accumulator, Ba
     public string Name { get; } = name;
 
     public BatchTarget Target { get; } = target;
+
+    /// <summary>Replaces the producer's <c>compression.type</c>. Set before the records are appended.</summary>
+    public CompressionCodec? Codec { get; set; }
 
     public StickyPartition Sticky { get; } = new(target, random);
 

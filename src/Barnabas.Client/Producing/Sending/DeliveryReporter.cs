@@ -106,7 +106,7 @@ internal sealed class DeliveryReporter(Action<RecordMetadata, KafkaException?>? 
             if (record.BatchIndex == index)
             {
                 string reason = record.BatchIndexErrorMessage ?? ended.Error!.Message;
-                return new(refused.Count == 1 ? ended.Error!.Code : ErrorCode.InvalidRecord, reason);
+                return new(refused.Count == 1 ? ended.Error!.Code : ErrorCode.InvalidRecord, reason) { NamesRecord = true };
             }
         }
 

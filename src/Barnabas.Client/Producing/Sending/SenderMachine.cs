@@ -343,7 +343,8 @@ internal sealed class SenderMachine
 
         if (!batch.IsSealed)
         {
-            batch.Seal(_settings.Codec, _settings.CompressionLevel);
+            var codec = batch.Queue.Topic.Codec ?? _settings.Codec;
+            batch.Seal(codec, codec == _settings.Codec ? _settings.CompressionLevel : null);
         }
 
         if (broker.Filling is { } full && full.Bytes + batch.Encoded.Length > _settings.MaxRequestSize)

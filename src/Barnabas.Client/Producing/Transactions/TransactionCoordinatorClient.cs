@@ -22,8 +22,11 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
     private const short LastOldTxnOffsetCommit = 4;
     private const short LastClientAddPartitions = 3;
 
-    /// <summary>Later versions need topic ids, and a producer has no metadata of the topics whose offsets it commits.</summary>
+    /// <summary>Later versions need topic ids, which only the offsets that a consumer has returned have.</summary>
     private const short LastTxnOffsetCommitByName = 5;
+
+    /// <summary>A coordinator soon learns of a new topic, so an id that stays unknown is that of a deleted one.</summary>
+    private const int MaxUnknownTopicRetries = 5;
 
     /// <summary>The markers of the last transaction take a few milliseconds.</summary>
     private static readonly TimeSpan ConcurrentBackoff = TimeSpan.FromMilliseconds(20);
@@ -92,7 +95,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
         ApiKey.TxnOffsetCommit,
         request,
         static answer => WorstOf(from topic in answer.Topics from partition in topic.Partitions select partition.ErrorCode),
-        hasEpochs ? LastTxnOffsetCommitByName : LastOldTxnOffsetCommit,
+        hasEpochs ? LastVersionFor(request) : LastOldTxnOffsetCommit,
         (CoordinatorType.Group, request.GroupId),
         isAborting);
 
@@ -107,6 +110,9 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
     /// <summary>Coordinator errors that are fatal to the producer: it has been fenced, or its id is no longer known.</summary>
     private static bool IsFatal(ErrorCode error) => (error.Facts.IsFatal && error != ErrorCode.FencedInstanceId)
         || error is ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidTxnState or ErrorCode.InvalidProducerIdMapping or ErrorCode.InvalidTransactionTimeout;
+
+    private static short LastVersionFor(TxnOffsetCommitRequest request) =>
+        request.Topics.Exists(static topic => topic.TopicId == Guid.Empty) ? LastTxnOffsetCommitByName : short.MaxValue;
 
     private static ErrorCode WorstOf(IEnumerable<ErrorCode> errors)
     {
@@ -156,6 +162,12 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
             {
                 string causes = TransactionErrors.CausesOf(error, options.TransactionTimeoutMs);
                 throw new TransactionException(error, $"{key} of {of}: {error.Facts.Message}{causes}", IsFatal(error));
+            }
+
+            if (error == ErrorCode.UnknownTopicId && failures >= MaxUnknownTopicRetries)
+            {
+                throw new TransactionException(
+                    error, $"{key} of {of}: a topic was deleted after these offsets were read. Abort the transaction.", isFatal: false);
             }
 
             if (error is not (ErrorCode.ConcurrentTransactions or ErrorCode.CoordinatorLoadInProgress))

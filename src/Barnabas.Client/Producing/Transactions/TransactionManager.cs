@@ -109,6 +109,9 @@ internal sealed class TransactionManager
             return;
         }
 
+        // Only a member's offsets are known to come from this cluster.
+        bool hasIds = !string.IsNullOrEmpty(group.MemberId) && offsets.Values.All(static offset => offset.TopicId != Guid.Empty);
+        var topics = offsets.GroupBy(offset => (Name: offset.Key.Topic, Id: hasIds ? offset.Value.TopicId : Guid.Empty));
         var request = new TxnOffsetCommitRequest
         {
             TransactionalId = _options.TransactionalId!,
@@ -118,9 +121,10 @@ internal sealed class TransactionManager
             GenerationId = group.GenerationId,
             MemberId = group.MemberId,
             GroupInstanceId = group.GroupInstanceId,
-            Topics = [.. offsets.GroupBy(static offset => offset.Key.Topic).Select(static topic => new TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic
+            Topics = [.. topics.Select(static topic => new TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic
             {
-                Name = topic.Key,
+                Name = topic.Key.Name,
+                TopicId = topic.Key.Id,
                 Partitions = [.. topic.Select(static offset => new TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition
                 {
                     PartitionIndex = offset.Key.Partition,

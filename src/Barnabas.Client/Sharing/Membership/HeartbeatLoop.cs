@@ -11,14 +11,14 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Sharing.Membership;
 
 /// <summary>
-/// Sends the heartbeats of a <see cref="ShareMembership"/>, whether or not the application polls. It never gives up, so a consumer recovers once the cause of a
+/// Sends the heartbeats of a <see cref="ShareMembership"/>. It never gives up, so a consumer recovers once the cause of a
 /// refusal is fixed. Starts with the first subscription. Thread-safe.
 /// </summary>
 internal sealed class HeartbeatLoop(
     ShareConsumerOptions options,
     ClusterClient cluster,
     ShareMembership membership,
-    Action<IReadOnlyList<PartitionId>> onAssigned,
+    Action onBeat,
     Action<KafkaException> onRefused,
     ILogger logger) : IAsyncDisposable
 {
@@ -31,11 +31,13 @@ internal sealed class HeartbeatLoop(
     private readonly CancellationTokenSource _closing = new();
     private readonly CancellationTokenSource _abort = new();
     private volatile KafkaException? _failure;
-    private IReadOnlyList<PartitionId> _assignment = [];
+    private volatile IReadOnlyList<PartitionId> _assignment = [];
     private Task? _loop;
 
     /// <summary>Why the last heartbeat failed; null if it did not.</summary>
     public KafkaException? Failure => _failure;
+
+    public IReadOnlyList<PartitionId> Assignment => _assignment;
 
     private long Now => options.Time.MonotonicMs;
 
@@ -144,8 +146,9 @@ internal sealed class HeartbeatLoop(
         {
             _assignment = membership.Assignment;
             ShareLog.Assigned(logger, membership.MemberId, _group, _assignment.Count);
-            onAssigned(_assignment);
         }
+
+        onBeat();
     }
 
     private async Task<ShareGroupHeartbeatResponse> SendAsync(ShareGroupHeartbeatRequest request)

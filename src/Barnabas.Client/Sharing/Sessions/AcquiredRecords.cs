@@ -39,7 +39,7 @@ internal sealed class AcquiredRecords
     /// <summary>Describes the first corrupt batch, if there is one.</summary>
     public RecordDeserializationException? Failure { get; private set; }
 
-    private int MaxBatchBytes => _options.MaxBatchBytes ?? FetchedRecords.MaxBatchBytes;
+    private static int MaxBatchBytes => FetchedRecords.MaxBatchBytes;
 
     private void ReadAll(ReadOnlyMemory<byte> bytes)
     {
@@ -146,6 +146,7 @@ internal sealed class AcquiredRecords
         Timestamp = record.Timestamp,
         TimestampType = record.Timestamp < 0 ? TimestampType.NoTimestampType : batch.TimestampType,
         LeaderEpoch = batch.LeaderEpoch,
+        Codec = batch.Codec,
         SerializedKeySize = record.HasKey ? record.KeySpan.Length : -1,
         SerializedValueSize = record.HasValue ? record.ValueSpan.Length : -1,
         Key = record.HasKey ? record.KeySpan.ToArray() : null,

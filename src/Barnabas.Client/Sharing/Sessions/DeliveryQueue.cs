@@ -6,7 +6,7 @@ namespace Barnabas.Client.Sharing.Sessions;
 /// Where acquired records and the application's readers meet: one side or the other waits, first come first served. The waiting readers are the only reason to
 /// fetch. Pure logic, guarded by the loop's lock.
 /// </summary>
-internal sealed class DeliveryQueue(int maxRecords)
+internal sealed class DeliveryQueue(int maxRecords, int prefetch)
 {
     /// <summary>How long the wish of a poll outlives its timeout, so that polls with a very short one get records too.</summary>
     private const int AfterTimeoutMs = 500;
@@ -21,13 +21,20 @@ internal sealed class DeliveryQueue(int maxRecords)
     /// <summary>When the application last took a record, or renewed one.</summary>
     public long LastReadMs { get; set; } = long.MinValue;
 
+    /// <summary>When the application last called, or stopped waiting.</summary>
+    public long LastActiveMs { get; set; }
+
+    public bool HasReaders => _readers.Count > 0;
+
     /// <summary>How many records to acquire.</summary>
-    public int Wanted(long nowMs) => nowMs < _timedOutUntilMs ? maxRecords : (int)Math.Min(_wanted, maxRecords);
+    public int Wanted(long nowMs) =>
+        nowMs < _timedOutUntilMs ? maxRecords : (int)Math.Min(_wanted + (HasReaders ? prefetch : 0), maxRecords);
 
     /// <summary>Returns up to <paramref name="max"/> records; null if there are none.</summary>
     /// <exception cref="KafkaException">A failure that no reader has seen yet.</exception>
     public List<RecordLock>? Take(int max, long nowMs)
     {
+        LastActiveMs = nowMs;
         if (_failure is { } failure)
         {
             _failure = null;
@@ -49,6 +56,7 @@ internal sealed class DeliveryQueue(int maxRecords)
     /// <summary>Removes a reader that has stopped waiting. Returns false if it has a result after all.</summary>
     public bool Withdraw(Reader reader, bool isTimeout, long nowMs)
     {
+        LastActiveMs = nowMs;
         if (reader.Task.IsCompleted)
         {
             return false;
@@ -119,7 +127,10 @@ internal sealed class DeliveryQueue(int maxRecords)
         {
             if (held.IsOpen && held.ExpiresMs > nowMs)
             {
-                (held.IsDelivered, LastReadMs) = (true, nowMs);
+                held.IsDelivered = true;
+                LastReadMs = nowMs;
+                LastActiveMs = nowMs;
+                held.Partition.Session.Locks.OnHandedOut(held, nowMs);
                 (taken ??= new(Math.Min(max, _records.Count + 1))).Add(held);
             }
         }

@@ -7,6 +7,11 @@ namespace Barnabas.Client.Sharing.Sessions;
 /// <summary>Starts, renews and ends the locks of one session. They are scanned only when one of them is due. Pure logic, guarded by the loop's lock.</summary>
 internal sealed class SessionLocks(ShareContext context)
 {
+    /// <summary>A record that has waited for less than this part of its lock is not worth a request.</summary>
+    private const int NegligiblePart = 20;
+
+    private bool _wasRenewalRefused;
+
     /// <summary>The group's <c>share.record.lock.duration.ms</c>, as the broker last reported it.</summary>
     public int DurationMs { get; set; } = 30_000;
 
@@ -63,7 +68,7 @@ internal sealed class SessionLocks(ShareContext context)
                 if (held.RenewalDueMs <= nowMs)
                 {
                     held.RenewalDueMs = long.MaxValue;
-                    if (held.IsOpen && (held.IsDelivered ? context.Options.RenewsDeliveries : isReading))
+                    if (held.IsOpen && (context.Options.RenewsDeliveries || (!held.IsDelivered && isReading)))
                     {
                         partition.QueueRenewal(held);
                     }
@@ -82,10 +87,21 @@ internal sealed class SessionLocks(ShareContext context)
         }
     }
 
+    /// <summary>Gives the application a whole lock for a record that has waited in the consumer.</summary>
+    public void OnHandedOut(RecordLock held, long nowMs)
+    {
+        long waitedMs = nowMs - (held.ExpiresMs - DurationMs);
+        if (waitedMs > DurationMs / NegligiblePart && !context.Options.RenewsDeliveries && !_wasRenewalRefused)
+        {
+            held.Partition.QueueRenewal(held);
+        }
+    }
+
     public void OnAcknowledged(PartitionAcknowledgements sent, ShareCall call, KafkaException? failure)
     {
         if (failure is null && call.IsRenewal)
         {
+            _wasRenewalRefused = false;
             foreach (RecordLock held in sent.Locks.Where(static held => held.Failure is null))
             {
                 Start(held, call.SentMs);
@@ -116,6 +132,7 @@ internal sealed class SessionLocks(ShareContext context)
     public void OnNotRenewed(List<RecordLock> locks, KafkaException failure)
     {
         context.Metrics.AcknowledgementErrors.Add(locks.Count);
+        _wasRenewalRefused = true;
         ShareLog.NotRenewed(context.Logger, locks.Count, failure.Message);
         locks.ForEach(held => held.EndRenewal(failure));
     }

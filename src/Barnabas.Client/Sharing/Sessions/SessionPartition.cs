@@ -25,6 +25,9 @@ internal sealed class SessionPartition(ShareSession session, PartitionId id, Top
     /// <summary>Consecutive fetch errors.</summary>
     public int Failures { get; set; }
 
+    /// <summary>The fetch errors since the last records.</summary>
+    public Outage? Outage { get; set; }
+
     /// <summary>A partition with an error is left out for a while, because the broker would answer every fetch at once.</summary>
     public long BackoffUntilMs { get; set; } = long.MinValue;
 

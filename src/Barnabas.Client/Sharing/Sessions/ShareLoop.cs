@@ -36,15 +36,28 @@ internal sealed class ShareLoop : IAsyncDisposable
         cluster.Updated += _wake.Signal;
     }
 
+    /// <summary>Raised without the lock when an inactive consumer reads again.</summary>
+    public event Action? Activated;
+
+    /// <summary>Raised without the lock for the offsets of a corrupt batch, which the consumer rejects.</summary>
+    public event Action<TopicPartition, AcknowledgedRange>? Rejected;
+
+    /// <inheritdoc cref="ShareMachine.FindStall"/>
+    public string? Stall => Read(() => _machine.FindStall(Now));
+
     private long Now => _context.Options.Time.MonotonicMs;
 
     public void Subscribe(IReadOnlySet<string> topics) => Change(() =>
     {
         _machine.Subscribe(topics);
+        _machine.Activate(Now);
         _loop ??= Task.Run(RunAsync);
     });
 
     public void Assign(IReadOnlyList<PartitionId> assignment) => Change(() => _machine.Assign(assignment));
+
+    /// <inheritdoc cref="ShareMachine.CheckActivity"/>
+    public bool CheckActivity() => Read(() => _machine.CheckActivity(Now));
 
     /// <summary>Makes a reader throw.</summary>
     public void Report(KafkaException failure) => Change(() => _machine.Queue.Fail(failure));
@@ -60,6 +73,7 @@ internal sealed class ShareLoop : IAsyncDisposable
     {
         cancellation.ThrowIfCancellationRequested();
         DeliveryQueue.Reader reader;
+        bool rejoins;
         lock (_gate)
         {
             if (_machine.IsClosing)
@@ -79,10 +93,21 @@ internal sealed class ShareLoop : IAsyncDisposable
 
             if (_machine.Queue.Take(max, Now) is { } locks)
             {
+                if (locks.Exists(static held => held.IsRenewing))
+                {
+                    _wake.Signal();
+                }
+
                 return new(locks);
             }
 
             reader = _machine.Queue.Wait(wanted, max);
+            rejoins = _machine.Activate(Now);
+        }
+
+        if (rejoins)
+        {
+            Activated?.Invoke();
         }
 
         _wake.Signal();
@@ -125,6 +150,14 @@ internal sealed class ShareLoop : IAsyncDisposable
         _wake.Dispose();
         _abort.Dispose();
         return ValueTask.CompletedTask;
+    }
+
+    private T Read<T>(Func<T> read)
+    {
+        lock (_gate)
+        {
+            return read();
+        }
     }
 
     private void Change(Action change)
@@ -236,6 +269,7 @@ internal sealed class ShareLoop : IAsyncDisposable
         try
         {
             ShareReply reply = await AskAsync(call, abort).ConfigureAwait(false);
+            ReportRejected(reply);
             bool hasOrphans;
             lock (_gate)
             {
@@ -270,6 +304,20 @@ internal sealed class ShareLoop : IAsyncDisposable
         }
 
         _wake.Signal();
+    }
+
+    private void ReportRejected(ShareReply reply)
+    {
+        foreach (var (partition, acquired) in reply.Acquired)
+        {
+            foreach (AcknowledgedRange range in acquired.Others)
+            {
+                if (range.Type == AcknowledgeType.Reject)
+                {
+                    Rejected?.Invoke(partition.Name, range);
+                }
+            }
+        }
     }
 
     private async Task<ShareReply> AskAsync(ShareCall call, CancellationToken abort)

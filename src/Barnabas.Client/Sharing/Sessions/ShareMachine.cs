@@ -13,9 +13,10 @@ internal sealed class ShareMachine(ShareContext context)
     private readonly Dictionary<int, ShareSession> _sessions = [];
     private IReadOnlyList<PartitionId> _assignment = [];
     private ClusterView? _routed;
+    private Outage? _unrouted;
     private CommitRound _round = new();
 
-    public DeliveryQueue Queue { get; } = new(context.Options.MaxPollRecords);
+    public DeliveryQueue Queue { get; } = new(context.Options.MaxPollRecords, context.Options.Prefetch);
 
     public IReadOnlySet<string> Subscription { get; private set; } = new HashSet<string>();
 
@@ -23,6 +24,54 @@ internal sealed class ShareMachine(ShareContext context)
 
     /// <summary>Whether the consumer is closing, and no session is left.</summary>
     public bool IsClosed => IsClosing && _sessions.Count == 0;
+
+    /// <summary>Whether the consumer should be out of its group, because the application has stopped reading.</summary>
+    public bool IsInactive { get; private set; }
+
+    private IEnumerable<RecordLock> OpenLocks => _sessions.Values
+        .SelectMany(static session => session.Partitions)
+        .SelectMany(static partition => partition.Locks)
+        .Where(static held => held.IsOpen);
+
+    /// <summary>The application reads or subscribes. Returns whether the consumer has to join its group again.</summary>
+    public bool Activate(long nowMs)
+    {
+        Queue.LastActiveMs = nowMs;
+        if (!IsInactive)
+        {
+            return false;
+        }
+
+        IsInactive = false;
+        _unrouted = null;
+        _routed = null;
+        return true;
+    }
+
+    /// <summary>Applies <c>max.poll.interval.ms</c>, and returns <see cref="IsInactive"/>.</summary>
+    public bool CheckActivity(long nowMs)
+    {
+        if (IsInactive || Queue.HasReaders || nowMs - Queue.LastActiveMs < context.Options.MaxPollIntervalMs
+            || (context.Options.RenewsDeliveries && OpenLocks.Any(static held => held.IsDelivered)))
+        {
+            return IsInactive;
+        }
+
+        IsInactive = true;
+        ShareLog.Inactive(context.Logger, context.Group, context.Options.MaxPollIntervalMs);
+        foreach (RecordLock held in OpenLocks.Where(static held => !held.IsDelivered))
+        {
+            Settle(held, AcknowledgeType.Release, isAwaited: false, nowMs);
+        }
+
+        return true;
+    }
+
+    /// <summary>Continues "The consumer" with what has kept it from records for some time; null if nothing has.</summary>
+    public string? FindStall(long nowMs) => IsInactive || IsClosing
+        ? null
+        : _unrouted?.ReasonAt(nowMs)
+            ?? _sessions.Values.Select(session => session.FindStall(nowMs)).FirstOrDefault(static reason => reason is not null);
 
     public void Subscribe(IReadOnlySet<string> topics) => (Subscription, _routed) = (topics, null);
 
@@ -102,6 +151,7 @@ internal sealed class ShareMachine(ShareContext context)
     /// <returns>The confirmation if it is awaited, and whether a request is due sooner now.</returns>
     public (Task? Confirmation, bool IsSooner) Settle(RecordLock held, AcknowledgeType type, bool isAwaited, long nowMs)
     {
+        Queue.LastActiveMs = nowMs;
         Task? confirmation = held.Settle(type, _round, isAwaited);
         return (confirmation, held.Failure is null && held.Partition.Session.Queue(held, isAwaited, nowMs));
     }
@@ -112,6 +162,7 @@ internal sealed class ShareMachine(ShareContext context)
         if (held.IsOpen)
         {
             Queue.LastReadMs = nowMs;
+            Queue.LastActiveMs = nowMs;
             held.Partition.QueueRenewal(held);
         }
 
@@ -146,12 +197,12 @@ internal sealed class ShareMachine(ShareContext context)
             }
         }
 
-        bool isComplete = true;
+        string? reason = null;
         foreach (PartitionId id in IsClosing ? [] : _assignment)
         {
             if (view.NameOf(id.TopicId) is not { } topic || view.LeaderOf(new(topic, id.Index)) is not { } leader)
             {
-                isComplete = false;
+                reason ??= $"finds no leader for {view.NameOf(id.TopicId) ?? id.TopicId.ToString()}-{id.Index}";
             }
             else if (Subscription.Contains(topic))
             {
@@ -164,6 +215,14 @@ internal sealed class ShareMachine(ShareContext context)
             }
         }
 
+        bool isComplete = reason is null;
+        if (_assignment.Count == 0 && Subscription.Any(topic => view.FindTopic(topic) is { Error: ErrorCode.None }))
+        {
+            reason = "gets no partition from its group. Most likely the topic __share_group_state is offline, or cannot be "
+                + "created: check share.coordinator.state.topic.replication.factor, and the brokers' log";
+        }
+
+        _unrouted = reason is null ? null : Outage.Continue(_unrouted, reason, nowMs);
         return isComplete;
     }
 

@@ -27,6 +27,7 @@ internal sealed class ShareSession(int broker, ShareContext context)
 
     private readonly Dictionary<PartitionId, SessionPartition> _partitions = [];
     private ShareCall? _call;
+    private Outage? _outage;
     private int _epoch = OpenEpoch;
     private short _version;
     private int _failures;
@@ -58,6 +59,22 @@ internal sealed class ShareSession(int broker, ShareContext context)
 
     /// <summary>How many records the fetch in flight may still bring.</summary>
     public int AskedFor(long nowMs) => _call is { Grant: { } grant } call && nowMs < call.SentMs + grant.WaitMs + OverdueMs ? grant.Records : 0;
+
+    /// <summary>Says why this broker has not been usable for some time; null if it is.</summary>
+    public string? FindStall(long nowMs)
+    {
+        if (_call is { } call && nowMs - call.SentMs - (call.Grant?.WaitMs ?? 0) >= Outage.MaxQuietMs)
+        {
+            string what = call.Acknowledgements.Count > 0 ? "and its share coordinator to store acknowledgements" : "to respond";
+            return $"has waited {(nowMs - call.SentMs) / 1000} s for broker {broker} {what}";
+        }
+
+        return Partitions.Where(static partition => partition.IsWanted)
+            .Select(static partition => partition.Outage)
+            .Prepend(_outage)
+            .Select(outage => outage?.IsRecent(nowMs) == true ? outage.ReasonAt(outage.LastMs) : null)
+            .FirstOrDefault(static reason => reason is not null);
+    }
 
     public void Want(PartitionId id, TopicPartition name)
     {
@@ -122,7 +139,9 @@ internal sealed class ShareSession(int broker, ShareContext context)
             return OnFailure(call, failure, nowMs);
         }
 
-        (_version, _failures) = (reply.Version, 0);
+        _version = reply.Version;
+        _failures = 0;
+        _outage = null;
         _epoch = call.Epoch == CloseEpoch ? OpenEpoch : call.Epoch == int.MaxValue ? 1 : call.Epoch + 1;
         Locks.DurationMs = reply.LockDurationMs > 0 ? reply.LockDurationMs : Locks.DurationMs;
         // These come first, because a record that the request has released may be back in its response.
@@ -263,6 +282,8 @@ internal sealed class ShareSession(int broker, ShareContext context)
             {
                 ShareLog.FetchRefused(context.Logger, partition.Name, broker, failure.Code);
                 partition.BackoffUntilMs = nowMs + context.Backoff.After(++partition.Failures);
+                Outage? earlier = partition.Outage?.IsRecent(nowMs) == true ? partition.Outage : null;
+                partition.Outage = Outage.Continue(earlier, $"cannot fetch {failure.Message}", nowMs);
                 Locks.LoseIfLeaderIsGone(partition, failure);
                 continue;
             }
@@ -272,6 +293,7 @@ internal sealed class ShareSession(int broker, ShareContext context)
             {
                 Locks.Acquire(partition, records.Records, acquired, nowMs);
                 partition.Queue(records.Others);
+                partition.Outage = null;
                 _settlementsDueMs = records.Others.Count > 0 ? Math.Min(_settlementsDueMs, nowMs + LingerMs) : _settlementsDueMs;
             }
         }
@@ -281,6 +303,7 @@ internal sealed class ShareSession(int broker, ShareContext context)
     {
         context.Metrics.AcknowledgementErrors.Add(call.Acknowledgements.Sum(static one => one.Locks.Count));
         int lost = Reset(failure.Told($"The share session with broker {broker} has ended, and its locks with it. {failure.Message}"));
+        _outage = Outage.Continue(_outage, $"cannot fetch from broker {broker}: {failure.Message}", nowMs);
         _notBeforeMs = nowMs + context.Backoff.After(++_failures);
         LogLevel level = lost > 0 || (failure.Code == ErrorCode.ShareSessionLimitReached && _failures == 1) ? LogLevel.Warning : LogLevel.Information;
         ShareLog.SessionLost(context.Logger, level, broker, lost, failure.Message);

@@ -22,6 +22,9 @@ internal sealed class PastedSchema(SchemaType type, string text, string? message
 
     public bool IsParsed => _parsed is not null || _protobuf is not null;
 
+    /// <summary>The memory to reserve before <see cref="Parse"/>.</summary>
+    public long EstimateBytes() => SchemaFootprint.OfParsing(text, []);
+
     /// <summary>Must come before <see cref="Decode"/>. A large schema takes seconds.</summary>
     /// <exception cref="Refusal">The schema is invalid.</exception>
     public PastedSchema Parse(string part)

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Buffers.Binary;
+using System.Buffers.Text;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -15,6 +17,7 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
 
     private readonly ArrayBufferWriter<byte> _decoded = new();
     private readonly ArrayBufferWriter<byte> _decodedAsPasted = new();
+    private readonly byte[] _digits = new byte[20];
     private bool _isRead, _isDecoded;
     private int _jsonStart;
     private KnownSchema? _schema;
@@ -33,11 +36,20 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
     /// <summary>Why the bytes were not decoded, although they name a schema.</summary>
     public string? Fault => Read()._fault;
 
+    /// <summary>Whether the bytes are taken for a big-endian long. No text begins with either of these bytes.</summary>
+    private bool IsLong => Bytes is { Length: sizeof(long) } and [0 or 0xff, ..] && Read()._schema is null;
+
     public void Forget() => _isRead = false;
 
     /// <summary>The text as the page shows it, if that differs from the bytes. It is valid until the view's escapes are used again.</summary>
     public bool TryGetText(out ReadOnlySpan<byte> text)
     {
+        if (IsLong && Utf8Formatter.TryFormat(BinaryPrimitives.ReadInt64BigEndian(Bytes), _digits, out int length))
+        {
+            text = _digits.AsSpan(0, length);
+            return true;
+        }
+
         bool hadEscapes = view.Escapes.TryUndo(Json, out text);
         if (_isDecoded && text is [(byte)'"', .., (byte)'"'])
         {
@@ -106,7 +118,7 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
             body = framed.Body;
 
             // Ids begin with 1. Every small big-endian long would name the id 0.
-            if (framed.Id.IsGuid || framed.Id.Id > 0)
+            if (framed.Id.IsGuid || (framed.Id.Id > 0 && !IsCoincidence(framed.Id)))
             {
                 Decode(framed);
             }
@@ -116,6 +128,9 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
         _jsonStart = body.Length < Bytes.Length && JsonEscapes.IsContainer(body) ? Bytes.Length - body.Length : 0;
         return this;
     }
+
+    /// <summary>A long from 2^24 on begins like a prefix, so eight bytes need a subject that belongs to the topic.</summary>
+    private bool IsCoincidence(SchemaId id) => Bytes.Length == sizeof(long) && IdHeader().IsEmpty && schemas.IsForeign(id, isKey);
 
     private bool TryFrame(out FramedData framed) => FramedData.TryRead(Bytes, IdHeader(), out framed);
 

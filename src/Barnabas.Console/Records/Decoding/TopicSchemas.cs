@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Barnabas.Memory;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
 using Barnabas.Schemas.Rest;
@@ -23,24 +24,29 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
     private readonly RegistryClient? _client = registry is null ? null : new(registry);
-    private readonly Dictionary<SchemaId, KnownSchema> _known = [];
+    private readonly Dictionary<(SchemaId, bool IsKey), KnownSchema> _known = [];
     private readonly Dictionary<(SchemaId, bool IsKey), Origin?> _origins = [];
     private readonly Subject _keys = new($"{topic}-key"), _values = new($"{topic}-value");
     private long _characters;
+    private long _reserved;
 
     /// <summary>Why nothing more is looked up.</summary>
     private string? _halt = registry is null ? NoRegistry : null;
+
+    /// <summary>Pays for the parsed schemas. Null if there is no budget.</summary>
+    public MemoryLease? Memory { get; init; }
 
     /// <summary>The time spent waiting for the registry.</summary>
     public TimeSpan Waited { get; private set; }
 
     public TimeProvider Time => time;
 
-    public static TopicSchemas Of(ApiCall call) => new(call.Registry, call["topic"], call.Session.Options.Time, call.Aborted);
+    public static TopicSchemas Of(ApiCall call) =>
+        new(call.Registry, call["topic"], call.Session.Options.Time, call.Aborted) { Memory = call.SchemaMemory };
 
     public KnownSchema Find(SchemaId id, bool isKey)
     {
-        if (_known.TryGetValue(id, out var known))
+        if (_known.TryGetValue((id, isKey), out var known))
         {
             return known;
         }
@@ -56,7 +62,8 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
             return new(id, _halt);
         }
 
-        _known[id] = known = Fetch(id);
+        known = Fetch(id, subject.Name);
+        _known.Add((id, isKey), known);
         subject.Misses += known.Remote is null ? 1 : 0;
         _characters += known.Remote?.Size ?? 0;
         if (_known.Count >= MaxSchemas || _characters > SchemaLimits.MaxTotalSize)
@@ -65,6 +72,22 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
         }
 
         return known;
+    }
+
+    /// <summary>
+    /// Whether the id belongs to no subject that a serializer would use for this topic, by any naming strategy. False if
+    /// the registry has failed, so that its error is shown.
+    /// </summary>
+    public bool IsForeign(SchemaId id, bool isKey)
+    {
+        var schema = Find(id, isKey);
+        if (OriginOf(schema, isKey) is not { Subject: var subject })
+        {
+            return registry is null || _halt is null;
+        }
+
+        bool isOfRecord = schema.Parsed?.Name is { } name && (subject == name || subject == $"{topic}-{name}");
+        return !isOfRecord && subject != (isKey ? _keys : _values).Name;
     }
 
     /// <summary>A version that has the schema, preferably of the topic's own subject. Null if the registry names none.</summary>
@@ -85,23 +108,37 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
         {
             var all = TryAsk(token => _client!.SendAsync(
                 "GET",
-                $"/schemas/ids/{schema.Id}/versions?deleted=true",
+                $"/schemas/ids/{schema.Id}/versions?deleted=true&subject={RegistryClient.Escape(own)}",
                 null,
                 json => json.AsArray().Select(item => new Origin((string)Member(item, "subject")!, (int)Member(item, "version"), schema.Id.Id)).ToList(),
                 token));
-            origin = all?.FindLast(candidate => candidate.Subject == own) ?? all?.FirstOrDefault();
+            origin = all?.FindLast(candidate => IsNamed(candidate.Subject, own)) ?? all?.FirstOrDefault();
         }
 
         return _origins[(schema.Id, isKey)] = origin;
     }
 
-    private KnownSchema Fetch(SchemaId id)
+    /// <summary>Returns the memory of the schemas, if the call goes on without them.</summary>
+    public void Release()
+    {
+        Memory?.Shrink(_reserved);
+        _reserved = 0;
+    }
+
+    private static bool IsNamed(string subject, string name) => subject == name || subject.EndsWith($":{name}", StringComparison.Ordinal);
+
+    private KnownSchema Fetch(SchemaId id, string subject)
     {
         RemoteSchema? remote = null;
         try
         {
-            remote = Ask(token => _client!.GetAsync(id, token).AsTask());
+            remote = Ask(token => _client!.GetAsync(id, subject, token).AsTask());
+            _reserved += Memory is null ? 0 : remote.ParseWithin(Memory);
             return new(id, null, remote, remote.Parsed);
+        }
+        catch (MemoryLimitException e)
+        {
+            return new(id, $"Schema {id} was not parsed. {e.Message}");
         }
         catch (InvalidSchemaException e)
         {

@@ -187,6 +187,8 @@ public sealed class ClassicGroup : Group
     /// <summary>Consumers whose subscriptions cannot be read may be subscribed to any topic.</summary>
     public override bool IsSubscribedTo(string topic) => _topics?.Contains(topic) ?? IsOfConsumers;
 
+    internal override IEnumerable<string> TopicsToCommit => _topics ?? [];
+
     public override long? RetentionBase(string topic, long commitTimestampMs, long nowMs)
     {
         if (IsSubscribedTo(topic))

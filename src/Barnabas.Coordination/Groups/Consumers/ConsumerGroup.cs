@@ -86,6 +86,8 @@ public sealed class ConsumerGroup(string id) : Group(id)
 
     public override bool IsSubscribedTo(string topic) => Subscriptions.Contains(topic);
 
+    internal override IEnumerable<string> TopicsToCommit => Subscriptions.Topics;
+
     public override ErrorCode CheckOffsetCommit(string memberId, string? instanceId, int memberEpoch, bool isTransactional, short apiVersion)
     {
         bool isOutsider = (memberEpoch < 0 && IsEmpty) || (isTransactional && memberEpoch == -1 && memberId.Length == 0 && instanceId is null);

@@ -33,6 +33,7 @@ internal sealed class ShareRebalance(ShareStateChanges state, MetadataHash hash,
     /// <summary>Deletes a member's records and starts a new epoch without it.</summary>
     public void Remove(Decision decision, ShareGroup group, ShareMember member)
     {
+        ShareStateChanges.NoteTopics(group, member.Topics.Select(decision.Topics.Find).OfType<CatalogTopic>(), decision.Topics);
         ShareRecords.AppendMemberTombstones(decision, group.Id, member.Id);
         int epoch = Bump(decision, group, hash.Of(TopicsOf(group.Members.Values.Where(other => other.Id != member.Id)), decision.Topics));
         if (group.Members.Count == 1)
@@ -49,6 +50,7 @@ internal sealed class ShareRebalance(ShareStateChanges state, MetadataHash hash,
         ShareMember[] members = [.. group.Members.Values.Where(member => member.Id != updated.Id), updated];
         CatalogTopic[] topics = [.. TopicsOf(members).Order(StringComparer.Ordinal).Select(decision.Topics.Find).OfType<CatalogTopic>()];
         long metadataHash = hash.Of(topics.Select(static topic => topic.Name), decision.Topics);
+        ShareStateChanges.NoteTopics(group, topics, decision.Topics);
         Assignment missing = group.State.MissingOf(topics);
         bool initializes = !missing.IsEmpty && state.CanInitialize(decision, group);
         bool bumps = hasOtherTopics || initializes || metadataHash != group.MetadataHash

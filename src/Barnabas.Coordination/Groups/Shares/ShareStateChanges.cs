@@ -37,13 +37,32 @@ internal sealed class ShareStateChanges(GroupTable groups, IShareGroupHost host,
         _busy.TryGetValue(group.Id, out long sinceMs) ? (decision.ElapsedMs - sinceMs) / 4 : (group.Failure?.RetryAtMs ?? 0) - decision.ElapsedMs;
 
     /// <summary>
+    /// Notes which topics have come into being while a member subscribed to them. Call it before a change of the
+    /// members is recorded: a topic that existed when they subscribed has been noted then, or has state.
+    /// </summary>
+    public static void NoteTopics(ShareGroup group, IEnumerable<CatalogTopic> subscribed, ITopicCatalog catalog)
+    {
+        foreach (Guid deleted in group.WasAwaited.Keys.Where(id => catalog.Find(id) is null))
+        {
+            group.WasAwaited.Remove(deleted);
+        }
+
+        foreach (CatalogTopic topic in subscribed)
+        {
+            group.WasAwaited.TryAdd(topic.Id, !group.State.Has(topic.Id) && group.IsSubscribedTo(topic.Name));
+        }
+    }
+
+    /// <summary>
     /// Initializes partitions that members have subscribed to. The epoch must be new, so that it fences any earlier attempt which is still under way and would
     /// otherwise erase the group's progress.
     /// </summary>
     public void Initialize(Decision decision, ShareGroup group, int epoch, Assignment partitions)
     {
-        // A partition that was added to a topic which the group already reads starts at 0, or its first records would be skipped.
-        var starts = KeysOf(group.Id, partitions).ToDictionary(static key => key, key => group.State.Initialized.Of(key.TopicId).IsEmpty ? Unchosen : 0);
+        // A partition that is younger than the subscription starts at 0, or its first records would be skipped.
+        bool IsNew(Guid topic) => !group.State.Initialized.Of(topic).IsEmpty || group.WasAwaited.GetValueOrDefault(topic);
+
+        var starts = KeysOf(group.Id, partitions).ToDictionary(static key => key, key => IsNew(key.TopicId) ? 0 : Unchosen);
         decision.Append(ShareRecords.State(group.Id, group.State.BeginInitializing(partitions, decision.Topics)));
         Call(decision, group.Id, [.. starts.Keys], key => host.InitializeAsync(key, epoch, starts[key]), OnAnswered, static (_, _) => { });
 
@@ -96,6 +115,11 @@ internal sealed class ShareStateChanges(GroupTable groups, IShareGroupHost host,
     /// <summary>Deletes the state of whole topics. A topic that fails stays on the list of those being deleted, and can be deleted again.</summary>
     public void Delete(Decision decision, ShareGroup group, HashSet<Guid> topics, Done done, Action<Decision, ErrorCode> failed)
     {
+        foreach (Guid topic in topics)
+        {
+            group.WasAwaited.Remove(topic);
+        }
+
         // The record of a deletion names no partitions, so all that the topic has are deleted.
         var partitions = Assignment.Of(topics.Select(topic => (topic, group.State.Initialized.Of(topic).Concat(group.State.Initializing.Of(topic))
             .Concat(Enumerable.Range(0, decision.Topics.Find(topic)?.PartitionCount ?? 0)))));

@@ -122,6 +122,8 @@ internal sealed class StreamsGroup(string id) : Group(id)
     /// <summary>An empty group subscribes to nothing, so that its offsets can expire.</summary>
     public override bool IsSubscribedTo(string topic) => !IsEmpty && Topology?.Readers.ContainsKey(topic) == true;
 
+    internal override IEnumerable<string> TopicsToCommit => Topology?.Readers.Keys ?? [];
+
     public override ErrorCode CheckOffsetCommit(string memberId, string? instanceId, int memberEpoch, bool isTransactional, short apiVersion)
     {
         if ((memberEpoch < 0 && IsEmpty) || (isTransactional && memberEpoch == -1 && memberId.Length == 0 && instanceId is null))

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
+using System.Runtime.InteropServices;
 
 namespace Barnabas.Protocol.Records;
 
@@ -29,40 +30,52 @@ internal sealed class GzipCodec : ICompressionCodec
 
     public unsafe void Decompress(ReadOnlySpan<byte> source, int maxBytes, PooledBuffer target)
     {
-        if (source.Length < MinSize)
-        {
-            throw new InvalidRecordsException("The gzip stream is shorter than its header and trailer.");
-        }
-
-        int startLength = target.Length;
-        long limit = (long)startLength + maxBytes;
+        RequireMinSize(source);
+        int total = 0;
         fixed (byte* start = source)
         {
             // The stream classes only take memory by pointer, so the memory stays pinned as long as they exist.
             using var compressed = new UnmanagedMemoryStream(start, source.Length);
             using var gzip = new GZipStream(compressed, CompressionMode.Decompress);
-            try
+            while (ReadPiece(gzip, source, ref total, target))
             {
-                int read;
-                while ((read = gzip.Read(target.GetSpan(ChunkSize))) > 0)
+                if (total > maxBytes)
                 {
-                    target.Advance(read);
-                    if (target.Length > limit)
-                    {
-                        throw new DecompressionLimitException(maxBytes);
-                    }
+                    throw new DecompressionLimitException(maxBytes);
                 }
             }
-            catch (InvalidDataException e)
-            {
-                throw new InvalidRecordsException("The gzip stream is malformed.", innerException: e);
-            }
+        }
+    }
+
+    private static void RequireMinSize(ReadOnlySpan<byte> source)
+    {
+        if (source.Length < MinSize)
+        {
+            throw new InvalidRecordsException("The gzip stream is shorter than its header and trailer.");
+        }
+    }
+
+    /// <summary>Returns false at the end of the stream.</summary>
+    private static bool ReadPiece(GZipStream gzip, ReadOnlySpan<byte> source, ref int total, PooledBuffer target)
+    {
+        int read;
+        try
+        {
+            read = gzip.Read(target.GetSpan(ChunkSize));
+        }
+        catch (InvalidDataException e)
+        {
+            throw new InvalidRecordsException("The gzip stream is malformed.", innerException: e);
         }
 
-        if (!IsWhole(source, target.Length - startLength))
+        if (read == 0 && !IsWhole(source, total))
         {
             throw new InvalidRecordsException("The gzip stream is truncated.");
         }
+
+        target.Advance(read);
+        total += read;
+        return read > 0;
     }
 
     /// <summary>
@@ -71,4 +84,26 @@ internal sealed class GzipCodec : ICompressionCodec
     /// </summary>
     private static bool IsWhole(ReadOnlySpan<byte> source, int decompressed) =>
         BinaryPrimitives.ReadUInt32LittleEndian(source[^sizeof(uint)..]) == (uint)decompressed || source[1..].IndexOf(MemberStart) >= 0;
+
+    public sealed class Pieces : PieceDecoder
+    {
+        private readonly ArraySegment<byte> _source;
+        private readonly GZipStream _gzip;
+        private int _total;
+
+        public Pieces(ReadOnlyMemory<byte> source)
+        {
+            RequireMinSize(source.Span);
+            _source = MemoryMarshal.TryGetArray(source, out ArraySegment<byte> array) ? array : source.ToArray();
+            _gzip = new GZipStream(new MemoryStream(_source.Array!, _source.Offset, _source.Count), CompressionMode.Decompress);
+        }
+
+        public override bool Read(PooledBuffer target) => ReadPiece(_gzip, _source, ref _total, target);
+
+        public override void Dispose()
+        {
+            _gzip.Dispose();
+            base.Dispose();
+        }
+    }
 }

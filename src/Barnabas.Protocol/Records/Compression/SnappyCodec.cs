@@ -49,23 +49,49 @@ internal sealed class SnappyCodec : ICompressionCodec
         }
 
         int start = target.Length;
-        while (!source.IsEmpty)
+        while (TryTakeBlock(ref source, out ReadOnlySpan<byte> block))
         {
-            // There may be several streams in a row, each with its own header.
-            if (source.StartsWith(FrameMagic))
-            {
-                SkipHeader(ref source);
-                continue;
-            }
+            ReadBlock(block, target, start, maxBytes);
+        }
+    }
 
-            int size = source.Length < sizeof(int) ? -1 : BinaryPrimitives.ReadInt32BigEndian(source);
-            if (size < 0 || size > source.Length - sizeof(int))
-            {
-                throw new InvalidRecordsException("A snappy block extends past the end of its stream.");
-            }
+    /// <summary>Takes the next block of a framed stream. Returns false at its end.</summary>
+    private static bool TryTakeBlock(scoped ref ReadOnlySpan<byte> source, out ReadOnlySpan<byte> block)
+    {
+        // There may be several streams in a row, each with its own header.
+        while (source.StartsWith(FrameMagic))
+        {
+            SkipHeader(ref source);
+        }
 
-            ReadBlock(source.Slice(sizeof(int), size), target, start, maxBytes);
-            source = source[(sizeof(int) + size)..];
+        block = default;
+        if (source.IsEmpty)
+        {
+            return false;
+        }
+
+        int size = source.Length < sizeof(int) ? -1 : BinaryPrimitives.ReadInt32BigEndian(source);
+        if (size < 0 || size > source.Length - sizeof(int))
+        {
+            throw new InvalidRecordsException("A snappy block extends past the end of its stream.");
+        }
+
+        block = source.Slice(sizeof(int), size);
+        source = source[(sizeof(int) + size)..];
+        return true;
+    }
+
+    /// <summary>The library allocates as much as the block claims to hold, so the claim is checked first.</summary>
+    private static int SizeOf(ReadOnlySpan<byte> block)
+    {
+        try
+        {
+            int size = Snappy.GetUncompressedLength(block);
+            return size >= 0 && size <= block.Length * MaxRatio ? size : throw Malformed();
+        }
+        catch (InvalidDataException e)
+        {
+            throw Malformed(e);
         }
     }
 
@@ -74,13 +100,7 @@ internal sealed class SnappyCodec : ICompressionCodec
     {
         try
         {
-            // The library allocates as much as the block claims to hold, so the claim is checked first.
-            int size = Snappy.GetUncompressedLength(block);
-            if (size < 0 || size > block.Length * MaxRatio)
-            {
-                throw Malformed();
-            }
-
+            int size = SizeOf(block);
             if (size > maxBytes - (target.Length - start))
             {
                 throw new DecompressionLimitException(maxBytes);
@@ -110,5 +130,35 @@ internal sealed class SnappyCodec : ICompressionCodec
         }
 
         source = source[FrameHeaderSize..];
+    }
+
+    /// <summary>A piece is a block, which cannot be decompressed in parts.</summary>
+    public sealed class Pieces(ReadOnlyMemory<byte> source) : PieceDecoder
+    {
+        private readonly bool _isFramed = source.Span.StartsWith(FrameMagic);
+        private ReadOnlyMemory<byte> _rest = source;
+
+        /// <summary>The library decompresses into a buffer of its own first, and both buffers are rounded up.</summary>
+        public override long NeededBytes => TryPeek(out ReadOnlySpan<byte> block, out _) ? 3L * SizeOf(block) : 0;
+
+        public override bool Read(PooledBuffer target)
+        {
+            if (TryPeek(out ReadOnlySpan<byte> block, out int following))
+            {
+                ReadBlock(block, target, target.Length, int.MaxValue);
+            }
+
+            _rest = _rest[^following..];
+            return following > 0;
+        }
+
+        private bool TryPeek(out ReadOnlySpan<byte> block, out int following)
+        {
+            ReadOnlySpan<byte> rest = _rest.Span;
+            block = rest;
+            bool hasBlock = !_isFramed || TryTakeBlock(ref rest, out block);
+            following = _isFramed ? rest.Length : 0;
+            return hasBlock;
+        }
     }
 }

@@ -1,6 +1,6 @@
 namespace Barnabas.Schemas.Languages.Avro;
 
-/// <summary>The specification's schema resolution: can a reader read every record of a writer?</summary>
+/// <summary>The specification's schema resolution: can a reader read every record of a writer? The deserializer reads by the same rules.</summary>
 /// <remarks>Resolution never backtracks, so this visits each pair of types once, from a queue. That handles recursive types, and needs no stack.</remarks>
 internal sealed class AvroCompatibility
 {
@@ -10,9 +10,10 @@ internal sealed class AvroCompatibility
     private readonly List<Incompatibility> _found = [];
     private readonly WorkBudget _budget = WorkBudget.ForComparison();
 
-    public static IReadOnlyList<Incompatibility> Check(AvroType reader, AvroType writer)
+    public static IReadOnlyList<Incompatibility> Check(AvroType reader, AvroType writer, Action<long>? reserve = null)
     {
         AvroCompatibility check = new();
+        check._budget.Reserve = reserve;
         check.Enqueue(reader, writer, FieldPath.Root);
         while (check._found.Count < SchemaLimits.MaxIncompatibilities && check._pending.TryDequeue(out (AvroType Reader, AvroType Writer, FieldPath Path) pair))
         {
@@ -21,6 +22,21 @@ internal sealed class AvroCompatibility
 
         return check._found;
     }
+
+    /// <summary>Whether the kinds are the same, or the writer's can be promoted. Neither is a union.</summary>
+    public static bool KindsMatch(AvroType reader, AvroType writer) =>
+        reader.Kind == writer.Kind || (!reader.IsNamed && Promotions(writer.Kind).Contains(reader.Name));
+
+    public static bool NamesMatch(AvroType reader, AvroType writer) => reader.Name == writer.Name || reader.Aliases.Contains(writer.FullName);
+
+    /// <summary>The position of the writer's field that a reader's field gets its value from, or -1.</summary>
+    public static int SourceOf(AvroField field, AvroType writer) =>
+        field.Aliases.Prepend(field.Name).Select(writer.Fields.IndexOf).FirstOrDefault(static index => index >= 0, -1);
+
+    /// <summary>The field's default in the binary encoding. Null if it has none, or one that does not fit.</summary>
+    public byte[]? DefaultOf(AvroField field) => field.Default is { } value && AvroDefaults.Fits(field.Type, value, _budget, isRead: true)
+        ? AvroEncoder.EncodeDefault(field.Type, value, _budget)
+        : null;
 
     /// <summary>The other kinds that can read a kind.</summary>
     private static string[] Promotions(AvroKind writer) => writer switch
@@ -48,7 +64,7 @@ internal sealed class AvroCompatibility
         {
             CompareUnions(reader, writer, path);
         }
-        else if (reader.Kind != writer.Kind && (reader.IsNamed || !Promotions(writer.Kind).Contains(reader.Name)))
+        else if (!KindsMatch(reader, writer))
         {
             Report(
                 "TYPE_MISMATCH", path, $"The reader's type {reader} cannot read the writer's type {writer}. Keep the type, or add a new field with a default.");
@@ -93,7 +109,7 @@ internal sealed class AvroCompatibility
     }
 
     /// <summary>The branch that a decoder takes: the same type, else one with an alias or in another namespace, else the first promotion.</summary>
-    private AvroType? BranchFor(AvroType union, AvroType written)
+    public AvroType? BranchFor(AvroType union, AvroType written)
     {
         if (union.Branches.IndexOf(written.FullName) is int same and >= 0 && union.Branches[same].Kind == written.Kind)
         {
@@ -126,7 +142,7 @@ internal sealed class AvroCompatibility
     private void CompareDefinitions(AvroType reader, AvroType writer, FieldPath path)
     {
         _budget.Spend(reader.Aliases.Count + writer.Symbols.Count);
-        if (reader.Name != writer.Name && !reader.Aliases.Contains(writer.FullName))
+        if (!NamesMatch(reader, writer))
         {
             string alias = writer.Namespace.Length == 0 && reader.Namespace.Length > 0 ? "." + writer.Name : writer.FullName;
             Report(
@@ -155,12 +171,12 @@ internal sealed class AvroCompatibility
     private void CompareField(AvroField field, AvroType writer, FieldPath path)
     {
         _budget.Spend(1 + field.Aliases.Count);
-        int index = field.Aliases.Prepend(field.Name).Select(writer.Fields.IndexOf).FirstOrDefault(static index => index >= 0, -1);
+        int index = SourceOf(field, writer);
         if (index >= 0)
         {
             Enqueue(field.Type, writer.Fields[index].Type, path);
         }
-        else if (field.Default is { } value && !AvroDefaults.Fits(field.Type, value, _budget, isRead: true))
+        else if (field.Default is { } value && DefaultOf(field) is null)
         {
             Report(
                 "READER_FIELD_MISSING_DEFAULT_VALUE",

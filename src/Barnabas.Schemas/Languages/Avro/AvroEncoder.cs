@@ -24,6 +24,21 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, WorkBudget budget
         }
     }
 
+    /// <summary>Null if the default does not fit, or needs another one that does not.</summary>
+    public static byte[]? EncodeDefault(AvroType type, JsonElement value, WorkBudget budget)
+    {
+        ArrayBufferWriter<byte> bytes = new();
+        try
+        {
+            new AvroEncoder(bytes, budget).Write(type, value, FieldPath.Root, depth: 0, isDefault: true);
+            return bytes.WrittenSpan.ToArray();
+        }
+        catch (InvalidPayloadException)
+        {
+            return null;
+        }
+    }
+
     private static InvalidPayloadException Mismatch(AvroType type, JsonElement value, FieldPath path, bool isDefault)
     {
         AvroType expected = type.Branches.Where(static branch => branch.Kind != AvroKind.Null).ToList() is [AvroType only] ? only : type;

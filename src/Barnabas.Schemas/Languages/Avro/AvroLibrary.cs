@@ -11,11 +11,31 @@ namespace Barnabas.Schemas.Languages.Avro;
 /// </remarks>
 internal sealed class AvroLibrary
 {
+    private const int MaxInvalidNames = 10_000;
+
     private readonly SchemaNames _names = new();
+    private readonly HashSet<AvroType> _undeclared = [];
+
+    /// <summary>The error for each invalid name. Other registries accept such names, and the encoding does not depend on them.</summary>
+    public Dictionary<string, string> InvalidNames { get; } = [];
+
+    /// <summary>Makes a name valid, by writing <c>order-id</c> as <c>order_x2Did</c>.</summary>
+    public static string Escape(string name) => IsValid(name) ? name : string.Concat(name.Select(static (character, index) =>
+        char.IsLetter(character) || character == '_' || (index > 0 && char.IsDigit(character)) ? $"{character}" : $"_x{(int)character:X2}"));
 
     /// <summary>Makes a name known to outlines.</summary>
-    public void Declare(AvroType type) =>
-        Run($"the type {type}", () => _names.Add(FixedSchema.Create(type.Name, 1, type.Namespace.Length > 0 ? type.Namespace : null)));
+    public void Declare(AvroType type)
+    {
+        try
+        {
+            Run($"the type {type}", () => _names.Add(FixedSchema.Create(type.Name, 1, type.Namespace.Length > 0 ? type.Namespace : null)));
+        }
+        catch (InvalidSchemaException error) when (type.Name.Length > 0 && _undeclared.Count < MaxInvalidNames)
+        {
+            _undeclared.Add(type);
+            InvalidNames.TryAdd(type.Name, error.Message);
+        }
+    }
 
     public void CheckDefinition(AvroType type)
     {
@@ -25,7 +45,7 @@ internal sealed class AvroLibrary
             outline.Append(",\"type\":\"record\",\"fields\":[");
             foreach (AvroField field in type.Fields)
             {
-                outline.Separate().Append("{\"type\":\"int\"").AppendName("name").AppendQuoted(field.Name).Append('}');
+                outline.Separate().Append("{\"type\":\"int\"").AppendName("name").AppendQuoted(Escape(field.Name)).Append('}');
                 string place = $"the field {type}.{JsonText.Shorten(field.Name)}";
                 CheckName(field.Name, place);
                 CheckUse(field.Type, place);
@@ -36,14 +56,14 @@ internal sealed class AvroLibrary
             outline.Append(",\"type\":\"enum\"");
             if (type.DefaultSymbol is { } defaultSymbol)
             {
-                outline.AppendName("default").AppendQuoted(defaultSymbol);
+                outline.AppendName("default").AppendQuoted(Escape(defaultSymbol));
             }
 
             outline.Append(",\"symbols\":[");
             foreach (string symbol in type.Symbols)
             {
                 CheckName(symbol, $"the type {type}");
-                outline.Separate().AppendQuoted(symbol);
+                outline.Separate().AppendQuoted(Escape(symbol));
             }
         }
         else
@@ -67,6 +87,7 @@ internal sealed class AvroLibrary
                     AvroKind.Union => throw new InvalidSchemaException($"In {place}, a union holds another union. Merge the two."),
                     AvroKind.Array => outline.Separate().Append("{\"type\":\"array\",\"items\":\"int\"}"),
                     AvroKind.Map => outline.Separate().Append("{\"type\":\"map\",\"values\":\"int\"}"),
+                    _ when _undeclared.Contains(branch) => outline,
                     _ => outline.Separate().AppendQuoted(branch.FullName),
                 };
                 CheckUse(branch, place);
@@ -80,12 +101,20 @@ internal sealed class AvroLibrary
         }
     }
 
-    /// <summary>The library has this rule only for the names of types.</summary>
-    private static void CheckName(string name, string place)
+    private static bool IsValid(string name) =>
+        name.Length > 0 && !char.IsDigit(name[0]) && name.All(static character => char.IsLetterOrDigit(character) || character == '_');
+
+    private void CheckName(string name, string place)
     {
-        if (name.Length == 0 || char.IsDigit(name[0]) || !name.All(static character => char.IsLetterOrDigit(character) || character == '_'))
+        if (!IsValid(name))
         {
-            throw new InvalidSchemaException($"In {place}, '{JsonText.Shorten(name)}' is not a valid name. Use letters, digits and '_', and no digit first.");
+            string error = $"In {place}, '{JsonText.Shorten(name)}' is not a valid name. Use letters, digits and '_', and no digit first.";
+            if (name.Length == 0 || InvalidNames.Count >= MaxInvalidNames)
+            {
+                throw new InvalidSchemaException(error);
+            }
+
+            InvalidNames.TryAdd(name, error);
         }
     }
 

@@ -34,11 +34,15 @@ internal sealed class AvroParser
     /// <summary>The records, enums and fixed types that the last text defined.</summary>
     public IReadOnlyList<AvroType> Definitions => _definitions;
 
+    /// <summary>The error for each invalid name in the last text.</summary>
+    public IReadOnlyDictionary<string, string> InvalidNames => _library.InvalidNames;
+
     /// <summary>Parses a text, which may use the types of earlier ones.</summary>
     public AvroType Parse(string text, bool isReference)
     {
         JsonElement json = ParseSchema(text, JsonCommentHandling.Skip);
         _definitions.Clear();
+        _library.InvalidNames.Clear();
         Declare(json, "", isReference);
         AvroType root = Read(json, "");
         foreach (AvroType definition in _definitions)

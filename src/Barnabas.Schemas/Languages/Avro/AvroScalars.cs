@@ -10,6 +10,7 @@ namespace Barnabas.Schemas.Languages.Avro;
 internal static class AvroScalars
 {
     private const int MaxLongDigits = 19;
+    private const int MaxPaddedSize = 256;
 
     /// <summary>Null if the value does not fit.</summary>
     public static byte[]? Encode(AvroType type, JsonElement value) => (type.Kind, value.ValueKind) switch
@@ -31,6 +32,8 @@ internal static class AvroScalars
     /// <summary>Like <see cref="Encode"/>, for a default in a schema: its bytes are never in a readable form, and Java takes a string for a float.</summary>
     public static byte[]? EncodeDefault(AvroType type, JsonElement value) => (type.Kind, value.ValueKind) switch
     {
+        // Java pads or cuts the default of a fixed.
+        (AvroKind.Fixed, JsonValueKind.String) when type.Size <= MaxPaddedSize => Latin1(value.GetString()!.PadRight(type.Size, '\0')[..type.Size]),
         (AvroKind.Bytes or AvroKind.Fixed, JsonValueKind.String) => Frame(type, Latin1(value.GetString()!)),
         (AvroKind.Float or AvroKind.Double, JsonValueKind.String) => Real(type, value.GetString()!, mayBeInfinite: true),
         _ => Encode(type, value),

@@ -18,20 +18,25 @@ internal sealed class JsonCompatibility
     private readonly HashSet<(SchemaNode Reader, string Writer)> _reliedOn = [];
     private readonly Stack<(SchemaNode Reader, string Writer)> _accepted = [];
     private readonly JsonValidator _validator;
+    private readonly OneOfRules _oneOf;
 
     private JsonCompatibility()
     {
         Matcher = new PatternMatcher(Budget, static message => new InvalidSchemaException(message));
         _validator = new JsonValidator(Budget, Matcher);
+        _oneOf = new OneOfRules(this);
     }
 
     public WorkBudget Budget { get; } = WorkBudget.ForComparison();
 
     public PatternMatcher Matcher { get; }
 
-    public static IReadOnlyList<Incompatibility> Check(SchemaNode reader, SchemaNode writer)
+    public SchemaEquality Equality { get; } = new();
+
+    public static IReadOnlyList<Incompatibility> Check(SchemaNode reader, SchemaNode writer, Action<long>? reserve = null)
     {
         JsonCompatibility check = new();
+        check.Budget.Reserve = reserve;
         try
         {
             return [.. check.Compare(reader, check.Written([writer])).All.Select(static reason => reason.ToIncompatibility()).Distinct()];
@@ -45,18 +50,21 @@ internal sealed class JsonCompatibility
 
     public WrittenValues Written(IEnumerable<SchemaNode?> schemas, JsonTypes types = JsonTypes.All) => new(schemas.OfType<SchemaNode>(), Budget, types);
 
+    public bool Fits(SchemaNode schema, JsonElement value) => _validator.Validate(schema, value) is null;
+
     public bool Accepts(SchemaNode reader, SchemaNode writer) => Compare(reader, Written([writer])).IsEmpty;
 
     /// <summary>A pair that is met again inside itself is assumed to be compatible. If that turns out wrong, the verdicts since then are forgotten.</summary>
     public Reasons Compare(SchemaNode reader, WrittenValues writer)
     {
-        Budget.Spend(1 + writer.Parts.Count);
+        Budget.Spend();
         RuntimeHelpers.EnsureSufficientExecutionStack();
-        if (writer.Types == JsonTypes.None)
+        if (writer.Types == JsonTypes.None || writer.HasEqual(reader, Equality))
         {
             return None;
         }
 
+        Budget.Spend(writer.Parts.Count);
         (SchemaNode, string) pair = (reader, $"{(int)writer.Types}:{string.Join(',', writer.Parts.Select(IdOf).Order())}");
         if (_verdicts.TryGetValue(pair, out Reasons? known))
         {
@@ -126,7 +134,7 @@ internal sealed class JsonCompatibility
             return reasons;
         }
 
-        if (writer.OpenChoice() is { } choice)
+        if (ChoiceFor(reader, writer) is { } choice)
         {
             return FirstRefused(reader, choice.Select(alternative => writer.And([alternative])));
         }
@@ -135,6 +143,28 @@ internal sealed class JsonCompatibility
         return hasAlternatives && !int.IsPow2((int)writer.Types)
             ? FirstRefused(reader, JsonValues.Each(writer.Types).Select(type => writer.And([], type)))
             : reasons;
+    }
+
+    /// <summary>The open choice that is most like the reader's. Each unrelated one before it would double the work.</summary>
+    private IReadOnlyList<SchemaNode>? ChoiceFor(SchemaNode reader, WrittenValues writer)
+    {
+        IReadOnlyList<SchemaNode>[] open = [.. writer.OpenChoices()];
+        SchemaNode[] own = open.Length > 1 ? [.. reader.OneOf, .. reader.AnyOf] : [];
+        if (own.Length == 0)
+        {
+            return open.FirstOrDefault();
+        }
+
+        Budget.Spend(own.Length + open.Sum(static choice => choice.Count));
+        var findEqual = Equality.Index(own);
+        HashSet<string> names = [.. own.SelectMany(NamesIn)];
+        return open.MaxBy(choice => (choice.Count(old => findEqual(old).Any()), choice.SelectMany(NamesIn).Count(names.Contains)));
+
+        IEnumerable<string> NamesIn(SchemaNode schema)
+        {
+            Budget.Spend((schema.Required.Count + schema.Properties.Count) / 4);
+            return schema.Required.Concat(schema.Properties.Keys);
+        }
     }
 
     private Reasons FirstRefused(SchemaNode reader, IEnumerable<WrittenValues> cases) =>
@@ -200,7 +230,8 @@ internal sealed class JsonCompatibility
 
     private void CompareAlternatives(IReadOnlyList<SchemaNode> alternatives, string keyword, WrittenValues writer, Reasons reasons)
     {
-        if (alternatives.Count == 0)
+        if (alternatives.Count == 0
+            || writer.Parts.Any(part => Equality.AreEqual(alternatives, keyword == "oneOf" ? part.OneOf : part.AnyOf)))
         {
             return;
         }
@@ -213,9 +244,15 @@ internal sealed class JsonCompatibility
         List<Reasons> near = [];
         for (int tried = 0; tried < alternatives.Count; tried++)
         {
-            Reasons refusal = Compare(alternatives[(start + tried) % alternatives.Count], writer);
+            int index = (start + tried) % alternatives.Count;
+            Reasons refusal = Compare(alternatives[index], writer);
             if (refusal.IsEmpty)
             {
+                if (keyword == "oneOf")
+                {
+                    _oneOf.Compare(alternatives, index, writer, reasons);
+                }
+
                 return;
             }
 
@@ -264,7 +301,18 @@ internal sealed class JsonCompatibility
             return;
         }
 
-        SchemaNode[] same = [.. writer.Parts.Where(part => part.If is not null && Accepts(part.If, condition) && Accepts(condition, part.If))];
+        SchemaNode[] conditional = [.. writer.Parts.Where(static part => part.If is not null)];
+        SchemaNode[] same = Array.FindAll(conditional, part => Equality.AreEqual(part.If!, condition));
+        if (same.Any(part => Follows(reader.Then, part.Then) && Follows(reader.Else, part.Else)))
+        {
+            return;
+        }
+
+        if (same.Length == 0)
+        {
+            same = Array.FindAll(conditional, part => Accepts(part.If!, condition) && Accepts(condition, part.If!));
+        }
+
         Reasons inner = new();
         if (reader.Then is { } then)
         {
@@ -285,4 +333,6 @@ internal sealed class JsonCompatibility
 
         reasons.Add(inner);
     }
+
+    private bool Follows(SchemaNode? reader, SchemaNode? writer) => reader is null || Compare(reader, Written([writer])).IsEmpty;
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Barnabas.Schemas.Languages.Json;
 
@@ -22,16 +23,21 @@ internal sealed class JsonSchema : ParsedSchema
         (_flaw, _patterns) = (parser.Flaw, parser.Patterns);
         Text = new StringBuilder().AppendJson(document, sorted: false).ToString();
         NormalizedText = new StringBuilder().AppendJson(document, sorted: true).ToString();
+        GraphBytes = parser.Bytes;
         Name = JsonText.TextOf(document, "title");
     }
 
     public override SchemaType Type => SchemaType.Json;
+
+    public override JsonNode? Example(string? messageName) => new ExampleRecord().Of(_root);
 
     public override string Text { get; }
 
     public override string NormalizedText { get; }
 
     public override string? Name { get; }
+
+    public override long GraphBytes { get; }
 
     public static JsonSchema Parse(string text, IReadOnlyList<ResolvedReference> references) =>
         new(JsonText.ParseSchema(text, JsonCommentHandling.Disallow), references);
@@ -55,6 +61,9 @@ internal sealed class JsonSchema : ParsedSchema
     }
 
     public override IReadOnlyList<Incompatibility> CheckReading(ParsedSchema writer) => JsonCompatibility.Check(_root, ((JsonSchema)writer)._root);
+
+    public override IReadOnlyList<Incompatibility> CheckReading(ParsedSchema writer, Action<long> reserve) =>
+        JsonCompatibility.Check(_root, ((JsonSchema)writer)._root, reserve);
 
     /// <summary>Does not validate: serializers need not, and a record that breaks its schema is one that people want to see.</summary>
     public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json)

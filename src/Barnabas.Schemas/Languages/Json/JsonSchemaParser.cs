@@ -9,13 +9,16 @@ internal sealed class JsonSchemaParser
     /// <summary>A step stands for about a hundred bytes of memory. A subschema of three characters takes several.</summary>
     private const int MaxSteps = 1_000_000;
 
+    private const int BytesPerStep = 100;
+    private const int MaxSearchSteps = 20_000_000;
     private const int StepsOfSubschema = 4;
     private const int MaxAddressLength = 2000;
 
     private static readonly Uri DefaultAddress = new("schema://registry/");
 
-    private readonly Dictionary<string, SchemaLocation> _byAddress = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, SchemaLocation> _byName = new(StringComparer.Ordinal);
+    private readonly WorkBudget _search = new(
+        MaxSearchSteps, static () => new InvalidSchemaException("The schema has too many $refs to other documents."));
+
     private readonly Dictionary<(SchemaLocation Resource, string Name), SchemaLocation> _anchors = [];
     private readonly Queue<(SchemaLocation From, string Keyword, string Target)> _references = [];
 
@@ -27,19 +30,33 @@ internal sealed class JsonSchemaParser
 
     public List<SchemaPattern> Patterns { get; } = [];
 
+    /// <summary>The memory of all patterns once they are compiled, including those of references.</summary>
+    public long PatternBytes { get; set; }
+
+    /// <summary>An estimate of the graph's memory.</summary>
+    public long Bytes => (BytesPerStep * Budget.Spent) + PatternBytes;
+
     public SchemaNode Parse(JsonElement document, IReadOnlyList<ResolvedReference> references)
     {
         SchemaLocation root = AddDocument(document, "", isReferenced: false);
-        foreach (ResolvedReference reference in references.Where(reference => !_byName.ContainsKey(reference.Name)))
+        List<SchemaDocument> documents = [];
+        foreach (ResolvedReference reference in references)
         {
             try
             {
-                _byName[reference.Name] = AddDocument(ParseSchema(reference.Text, JsonCommentHandling.Disallow), reference.Name, isReferenced: true);
+                JsonElement text = ParseSchema(reference.Text, JsonCommentHandling.Disallow);
+                documents.Add(AddDocument(text, reference.Name, isReferenced: true).Document);
             }
             catch (InvalidSchemaException error)
             {
                 throw new InvalidSchemaException($"The reference '{Shorten(reference.Name)}' is invalid. {error.Message}", error);
             }
+        }
+
+        root.Document.References.AddRange(documents.Where((_, index) => !references[index].IsIndirect));
+        foreach ((SchemaDocument referrer, ResolvedReference resolved) in documents.Zip(references))
+        {
+            referrer.References.AddRange(resolved.References.Select(index => documents[index]));
         }
 
         // From a queue, so that a chain of references needs no stack.
@@ -109,8 +126,11 @@ internal sealed class JsonSchemaParser
         }
 
         Uri address = Combine(DefaultAddress, Split(name).Document) ?? DefaultAddress;
-        SchemaLocation root = new(document, name, address, DraftOf(document, JsonDraft.Unspecified), isReferenced, Budget);
-        _byAddress.TryAdd(address.AbsoluteUri, root);
+        SchemaLocation root = new(document, name, address, DraftOf(document, JsonDraft.Unspecified), isReferenced, Budget)
+        {
+            Document = new SchemaDocument(name, address),
+        };
+        root.Document.Root = root;
         Read(root);
         return root;
     }
@@ -152,7 +172,7 @@ internal sealed class JsonSchemaParser
         {
             Budget.Spend(address.AbsoluteUri.Length / 16);
             location.BeginResource(address, DraftOf(location.Value, location.Draft));
-            _byAddress.TryAdd(address.AbsoluteUri, location);
+            location.Document.Resources.TryAdd(address.AbsoluteUri, location);
         }
 
         foreach (string? anchor in (string?[])[fragment, TextOf(location.Value, "$anchor"), TextOf(location.Value, "$dynamicAnchor")])
@@ -168,17 +188,17 @@ internal sealed class JsonSchemaParser
     {
         Budget.Spend(from.Address.AbsoluteUri.Length / 256);
         (string document, string fragment) = Split(reference);
-        SchemaLocation? resource = document.Length == 0
-            ? from.Resource
-            : (Combine(from.Address, document) is { } address ? _byAddress.GetValueOrDefault(address.AbsoluteUri) : null)
-                ?? _byName.GetValueOrDefault(document);
+        SchemaLocation? resource = document.Length == 0 ? from.Resource : FindDocument(from, document, root);
         if (resource is null && Combine(DefaultAddress, document) is { Host: "json-schema.org" })
         {
             // A value that is itself a schema. We have no copy of the meta-schemas, and do not check it.
             return new SchemaNode();
         }
 
-        SchemaLocation target = (resource is null ? _byName.GetValueOrDefault(reference) : Find(resource, fragment)) ?? throw new InvalidSchemaException(
+        SchemaLocation? found = resource is null
+            ? Visible(from, root).FirstOrDefault(other => other.Name == reference)?.Root
+            : Find(resource, fragment);
+        SchemaLocation target = found ?? throw new InvalidSchemaException(
             $"At {from}, the {keyword} '{Shorten(reference)}' "
             + (resource is null
                 ? "is not among the schema's references. URLs and files are never read: register that schema, and add a reference with this name."
@@ -201,6 +221,23 @@ internal sealed class JsonSchemaParser
             ? location.Children.GetValueOrDefault("$dynamicAnchor")?.Value is { ValueKind: JsonValueKind.String } name && name.ValueEquals(fragment)
             : location.Children.GetValueOrDefault("$recursiveAnchor")?.Value.ValueKind == JsonValueKind.True;
     }
+
+    /// <summary>A document's own ids and references come first, so that it means the same wherever it is used.</summary>
+    private SchemaLocation? FindDocument(SchemaLocation from, string name, SchemaLocation root)
+    {
+        string? address = Combine(from.Address, name)?.AbsoluteUri;
+        string? plainAddress = Combine(DefaultAddress, name)?.AbsoluteUri;
+        List<SchemaDocument> own = from.Document.References;
+        _search.Spend(own.Count / 4);
+        return from.Document.Resources.GetValueOrDefault(address ?? "")
+            ?? own.Find(other => other.Name == name)?.Root
+            ?? own.Select(other => other.Find(address) ?? other.Find(plainAddress)).FirstOrDefault(found => found is not null)
+            ?? Visible(from, root).Select(other => other.Name == name ? other.Root : other.Find(address)).FirstOrDefault(found => found is not null);
+    }
+
+    /// <summary>Other registries also let a document use the references of other documents, and stored schemas rely on it.</summary>
+    private IEnumerable<SchemaDocument> Visible(SchemaLocation from, SchemaLocation root) =>
+        from.Document.Reachable(_search).Concat(root.Document.Reachable(_search));
 
     private SchemaLocation? Find(SchemaLocation resource, string fragment) =>
         fragment.Length == 0 || fragment[0] == '/' ? resource.Find(fragment) : _anchors.GetValueOrDefault((resource, fragment));

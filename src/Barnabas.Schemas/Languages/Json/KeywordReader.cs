@@ -149,6 +149,7 @@ internal sealed class KeywordReader(JsonSchemaParser parser, SchemaLocation sche
     private SchemaPattern PatternOf(string text)
     {
         SchemaPattern pattern = new(text);
+        parser.PatternBytes += pattern.CompiledBytes;
         if (!schema.IsReferenced)
         {
             parser.Patterns.Add(pattern);

@@ -7,18 +7,21 @@ namespace Barnabas.Schemas.Languages.Json;
 /// Estimates how many steps a pattern can take for each character without backtracking. .NET checks a regex's timeout only when it backtracks,
 /// so <c>(((a?){1000}){1000}){1000}</c> would otherwise take gigabytes.
 /// </summary>
-internal static partial class PatternCost
+/// <param name="Total">Of the whole pattern, which bounds the time.</param>
+/// <param name="InLoops">Of its repeated parts, which bounds the memory: the others run once.</param>
+internal sealed partial record PatternCost(double Total, double InLoops)
 {
     /// <summary>Infinite if the pattern has syntax that could hide its structure, or that .NET reads differently from JavaScript.</summary>
-    public static double Of(string pattern)
+    public static PatternCost Of(string pattern)
     {
         Stack<double> outer = [];
         (double cost, double last) = (0, 0);
+        double inLoops = 0;
         foreach (Match token in Token().Matches(pattern))
         {
             if (token.Groups["unclear"].Success)
             {
-                return double.PositiveInfinity;
+                return new PatternCost(double.PositiveInfinity, double.PositiveInfinity);
             }
 
             if (token.Groups["repeat"].Success)
@@ -26,9 +29,10 @@ internal static partial class PatternCost
                 // Beyond its minimum, a loop runs only once without consuming a character.
                 double times = token.Groups["min"] is { Success: true } min ? Math.Max(1, double.Parse(min.ValueSpan, CultureInfo.InvariantCulture)) : 1;
                 cost += last > 0 ? last * times : 0;
+                inLoops += last > 0 ? last * times : 0;
                 last = 0;
             }
-            else if (token.Value == "(")
+            else if (token.Value is "(" or "(?:")
             {
                 outer.Push(cost);
                 (cost, last) = (1, 0);
@@ -43,7 +47,7 @@ internal static partial class PatternCost
             }
         }
 
-        return cost;
+        return new PatternCost(cost, inLoops);
     }
 
     [GeneratedRegex(
@@ -52,6 +56,7 @@ internal static partial class PatternCost
         | (?<repeat> [*+] | \{(?<min>[0-9]+)(,[0-9]*)?\} )
         | (?<consuming> \[(?>(?!-\[|\[:|\\c)(\\.|[^\]\\]))*\] | \\[dDsSwW] | \. )
         | (?<unclear> \[ )
+        | \(\?:
         | \\?.
         """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture | RegexOptions.Singleline)]

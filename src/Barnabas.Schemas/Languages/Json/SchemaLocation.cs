@@ -33,7 +33,13 @@ internal sealed class SchemaLocation
     }
 
     private SchemaLocation(JsonElement value, string step, SchemaLocation parent)
-        : this(value, step, parent.Address, parent.Draft, parent.IsReferenced, parent._budget) => (_parent, Resource) = (parent, parent.Resource);
+        : this(value, step, parent.Address, parent.Draft, parent.IsReferenced, parent._budget)
+    {
+        _parent = parent;
+        Resource = parent.Resource;
+    }
+
+    public required SchemaDocument Document { get; init; }
 
     public JsonElement Value { get; }
 
@@ -74,5 +80,6 @@ internal sealed class SchemaLocation
 
     public override string ToString() => _parent is null ? $"{JsonText.Shorten(_step)}#" : $"{_parent}/{JsonText.Shorten(_step)}";
 
-    private KeyValuePair<string, SchemaLocation> Child(string step, JsonElement value) => new(step, new SchemaLocation(value, step, this));
+    private KeyValuePair<string, SchemaLocation> Child(string step, JsonElement value) =>
+        new(step, new SchemaLocation(value, step, this) { Document = Document });
 }

@@ -28,6 +28,7 @@ internal readonly record struct CountRange(long Min, long Max)
 
 /// <summary>
 /// A schema or subschema, in the terms of draft 2020-12 whichever draft it was written in. Only the parser changes it. References may form cycles.
+/// <see cref="SchemaEquality"/> has to know every assertion.
 /// </summary>
 internal sealed class SchemaNode
 {

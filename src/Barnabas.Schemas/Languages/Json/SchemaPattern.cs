@@ -10,13 +10,20 @@ internal sealed class SchemaPattern(string text)
     /// <summary>Of one match, apart from backtracking. A step may keep a few bytes until the match ends.</summary>
     private const int MaxSteps = 5_000_000;
 
+    /// <summary>The same, including the steps that keep nothing.</summary>
+    private const int MaxScanSteps = 100_000_000;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(500);
 
-    private readonly Lazy<double> _cost = new(() => text.Length > MaxLength ? double.PositiveInfinity : PatternCost.Of(text));
-    private Regex? _regex;
+    private PatternCost? _cost;
+    private Regex? _plain;
+    private Regex? _forPairs;
     private string? _prefix;
 
     public string Text => text;
+
+    /// <summary>An estimate of its memory once it has been used.</summary>
+    public long CompiledBytes => 2048 + (64L * Math.Min(text.Length, MaxLength));
 
     /// <summary>What every match begins with.</summary>
     private string Prefix => _prefix ??= FindPrefix();
@@ -25,9 +32,23 @@ internal sealed class SchemaPattern(string text)
     /// <exception cref="RegexMatchTimeoutException">It backtracks for too long.</exception>
     public bool? IsMatch(string input)
     {
+        if (text.Length > MaxLength)
+        {
+            return null;
+        }
+
+        _cost ??= PatternCost.Of(PatternDialect.Translate(text, forPairs: false));
+        bool hasPairs = input.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF');
+        if ((_cost.InLoops + (hasPairs ? 1 : 0)) * (input.Length + 1) > MaxSteps || _cost.Total * (input.Length + 1) > MaxScanSteps)
+        {
+            return null;
+        }
+
         try
         {
-            return _cost.Value * (input.Length + 1) > MaxSteps ? null : (_regex ??= Compile()).IsMatch(input);
+            ref Regex? regex = ref hasPairs ? ref _forPairs : ref _plain;
+            regex ??= Compile(PatternDialect.Translate(text, hasPairs));
+            return regex.IsMatch(input);
         }
         catch (RegexParseException)
         {
@@ -40,7 +61,7 @@ internal sealed class SchemaPattern(string text)
     {
         try
         {
-            _ = _cost.Value > MaxSteps ? null : Compile();
+            _ = text.Length > MaxLength || PatternCost.Of(text).Total > MaxSteps ? null : Compile(text);
             return null;
         }
         catch (RegexParseException error)
@@ -70,10 +91,5 @@ internal sealed class SchemaPattern(string text)
         return text.Substring(1, isLastOptional ? length - 1 : length);
     }
 
-    private Regex Compile()
-    {
-        // In .NET, $ also matches before a final line break.
-        bool isAnchored = text.EndsWith('$') && (text.Length - 1 - text.AsSpan(..^1).TrimEnd('\\').Length) % 2 == 0;
-        return new Regex(isAnchored ? text[..^1] + @"\z" : text, RegexOptions.ECMAScript, Timeout);
-    }
+    private static Regex Compile(string pattern) => new(pattern, RegexOptions.ECMAScript, Timeout);
 }

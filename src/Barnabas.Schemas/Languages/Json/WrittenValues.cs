@@ -6,6 +6,7 @@ internal sealed class WrittenValues
     private readonly HashSet<SchemaNode> _members = [];
     private readonly List<SchemaNode> _parts = [];
     private readonly WorkBudget _budget;
+    private Func<SchemaNode, IEnumerable<SchemaNode>>? _findEqual;
 
     public WrittenValues(IEnumerable<SchemaNode> schemas, WorkBudget budget, JsonTypes types = JsonTypes.All)
     {
@@ -42,14 +43,20 @@ internal sealed class WrittenValues
 
     public bool Has(SchemaNode part) => _members.Contains(part);
 
+    public bool HasEqual(SchemaNode schema, SchemaEquality equality)
+    {
+        _findEqual ??= equality.Index(_parts);
+        return _findEqual(schema).Any();
+    }
+
     public bool MayBe(JsonTypes types) => (Types & types) != 0;
 
     public WrittenValues And(IEnumerable<SchemaNode> schemas, JsonTypes types = JsonTypes.All) => new(_parts.Concat(schemas), _budget, Types & types);
 
     public CountRange Range(Func<SchemaNode, CountRange> of) => Parts.Aggregate(CountRange.Any, (range, part) => range.Intersect(of(part)));
 
-    /// <summary>The alternatives of an <c>anyOf</c> or <c>oneOf</c> of which none has been chosen yet, or null.</summary>
-    public IReadOnlyList<SchemaNode>? OpenChoice() => Parts.SelectMany(static part => new[] { part.OneOf, part.AnyOf }).FirstOrDefault(choice =>
+    /// <summary>The alternatives of each <c>anyOf</c> or <c>oneOf</c> of which none has been chosen yet.</summary>
+    public IEnumerable<IReadOnlyList<SchemaNode>> OpenChoices() => Parts.SelectMany(static part => new[] { part.OneOf, part.AnyOf }).Where(choice =>
     {
         _budget.Spend(choice.Count / 16);
         return choice.Count > 0 && !choice.Any(Has);

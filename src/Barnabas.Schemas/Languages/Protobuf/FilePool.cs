@@ -44,6 +44,10 @@ internal sealed class FilePool
 
     public ProtoFile Root { get; }
 
+    /// <summary>An estimate of the memory of its declarations and their full names. Built-in files are shared.</summary>
+    public long Bytes => (2 * _nameCharacters.Spent) + _files.Values.Append(Root).Where(file => file is { IsBuiltIn: false })
+        .SelectMany(file => file!.Descendants()).Sum(element => element is ProtoScope ? 800L : 300L);
+
     /// <summary>Whether fields may have types that are not defined.</summary>
     public bool IsExcerpt { get; }
 

@@ -88,13 +88,7 @@ internal sealed class ProtobufCompatibility(FilePool reader, FilePool writer)
 
     private void CompareTypes(ProtoField field, ProtoField old, string path)
     {
-        string? rule =
-            field.IsMap != old.IsMap || (field.Message is null) != (old.Message is null) || field.IsDelimited != old.IsDelimited ? "FIELD_KIND_CHANGED"
-            : Family(field) != Family(old) ? (field.Enum ?? old.Enum) is null ? "FIELD_SCALAR_KIND_CHANGED" : "FIELD_KIND_CHANGED"
-            : field.IsNumeric && field.IsRepeated != old.IsRepeated ? "FIELD_NUMERIC_LABEL_CHANGED"
-            : field.Message is not null && !field.IsMap && !IsSameType(field.Message, old.Message!) ? "FIELD_NAMED_TYPE_CHANGED"
-            : null;
-        if (rule is not null)
+        if (BrokenRule(field, old) is { } rule)
         {
             Add(rule, path, field, $"is {Describe(field)} for the reader, but {Describe(old)} for the writer. Give the new type a new field number");
         }
@@ -104,6 +98,32 @@ internal sealed class ProtobufCompatibility(FilePool reader, FilePool writer)
                 field.IsMap ? $"{path}.{field.Name}" : field.Message.File == reader.Root ? NameInPackage(field.Message) : field.Message.FullName);
         }
     }
+
+    private string? BrokenRule(ProtoField field, ProtoField old)
+    {
+        bool hasMap = field.IsMap || old.IsMap;
+        if ((hasMap && !(HasEntries(field) && HasEntries(old)))
+            || (field.Message is null) != (old.Message is null) || field.IsDelimited != old.IsDelimited)
+        {
+            return "FIELD_KIND_CHANGED";
+        }
+
+        if (Family(field) != Family(old))
+        {
+            return (field.Enum ?? old.Enum) is null ? "FIELD_SCALAR_KIND_CHANGED" : "FIELD_KIND_CHANGED";
+        }
+
+        if (field.IsNumeric && field.IsRepeated != old.IsRepeated)
+        {
+            return "FIELD_NUMERIC_LABEL_CHANGED";
+        }
+
+        return field.Message is not null && !hasMap && !IsSameType(field.Message, old.Message!) ? "FIELD_NAMED_TYPE_CHANGED" : null;
+    }
+
+    /// <summary>Protobuf defines a map as a repeated message with the key in field 1 and the value in field 2.</summary>
+    private static bool HasEntries(ProtoField field) => field is { IsRepeated: true, Message.Fields: { Count: 2 } entry }
+        && entry.TrueForAll(part => part is { Number: 1 or 2, IsRepeated: false });
 
     private bool IsSameType(ProtoMessage read, ProtoMessage written) => read.FullName == written.FullName
         || (read.File.FullName == reader.Root.FullName && written.File.FullName == writer.Root.FullName && NameInPackage(read) == NameInPackage(written));

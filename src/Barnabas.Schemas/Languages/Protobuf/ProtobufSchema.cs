@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Barnabas.Schemas.Languages.Protobuf;
 
@@ -18,9 +19,13 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     public override SchemaType Type => SchemaType.Protobuf;
 
+    public override JsonNode? Example(string? messageName) => new ExampleRecord().Of(_pool.FindMessage(messageName));
+
     public override string Text { get; }
 
     public override string NormalizedText { get; }
+
+    public override long GraphBytes => _pool.Bytes + (2L * (Text.Length + NormalizedText.Length));
 
     public override string? Name => _pool.Root.Messages.FirstOrDefault()?.FullName;
 

@@ -34,7 +34,7 @@ internal static class RecordValues
         Record(new RecordKey(RecordKey.Noop, new SubjectName(context, RecordKey.IdMarker)), json => json.WriteNumber(HighestIdMember, highestId));
 
     /// <summary>Reads a version without parsing its schema, so one that we cannot parse is still served.</summary>
-    public static SchemaVersion ReadSchema(RecordKey key, ReadOnlySpan<byte> value)
+    public static SchemaVersion ReadSchema(RecordKey key, ReadOnlySpan<byte> value, Func<string, string> shareText)
     {
         var json = RegistryJson.ParseObject(value);
         if (json.Number("id") is not (>= 0 and int id) || json.Member("schema") is null)
@@ -43,6 +43,7 @@ internal static class RecordValues
         }
 
         var content = SchemaContent.Read(json, key.Subject.Context);
+        content = content with { Text = shareText(content.Text) };
         var guid = Guid.TryParse(json.Text("guid"), out var stored) ? stored : SchemaGuid.Of(content);
         JsonProperty[] unknown = [.. json.EnumerateObject().Where(member => !IsKnown(member.Name))];
         return new SchemaVersion(key.Subject, key.Version, id, new StoredSchema(content, guid))

@@ -105,6 +105,31 @@ public sealed class DeadLetterWriterTests(DeadLetterCluster site) : IClassFixtur
     }
 
     [Fact]
+    public async Task A_large_record_is_compressed_like_its_source_or_its_dead_letter_says_that_it_is_missing()
+    {
+        await site.BeginAsync("packed", "dlq.packed");
+        await site.CreateAsync("dlq.packed", 1, partitions: 1, Enabled, ("max.message.bytes", "1000"));
+        string large = new('x', 50_000);
+        site.Produce("packed", CompressionCodec.Gzip, "a", large, new Random(1).GetHexString(5000), "b");
+
+        await site.WriteAsync("packed", 0, 3);
+
+        var letters = site.Read("dlq.packed");
+        Assert.Equal(["a", large, null, "b"], letters.Select(static letter => letter.Value));
+        Assert.EndsWith("barnabas-copy-omitted=too-large", letters[2].Headers);
+    }
+
+    [Fact]
+    public async Task A_compacted_topic_is_named_as_the_cause()
+    {
+        await site.BeginAsync("keyless", "dlq.keyless", copies: false);
+        await site.CreateAsync("dlq.keyless", 1, partitions: 1, Enabled, ("cleanup.policy", "compact"));
+        site.Produce("keyless", CompressionCodec.None, "a");
+
+        Assert.Contains("cleanup.policy=delete", (await site.WriteAsync("keyless", 0, 0)).Failure);
+    }
+
+    [Fact]
     public async Task More_ranges_than_can_be_active_are_all_written()
     {
         await site.BeginAsync("many", "dlq.many");
@@ -144,8 +169,7 @@ public sealed class DeadLetterWriterTests(DeadLetterCluster site) : IClassFixtur
         Assert.Contains("must not start with '__'", Assert.ThrowsAny<Exception>(() => refused.EnsureSuccess()).Message);
 
         await site.SetAsync(group, (TopicKey, ""));
-        Assert.False(site.Cluster.Broker.DeadLetters.IsEnabledFor("stuck"));
-        Assert.Equal(new(2, null), await site.WriteAsync("stuck", 1, 1));
+        Assert.Equal(new DeadLetterOutcome(2, null) { Dropped = 1 }, await site.WriteAsync("stuck", 1, 1));
     }
 
     [Fact]
@@ -159,11 +183,11 @@ public sealed class DeadLetterWriterTests(DeadLetterCluster site) : IClassFixtur
             [new(ConfigResourceType.Group, "workers")] = [ConfigAlteration.Set(TopicKey, "failed")],
         })).EnsureSuccess();
         var writer = cluster.Broker.DeadLetters;
-        Assert.False(writer.IsEnabledFor("workers"));
-        (await cluster.Admin.UpdateFeaturesAsync(new Dictionary<string, FeatureUpdate> { ["share.version"] = new(2) })).EnsureSuccess();
-        await QuorumSite.UntilAsync(() => writer.IsEnabledFor("workers"));
-
         DeadLetterRange range = new(new("workers", cluster.Broker.Image.Topics.Find("jobs")!.Id, 0), 0, 0, 1, DeadLetterReason.Rejected);
+        await QuorumSite.UntilAsync(() => DeadLetterSettings.GroupsIn(cluster.Broker.Image).Any());
+        Assert.Contains("upgrade --feature share.version=2", (await writer.WriteAsync(range)).Failure);
+        (await cluster.Admin.UpdateFeaturesAsync(new Dictionary<string, FeatureUpdate> { ["share.version"] = new(2) })).EnsureSuccess();
+        await QuorumSite.UntilAsync(() => cluster.Broker.Image.Features.LevelOf("share.version") == 2);
         Assert.Equal(new(1, null), await writer.WriteAsync(range));
 
         Assert.Equal("true", cluster.Broker.Image.Configurations.OfTopic("failed")[DeadLetterCluster.Enable]);

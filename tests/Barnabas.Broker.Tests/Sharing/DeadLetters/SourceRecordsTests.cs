@@ -1,8 +1,10 @@
 using Barnabas.Broker.Sharing.DeadLetters;
+using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.Sharing.DeadLetters;
 
@@ -28,7 +30,7 @@ public sealed class SourceRecordsTests
         Assert.Equal(ErrorCode.None, log.AppendAsFollower(marker.ToArray(), 0).ErrorCode);
         using DeadLetterBatch letters = new(new(new("workers", Guid.Empty, 0), 0, 5, 1, DeadLetterReason.Rejected), "t", 0, new(10_000, 10_000));
 
-        Assert.Equal(ErrorCode.None, SourceRecords.Copy(log, letters));
+        Assert.Equal(ErrorCode.None, SourceRecords.Copy(log, letters, new MemoryBudget(64 << 20, Threads.System, TimeProvider.System)));
 
         log.Close();
         List<bool> hasKey = [];
@@ -39,5 +41,24 @@ public sealed class SourceRecordsTests
         }
 
         Assert.Equal([false, false, true, true, false, false], hasKey);
+    }
+
+    [Fact]
+    public void Very_many_headers_are_not_copied()
+    {
+        using var source = new RecordBatchBuilder();
+        source.Append(0, new byte[1], new byte[1], [.. Enumerable.Repeat(new RecordHeader("", Array.Empty<byte>()), 200_000)]);
+        using var records = BatchRecords.Open(source.Build(), int.MaxValue);
+        DeadLetterRange range = new(new("workers", Guid.Empty, 0), 0, 0, 1, DeadLetterReason.Rejected);
+        using DeadLetterBatch letters = new(range, "t", 0, new DeadLetterLimits(10_000, 10_000));
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        foreach (var record in records)
+        {
+            letters.AddCopy(record, CompressionCodec.Gzip);
+        }
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100_000);
+        Assert.Equal((1, false), (letters.Count, letters.HasCopy));
     }
 }

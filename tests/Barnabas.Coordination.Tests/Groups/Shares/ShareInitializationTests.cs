@@ -88,6 +88,37 @@ public sealed class ShareInitializationTests
         Assert.Equal("bar-0@-1 bar-1@0", _bench.States);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("failover")]
+    [InlineData("retry")]
+    [InlineData("leave")]
+    public void A_topic_that_a_member_has_waited_for_starts_at_its_first_record(string mishap)
+    {
+        _bench.Join("a", "new");
+        _bench.Shard.ChangeTopics(static topics => topics.With("new", 1));
+        switch (mishap)
+        {
+            case "failover":
+                _bench.Shard.Restart();
+                break;
+            case "retry":
+                _bench.Host.ErrorOf = static _ => ErrorCode.CoordinatorNotAvailable;
+                _bench.Beat("a");
+                _bench.Host.ErrorOf = static _ => ErrorCode.None;
+                break;
+            case "leave":
+                _bench.Leave("a");
+                break;
+        }
+
+        _bench.Join("b", "new", "bar");
+        _bench.Shard.Advance(200);
+        _bench.Beat("b");
+
+        Assert.Equal("bar-0@-1 new-0@0", _bench.States);
+    }
+
     [Fact]
     public void A_deleted_topic_is_forgotten_and_its_successor_gets_state_of_its_own()
     {
@@ -104,7 +135,7 @@ public sealed class ShareInitializationTests
         _bench.Shard.ChangeTopics(static topics => topics.With("bar", 1, FakeTopicCatalog.IdOf("second")));
         _bench.Beat("a");
         Assert.Equal("bar-0", _bench.PartitionsOf(_bench.Beat("a")));
-        Assert.Equal("bar-0@-1 deleted-0@-1", _bench.States);
+        Assert.Equal("bar-0@0 deleted-0@-1", _bench.States);
     }
 
     [Fact]

@@ -54,19 +54,24 @@ public sealed class AvroParserTests
     [InlineData("{'name':'a','type':[null,'int']}", "Write \"null\", with quotes")]
     [InlineData("{'name':'a'}", "In the field R.a, \"type\" is missing")]
     [InlineData("{'type':'int'}", "a field needs a \"name\"")]
-    [InlineData("{'name':'a-b','type':'int'}", "'a-b' is not a valid name")]
     [InlineData("{'name':'a','type':'int'},{'name':'a','type':'int'}", "duplicate")]
     [InlineData("{'name':'a','type':['int',{'type':'int','logicalType':'date'}]}", "In the field R.a: Duplicate type in union: int")]
     [InlineData("{'name':'a','type':['null',['int']]}", "a union holds another union")]
     [InlineData("{'name':'a','type':'int','order':'up'}", "\"order\" must be")]
     [InlineData("{'name':'a','type':{'type':'enum','name':'E','symbols':['A','A']}}", "Duplicate symbol: A")]
     [InlineData("{'name':'a','type':{'type':'enum','name':'E','symbols':['A'],'default':'B'}}", "Default symbol: B")]
-    [InlineData("{'name':'a','type':{'type':'fixed','name':'F-1','size':1}}", "Invalid schema name")]
     [InlineData("{'name':'a','type':{'type':'fixed','name':'F','size':-1}}", "\"size\" must be")]
     [InlineData("{'name':'a','type':{'type':'fixed','name':'int','size':1}}", "a primitive type")]
     [InlineData("{'name':'a','type':{'type':'fixed','name':'R','size':1}}", "R is defined twice")]
     public void Parse_an_invalid_schema_says_where_and_why(string fields, string message) =>
         Assert.Contains(message, Assert.Throws<InvalidSchemaException>(() => AvroOf(RecordOf(fields))).Message);
+
+    [Theory]
+    [InlineData("{'name':'a-b','type':'int'}", "'a-b' is not a valid name")]
+    [InlineData("{'name':'a','type':{'type':'enum','name':'E','symbols':['1st'],'default':'1st'}}", "'1st' is not a valid name")]
+    [InlineData("{'name':'a','type':['null',{'type':'fixed','name':'F-1','size':1}]}", "Invalid schema name")]
+    public void An_invalid_name_is_refused_only_in_a_new_schema(string fields, string message) =>
+        Assert.Contains(message, Assert.Throws<InvalidSchemaException>(AvroOf(RecordOf(fields)).ValidateLeniently).Message);
 
     [Theory]
     [InlineData("'string'", "null")]

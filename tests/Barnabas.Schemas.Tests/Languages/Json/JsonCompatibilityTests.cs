@@ -29,6 +29,7 @@ public sealed class JsonCompatibilityTests
     [InlineData("'items':[true]", "'prefixItems':[true,{'type':'null'}]", "ITEM_ADDED_TO_OPEN_CONTENT_MODEL $[1]")]
     [InlineData("'items':[true,true],'additionalItems':false", "'prefixItems':[true],'items':false", "ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL $[1]")]
     [InlineData("'items':[true]", "'items':[true],'unevaluatedItems':false", "ADDITIONAL_ITEMS_REMOVED $[]")]
+    [InlineData("", "'properties':{'a':{'oneOf':[{},{'type':'null'}]}}", "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL a")]
     [InlineData(A, AB, "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL b")]
     [InlineData(AB + "," + Closed, A + "," + Closed, "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL b")]
     [InlineData(A, A + "," + Closed, "ADDITIONAL_PROPERTIES_REMOVED $")]
@@ -126,5 +127,39 @@ public sealed class JsonCompatibilityTests
         ParsedSchema writer = JsonOf($"{{'allOf':[{Join(40, static n => $"{{'anyOf':[{{'minimum':{n}}},{{'minimum':{n}}}]}}")}]}}");
 
         Assert.Contains("too complex", Assert.Throws<InvalidSchemaException>(() => JsonOf("{'minimum':39}").CheckReading(writer)).Message);
+    }
+
+    [Theory]
+    [InlineData(30, "{'oneOf':[{'required':['a#']},{'required':['b#']}]}")]
+    [InlineData(30, "{'anyOf':[{'required':['a#']},{'properties':{'b#':{'$ref':'limit'}}}]}")]
+    [InlineData(400, "{'if':{'properties':{'type':{'const':#}}},'then':{'required':['f#']}}")]
+    [InlineData(400, "{'if':{'properties':{'type':{'const':#}}},'then':{'properties':{'f#':{'$ref':'limit'}}}}")]
+    public void CheckReading_handles_many_independent_rules(int count, string rule)
+    {
+        string rules = Join(count, n => rule.Replace("#", $"{n}"));
+        ParsedSchema Schema(int limit) => JsonOf($"{{'type':'object','maxProperties':{limit},'allOf':[{rules}]}}", ("limit", $"{{'maximum':{limit}}}"));
+
+        Assert.Empty(Verdict(Schema(2), Schema(1)));
+    }
+
+    [Theory]
+    [InlineData("{'required':['a']},{'required':['b']}", "{},{'required':['b']}", false)]
+    [InlineData("{'required':['a','c']},{'required':['b']}", "{'required':['c']},{'required':['b']},{'required':['d']}", false)]
+    [InlineData("{'maximum':1},{'minimum':3}", "{'maximum':3},{'minimum':3}", false)]
+    [InlineData("{'maximum':1},{'minimum':3}", "{'maximum':2},{'minimum':3}", true)]
+    [InlineData("{'required':['a']},{'required':['b']}", "{'required':['c']},{'required':['b']},{'required':['a']}", true)]
+    [InlineData("{" + A + "," + Closed + "},{'required':['c']}", "{" + AB + "," + Closed + "},{'required':['c']}", true)]
+    [InlineData(
+        "{" + A + "," + Closed + "},{'properties':{'c':true}," + Closed + "}", "{" + AB + "," + Closed + "},{'properties':{'c':true}," + Closed + "}", true)]
+    public void CheckReading_lets_an_alternative_of_oneOf_widen_only_if_it_stays_apart(string old, string next, bool isCompatible) =>
+        Assert.Equal(isCompatible ? "" : "ONE_OF_ALTERNATIVES_OVERLAP $", Verdict(JsonOf($"{{'oneOf':[{next}]}}"), JsonOf($"{{'oneOf':[{old}]}}")));
+
+    [Fact]
+    public void CheckReading_lets_hundreds_of_tagged_alternatives_change_together()
+    {
+        static ParsedSchema Events(string required) =>
+            JsonOf($"{{'oneOf':[{Join(300, n => $"{{'properties':{{'kind':{{'const':{n}}}}},'required':[{required}]}}")}]}}");
+
+        Assert.Empty(Verdict(Events("'id','kind'"), Events("'id','time','kind'")));
     }
 }

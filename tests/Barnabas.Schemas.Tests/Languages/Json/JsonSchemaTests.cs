@@ -164,4 +164,34 @@ public sealed class JsonSchemaTests
         Assert.Contains("nest too deeply", Assert.IsType<InvalidPayloadException>(faults[0]).Message);
         Assert.Contains("nest too deeply", Assert.IsType<InvalidSchemaException>(faults[1]).Message);
     }
+
+    [Theory]
+    [InlineData(@"^\\s[\\s]$", @"\u00a0\ufeff", @" \u0085")]
+    [InlineData(@"^\\S[a\\S]$", "😀é", @"a\u00a0")]
+    [InlineData("^.$", "😀", @"\r")]
+    [InlineData("^..$", "😀a", "😀")]
+    [InlineData("^[^a]😀*$", "😀", "😀a")]
+    [InlineData("^[^]$", @"\n", "")]
+    [InlineData(@"^\\cA[\\cb]$", @"\u0001\u0002", "cA")]
+    [InlineData(@"^[\\w-.]+$", "a-_.", "é")]
+    [InlineData(@"^(a$|\\$[$.])", "$.", @"a\n")]
+    [InlineData(@"^\\p{Letter}+$", "é", "1")]
+    public void A_pattern_means_what_it_does_in_JavaScript(string pattern, string valid, string invalid)
+    {
+        ParsedSchema schema = JsonOf($"{{'pattern':'{pattern}'}}");
+        schema.ValidateAsNew();
+
+        Assert.NotEmpty(Encode(schema, $"'{valid}'"));
+        Assert.Contains("does not match", Assert.Throws<InvalidPayloadException>(() => Encode(schema, $"'{invalid}'")).Message);
+    }
+
+    [Fact]
+    public void A_long_string_is_checked_against_the_pattern_of_base64()
+    {
+        ParsedSchema schema = JsonOf("{'pattern':'^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$'}");
+        string text = new('A', 400_000);
+
+        Assert.NotEmpty(Encode(schema, $"'{text}AA=='"));
+        Assert.Contains("does not match", Assert.Throws<InvalidPayloadException>(() => Encode(schema, $"'{text}A'")).Message);
+    }
 }

@@ -11,10 +11,6 @@ namespace Barnabas.Broker.Authentication.Scram;
 /// <summary>Finds the users and delegation tokens of one SCRAM mechanism in the metadata. Thread-safe.</summary>
 internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, TimeProvider time)
 {
-    /// <summary>Salts that are generated here look like those of Kafka's tools.</summary>
-    private const string SaltAlphabet = "0123456789abcdefghijklmnopqrstuvwxyz";
-    private const int SaltLength = 25;
-
     /// <summary>Lazy, so that a broker without SASL does not load OpenSSL.</summary>
     private readonly Lazy<byte[]> _saltKey = new(static () => RandomNumberGenerator.GetBytes(32));
 
@@ -69,7 +65,7 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
     /// <summary>An unknown name gets a challenge like any other, always with the same salt, so that the login does not fail any sooner.</summary>
     private ScramAccount Decoy(string name, string kind = "user")
     {
-        byte[] salt = [.. hash.Sign(_saltKey.Value, $"{kind} {name}").Take(SaltLength).Select(static value => (byte)SaltAlphabet[value % SaltAlphabet.Length])];
+        byte[] salt = ScramSalt.From(hash.Sign(_saltKey.Value, $"{kind} {name}"));
         return new(null, salt, ScramHash.MinIterations, []);
     }
 

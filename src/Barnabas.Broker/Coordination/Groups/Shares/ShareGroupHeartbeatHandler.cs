@@ -24,8 +24,12 @@ internal sealed class ShareGroupHeartbeatHandler(GroupCoordinator groups) : Grou
         }
 
         var origin = OriginOf(context);
-        var answer = await groups.AskAsync<ShareGroupHeartbeatResponse>(
-            request.GroupId, (shard, decision, reply) => shard.Shares.Heartbeat(decision, origin, request, reply)).ConfigureAwait(false);
+        var decide = groups.WithinBudget<ShareGroupHeartbeatResponse>(
+            context.Connection.MemoryOwner,
+            request.GroupId,
+            shard => GroupGrowth.By(request, shard, origin),
+            (shard, decision, reply) => shard.Shares.Heartbeat(decision, origin, request, reply));
+        var answer = await groups.AskAsync(request.GroupId, decide).ConfigureAwait(false);
         return answer.Response ?? new() { ErrorCode = answer.Error };
     }
 }

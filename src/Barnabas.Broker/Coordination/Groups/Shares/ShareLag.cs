@@ -21,17 +21,22 @@ internal sealed class ShareLag(IShareStateStore store, EndOffsets endOffsets, Ti
         ShareStateResult[] summaries = await Task.WhenAll(calls.Select(static call => call.IsCompleted ? call : Task.FromResult(Late))).ConfigureAwait(false);
 
         // The ends are read last, so that they are not behind the start offsets.
-        var ends = await endOffsets.ReadAsync(queues.Where((_, i) => HasLag(summaries[i])).Select(static queue => queue.Partition)).ConfigureAwait(false);
+        var bounds = await endOffsets.ReadBoundsAsync(queues.Where((_, i) => HasLag(summaries[i])).Select(static queue => queue.Partition))
+            .ConfigureAwait(false);
         return
         [
             .. queues.Zip(summaries, (queue, summary) => new Progress(
                 queue,
                 summary,
-                HasLag(summary) && ends.TryGetValue(queue.Partition, out long end)
-                    ? Math.Max(end - summary.StartOffset - summary.DeliveryCompleteCount, 0)
+                HasLag(summary) && bounds.GetValueOrDefault(queue.Partition) is { End: { } end } log
+                    ? LagOf(summary, log.Start ?? 0, end)
                     : null)),
         ];
     }
+
+    /// <summary>The stored start offset follows retention only while the group has members.</summary>
+    private static long LagOf(ShareStateResult summary, long logStart, long end) =>
+        Math.Max(end - Math.Max(summary.StartOffset + summary.DeliveryCompleteCount, logStart), 0);
 
     /// <summary>A share partition with the name of its topic.</summary>
     internal readonly record struct Queue(SharePartitionKey Key, string Topic)

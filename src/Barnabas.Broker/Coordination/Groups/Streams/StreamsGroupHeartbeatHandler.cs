@@ -36,8 +36,12 @@ internal sealed class StreamsGroupHeartbeatHandler(GroupCoordinator groups, Func
         }
 
         var origin = OriginOf(context);
-        var answer = await groups.AskAsync<StreamsHeartbeatResult>(
-            request.GroupId, (shard, decision, reply) => shard.Streams.Heartbeat(decision, origin, request, reply)).ConfigureAwait(false);
+        var decide = groups.WithinBudget<StreamsHeartbeatResult>(
+            context.Connection.MemoryOwner,
+            request.GroupId,
+            shard => GroupGrowth.By(request, shard, origin),
+            (shard, decision, reply) => shard.Streams.Heartbeat(decision, origin, request, reply));
+        var answer = await groups.AskAsync(request.GroupId, decide).ConfigureAwait(false);
         if (answer.Response is not var (response, missing))
         {
             return new() { ErrorCode = answer.Error };

@@ -115,6 +115,10 @@ internal static class ListenersConfigs
         Theme.String("barnabas.console.listener.name", Low).Default("").Internal().ActedOn()
             .Doc("The Kafka listener through which the web console reaches the brokers. Empty to let it choose.");
 
+    public static readonly ConfigKey<bool> ConsoleReadOnly =
+        Theme.Boolean("barnabas.console.read.only", Low).Default(false).Internal().ActedOn()
+            .Doc("Makes this node's web console refuse every change, whatever the user's ACLs allow.");
+
     public static readonly ConfigKey<IReadOnlyList<string>> HttpHostNames =
         Theme.List("barnabas.http.host.names", Low).Default("").Internal().ActedOn()
             .Doc("Further host names by which the web console and the schema registry may be called, such as that of a proxy.");

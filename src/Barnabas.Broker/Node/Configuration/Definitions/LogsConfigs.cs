@@ -47,7 +47,7 @@ internal static class LogsConfigs
 
     public static readonly ConfigKey<long?> LogRetentionMs =
         Theme.Long("log.retention.ms", High, ClusterWide).ActedOn()
-            .Doc("Delete closed segments older than this; -1 keeps them forever.");
+            .Doc("Delete records older than this, by whole segments, including the open one; -1 keeps them forever.");
 
     public static readonly ConfigKey<int?> LogRetentionMinutes =
         Theme.Int("log.retention.minutes", High).ActedOn()
@@ -59,7 +59,7 @@ internal static class LogsConfigs
 
     public static readonly ConfigKey<long> LogRetentionBytes =
         Theme.Long("log.retention.bytes", High, ClusterWide).Default(-1).ActedOn()
-            .Doc("Delete the oldest closed segments of a partition above this size; -1 means no limit.");
+            .Doc("Delete the oldest segments of a partition above this size; -1 means no limit.");
 
     public static readonly ConfigKey<long> LogRetentionCheckIntervalMs =
         Theme.Long("log.retention.check.interval.ms", Medium).Default(300_000).AtLeast(1).ActedOn()

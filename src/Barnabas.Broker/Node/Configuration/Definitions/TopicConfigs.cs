@@ -194,12 +194,12 @@ internal static class TopicConfigs
 
     public static readonly ConfigKey<long> RetentionBytes =
         Theme.Long("retention.bytes", Medium, ClusterWide).Default(-1).From(LogsConfigs.LogRetentionBytes).ActedOn()
-            .Doc("Delete the oldest closed segments of a partition above this size; -1 means no limit.");
+            .Doc("Delete the oldest segments of a partition above this size; -1 means no limit.");
 
     public static readonly ConfigKey<long> RetentionMs =
         Theme.Long("retention.ms", Medium, ClusterWide).Default(604_800_000).AtLeast(-1)
             .From(LogsConfigs.LogRetentionMs).ActedOn()
-            .Doc("Delete closed segments older than this; -1 keeps them forever.");
+            .Doc("Delete records older than this, by whole segments, including the open one; -1 keeps them forever.");
 
     public static readonly ConfigKey<int> SegmentBytes =
         Theme.Int("segment.bytes", Medium, ClusterWide).Default(1_073_741_824).AtLeast(1_048_576)

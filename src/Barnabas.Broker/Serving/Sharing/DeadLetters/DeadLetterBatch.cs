@@ -7,8 +7,19 @@ namespace Barnabas.Broker.Sharing.DeadLetters;
 /// <summary>Builds one batch of dead letters for consecutive offsets of a range, with Kafka's six headers. Used by one thread at a time.</summary>
 internal sealed class DeadLetterBatch : IDisposable
 {
+    public const string TooLarge = "too-large";
+
     private const string Prefix = "__dlq.errors.";
     private const int OffsetHeader = 2;
+
+    /// <summary>Says why a dead letter lacks its copy. Without it, the dead letter would look like a tombstone.</summary>
+    private const string OmissionHeader = "barnabas-copy-omitted";
+
+    /// <summary>The largest record that is compressed to make it fit.</summary>
+    private const int MaxCompressedCopyBytes = 8 * 1024 * 1024;
+
+    /// <summary>A header of two bytes takes 40 while it is copied.</summary>
+    private const int MaxCopiedHeaders = 100_000;
 
     private readonly RecordBatchBuilder _builder = new();
     private readonly RecordHeader[] _headers;
@@ -17,6 +28,7 @@ internal sealed class DeadLetterBatch : IDisposable
     private readonly long _timestampMs;
     private readonly DeadLetterLimits _limits;
     private bool _isFull;
+    private ReadOnlyMemory<byte>? _compressed;
 
     public DeadLetterBatch(DeadLetterRange range, string sourceTopic, long timestampMs, DeadLetterLimits limits)
     {
@@ -34,6 +46,8 @@ internal sealed class DeadLetterBatch : IDisposable
 
     public int Count => _builder.Count;
 
+    public int UncompressedSize => _builder.UncompressedSize;
+
     /// <summary>The source offset of the next dead letter.</summary>
     public long NextOffset => _firstOffset + Count;
 
@@ -43,33 +57,51 @@ internal sealed class DeadLetterBatch : IDisposable
     /// <summary>Whether a dead letter contains its record.</summary>
     public bool HasCopy { get; private set; }
 
-    /// <summary>Adds dead letters with only the six headers for the offsets below <paramref name="end"/>, as far as they fit.</summary>
-    public void AddHeadersBelow(long end)
+    public bool LacksKey { get; private set; }
+
+    /// <summary>Adds dead letters without a copy for the offsets below <paramref name="end"/>, as far as they fit.</summary>
+    /// <param name="end">The first offset to leave out.</param>
+    /// <param name="omission">Why there is no copy; null if the group wants none.</param>
+    public void AddHeadersBelow(long end, string? omission)
     {
         while (WantsMore && NextOffset < end)
         {
             SetOffset();
-            TryAppend(null, null, _headers);
+            RecordHeader[] headers =
+                omission is null ? _headers : [.. _headers, new RecordHeader(OmissionHeader, Encoding.UTF8.GetBytes(omission))];
+            TryAppend(null, null, headers);
         }
     }
 
-    /// <summary>Adds a copy of the record at <see cref="NextOffset"/> if it fits. A record that would never fit is left out of its dead letter.</summary>
-    public void AddCopy(in Record record)
+    /// <summary>
+    /// Adds a copy of the record at <see cref="NextOffset"/> if there is room. A record that is too large gets a batch
+    /// of its own with the source's codec. If that does not fit either, it is left out of its dead letter.
+    /// </summary>
+    public void AddCopy(in Record record, CompressionCodec codec)
     {
         SetOffset();
-        RecordHeader[] headers = [.. record.Headers, .. _headers];
-        if (RecordBatchHeader.Size + SizeOf(0, record.Key, record.Value, headers) > _limits.CopyBytes)
+        bool mayCompress = codec != CompressionCodec.None && record.BodySize <= MaxCompressedCopyBytes;
+        if ((record.BodySize <= _limits.CopyBytes || mayCompress) && record.Headers.Count <= MaxCopiedHeaders)
         {
-            TryAppend(null, null, _headers);
+            RecordHeader[] headers = [.. record.Headers, .. _headers];
+            if (RecordBatchHeader.Size + SizeOf(0, record.Key, record.Value, headers) <= _limits.CopyBytes)
+            {
+                HasCopy |= TryAppend(record.Key, record.Value, headers);
+                return;
+            }
+
+            if (mayCompress && (Count > 0 || TryCompress(record, headers, codec)))
+            {
+                _isFull = true;
+                return;
+            }
         }
-        else
-        {
-            HasCopy |= TryAppend(record.Key, record.Value, headers);
-        }
+
+        AddHeadersBelow(NextOffset + 1, TooLarge);
     }
 
     /// <summary>The bytes are valid until this is disposed.</summary>
-    public ReadOnlyMemory<byte> Build() => _builder.Build();
+    public ReadOnlyMemory<byte> Build() => _compressed ?? _builder.Build();
 
     public void Dispose() => _builder.Dispose();
 
@@ -95,8 +127,27 @@ internal sealed class DeadLetterBatch : IDisposable
         if (!_isFull)
         {
             _builder.Append(_timestampMs, key, value, headers);
+            LacksKey |= key is null;
         }
 
         return !_isFull;
+    }
+
+    private bool TryCompress(in Record record, RecordHeader[] headers, CompressionCodec codec)
+    {
+        _builder.Reset(new RecordBatchOptions { Codec = codec });
+        TryAppend(record.Key, record.Value, headers);
+        var batch = _builder.Build();
+        HasCopy = batch.Length <= _limits.CopyBytes;
+        if (HasCopy)
+        {
+            _compressed = batch;
+        }
+        else
+        {
+            _builder.Reset(RecordBatchOptions.Default);
+        }
+
+        return HasCopy;
     }
 }

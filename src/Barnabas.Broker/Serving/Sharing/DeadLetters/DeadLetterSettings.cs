@@ -12,11 +12,19 @@ internal static class DeadLetterSettings
 {
     private const int FirstShareVersion = 2;
 
-    /// <summary>Returns the group's dead-letter topic, or null if it has none or the cluster's <c>share.version</c> is too low.</summary>
-    public static string? TopicOf(string groupId, MetadataImage image) => NamedTopic(groupId, image) is { } topic && AreAvailable(image) ? topic : null;
+    /// <summary>Returns the group's dead-letter topic, or null if it names none.</summary>
+    public static string? TopicOf(string groupId, MetadataImage image) =>
+        TopicIn(image.Configurations.Of(new ConfigResource(ConfigResourceType.Group, groupId)));
 
-    /// <summary>Returns the dead-letter topic that the group names in vain, because the cluster's <c>share.version</c> is too low; otherwise null.</summary>
-    public static string? IgnoredTopicOf(string groupId, MetadataImage image) => AreAvailable(image) ? null : NamedTopic(groupId, image);
+    public static string? TopicIn(IReadOnlyDictionary<string, string> group) =>
+        group.GetValueOrDefault(GroupConfigs.ErrorsDeadLetterQueueTopicName.Name)?.Trim() is { Length: > 0 } topic
+            ? topic
+            : null;
+
+    /// <summary>The groups that name a dead-letter topic.</summary>
+    public static IEnumerable<string> GroupsIn(MetadataImage image) => image.Configurations.Resources
+        .Where(static pair => pair.Key.Type == ConfigResourceType.Group && TopicIn(pair.Value) is not null)
+        .Select(static pair => pair.Key.Name);
 
     public static bool CopiesRecords(string groupId, MetadataImage image) =>
         IsTrue(OfGroup(groupId, GroupConfigs.ErrorsDeadLetterQueueCopyRecordEnable.Name, image));
@@ -27,6 +35,12 @@ internal static class DeadLetterSettings
     /// </summary>
     public static string? Refusal(string topic, MetadataImage image, BrokerConfiguration broker)
     {
+        if (image.Features.LevelOf(FeatureName.ShareVersion) < FirstShareVersion)
+        {
+            return "Dead letters need share.version 2. "
+                + "Run: kafka-features.sh --bootstrap-server HOST:PORT upgrade --feature share.version=2";
+        }
+
         string prefix = broker.Get(ErrorsDeadLetterQueueTopicNamePrefix);
         if (topic.StartsWith("__", StringComparison.Ordinal) || TopicName.Fault(topic) is not null)
         {
@@ -54,19 +68,15 @@ internal static class DeadLetterSettings
             : $"Topic {topic} does not accept dead letters. Set its {TopicConfigs.ErrorsDeadLetterQueueGroupEnable}=true.";
     }
 
+    public static bool IsCompacted(string topic, MetadataImage image, BrokerConfiguration broker) =>
+        broker.ForTopic(image.Configurations.OfTopic(topic)).Get(TopicConfigs.CleanupPolicy).Contains("compact");
+
     /// <summary>Returns the size of the largest batch that a topic accepts.</summary>
     public static int MaxBatchBytes(string topic, MetadataImage image, BrokerConfiguration broker)
     {
         var log = broker.ForTopic(image.Configurations.OfTopic(topic)).Log;
         return Math.Min(log.MaxMessageBytes, log.SegmentBytes);
     }
-
-    private static bool AreAvailable(MetadataImage image) => image.Features.LevelOf(FeatureName.ShareVersion) >= FirstShareVersion;
-
-    private static string? NamedTopic(string groupId, MetadataImage image) =>
-        OfGroup(groupId, GroupConfigs.ErrorsDeadLetterQueueTopicName.Name, image)?.Trim() is { Length: > 0 } topic
-            ? topic
-            : null;
 
     private static string? OfGroup(string groupId, string key, MetadataImage image) =>
         image.Configurations.Of(new(ConfigResourceType.Group, groupId)).GetValueOrDefault(key);

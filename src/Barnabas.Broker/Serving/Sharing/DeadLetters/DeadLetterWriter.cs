@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Partitions;
+using Barnabas.Memory;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -17,6 +18,7 @@ internal sealed class DeadLetterWriter(
     Func<MetadataImage> image,
     CurrentConfiguration configuration,
     DeadLetterMetrics metrics,
+    MemoryBudget budget,
     Threads threads,
     TimeProvider time) : IDeadLetterWriter, IDisposable
 {
@@ -29,8 +31,6 @@ internal sealed class DeadLetterWriter(
     private readonly Action<Action> _reader = threads.Pool("dead letters", static () => 1);
     private readonly DeadLetterTurns _turns = new(MaxActive, threads);
     private volatile bool _isStopped;
-
-    public bool IsEnabledFor(string groupId) => DeadLetterSettings.TopicOf(groupId, image()) is not null;
 
     public async Task<DeadLetterOutcome> WriteAsync(DeadLetterRange range)
     {
@@ -56,7 +56,10 @@ internal sealed class DeadLetterWriter(
             metrics.OnFailed(range.Source.GroupId, failure, reason);
         }
 
-        return new(failure is null ? range.LastOffset + 1 : attempt.Left.FirstOffset, failure);
+        long end = range.LastOffset + 1;
+        return failure is null
+            ? new DeadLetterOutcome(end, null) { Dropped = end - attempt.Left.FirstOffset }
+            : new DeadLetterOutcome(attempt.Left.FirstOffset, failure);
     }
 
     public void Dispose() => _isStopped = true;
@@ -123,6 +126,10 @@ internal sealed class DeadLetterWriter(
 
         int index = source.Partition % topic.Partitions.Length;
         var batch = letters.Build();
+
+        // The batch is kept until the leader responds, and is copied once into the request.
+        using var memory = budget.Open(MemoryOwners.Node, MemoryUse.DeadLetters);
+        memory.Grow(Math.Min((long)letters.UncompressedSize + batch.Length, budget.MaxShare(MemoryUse.DeadLetters) / 2));
         var error = await topics.ProduceAsync(topic, index, batch).ConfigureAwait(false);
         metrics.OnProduced(source.GroupId, letters.Count, isWritten: error.Code == ErrorCode.None);
         if (error.Code == ErrorCode.None)
@@ -138,6 +145,12 @@ internal sealed class DeadLetterWriter(
             return null;
         }
 
+        if (error.Code == ErrorCode.InvalidRecord && letters.LacksKey && DeadLetterSettings.IsCompacted(topic.Name, current, configuration.Value))
+        {
+            return $"Dead-letter topic {topic.Name} is compacted, so it refuses dead letters without a key. "
+                + "Set its cleanup.policy=delete.";
+        }
+
         return $"Dead letters cannot be written to {topic.Name}-{index}: {Describe(error)}";
     }
 
@@ -151,10 +164,10 @@ internal sealed class DeadLetterWriter(
             {
                 if (source is null)
                 {
-                    letters.AddHeadersBelow(long.MaxValue);
+                    letters.AddHeadersBelow(long.MaxValue, omission: null);
                 }
 
-                filled.Complete(source is null ? ErrorCode.None : SourceRecords.Copy(source.Log, letters));
+                filled.Complete(source is null ? ErrorCode.None : SourceRecords.Copy(source.Log, letters, budget));
             }
             catch (Exception failure)
             {

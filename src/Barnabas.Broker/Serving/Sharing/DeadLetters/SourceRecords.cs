@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
@@ -13,12 +14,14 @@ namespace Barnabas.Broker.Sharing.DeadLetters;
 internal static class SourceRecords
 {
     private const int ReadBytes = 64 * 1024;
+    private const string Deleted = "deleted";
+    private const string Unreadable = "unreadable";
 
     /// <summary>Keeps a batch that expands enormously from exhausting the memory.</summary>
     private const int MaxDecompressedBytes = 128 * 1024 * 1024;
 
     /// <summary>Fills the batch, or returns why the log cannot be read now.</summary>
-    public static ErrorCode Copy(PartitionLog log, DeadLetterBatch letters)
+    public static ErrorCode Copy(PartitionLog log, DeadLetterBatch letters, MemoryBudget budget)
     {
         while (letters.WantsMore)
         {
@@ -26,7 +29,7 @@ internal static class SourceRecords
             using var read = memory;
             if (error == ErrorCode.OffsetOutOfRange && log.LogStartOffset > letters.NextOffset)
             {
-                letters.AddHeadersBelow(log.LogStartOffset);
+                letters.AddHeadersBelow(log.LogStartOffset, Deleted);
             }
             else if (error != ErrorCode.None)
             {
@@ -34,73 +37,84 @@ internal static class SourceRecords
             }
             else if (length == 0)
             {
-                letters.AddHeadersBelow(long.MaxValue);
+                letters.AddHeadersBelow(long.MaxValue, Deleted);
             }
             else
             {
-                CopyAll(read!.Memory[..length], letters);
+                CopyAll(read!.Memory[..length], letters, budget);
             }
         }
 
         return ErrorCode.None;
     }
 
-    private static void CopyAll(ReadOnlyMemory<byte> batches, DeadLetterBatch letters)
+    private static void CopyAll(ReadOnlyMemory<byte> batches, DeadLetterBatch letters, MemoryBudget budget)
     {
         long first = letters.NextOffset;
         while (letters.WantsMore && batches.Length > RecordBatchHeader.LogOverhead)
         {
             long size = RecordBatchHeader.LogOverhead + (long)BinaryPrimitives.ReadUInt32BigEndian(batches.Span[sizeof(long)..]);
             var batch = batches[..(int)Math.Min(size, batches.Length)];
-            CopyBatch(batch, letters);
+            CopyBatch(batch, letters, budget);
             batches = batches[batch.Length..];
         }
 
         // Damaged bytes must not be read again and again.
-        letters.AddHeadersBelow(first + 1);
+        letters.AddHeadersBelow(first + 1, Unreadable);
     }
 
-    private static void CopyBatch(ReadOnlyMemory<byte> batch, DeadLetterBatch letters)
+    private static void CopyBatch(ReadOnlyMemory<byte> batch, DeadLetterBatch letters, MemoryBudget budget)
     {
         var fault = RecordBatchValidator.Check(batch.Span, out _);
+        if (fault is not (RecordBatchFault.None or RecordBatchFault.LegacyMagic))
+        {
+            return;
+        }
 
         // An old message set starts with its last offset.
-        long end = fault == RecordBatchFault.None ? new RecordBatchHeader(batch.Span).NextOffset
-            : fault == RecordBatchFault.LegacyMagic ? BinaryPrimitives.ReadInt64BigEndian(batch.Span) + 1
-            : letters.NextOffset;
+        bool isLegacy = fault == RecordBatchFault.LegacyMagic;
+        long end = isLegacy ? BinaryPrimitives.ReadInt64BigEndian(batch.Span) + 1 : new RecordBatchHeader(batch.Span).NextOffset;
+
+        // Waiting for more memory than the budget can give would hold the queue up for good.
+        int maxBytes = (int)Math.Min(MaxDecompressedBytes, budget.MaxShare(MemoryUse.DeadLetters) / 3);
+        using var memory = budget.Open(MemoryOwners.Node, MemoryUse.DeadLetters);
         try
         {
-            if (fault == RecordBatchFault.LegacyMagic)
-            {
-                using var messages = new LegacyMessageSet(batch, MaxDecompressedBytes);
-                foreach (var record in messages)
-                {
-                    Add(record, letters);
-                }
-            }
-            else if (fault == RecordBatchFault.None && !new RecordBatchHeader(batch.Span).Attributes.IsControl)
-            {
-                using var records = BatchRecords.Open(batch, MaxDecompressedBytes);
-                foreach (var record in records)
-                {
-                    Add(record, letters);
-                }
-            }
+            Unpacking.Run(memory, batch.Length, maxBytes, limit => CopyRecords(batch, isLegacy, limit, letters));
+            letters.AddHeadersBelow(end, Deleted);
         }
         catch (Exception failure) when (failure is InvalidRecordsException or DecompressionLimitException)
         {
-            // The headers still say where the record is.
+            letters.AddHeadersBelow(end, failure is DecompressionLimitException ? DeadLetterBatch.TooLarge : Unreadable);
         }
-
-        letters.AddHeadersBelow(end);
     }
 
-    private static void Add(in Record record, DeadLetterBatch letters)
+    private static void CopyRecords(ReadOnlyMemory<byte> batch, bool isLegacy, int maxBytes, DeadLetterBatch letters)
     {
-        letters.AddHeadersBelow(record.Offset);
+        if (isLegacy)
+        {
+            using var messages = new LegacyMessageSet(batch, maxBytes);
+            foreach (var record in messages)
+            {
+                Add(record, CompressionCodec.Gzip, letters);
+            }
+        }
+        else if (!new RecordBatchHeader(batch.Span).Attributes.IsControl)
+        {
+            using var records = BatchRecords.Open(batch, maxBytes);
+            foreach (var record in records)
+            {
+                Add(record, records.Header.Attributes.Codec, letters);
+            }
+        }
+    }
+
+    private static void Add(in Record record, CompressionCodec codec, DeadLetterBatch letters)
+    {
+        letters.AddHeadersBelow(record.Offset, Deleted);
         if (letters.WantsMore && record.Offset == letters.NextOffset)
         {
-            letters.AddCopy(record);
+            letters.AddCopy(record, codec);
         }
     }
 }

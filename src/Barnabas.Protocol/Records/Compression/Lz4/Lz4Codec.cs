@@ -142,4 +142,59 @@ internal sealed class Lz4Codec(bool brokenHeaderChecksum, ILz4Library? library =
     }
 
     private static InvalidRecordsException Malformed() => new("The lz4 frame is malformed or truncated.");
+
+    /// <summary>A piece is a block.</summary>
+    public sealed class Pieces(Lz4Codec codec, ReadOnlyMemory<byte> source) : PieceDecoder
+    {
+        private ReadOnlyMemory<byte> _rest = source;
+        private Lz4FrameHeader? _frame;
+        private XxHash32? _checksum;
+        private int _frameBytes;
+
+        public override long NeededBytes => 2 * Math.Min(_frame?.MaxBlockSize ?? 0, (long)_rest.Length * MaxRatio);
+
+        public override bool Read(PooledBuffer target)
+        {
+            ReadOnlySpan<byte> rest = _rest.Span;
+            if (_frame is not { } header)
+            {
+                Begin(Lz4FrameHeader.Read(rest) ?? throw Malformed());
+                return true;
+            }
+
+            uint size = TakeUInt32(ref rest);
+            if (size == 0)
+            {
+                End(header, ref rest);
+            }
+            else
+            {
+                int start = target.Length;
+                codec.ReadBlock(ref rest, size, header, Math.Max(start - _frameBytes, 0), target);
+                _checksum?.Append(target.WrittenSpan[start..]);
+                _frameBytes += target.Length - start;
+            }
+
+            _rest = _rest[^rest.Length..];
+            return size != 0 || Lz4FrameHeader.Begins(rest);
+        }
+
+        private void Begin(Lz4FrameHeader header)
+        {
+            _frame = header;
+            _frameBytes = 0;
+            _checksum = header.HasContentChecksum ? new XxHash32() : null;
+            _rest = _rest[header.Size..];
+        }
+
+        private void End(Lz4FrameHeader header, ref ReadOnlySpan<byte> rest)
+        {
+            _frame = null;
+            if ((header.ContentSize != 0 && header.ContentSize != (ulong)_frameBytes)
+                || (_checksum is not null && TakeUInt32(ref rest) != _checksum.GetCurrentHashAsUInt32()))
+            {
+                throw Malformed();
+            }
+        }
+    }
 }

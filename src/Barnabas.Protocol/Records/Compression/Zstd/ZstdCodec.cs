@@ -31,20 +31,22 @@ internal sealed class ZstdCodec(IZstdLibrary? library = null) : ICompressionCode
         target.Advance((int)size);
     }
 
-    public unsafe void Decompress(ReadOnlySpan<byte> source, int maxBytes, PooledBuffer target)
+    public void Decompress(ReadOnlySpan<byte> source, int maxBytes, PooledBuffer target)
     {
-        nint context = Library.CreateContext();
-        if (context == 0)
-        {
-            throw new InvalidOperationException("zstd could not allocate a decompression context.");
-        }
-
+        long limit = (long)target.Length + maxBytes;
+        nint context = CreateContext();
         try
         {
-            fixed (byte* from = source)
+            bool endsFrame;
+            do
             {
-                ReadFrames(context, new ZstdBuffer { Bytes = from, Size = (nuint)source.Length }, maxBytes, target);
+                source = source[ReadPiece(context, source, target, out endsFrame)..];
+                if (target.Length > limit)
+                {
+                    throw new DecompressionLimitException(maxBytes);
+                }
             }
+            while (!endsFrame || !source.IsEmpty);
         }
         finally
         {
@@ -52,44 +54,79 @@ internal sealed class ZstdCodec(IZstdLibrary? library = null) : ICompressionCode
         }
     }
 
-    private unsafe void ReadFrames(nint context, ZstdBuffer input, int maxBytes, PooledBuffer target)
+    private nint CreateContext()
     {
-        long limit = (long)target.Length + maxBytes;
-        while (true)
-        {
-            Span<byte> free = target.GetSpan(ChunkSize);
-            nuint before = input.Position;
-            nuint hint;
-            ZstdBuffer output;
-            fixed (byte* to = free)
-            {
-                output = new ZstdBuffer { Bytes = to, Size = (nuint)free.Length };
-                hint = Library.DecompressStream(context, &output, &input);
-            }
+        nint context = Library.CreateContext();
+        return context != 0 ? context : throw new InvalidOperationException("zstd could not allocate a decompression context.");
+    }
 
-            if (Library.IsError(hint))
+    /// <summary>Returns how many bytes were consumed. After the end of a frame, another may follow.</summary>
+    private unsafe int ReadPiece(nint context, ReadOnlySpan<byte> source, PooledBuffer target, out bool endsFrame)
+    {
+        Span<byte> free = target.GetSpan(ChunkSize);
+        fixed (byte* from = source, to = free)
+        {
+            var input = new ZstdBuffer { Bytes = from, Size = (nuint)source.Length };
+            var output = new ZstdBuffer { Bytes = to, Size = (nuint)free.Length };
+            nuint hint = Library.DecompressStream(context, &output, &input);
+            endsFrame = hint == 0;
+            bool isStuck = output.Position == 0 && input.Position == 0 && !(endsFrame && source.IsEmpty);
+            if (Library.IsError(hint) || isStuck)
             {
                 throw Malformed();
             }
 
             target.Advance((int)output.Position);
-            if (target.Length > limit)
-            {
-                throw new DecompressionLimitException(maxBytes);
-            }
-
-            // 0 means that a frame has ended. Another may follow.
-            if (hint == 0 && input.Position == input.Size)
-            {
-                return;
-            }
-
-            if (output.Position == 0 && input.Position == before)
-            {
-                throw Malformed();
-            }
+            return (int)input.Position;
         }
     }
 
     private static InvalidRecordsException Malformed() => new("The zstd frame is malformed or truncated.");
+
+    public sealed class Pieces(ZstdCodec codec, ReadOnlyMemory<byte> source) : PieceDecoder
+    {
+        private nint _context = codec.CreateContext();
+        private ReadOnlyMemory<byte> _rest = source;
+        private long _window = WindowOf(source.Span);
+        private long _total;
+
+        /// <summary>The library keeps a window of the output, whose pages take memory only once they are written.</summary>
+        public override long NeededBytes => Math.Min(_window, _total);
+
+        public override bool Read(PooledBuffer target)
+        {
+            int start = target.Length;
+            _rest = _rest[codec.ReadPiece(_context, _rest.Span, target, out bool endsFrame)..];
+            _total += target.Length - start;
+            if (endsFrame)
+            {
+                _window = Math.Max(_window, WindowOf(_rest.Span));
+            }
+
+            return !endsFrame || !_rest.IsEmpty;
+        }
+
+        public override void Dispose()
+        {
+            if (_context != 0)
+            {
+                codec.Library.FreeContext(_context);
+                _context = 0;
+            }
+
+            base.Dispose();
+        }
+
+        /// <summary>RFC 8878: the window of a single segment is its content; otherwise the sixth byte gives its size.</summary>
+        private static long WindowOf(ReadOnlySpan<byte> frame)
+        {
+            const int SingleSegment = 0x20;
+            if (frame is not [_, _, _, _, byte descriptor, byte window, ..])
+            {
+                return 0;
+            }
+
+            return (descriptor & SingleSegment) != 0 ? long.MaxValue : (8L + (window & 7)) << (7 + (window >> 3));
+        }
+    }
 }

@@ -1,0 +1,59 @@
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.Batches;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
+using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Producing;
+using Record = Barnabas.Client.Consuming.ConsumerRecord<byte[]?, byte[]?>;
+using RecordBatch = Barnabas.Client.Consuming.ConsumerRecords<byte[]?, byte[]?>;
+
+namespace Barnabas.Client.Hosting.Consuming.Handling;
+
+/// <summary>
+/// Runs the handlers of an exactly-once service with dead letters. A failure aborts the batch, whose records then come one by
+/// one. The dead letter gets a transaction of its own, so nothing that the failing handler has sent is committed.
+/// </summary>
+internal sealed class DeadLetteringHandler<TKey, TValue>(
+    HandlerTable<TKey, TValue> handlers,
+    RecordDeserializer<TKey, TValue> deserializer,
+    FailureTopics topics,
+    FailureWriter writer,
+    ICopyingProducer producer,
+    ServiceContext context) : IDeadLetteringHandler<byte[]?, byte[]?>
+{
+    public Task StartAsync(CancellationToken stopping) => writer.CreateTopicsAsync(stopping);
+
+    public async Task HandleAsync(RecordBatch records, CancellationToken cancellation)
+    {
+        foreach (Record bytes in records)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            ConsumerRecord<TKey, TValue> record = await deserializer.DeserializeAsync(topics.Original(bytes)).ConfigureAwait(false);
+            await handlers.HandleAsync(record, context, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    public ValueTask<AfterFailure> OnFailureAsync(RecordBatch records, Exception failure, int attempt, CancellationToken cancellation)
+    {
+        if (records.Count > 1)
+        {
+            return new(AfterFailure.SkipFailingRecord);
+        }
+
+        bool retries = failure is SchemaRegistryUnavailableException
+            || (attempt <= context.Service.Retries && context.Service.IsWorthRetrying(failure));
+        return new(retries ? AfterFailure.Retry : AfterFailure.Skip);
+    }
+
+    public async Task MoveAsync(Record record, Exception failure, int attempts, Func<Func<Task>, Task> inTransaction)
+    {
+        Record original = topics.Original(record);
+        var cause = new RecordFailure(failure, IsUnreadable: failure is RecordDeserializationException);
+        string target = topics.DeadLetterTopicOf(original.Topic);
+        attempts += topics.EarlierAttempts(record);
+        await writer.WriteInTransactionAsync(producer, target, original, cause, attempts, inTransaction).ConfigureAwait(false);
+        context.Outcomes.Moved(original, cause, attempts, target, isDeadLetter: true);
+    }
+
+    public ValueTask DisposeAsync() => writer.DisposeAsync();
+}

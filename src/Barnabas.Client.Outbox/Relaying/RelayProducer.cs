@@ -1,0 +1,53 @@
+using Barnabas.Client.Errors;
+using Barnabas.Client.Outbox.Tables;
+using Barnabas.Client.Producing;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Client.Outbox.Relaying;
+
+/// <summary>
+/// The producer of a term. If a partition fails after it has joined a transaction, the <c>transactional.id</c> is unusable
+/// until the partition is back, so the relay moves to a new one. That keeps the order: this relay has fenced all earlier ones and
+/// commits nothing more with the old id, and later ones find the new id in the lease. Used by the relay's loop only.
+/// </summary>
+internal sealed class RelayProducer(OutboxDatabase database, string holder, ProducerOptions options, ILogger logger)
+{
+    /// <summary>Separates the original id from the suffix of a replacement.</summary>
+    private const string Separator = ".next-";
+
+    private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(2);
+
+    public KafkaProducer<byte[]?, byte[]?> Current { get; private set; } = new(options);
+
+    public static string OriginalOf(string transactionalId) => transactionalId.Split(Separator)[0];
+
+    /// <summary>Gives up the open transaction together with its id. Returns false if the brokers grant no other id.</summary>
+    public async Task<bool> TryReplaceAsync(CancellationToken cancellation)
+    {
+        string id = OriginalOf(options.TransactionalId!) + Separator + Guid.CreateVersion7().ToString("N")[^8..];
+        var next = new KafkaProducer<byte[]?, byte[]?>(options with { TransactionalId = id });
+        KafkaProducer<byte[]?, byte[]?> unused = next;
+        try
+        {
+            await next.InitTransactionsAsync(cancellation).ConfigureAwait(false);
+            if (!await database.RunAsync(context => LeaseTable.ChangeIdAsync(context, holder, id, cancellation)).ConfigureAwait(false))
+            {
+                throw new LeaseLostException();
+            }
+
+            unused = Current;
+            Current = next;
+            RelayLog.IdReplaced(logger, id);
+            return true;
+        }
+        catch (KafkaException failure)
+        {
+            RelayLog.IdRefused(logger, id, failure.Message);
+            return false;
+        }
+        finally
+        {
+            await unused.CloseAsync(AbortTimeout).ConfigureAwait(false);
+        }
+    }
+}

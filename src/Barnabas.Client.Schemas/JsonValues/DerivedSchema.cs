@@ -1,0 +1,201 @@
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Schema;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Barnabas.Client.Schemas.JsonValues;
+
+/// <summary>
+/// The JSON Schema of a type. System.Text.Json exports what it can read, so this widens that to all that it may write.
+/// </summary>
+internal sealed class DerivedSchema
+{
+    private readonly JsonSerializerOptions _options;
+    private readonly JsonObject _root;
+    private readonly NullabilityInfoContext _nullability = new();
+    private readonly List<(JsonPropertyInfo Property, JsonNode Schema)> _properties = [];
+    private readonly List<(JsonTypeInfo Type, JsonObject Schema)> _types = [];
+
+    public DerivedSchema(JsonTypeInfo type)
+    {
+        _options = type.Options;
+
+        // With preserved references, any object or list may be written as {"$ref": …}, which the exporter cannot describe.
+        JsonSchemaExporterOptions exporting = new() { TreatNullObliviousAsNonNullable = true, TransformSchemaNode = Visit };
+        bool isDescribable = _options.ReferenceHandler is null || CutsCycles;
+        _root = (isDescribable ? type.GetJsonSchemaAsNode(exporting) as JsonObject : null) ?? [];
+        _root.Insert(0, "$schema", "http://json-schema.org/draft-07/schema#");
+        _root.Insert(1, "title", type.Type.Name);
+        Exported = _root.ToJsonString();
+
+        foreach (var (described, schema) in _types)
+        {
+            WidenType(described, schema);
+        }
+
+        WidenItems(_root, type.Type, declared: null, depth: 0);
+        foreach (var (property, schema) in _properties)
+        {
+            WidenProperty(property, schema);
+        }
+
+        Text = _root.ToJsonString();
+    }
+
+    /// <summary>The schema before it was widened, which earlier releases registered.</summary>
+    public string Exported { get; }
+
+    public string Text { get; }
+
+    private bool CutsCycles => _options.ReferenceHandler == ReferenceHandler.IgnoreCycles;
+
+    private JsonNode Visit(JsonSchemaExporterContext context, JsonNode node)
+    {
+        if (context.PropertyInfo is { } property)
+        {
+            _properties.Add((property, node));
+        }
+
+        if (node is JsonObject described)
+        {
+            _types.Add((context.TypeInfo, described));
+        }
+
+        // A registry refuses a new property in an object that allowed any property before, so the class could never gain one.
+        if (context.TypeInfo.Kind == JsonTypeInfoKind.Object && !context.TypeInfo.Properties.Any(static member => member.IsExtensionData)
+            && node is JsonObject schema && !schema.ContainsKey("anyOf") && !schema.ContainsKey("$ref")
+            && (schema.ContainsKey("properties") || schema.ContainsKey("type")))
+        {
+            schema["additionalProperties"] = false;
+        }
+
+        return node;
+    }
+
+    private void WidenType(JsonTypeInfo type, JsonObject schema)
+    {
+        // The exporter forgets the null of a number that may also be "NaN".
+        if (Nullable.GetUnderlyingType(type.Type) is not null && schema.ContainsKey("anyOf"))
+        {
+            AllowNull(schema);
+        }
+
+        // It leaves out the derived types of a base class without properties.
+        if (type is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: not null } && !schema.ContainsKey("properties"))
+        {
+            schema.Remove("additionalProperties");
+        }
+    }
+
+    private void WidenProperty(JsonPropertyInfo property, JsonNode schema)
+    {
+        bool mayBeCut = property.CustomConverter is null && MayBeCut(property.PropertyType);
+        if (MayBeLeftOut(property, property.IsGetNullable || mayBeCut)
+            && schema.Parent?.Parent is JsonObject owner && owner["required"] is JsonArray required)
+        {
+            required.RemoveAll(name => (string?)name == property.Name);
+            if (required.Count == 0)
+            {
+                owner.Remove("required");
+            }
+        }
+
+        NullabilityInfo? declared = property.AttributeProvider switch
+        {
+            PropertyInfo member => _nullability.Create(member),
+            FieldInfo member => _nullability.Create(member),
+            _ => null,
+        };
+        WidenItems(schema, property.PropertyType, declared, depth: 0);
+        if (mayBeCut)
+        {
+            AllowNull(schema);
+        }
+    }
+
+    /// <summary>Whether a value of the type is written as null if it closes a cycle.</summary>
+    private bool MayBeCut(Type type) =>
+        CutsCycles && !type.IsValueType && _options.TryGetTypeInfo(type, out JsonTypeInfo? info) && info.Kind != JsonTypeInfoKind.None;
+
+    private bool MayBeLeftOut(JsonPropertyInfo property, bool mayBeNull)
+    {
+        var attribute = (property.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>();
+        bool ignoresReadOnly = property.AttributeProvider is FieldInfo ? _options.IgnoreReadOnlyFields : _options.IgnoreReadOnlyProperties;
+        if (property.Get is null || (attribute is null && (property.ShouldSerialize is not null || (property.Set is null && ignoresReadOnly))))
+        {
+            return true;
+        }
+
+#pragma warning disable SYSLIB0020 // Applications still set it.
+        var standard = _options.IgnoreNullValues ? JsonIgnoreCondition.WhenWritingNull : _options.DefaultIgnoreCondition;
+#pragma warning restore SYSLIB0020
+        return (attribute?.Condition ?? standard) switch
+        {
+            JsonIgnoreCondition.Never or JsonIgnoreCondition.WhenReading => false,
+            JsonIgnoreCondition.WhenWritingNull => mayBeNull,
+            JsonIgnoreCondition.WhenWritingDefault => mayBeNull || property.PropertyType.IsValueType,
+            _ => true,
+        };
+    }
+
+    /// <summary>The items of a list or a dictionary may be null unless their declaration says otherwise.</summary>
+    private void WidenItems(JsonNode schema, Type collection, NullabilityInfo? declared, int depth)
+    {
+        // A collection type can be its own item.
+        const int MaxDepth = 64;
+        if (depth > MaxDepth || Follow(schema) is not { } target || (target["items"] ?? target["additionalProperties"]) is not JsonObject items
+            || _options.GetTypeInfo(Nullable.GetUnderlyingType(collection) ?? collection).ElementType is not { } type)
+        {
+            return;
+        }
+
+        NullabilityInfo? item = declared?.ElementType ?? declared?.GenericTypeArguments.LastOrDefault(argument => argument.Type == type);
+        WidenItems(items, type, item, depth + 1);
+        if (!type.IsValueType && (item?.ReadState != NullabilityState.NotNull || MayBeCut(type)))
+        {
+            AllowNull(items);
+        }
+    }
+
+    /// <summary>Changes the target of a <c>$ref</c>, because moving a subschema would break the pointers into it.</summary>
+    private void AllowNull(JsonNode node)
+    {
+        if (Follow(node) is not { } schema)
+        {
+            return;
+        }
+
+        switch (schema["type"])
+        {
+            case JsonValue single:
+                schema["type"] = new JsonArray(single.DeepClone(), "null");
+                break;
+            case JsonArray types when !types.Any(static type => (string?)type == "null"):
+                types.Add((JsonNode)"null");
+                break;
+            case null when schema["anyOf"] is JsonArray { Count: > 0 } alternatives:
+                AllowNull(alternatives[0]!);
+                break;
+        }
+    }
+
+    /// <summary>The exporter describes a repeated type once, and points to that place.</summary>
+    private JsonObject? Follow(JsonNode node)
+    {
+        if (node is not JsonObject schema || (string?)schema["$ref"] is not { } pointer)
+        {
+            return node as JsonObject;
+        }
+
+        JsonNode? target = _root;
+        foreach (string step in pointer.Split('/').Skip(1))
+        {
+            string name = step.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal);
+            target = target is JsonArray list && int.TryParse(step, out int index) ? list[index] : target?[name];
+        }
+
+        return target as JsonObject;
+    }
+}

@@ -1,0 +1,89 @@
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Errors;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
+
+namespace Barnabas.Client.Administration.Groups;
+
+/// <summary>Puts a group's lag and a topic's open transactions into words, for <c>why</c> and the console. Stateless.</summary>
+internal static class LagEvents
+{
+    private static readonly TimeSpan Timeout = LogBoundsLookup.ShortTimeout;
+
+    /// <summary>Returns the present state as events, and says if it could not be read.</summary>
+    public static async Task<(List<HistoryEvent> Events, string? Gap)> FindAsync(
+        IAdminClient admin, HistoryQuery query, long nowMs, CancellationToken cancellation)
+    {
+        try
+        {
+            List<HistoryEvent> events = query.Kind switch
+            {
+                HistoryKind.Group => await OfGroupAsync(admin, query.Name, nowMs, cancellation).ConfigureAwait(false),
+                HistoryKind.Topic => await OfTopicAsync(admin, query, nowMs, cancellation).ConfigureAwait(false),
+                _ => [],
+            };
+            return ([.. events.OrderBy(static one => one.Topic, StringComparer.Ordinal).ThenBy(static one => one.Partition)], null);
+        }
+        catch (KafkaException e) when (!cancellation.IsCancellationRequested)
+        {
+            bool hasNoOffsets = e.Code is ErrorCode.GroupIdNotFound or ErrorCode.InconsistentGroupProtocol
+                or ErrorCode.UnsupportedVersion or ErrorCode.UnknownTopicOrPartition or ErrorCode.InvalidTopicException;
+            return ([], hasNoOffsets ? null : $"The present offsets are unknown. {e.Message}");
+        }
+    }
+
+    private static async Task<List<HistoryEvent>> OfGroupAsync(IAdminClient admin, string name, long nowMs, CancellationToken cancellation)
+    {
+        // Looking for a coordinator would create the offsets topic in a cluster that has never had a group.
+        var probe = new DescribeTopicsOptions { Timeout = Timeout };
+        var offsetsTopic = await admin.DescribeTopicsAsync(["__consumer_offsets"], probe, cancellation).ConfigureAwait(false);
+        if (offsetsTopic.Values.Single().Error?.Code == ErrorCode.UnknownTopicOrPartition)
+        {
+            return [];
+        }
+
+        var options = new DescribeGroupsOptions { Timeout = Timeout };
+        var consumers = (await admin.DescribeConsumerGroupsAsync([name], options, cancellation).ConfigureAwait(false))[name];
+        var group = consumers.Error?.Code == ErrorCode.GroupIdNotFound || consumers.Value.State == GroupState.Dead
+            ? (await admin.DescribeStreamsGroupsAsync([name], options, cancellation).ConfigureAwait(false))[name].Value.AsConsumers()
+            : consumers.Value;
+        var listing = new ListGroupOffsetsOptions { Timeout = Timeout };
+        var commits = (await admin.ListConsumerGroupOffsetsAsync(name, null, listing, cancellation).ConfigureAwait(false))
+            .EnsureSuccess().ToDictionary(static pair => pair.Key, static pair => pair.Value?.Offset);
+        var lookup = new LogBoundsLookup(admin, Timeout, cancellation);
+        var assigned = group.Members.SelectMany(static member => member.Assignment);
+        var logs = await lookup.ReadAsync([.. commits.Keys.Union(assigned)]).ConfigureAwait(false);
+        var positions = await lookup.PositionsAsync(group, commits, logs, nowMs).ConfigureAwait(false);
+        int coordinator = group.Coordinator.Id;
+        return
+        [
+            .. from position in positions
+               where position.Value is not { Lag: 0, Reasons: LagReasons.None }
+               select EventOf(nowMs, coordinator, position.Key, Sentence(position.Value)),
+        ];
+    }
+
+    private static async Task<List<HistoryEvent>> OfTopicAsync(IAdminClient admin, HistoryQuery query, long nowMs, CancellationToken cancellation)
+    {
+        var options = new DescribeTopicsOptions { Timeout = Timeout };
+        var topics = await admin.DescribeTopicsAsync([query.Name], options, cancellation).ConfigureAwait(false);
+        var leaders = topics[query.Name].Value.Partitions
+            .Where(one => one.Leader is not null && (query.Partition < 0 || query.Partition == one.Partition))
+            .ToDictionary(one => new TopicPartition(query.Name, one.Partition), static one => one.Leader!.Id);
+        var lookup = new LogBoundsLookup(admin, Timeout, cancellation);
+        var logs = await lookup.ReadAsync(leaders.Keys).ConfigureAwait(false);
+        var held = await lookup.HeldAsync(logs, nowMs).ConfigureAwait(false);
+        return [.. held.Select(log => EventOf(nowMs, leaders[log.Key], log.Key, log.Value.Hold!))];
+    }
+
+    private static string Sentence(GroupPosition position)
+    {
+        string lag = position.Lag is { } known ? $"{known}" : "unknown";
+        string owner = position.Owner is { } client ? $"client {HistoryText.Printable(client)}" : "no member";
+        string facts = $"the lag is {lag}, and {owner} has the partition";
+        return position.Explanation is { } reasons ? $"{facts}; {reasons}" : facts;
+    }
+
+    private static HistoryEvent EventOf(long nowMs, int node, TopicPartition id, string text) =>
+        new(nowMs, node, text) { Topic = id.Topic, Partition = id.Partition };
+}

@@ -1,0 +1,141 @@
+using Barnabas.Memory;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Barnabas.WebConsole.Serving;
+
+/// <summary>
+/// Stands in for both bodies of an HTTP request. It reserves their memory, and notes how long the peer keeps it waiting.
+/// Owned by the request; other threads may read its figures.
+/// </summary>
+internal sealed class HttpTransfer : Stream
+{
+    /// <summary>Bodies up to this size are not counted, so health checks never depend on the budget.</summary>
+    public const int PieceBytes = 16 * 1024;
+
+    /// <summary>A request's body is buffered, and then parsed into UTF-16.</summary>
+    private const int CostOfBodyByte = 6;
+    private const long NotWaiting = long.MinValue;
+
+    private readonly Stream _input;
+    private readonly Stream _output;
+    private readonly long _maxBodyBytes;
+    private readonly MemoryBudget _memory;
+    private readonly TimeProvider _time;
+    private MemoryLease? _lease;
+    private long _read;
+    private long _written;
+    private long _awaited;
+    private long _waitingSince = NotWaiting;
+    private SlowPeerWatch _speed;
+
+    public HttpTransfer(HttpContext http, MemoryBudget memory, TimeProvider time)
+    {
+        _input = http.Request.Body;
+        _output = http.Response.Body;
+        _maxBodyBytes = Math.Min(http.Request.ContentLength ?? long.MaxValue, HttpPort.MaxRequestBytes);
+        _memory = memory;
+        _time = time;
+        Owner = MemoryOwners.Of(null, http.Connection.RemoteIpAddress);
+        http.Request.Body = this;
+        http.Response.Body = this;
+        http.Features.Set(this);
+    }
+
+    /// <summary>The peer's address, until its user is known.</summary>
+    public string Owner { get; set; }
+
+    /// <summary>How long the current piece has waited for the peer.</summary>
+    public TimeSpan Waited =>
+        Volatile.Read(ref _waitingSince) is not NotWaiting and long since ? _time.GetElapsedTime(since) : TimeSpan.Zero;
+
+    public override bool CanRead => true;
+
+    public override bool CanWrite => true;
+
+    public override bool CanSeek => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    public static HttpTransfer Of(HttpContext http) => http.Features.GetRequiredFeature<HttpTransfer>();
+
+    /// <summary>Returns an empty lease for a response.</summary>
+    public MemoryLease OpenLease() => _memory.Open(Owner, MemoryUse.Http);
+
+    /// <summary>Called repeatedly while memory is short.</summary>
+    public bool IsTooSlow()
+    {
+        bool isWaiting = Volatile.Read(ref _waitingSince) != NotWaiting;
+        return _speed.IsTooSlow(isWaiting ? Volatile.Read(ref _awaited) : 0, Volatile.Read(ref _read) + Volatile.Read(ref _written), _time);
+    }
+
+    /// <summary>Returns the memory. The server may still have to wait for the peer to finish the response.</summary>
+    public void End()
+    {
+        _lease?.Dispose();
+        BeginWait(0);
+    }
+
+    /// <exception cref="MemoryLimitException">There was no room for the body in time.</exception>
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        // All at once, because bodies that grow step by step could wait for each other.
+        if (_read > PieceBytes && _lease is null)
+        {
+            _lease = await _memory.ReserveAsync(Owner, MemoryUse.Http, _maxBodyBytes * CostOfBodyByte, cancellationToken);
+        }
+
+        BeginWait(_lease is null ? 0 : _maxBodyBytes);
+        int read = await _input.ReadAsync(buffer, cancellationToken);
+        _read += read;
+        EndWait();
+        return read;
+    }
+
+    /// <summary>Writes in pieces, because the server copies what it is given, and keeps the copy until the peer has read it.</summary>
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        for (int sent = 0; sent < buffer.Length; sent += PieceBytes)
+        {
+            ReadOnlyMemory<byte> piece = buffer.Slice(sent, Math.Min(PieceBytes, buffer.Length - sent));
+            BeginWait(buffer.Length);
+            await _output.WriteAsync(piece, cancellationToken);
+            _written += piece.Length;
+        }
+
+        EndWait();
+    }
+
+    public override async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        BeginWait(0);
+        await _output.FlushAsync(cancellationToken);
+        EndWait();
+    }
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override void Flush() => throw new NotSupportedException();
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    private void BeginWait(long awaited)
+    {
+        Volatile.Write(ref _awaited, awaited);
+        Volatile.Write(ref _waitingSince, _time.GetTimestamp());
+    }
+
+    private void EndWait() => Volatile.Write(ref _waitingSince, NotWaiting);
+}

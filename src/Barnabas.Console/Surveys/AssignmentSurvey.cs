@@ -1,0 +1,81 @@
+using Barnabas.Client;
+using Barnabas.Client.Administration.Groups;
+using Barnabas.Client.Errors;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.WebConsole.Sessions;
+
+namespace Barnabas.WebConsole.Surveys;
+
+/// <summary>Asks one coordinator which partitions its groups' members have, in one request a protocol. Stateless.</summary>
+internal static class AssignmentSurvey
+{
+    /// <summary>Leaves out empty groups. A group that cannot be described has null.</summary>
+    public static async Task<Dictionary<string, TopicPartition[]?>> AskAsync(BrokerCalls calls, int coordinator, GroupFacts[] groups)
+    {
+        Dictionary<string, TopicPartition[]?> assigned = [];
+        var active = groups.Where(static group => group.State is not ("Empty" or "Dead"));
+        foreach (var names in active.GroupBy(static group => group.Type.ToLowerInvariant(), static group => group.Name))
+        {
+            switch (names.Key)
+            {
+                case "consumer":
+                    var consumers = await calls.SendAsync(coordinator, new ConsumerGroupDescribeRequest { GroupIds = [.. names] });
+                    consumers.Groups.ForEach(group => assigned[group.GroupId] = PartitionsOf(group));
+                    break;
+                case "streams":
+                    var streams = await calls.SendAsync(coordinator, new StreamsGroupDescribeRequest { GroupIds = [.. names] });
+                    streams.Groups.ForEach(group => assigned[group.GroupId] = PartitionsOf(group));
+                    break;
+                default:
+                    using (var classic = await calls.AskAsync(coordinator, new DescribeGroupsRequest { Groups = [.. names] }, short.MaxValue))
+                    {
+                        classic.Response.Groups.ForEach(group => assigned[group.GroupId] = PartitionsOf(group));
+                    }
+
+                    break;
+            }
+        }
+
+        return assigned;
+    }
+
+    private static TopicPartition[]? PartitionsOf(ConsumerGroupDescribeResponse.DescribedGroup described) =>
+        described.ErrorCode != ErrorCode.None ? null :
+        [
+            .. from member in described.Members
+               from topic in member.Assignment.TopicPartitions
+               from index in topic.Partitions
+               select new TopicPartition(topic.TopicName, index),
+        ];
+
+    private static TopicPartition[]? PartitionsOf(StreamsGroupDescribeResponse.DescribedGroup described) =>
+        described.ErrorCode != ErrorCode.None ? null :
+        [
+            .. from member in described.Members
+               from tasks in member.Assignment.ActiveTasks
+               join part in described.Topology?.Subtopologies ?? [] on tasks.SubtopologyId equals part.SubtopologyId
+               from topic in part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(static source => source.Name))
+               from index in tasks.Partitions
+               select new TopicPartition(topic, index),
+        ];
+
+    private static TopicPartition[]? PartitionsOf(DescribeGroupsResponse.DescribedGroup described)
+    {
+        // During a rebalance, a classic group reports no assignment.
+        if (described.ErrorCode != ErrorCode.None || described.GroupState.EndsWith("Rebalance", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        try
+        {
+            return [.. ClassicGroupCalls.MembersOf(described).SelectMany(static member => member.Assignment)];
+        }
+        catch (KafkaException e) when (e.Code == ErrorCode.InconsistentGroupProtocol)
+        {
+            // Clients write these bytes, so one group's nonsense must not count as a failure of the broker.
+            return null;
+        }
+    }
+}

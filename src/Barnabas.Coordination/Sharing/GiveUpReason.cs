@@ -1,0 +1,11 @@
+namespace Barnabas.Coordination.Sharing;
+
+/// <summary>Why a share group is done with records that nobody has accepted.</summary>
+internal enum GiveUpReason
+{
+    Rejected,
+    DeliveryLimit,
+
+    /// <summary>Retention or an operator has deleted them.</summary>
+    Expired,
+}

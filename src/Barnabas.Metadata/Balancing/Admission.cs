@@ -1,0 +1,124 @@
+namespace Barnabas.Metadata.Balancing;
+
+/// <summary>Decides which further steps the cluster can bear. Pure, and owned by one round.</summary>
+internal sealed class Admission
+{
+    private const int MaxMoves = 200;
+    private const int MaxMovesPerBroker = 20;
+    private const int MaxLargeMovesPerBroker = 2;
+    private const long LargeBytes = 1 << 30;
+
+    private readonly Round _round;
+    private readonly HashSet<PartitionName> _taken;
+    private readonly Dictionary<int, (int Slots, long BytesPerSecond)> _loads = [];
+    private readonly Dictionary<DiskSnapshot, long> _incoming = [];
+    private readonly Remark? _pause;
+
+    public Admission(Round round)
+    {
+        _round = round;
+        _taken = [.. round.Running.Concat(round.Ended).Select(static move => move.Partition)];
+        var others = round.Cluster.Partitions.Values.Where(partition => !_taken.Contains(partition.Name));
+        PartitionSnapshot? lagging = others.FirstOrDefault(IsLagging);
+        Rate = lagging is null ? round.Throttle : Math.Max(1, round.Throttle / 2);
+        if ((lagging ?? others.FirstOrDefault(static partition => partition.IsMoving)) is { } cause)
+        {
+            string state = lagging is null ? "is being moved by somebody else" : "has a replica that is out of sync";
+            _pause = new Remark(cause.Name, $"{state}, so nothing is evened out for now");
+        }
+
+        foreach (MoveEntry move in round.Running)
+        {
+            if (round.Cluster.Partitions.TryGetValue(move.Partition, out var partition))
+            {
+                var logs = move.Receivers.Select(broker => partition.LogOn(broker, move.Disk is not null));
+                Count(move, partition, logs.OfType<LogSnapshot>());
+            }
+        }
+    }
+
+    /// <summary>The throttle, halved while replicas that are not moving fall behind.</summary>
+    public long Rate { get; }
+
+    public bool IsTaken(PartitionName partition) => _taken.Contains(partition);
+
+    public bool TryAdmit(MoveEntry step, PartitionSnapshot partition, DiskSnapshot[] planned)
+    {
+        if (step.Goal > Goal.Room && _pause is not null)
+        {
+            _round.Waits.AddRange(_round.Waits.Contains(_pause) ? [] : [_pause]);
+            return false;
+        }
+
+        if (_round.Running.Count + _round.Starts.Count >= MaxMoves || BrokersOf(step, partition).Any(IsOccupied))
+        {
+            return false;
+        }
+
+        // The plan's figures are old. Its disks exist, or it would have been made anew.
+        DiskSnapshot[] disks = Array.ConvertAll(
+            planned, old => _round.Cluster.Brokers[old.Broker].Disks.First(disk => disk.Path == old.Path));
+        if (ErrorOf(step, partition, disks) is { } error)
+        {
+            _round.Refusals.Add(new Remark(step.Partition, error));
+            return false;
+        }
+
+        if (!step.To.Contains(partition.Leader) && !_round.TryChangeLeader(partition.Topic))
+        {
+            return false;
+        }
+
+        Count(step, partition, disks.Select(static disk => new LogSnapshot(disk, 0)));
+        return true;
+
+        bool IsOccupied(int broker) => _loads.TryGetValue(broker, out var load)
+            && (load.Slots + SlotsOf(partition) > MaxMovesPerBroker || load.BytesPerSecond + TrafficOf(step, partition) >= Rate);
+    }
+
+    private static int SlotsOf(PartitionSnapshot partition) =>
+        partition.Bytes >= LargeBytes ? MaxMovesPerBroker / MaxLargeMovesPerBroker : 1;
+
+    /// <summary>What the leader sends to followers that are in sync is not held back, but counts against its rate.</summary>
+    private static long TrafficOf(MoveEntry step, PartitionSnapshot partition) =>
+        partition.BytesPerSecond * (step.Disk is null ? partition.Isr.Union(step.Receivers).Count() - 1 : 1);
+
+    private static int[] BrokersOf(MoveEntry step, PartitionSnapshot partition) =>
+        step is { Disk: null, Receivers: [_, ..] receivers } ? [partition.Leader, .. receivers] : step.Receivers;
+
+    private bool IsLagging(PartitionSnapshot partition) =>
+        partition.Isr.Length < partition.Replicas.Length && partition is { Target: null, Leader: >= 0 }
+        && partition.Replicas.Except(partition.Isr).Except(partition.Offline).Any(_round.Cluster.IsUp);
+
+    private string? ErrorOf(MoveEntry step, PartitionSnapshot partition, DiskSnapshot[] disks)
+    {
+        if (step.To.Length < step.From.Length && (step.To.Except(partition.Isr).Any() || step.To.Length < partition.Topic.MinIsr))
+        {
+            return "keeps its replicas, because too few of those that would stay are in sync";
+        }
+
+        if (step.Receivers.Length > 0 && TrafficOf(step, partition) >= Rate)
+        {
+            // Rounded up, so that the message stays the same while the rate wavers.
+            long needed = 2L << (int)long.Log2(TrafficOf(step, partition) * (_round.Throttle / Rate));
+            return $"is written faster than it could be copied. It needs a throttle of {BalanceText.Size(needed)}/s";
+        }
+
+        return Array.Find(disks, d => !Volume.Fits(d.TotalBytes, d.FreeBytes, _incoming.GetValueOrDefault(d) + partition.Bytes))
+            is { } full ? $"does not fit into {full.Path} of broker {full.Broker} now" : null;
+    }
+
+    private void Count(MoveEntry step, PartitionSnapshot partition, IEnumerable<LogSnapshot> copies)
+    {
+        foreach (int broker in BrokersOf(step, partition))
+        {
+            var (slots, traffic) = _loads.GetValueOrDefault(broker);
+            _loads[broker] = (slots + SlotsOf(partition), traffic + TrafficOf(step, partition));
+        }
+
+        foreach (LogSnapshot copy in copies)
+        {
+            _incoming[copy.Disk] = _incoming.GetValueOrDefault(copy.Disk) + partition.Bytes - copy.Bytes;
+        }
+    }
+}

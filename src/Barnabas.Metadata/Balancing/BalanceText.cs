@@ -1,0 +1,58 @@
+using System.Globalization;
+
+namespace Barnabas.Metadata.Balancing;
+
+/// <summary>The words that the commands, the log and the console share. Stateless.</summary>
+internal static class BalanceText
+{
+    private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
+
+    public static string Reason(Goal goal) => goal switch
+    {
+        Goal.Heal => "to replace lost replicas",
+        Goal.Drain => "to empty a broker or a disk",
+        Goal.Factor => "to change the replication factor",
+        Goal.Racks => "to use more racks",
+        Goal.Room => $"to relieve disks that are more than {Volume.MaxPercent} % full",
+        Goal.Disks => "to fill the disks evenly",
+        Goal.Replicas => "to spread the replicas",
+        _ => "to spread the leaders",
+    };
+
+    public static string Size(long bytes)
+    {
+        int unit = (int)long.Log2(Math.Max(bytes, 1)) / 10;
+        return string.Create(CultureInfo.InvariantCulture, $"{bytes / Math.Pow(1024, unit):0.#} {Units[unit]}");
+    }
+
+    public static string Count(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
+
+    /// <summary>A sentence for each reason, and one for the cost.</summary>
+    public static IEnumerable<string> Summary(BalancePlan plan, long throttle)
+    {
+        foreach (var moves in plan.Moves.GroupBy(static move => move.Goal))
+        {
+            yield return $"Changes {Count(moves.Count(), "partition")} {Reason(moves.Key)}.";
+        }
+
+        string copies = Count(plan.Moves.Sum(static move => move.Copies.Length), "replica");
+        yield return plan.Moves.Count == 0
+            ? "Nothing to move."
+            : $"Copies {copies} ({Size(plan.Bytes)}) in {Duration(plan.BusiestBytes / throttle)} at {Size(throttle)}/s.";
+    }
+
+    /// <summary>The first few, because one cause may concern thousands of partitions.</summary>
+    public static IEnumerable<string> Few(IReadOnlyCollection<Remark> remarks)
+    {
+        const int Shown = 10;
+        var lines = remarks.Take(Shown).Select(static remark => $"{remark}.");
+        return remarks.Count > Shown ? lines.Append($"And {remarks.Count - Shown} more.") : lines;
+    }
+
+    private static string Duration(long seconds) => seconds switch
+    {
+        < 60 => "less than a minute",
+        < 3600 => $"about {seconds / 60} min",
+        _ => $"about {seconds / 3600} h {seconds / 60 % 60} min",
+    };
+}

@@ -1,0 +1,260 @@
+using System.Globalization;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+
+namespace Barnabas.Metadata.Balancing;
+
+/// <summary>Makes snapshots from standard requests, and takes write rates from the growth between two. One call at a time.</summary>
+internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
+{
+    /// <summary>The shortest time over which growth is measured.</summary>
+    public const int SampleMs = 1000;
+
+    private const string MinIsr = "min.insync.replicas";
+    private const string TieredTopic = "remote.storage.enable";
+    private const string TieredBroker = "remote.log.storage.system.enable";
+    private const sbyte DynamicBrokerSource = 2;
+    private const int MaxTopicsPerRequest = 1000;
+
+    /// <summary>ListOffsets of Kafka 4.0. Older brokers may ignore a throttle that is set for the whole cluster.</summary>
+    private const short ModernListOffsets = 10;
+
+    /// <summary>Kept, because older clusters do not describe a broker that is down.</summary>
+    private readonly Dictionary<int, string?> _racks = [];
+
+    /// <summary>Taken from any broker that shows them: they may be in its file, and Apache Kafka hides their values.</summary>
+    private readonly Dictionary<string, string> _balancerSettings = [];
+    private Dictionary<PartitionName, (long Bytes, long Rate)> _sample = [];
+    private long? _sampledMs;
+
+    /// <summary>The broker whose metadata is read. It stays the same, so that no snapshot is older than the last.</summary>
+    private int _source = IBrokerRequests.AnyBroker;
+
+    public async Task<ClusterSnapshot> ReadAsync()
+    {
+        MetadataResponse first = await MetadataAsync(IBrokerRequests.AnyBroker, []).ConfigureAwait(false);
+        if (first.ControllerId < 0)
+        {
+            throw new BalancingException("The cluster has no controller.", isRetriable: true);
+        }
+
+        _source = first.Brokers.Exists(broker => broker.NodeId == _source) ? _source : first.ControllerId;
+        var settings = await SettingsAsync(_source, "", null).ConfigureAwait(false);
+        JournalEntry[] journal = [.. settings.Select(static setting => JournalEntry.Parse(setting.Name)).OfType<JournalEntry>()];
+
+        // The moves come first: one that ends in between must not look like a partition with a replica more.
+        var targets = await TargetsAsync(first.ControllerId).ConfigureAwait(false);
+        MetadataResponse metadata = await MetadataAsync(_source, null).ConfigureAwait(false);
+        var topics = await TopicsAsync(metadata).ConfigureAwait(false);
+        Dictionary<PartitionName, LogSnapshot[]> logs = [];
+        _balancerSettings.Clear();
+        SortedDictionary<int, BrokerSnapshot> all = [];
+        foreach (var broker in metadata.Brokers)
+        {
+            _racks[broker.NodeId] = broker.Rack;
+            bool hasRates = journal.OfType<RateEntry>().Any(rate => rate.Broker == $"{broker.NodeId}");
+            all[broker.NodeId] = await BrokerAsync(broker.NodeId, hasRates, logs).ConfigureAwait(false);
+        }
+
+        var partitions = Partitions(metadata, topics, targets, logs);
+        var fenced = await FencedAsync().ConfigureAwait(false);
+        foreach (int id in partitions.Values.SelectMany(static p => p.Replicas.Concat(p.Target ?? [])).Union(fenced))
+        {
+            all.TryAdd(id, new BrokerSnapshot(id, _racks.GetValueOrDefault(id), IsUp: false, []));
+        }
+
+        var shared = settings.ToDictionary(static setting => setting.Name, static setting => setting.Value);
+        foreach (var (key, value) in _balancerSettings)
+        {
+            shared[key] = shared.GetValueOrDefault(key) ?? value;
+        }
+
+        return new ClusterSnapshot(all.ToDictionary(), partitions)
+        {
+            Controller = first.ControllerId,
+            Settings = shared,
+            Journal = journal,
+        };
+    }
+
+    /// <summary>Returns the steps whose partitions are still as they were planned, with a leader and not moving.</summary>
+    public async Task<List<MoveEntry>> StillValidAsync(int controller, List<MoveEntry> steps)
+    {
+        var targets = await TargetsAsync(controller).ConfigureAwait(false);
+        var metadata = await MetadataAsync(_source, steps.Select(static step => step.Partition.Topic)).ConfigureAwait(false);
+        return steps.FindAll(step => !targets.ContainsKey(step.Partition)
+            && metadata.Topics.Find(topic => topic.Name == step.Partition.Topic)?.Partitions
+                .Find(partition => partition.PartitionIndex == step.Partition.Index) is { LeaderId: >= 0 } found
+            && found.ReplicaNodes.SequenceEqual(step.From));
+    }
+
+    /// <summary>The targets of the reassignments in progress.</summary>
+    public async Task<Dictionary<PartitionName, int[]>> TargetsAsync(int controller)
+    {
+        var response = await brokers.SendAsync(controller, new ListPartitionReassignmentsRequest()).ConfigureAwait(false);
+        BalancingException.ThrowIfFailed(response.ErrorCode, "list the moves in progress", response.ErrorMessage);
+        return response.Topics.SelectMany(static topic => topic.Partitions, static (topic, p) =>
+            (new PartitionName(topic.Name, p.PartitionIndex), p.Replicas.Except(p.RemovingReplicas).ToArray())).ToDictionary();
+    }
+
+    private Dictionary<PartitionName, PartitionSnapshot> Partitions(
+        MetadataResponse metadata,
+        Dictionary<string, TopicSnapshot> topics,
+        Dictionary<PartitionName, int[]> targets,
+        Dictionary<PartitionName, LogSnapshot[]> logs)
+    {
+        long elapsedMs = (nowMs() - _sampledMs) ?? SampleMs;
+        Dictionary<PartitionName, PartitionSnapshot> partitions = [];
+        foreach (var topic in metadata.Topics.Where(topic => topics.ContainsKey(topic.Name!)))
+        {
+            foreach (var p in topic.Partitions)
+            {
+                var name = new PartitionName(topic.Name!, p.PartitionIndex);
+                LogSnapshot[] own = Array.FindAll(logs.GetValueOrDefault(name, []), log => p.ReplicaNodes.Contains(log.Disk.Broker));
+                long bytes = own.Length == 0 ? 0 : own.Max(static log => log.Bytes);
+
+                // A log that has shrunk has lost a segment, which says nothing about its writers.
+                bool isMeasured = _sample.TryGetValue(name, out var last) && elapsedMs >= SampleMs && bytes >= last.Bytes;
+                partitions[name] = new(topics[name.Topic], name.Index, [.. p.ReplicaNodes], [.. p.IsrNodes], p.LeaderId)
+                {
+                    Offline = [.. p.OfflineReplicas],
+                    Target = targets.GetValueOrDefault(name),
+                    Logs = own,
+                    Bytes = bytes,
+                    BytesPerSecond = isMeasured ? (bytes - last.Bytes) * 1000 / elapsedMs : last.Rate,
+                };
+            }
+        }
+
+        if (elapsedMs >= SampleMs)
+        {
+            _sampledMs = nowMs();
+            _sample = partitions.Values.Where(static p => p.LogOn(p.Leader) is not null)
+                .ToDictionary(static p => p.Name, static p => (p.Bytes, p.BytesPerSecond));
+        }
+
+        return partitions;
+    }
+
+    private Task<MetadataResponse> MetadataAsync(int broker, IEnumerable<string>? topics) => brokers.SendAsync(broker, new MetadataRequest
+    {
+        Topics = topics?.Distinct().Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToList(),
+        AllowAutoTopicCreation = false,
+    });
+
+    private async Task<IEnumerable<int>> FencedAsync()
+    {
+        var response = await brokers.SendAsync(
+            _source, ApiKey.DescribeCluster, static version => new DescribeClusterRequest { IncludeFencedBrokers = version >= 2 })
+            .ConfigureAwait(false);
+        BalancingException.ThrowIfFailed(response.ErrorCode, "describe the cluster", response.ErrorMessage);
+        response.Brokers.ForEach(broker => _racks[broker.BrokerId] = broker.Rack);
+        return response.Brokers.Select(static broker => broker.BrokerId);
+    }
+
+    private async Task<BrokerSnapshot> BrokerAsync(int id, bool hasRates, Dictionary<PartitionName, LogSnapshot[]> logs)
+    {
+        var unknown = new BrokerSnapshot(id, _racks[id], IsUp: true, []);
+        try
+        {
+            await brokers.SendAsync(id, ApiKey.ListOffsets, version =>
+            {
+                hasRates |= version < ModernListOffsets;
+                return new ListOffsetsRequest { ReplicaId = -1 };
+            }).ConfigureAwait(false);
+            string[] ours = [Balancer.ThrottleSetting, Balancer.ExcludeSetting];
+            var settings = await SettingsAsync(id, $"{id}", [TieredBroker, .. Throttles.Rates, .. ours]).ConfigureAwait(false);
+            foreach (var setting in settings.Where(setting => setting.Value is not null && ours.Contains(setting.Name)))
+            {
+                _balancerSettings[setting.Name] = setting.Value!;
+            }
+
+            var response = await brokers.SendAsync(id, new DescribeLogDirsRequest { Topics = null }).ConfigureAwait(false);
+            BalancingException.ThrowIfFailed(response.ErrorCode, $"describe the log directories of broker {id}");
+            var own = settings.Where(static setting => setting.ConfigSource == DynamicBrokerSource);
+            return unknown with
+            {
+                Disks = [.. response.Results.OrderBy(static r => r.LogDir, StringComparer.Ordinal).Select(r => DiskOf(id, r, logs))],
+                HasTieredStorage = settings.Exists(static setting => setting is { Name: TieredBroker, Value: "true" }),
+                OwnRates = hasRates ? own.ToDictionary(static setting => setting.Name, static setting => setting.Value) : null,
+            };
+        }
+        catch (BalancingException failure) when (failure.IsRetriable)
+        {
+            return unknown;
+        }
+    }
+
+    private static DiskSnapshot DiskOf(
+        int broker, DescribeLogDirsResponse.DescribeLogDirsResult result, Dictionary<PartitionName, LogSnapshot[]> logs)
+    {
+        var disk = new DiskSnapshot(broker, result.LogDir, result.TotalBytes, result.UsableBytes)
+        {
+            IsCordoned = result.IsCordoned,
+            IsOffline = result.ErrorCode != ErrorCode.None,
+        };
+        foreach (var topic in result.Topics)
+        {
+            foreach (var log in topic.Partitions)
+            {
+                var name = new PartitionName(topic.Name, log.PartitionIndex);
+                logs[name] = [.. logs.GetValueOrDefault(name, []), new LogSnapshot(disk, log.PartitionSize, log.IsFutureKey)];
+            }
+        }
+
+        return disk;
+    }
+
+    private async Task<Dictionary<string, TopicSnapshot>> TopicsAsync(MetadataResponse metadata)
+    {
+        Dictionary<string, TopicSnapshot> topics = [];
+        List<string> keys = [MinIsr, TieredTopic, Throttles.LeaderReplicas, Throttles.FollowerReplicas];
+        var internals = metadata.Topics.Where(static topic => topic.IsInternal).Select(static topic => topic.Name).ToHashSet();
+        foreach (string[] names in metadata.Topics.Select(static topic => topic.Name!).Chunk(MaxTopicsPerRequest))
+        {
+            var response = await brokers.SendAsync(_source, Describe(ConfigResourceType.Topic, names, keys)).ConfigureAwait(false);
+            foreach (var result in response.Results.Where(static result => result.ErrorCode != ErrorCode.UnknownTopicOrPartition))
+            {
+                string name = result.ResourceName;
+                BalancingException.ThrowIfFailed(result.ErrorCode, $"read the settings of {name}", result.ErrorMessage);
+                topics[name] = new TopicSnapshot(name, int.Parse(Value(MinIsr) ?? "1", CultureInfo.InvariantCulture))
+                {
+                    IsInternal = internals.Contains(name),
+                    IsTiered = Value(TieredTopic) == "true",
+                    ThrottledLeaders = Items(Throttles.LeaderReplicas),
+                    ThrottledFollowers = Items(Throttles.FollowerReplicas),
+                };
+
+                string? Value(string key) => result.Configs.Find(setting => setting.Name == key)?.Value;
+
+                string[] Items(string key) =>
+                    Value(key)?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
+            }
+        }
+
+        return topics;
+    }
+
+    private async Task<List<DescribeConfigsResponse.DescribeConfigsResourceResult>> SettingsAsync(
+        int broker, string name, List<string>? keys)
+    {
+        var response = await brokers.SendAsync(broker, Describe(ConfigResourceType.Broker, [name], keys)).ConfigureAwait(false);
+        response.Results.ForEach(static r => BalancingException.ThrowIfFailed(r.ErrorCode, "read the brokers' settings", r.ErrorMessage));
+        return [.. response.Results.SelectMany(static result => result.Configs)];
+    }
+
+    private static DescribeConfigsRequest Describe(ConfigResourceType type, string[] names, List<string>? keys) => new()
+    {
+        Resources =
+        [
+            .. names.Select(name => new DescribeConfigsRequest.DescribeConfigsResource
+            {
+                ResourceType = (sbyte)type,
+                ResourceName = name,
+                ConfigurationKeys = keys,
+            }),
+        ],
+    };
+}

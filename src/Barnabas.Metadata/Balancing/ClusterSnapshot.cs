@@ -1,0 +1,90 @@
+namespace Barnabas.Metadata.Balancing;
+
+/// <summary>What the balancer knows of a cluster at one moment. Not changed once it has been read.</summary>
+internal sealed record ClusterSnapshot(
+    IReadOnlyDictionary<int, BrokerSnapshot> Brokers, IReadOnlyDictionary<PartitionName, PartitionSnapshot> Partitions)
+{
+    /// <summary>The broker that takes requests for the controller.</summary>
+    public int Controller { get; init; }
+
+    /// <summary>The dynamic settings of the whole cluster. A value that the broker hides is null.</summary>
+    public IReadOnlyDictionary<string, string?> Settings { get; init; } = new Dictionary<string, string?>();
+
+    public IReadOnlyList<JournalEntry> Journal { get; init; } = [];
+
+    public long? ChosenThrottle => Journal.OfType<ThrottleEntry>().Min(static entry => (long?)entry.BytesPerSecond);
+
+    public bool IsUp(int broker) => Brokers.TryGetValue(broker, out var found) && found.IsUp;
+
+    /// <summary>The brokers that are down and still have replicas. An empty one is as good as retired.</summary>
+    public int[] MissingBrokers() =>
+        [.. Partitions.Values.SelectMany(static p => p.Replicas).Where(id => !IsUp(id)).Distinct().Order()];
+}
+
+internal readonly record struct PartitionName(string Topic, int Index)
+{
+    public override string ToString() => $"{Topic}-{Index}";
+}
+
+/// <summary>A broker without disks has not described them. It is unknown, not empty.</summary>
+internal sealed record BrokerSnapshot(int Id, string? Rack, bool IsUp, IReadOnlyList<DiskSnapshot> Disks)
+{
+    public bool HasTieredStorage { get; init; }
+
+    /// <summary>Its own dynamic throttles, if it is too old to obey those of the whole cluster.</summary>
+    public IReadOnlyDictionary<string, string?>? OwnRates { get; init; }
+}
+
+/// <summary>A log directory. The sizes are those of its volume, or -1 if the broker does not report them.</summary>
+internal sealed record DiskSnapshot(int Broker, string Path, long TotalBytes, long FreeBytes)
+{
+    public bool IsCordoned { get; init; }
+
+    public bool IsOffline { get; init; }
+}
+
+/// <summary>A replica's log or, if it is a future one, its copy on the way to another directory.</summary>
+internal readonly record struct LogSnapshot(DiskSnapshot Disk, long Bytes, bool IsFuture = false);
+
+internal sealed record TopicSnapshot(string Name, int MinIsr = 1)
+{
+    public bool IsInternal { get; init; }
+
+    public bool IsTiered { get; init; }
+
+    public string[] ThrottledLeaders { get; init; } = [];
+
+    public string[] ThrottledFollowers { get; init; } = [];
+}
+
+internal sealed record PartitionSnapshot(TopicSnapshot Topic, int Index, int[] Replicas, int[] Isr, int Leader)
+{
+    public PartitionName Name => new(Topic.Name, Index);
+
+    public int[] Offline { get; init; } = [];
+
+    /// <summary>The replicas at the end of the reassignment in progress, or null if there is none.</summary>
+    public int[]? Target { get; init; }
+
+    public LogSnapshot[] Logs { get; init; } = [];
+
+    /// <summary>The size of one replica.</summary>
+    public long Bytes { get; init; }
+
+    public long BytesPerSecond { get; init; }
+
+    public bool IsMoving => Target is not null || Array.Exists(Logs, static log => log.IsFuture);
+
+    public LogSnapshot? LogOn(int broker, bool isFuture = false)
+    {
+        foreach (LogSnapshot log in Logs)
+        {
+            if (log.Disk.Broker == broker && log.IsFuture == isFuture)
+            {
+                return log;
+            }
+        }
+
+        return null;
+    }
+}

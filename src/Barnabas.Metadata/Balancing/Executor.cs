@@ -1,0 +1,167 @@
+namespace Barnabas.Metadata.Balancing;
+
+/// <summary>
+/// Decides which moves start, end or are cancelled. Pure: snapshots and the time go in, and rounds come out. It keeps
+/// to a plan until that is used up or stuck, or the brokers change. All that a successor needs is in the journal.
+/// </summary>
+internal sealed class Executor
+{
+    /// <summary>Twice the default of <c>file.delete.delay.ms</c>, for which a replica that has left still takes room.</summary>
+    private const long DeletionMs = 120_000;
+
+    private List<PlannedMove> _queue = [];
+    private BalancePlan _plan = new([], []);
+    private string? _premises;
+    private long? _unevenSinceMs;
+    private long? _relievedMs;
+    private bool _wasBusy;
+
+    public MoveWatch Moves { get; } = new();
+
+    public Round Decide(ClusterSnapshot cluster, Goals goals, long nowMs)
+    {
+        var round = new Round(cluster, goals, nowMs);
+        Moves.Follow(round);
+        _relievedMs = round.Ended.Exists(static move => move.Goal == Goal.Room) ? nowMs : _relievedMs;
+        var admission = new Admission(round);
+        if (!goals.IsCancelling)
+        {
+            string premises = PremisesOf(cluster, goals);
+            bool isCurrent = premises == _premises && _wasBusy;
+            if (isCurrent)
+            {
+                Advance(round, admission);
+            }
+
+            if (!isCurrent || !round.IsBusy)
+            {
+                _premises = premises;
+                Plan(round);
+                Advance(round, admission);
+            }
+
+            _wasBusy = round.IsBusy;
+            round.Refusals.AddRange(_plan.Refusals);
+            round.Waits.AddRange(round.IsBusy ? [] : _plan.Deferred);
+            round.Notes = _plan.Notes;
+        }
+
+        round.PartitionsLeft = round.Running.Select(static move => move.Partition)
+            .Union(goals.IsCancelling ? [] : _queue.Select(static move => move.Partition.Name)).Count();
+        Throttles.DecideRates(round, admission.Rate);
+        return round;
+    }
+
+    private static string PremisesOf(ClusterSnapshot cluster, Goals goals)
+    {
+        var disks = cluster.Brokers.Values.SelectMany(static broker => broker.Disks)
+            .Select(static disk => $"{disk.Broker} {disk.Path} {disk.IsCordoned} {disk.IsOffline}");
+        return $"{goals.UpTo} {string.Join(',', goals.Lost)} {string.Join(',', disks.Order(StringComparer.Ordinal))}";
+    }
+
+    private void Plan(Round round)
+    {
+        if (!round.IsBusy)
+        {
+            // With nothing running, these are all about the old plan.
+            round.Refusals.Clear();
+            round.Waits.Clear();
+            round.BytesLeft = 0;
+        }
+
+        Goals goals = round.Goals with { IsResting = Moves.IsResting, Throttle = round.Throttle };
+        _plan = Planner.Plan(round.Cluster, goals);
+        _unevenSinceMs = _plan.Moves.Any(static move => move.Goal > Goal.Room) ? _unevenSinceMs ?? round.NowMs : null;
+        if (round.NowMs - _unevenSinceMs < goals.DelayMs)
+        {
+            _plan = Planner.Plan(round.Cluster, goals with { UpTo = Goal.Room });
+            round.Waits.Add(new Remark(null, "The cluster is uneven, and is evened out if that lasts"));
+        }
+
+        if (round.NowMs - _relievedMs < DeletionMs && _plan.Moves.Any(static move => move.Goal == Goal.Room))
+        {
+            _plan = Planner.Plan(round.Cluster, goals with { UpTo = Goal.Factor });
+            round.Waits.Add(new Remark(null, "A full disk gets time to delete the replicas that have left it"));
+        }
+
+        // The metadata may still show both the old and the new replicas of a move that has just ended.
+        var unsettled = round.Running.Concat(round.Ended).Select(static move => move.Partition).ToHashSet();
+        _queue = [.. _plan.Moves.Where(move => !unsettled.Contains(move.Partition.Name))];
+    }
+
+    private void Advance(Round round, Admission admission) =>
+        _queue = [.. _queue.Select(move => Advance(round, admission, move)).OfType<PlannedMove>()];
+
+    /// <summary>Starts the move's next step if it may. Returns what remains, with the replicas to expect then.</summary>
+    private PlannedMove? Advance(Round round, Admission admission, PlannedMove move)
+    {
+        PartitionName name = move.Partition.Name;
+        if (!round.Cluster.Partitions.TryGetValue(name, out var partition))
+        {
+            return null;
+        }
+
+        if (admission.IsTaken(name))
+        {
+            round.BytesLeft += move.Bytes;
+            return move;
+        }
+
+        if (partition.IsMoving || partition.Leader < 0 || !partition.Replicas.SequenceEqual(move.Partition.Replicas)
+            || (move.Goal is not (Goal.Drain or Goal.Factor) && round.Goals.IsExcluded(name.Topic))
+            || NextStep(move, partition) is not { } step)
+        {
+            return null;
+        }
+
+        round.BytesLeft += move.Bytes;
+        if (Moves.ErrorOf(name, round.NowMs) is { } error)
+        {
+            round.Refusals.Add(new Remark(name, error));
+            return move;
+        }
+
+        int[] receivers = step.Receivers;
+        DiskSnapshot[] disks = Array.FindAll(move.Copies, disk => receivers.Contains(disk.Broker));
+        if (!admission.TryAdmit(step, partition, disks))
+        {
+            return move;
+        }
+
+        step = Throttles.Claim(step, partition.Topic);
+        round.Starts.Add(step);
+        round.Directories.AddRange(
+            disks.Where(disk => step.Disk is null && round.Cluster.Brokers[disk.Broker].Disks.Count > 1).Select(disk => (name, disk)));
+        Moves.OnStarting(step, round.NowMs);
+        return move with
+        {
+            Partition = partition with { Replicas = step.To, Leader = step.To[0] },
+            Copies = [.. move.Copies.Except(disks)],
+        };
+    }
+
+    /// <summary>Replaces one replica at a time, those that are out of sync first.</summary>
+    private static MoveEntry? NextStep(PlannedMove move, PartitionSnapshot partition)
+    {
+        int[] present = partition.Replicas;
+        int[] adding = [.. move.Target.Except(present)];
+        int[] removing = [.. present.Except(move.Target).OrderBy(id => partition.Isr.Contains(id))];
+        var step = new MoveEntry(partition.Name, present, move.Target, move.Goal);
+        if (adding.Length > 0 && removing.Length > 0 && adding.Length + removing.Length > 2)
+        {
+            return step with { To = Array.ConvertAll(present, id => id == removing[0] ? adding[0] : id) };
+        }
+
+        if (!present.SequenceEqual(move.Target))
+        {
+            return step;
+        }
+
+        if (move.Copies is [var disk, ..])
+        {
+            return step with { Disk = (disk.Broker, disk.Path) };
+        }
+
+        return move.Partition.Leader == present[0] ? null : step;
+    }
+}

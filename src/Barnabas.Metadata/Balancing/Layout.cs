@@ -1,0 +1,157 @@
+namespace Barnabas.Metadata.Balancing;
+
+/// <summary>A cluster as it would be after the moves that were planned so far. Owned by one run of the planner.</summary>
+internal sealed class Layout
+{
+    public Layout(ClusterSnapshot cluster, Goals goals)
+    {
+        Hosts = [.. cluster.Brokers.Values.OrderBy(static b => b.Id).Select((b, index) => new Host(b, index, goals))];
+        Open = [.. Hosts.SelectMany(static host => host.Volumes).Where(static volume => volume.IsOpen)];
+        if (Array.TrueForAll(Open, static volume => volume.Total > 0))
+        {
+            Array.ForEach(Open, static volume => volume.Weight = volume.Total);
+        }
+
+        var hosts = Hosts.ToDictionary(static host => host.Id);
+        List<Placement> all = new(cluster.Partitions.Count);
+        var topics = cluster.Partitions.Values.GroupBy(static partition => partition.Topic.Name);
+        foreach (var topic in topics.OrderBy(static topic => topic.Key, StringComparer.Ordinal))
+        {
+            var spread = new TopicSpread(Hosts.Length, goals.IsExcluded(topic.Key));
+            all.AddRange(topic.OrderBy(static p => p.Index).Select(p => new Placement(p, spread, hosts, goals)));
+        }
+
+        Partitions = [.. all.OrderByDescending(static placement => placement.Bytes)];
+    }
+
+    public Host[] Hosts { get; }
+
+    /// <summary>The volumes that may get replicas.</summary>
+    public Volume[] Open { get; }
+
+    /// <summary>The largest first, since they are the hardest to place, and then by name.</summary>
+    public Placement[] Partitions { get; }
+}
+
+/// <summary>A broker in a <see cref="Layout"/>.</summary>
+internal sealed class Host
+{
+    public Host(BrokerSnapshot broker, int index, Goals goals)
+    {
+        Broker = broker;
+        Index = index;
+        foreach (DiskSnapshot disk in broker.Disks.Where(static disk => !disk.IsOffline))
+        {
+            Volume? volume = Volumes.Find(known => known.Holds(disk));
+            if (volume is null)
+            {
+                volume = new Volume(this, disk);
+                Volumes.Add(volume);
+            }
+
+            var site = new Site(this, volume, disk);
+            Sites.Add(site);
+            if (broker.IsUp && !disk.IsCordoned && !goals.Drains(disk))
+            {
+                volume.OpenSites.Add(site);
+            }
+        }
+
+        Unknown = new Site(this, null, null);
+        IsOpen = Volumes.Exists(static volume => volume.IsOpen);
+    }
+
+    public BrokerSnapshot Broker { get; }
+
+    public int Id => Broker.Id;
+
+    public int Index { get; }
+
+    public bool IsOpen { get; }
+
+    public List<Volume> Volumes { get; } = [];
+
+    public int Replicas { get; set; }
+
+    public long Bytes { get; set; }
+
+    private List<Site> Sites { get; } = [];
+
+    private Site Unknown { get; }
+
+    public Site SiteOf(DiskSnapshot? disk)
+    {
+        foreach (Site site in Sites)
+        {
+            if (site.Disk!.Path == disk?.Path)
+            {
+                return site;
+            }
+        }
+
+        return Unknown;
+    }
+}
+
+/// <summary>The log directories of a broker that share their room.</summary>
+internal sealed class Volume(Host host, DiskSnapshot first)
+{
+    public const int MaxPercent = 85;
+
+    /// <summary>A broker measures its directories one after another, while it goes on writing.</summary>
+    private const long MaxDrift = 16 << 20;
+
+    public Host Host => host;
+
+    public string Path => first.Path;
+
+    public long Total { get; } = first.TotalBytes;
+
+    /// <summary>Its share of the cluster's bytes: its size if all sizes are known.</summary>
+    public double Weight { get; set; } = 1;
+
+    public long Free { get; set; } = first.FreeBytes;
+
+    /// <summary>The bytes of its replicas, without whatever else is on the volume.</summary>
+    public long Bytes { get; set; }
+
+    public double Load => Bytes / Weight;
+
+    public List<Site> OpenSites { get; } = [];
+
+    public bool IsOpen => OpenSites.Count > 0;
+
+    public int? Percent => Total > 0 ? (int)Math.Round(100.0 * (Total - Free) / Total) : null;
+
+    /// <summary>Whether so many bytes fit at all, with a small reserve.</summary>
+    public static bool Fits(long total, long free, long bytes) => total <= 0 || free - bytes >= Math.Min(total / 20, 1 << 30);
+
+    public bool IsRoomyWith(long bytes) => Total <= 0 || Total - Free + bytes <= Total / 100.0 * MaxPercent;
+
+    public bool Holds(DiskSnapshot disk) =>
+        Total > 0 && disk.TotalBytes == Total && Math.Abs(disk.FreeBytes - first.FreeBytes) <= MaxDrift;
+
+    public Site NextSite() => OpenSites.Count == 1 ? OpenSites[0] : OpenSites.MinBy(static site => site.Replicas)!;
+}
+
+/// <summary>Where a replica is: in a log directory, or somewhere on a broker that has not said where.</summary>
+internal sealed class Site(Host host, Volume? volume, DiskSnapshot? disk)
+{
+    public Host Host => host;
+
+    public Volume? Volume => volume;
+
+    public DiskSnapshot? Disk => disk;
+
+    public int Replicas { get; set; }
+}
+
+/// <summary>The number of a topic's replicas, in all and by <see cref="Host.Index"/>.</summary>
+internal sealed class TopicSpread(int hosts, bool isExcluded)
+{
+    public int[] On { get; } = new int[hosts];
+
+    public int Replicas { get; set; }
+
+    public bool IsExcluded => isExcluded;
+}

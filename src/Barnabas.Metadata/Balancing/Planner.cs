@@ -1,0 +1,95 @@
+namespace Barnabas.Metadata.Balancing;
+
+/// <summary>
+/// Turns a snapshot into a plan. Pure: the same snapshot gives the same plan. No move worsens an earlier
+/// <see cref="Goal"/>, and the goals are repeated until none gains, so a second plan is empty.
+/// </summary>
+internal static class Planner
+{
+    public static BalancePlan Plan(ClusterSnapshot cluster, Goals goals)
+    {
+        var layout = new Layout(cluster, goals);
+        BrokerLoad[] before = Loads(layout);
+        var repairs = new Repairs(cluster, goals, layout);
+        List<Remark> notes = [];
+        if (repairs.CheckRacks())
+        {
+            repairs.PlaceRequired();
+            Remark? pause = goals.UpTo > Goal.Room ? ReasonToPause(layout) : null;
+            Evening? evening = goals.UpTo > Goal.Room && pause is null ? new Evening(layout, goals) : null;
+            bool hasGained = goals.UpTo >= Goal.Room;
+            while (hasGained)
+            {
+                hasGained = repairs.SpreadOverRacks() || repairs.MakeRoom() || evening?.Improve() == true;
+            }
+
+            if (evening is not null)
+            {
+                new LeaderSpread(layout, goals).Run();
+            }
+
+            notes.AddRange(pause is null ? [] : [pause]);
+            notes.AddRange(goals.UpTo >= Goal.Room ? repairs.Notes() : []);
+            notes.AddRange(evening?.Notes() ?? []);
+        }
+
+        BrokerLoad[] after = Loads(layout);
+        PlannedMove[] moves =
+        [
+            .. layout.Partitions.Where(static p => p.Reason is not null).Select(MoveOf).Where(ChangesAnything)
+                .OrderBy(static move => move.Goal).ThenBy(static move => move.Partition.Isr.Length),
+        ];
+        var brokers = layout.Hosts.Select(host => new BrokerChange(host.Broker, before[host.Index], after[host.Index]));
+        return new BalancePlan(moves, [.. brokers])
+        {
+            Refusals = repairs.Refusals,
+            Deferred = repairs.Deferred,
+            Notes = notes,
+            BusiestBytes = Busiest(moves),
+        };
+    }
+
+    /// <summary>A broker that is away may only be restarting, and the means would be wrong without it.</summary>
+    private static Remark? ReasonToPause(Layout layout) =>
+        Array.Find(layout.Hosts, static h => h.Broker.Disks.Count == 0 && (h.Broker.IsUp || h.Replicas > 0)) is { } host
+            ? new Remark(null, $"Nothing is evened out while broker {host.Id} is down or does not respond")
+            : null;
+
+    private static PlannedMove MoveOf(Placement placement)
+    {
+        PartitionSnapshot partition = placement.Partition;
+        var copies = placement.Sites.Where(s => s.Disk is not null && s.Disk.Path != partition.LogOn(s.Host.Id)?.Disk.Path);
+        int[] target = [.. placement.Sites.Select(static site => site.Host.Id)];
+        return new PlannedMove(partition, target, [.. copies.Select(static site => site.Disk!)], placement.Reason!.Value);
+    }
+
+    private static bool ChangesAnything(PlannedMove move) =>
+        move.Copies.Length > 0
+        || !move.Target.SequenceEqual(move.Partition.Replicas)
+        || (move.Goal > Goal.Room && move.Target[0] != move.Partition.Leader);
+
+    private static long Busiest(PlannedMove[] moves)
+    {
+        Dictionary<int, long> sent = [];
+        Dictionary<int, long> received = [];
+        foreach (var (partition, _, copies, _) in moves)
+        {
+            foreach (DiskSnapshot disk in copies)
+            {
+                int source = partition.Replicas.Contains(disk.Broker) ? disk.Broker : partition.Leader;
+                sent[source] = sent.GetValueOrDefault(source) + partition.Bytes;
+                received[disk.Broker] = received.GetValueOrDefault(disk.Broker) + partition.Bytes;
+            }
+        }
+
+        return sent.Values.Concat(received.Values).DefaultIfEmpty().Max();
+    }
+
+    private static BrokerLoad[] Loads(Layout layout)
+    {
+        var leaders = layout.Partitions.CountBy(static p => p.Reason is null ? p.Partition.Leader : p.Sites[0].Host.Id)
+            .ToDictionary();
+        return Array.ConvertAll(layout.Hosts, host => new BrokerLoad(
+            host.Replicas, leaders.GetValueOrDefault(host.Id), host.Bytes, host.Volumes.Max(static v => v.Percent)));
+    }
+}

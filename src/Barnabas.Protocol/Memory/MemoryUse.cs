@@ -1,0 +1,26 @@
+namespace Barnabas.Memory;
+
+/// <summary>What memory is reserved for. The members are sorted by their <see cref="BudgetPool"/>.</summary>
+internal enum MemoryUse
+{
+    Requests,
+    Responses,
+    Decompression,
+    Http,
+    Metrics,
+    Console,
+    DeadLetters,
+    ZooKeeper,
+
+    FetchSessions,
+    ShareSessions,
+    Groups,
+    Transactions,
+    Producers,
+    Telemetry,
+    Registry,
+    RegistryCaches,
+
+    Cluster,
+    Heartbeats,
+}

@@ -1,0 +1,72 @@
+using Barnabas.Metadata.Balancing;
+using Barnabas.Metadata.Images;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Running;
+using Barnabas.Tools.Topics;
+
+namespace Barnabas.Tools.Balancing;
+
+/// <summary><c>topics --alter --replication-factor</c>, which Apache Kafka's tool refuses. Stateless.</summary>
+internal static class FactorChange
+{
+    public static async Task RunAsync(TopicsTool tool, Invocation run)
+    {
+        int factor = run.Require(tool.ReplicationFactor);
+        int? minIsr = run.Get(tool.MinIsr);
+        if (factor < 1 || minIsr < 1 || minIsr > factor)
+        {
+            throw new UsageException($"{tool.ReplicationFactor.Name} must be at least 1, and {tool.MinIsr.Name} between 1 and that.");
+        }
+
+        long? throttle = Quantities.Rate(run, tool.Throttle);
+        var wanted = TopicSelection.Expression(tool.Topic.Name, run.Require(tool.Topic));
+        await using var work = await BalanceRun.OpenAsync(run, tool.Connection).ConfigureAwait(false);
+        ClusterSnapshot cluster = await work.MeasureAsync().ConfigureAwait(false);
+        var topics = cluster.Partitions.Values.Select(static partition => partition.Topic).DistinctBy(static topic => topic.Name)
+            .Where(topic => wanted.IsMatch(topic.Name) && !(topic.IsInternal && run.Has(tool.ExcludeInternal))).ToList();
+        if (topics.Count == 0 && run.Has(tool.IfExists))
+        {
+            return;
+        }
+
+        if (topics.Count == 0)
+        {
+            throw new ToolException($"No topic matches '{run.Get(tool.Topic)}'.");
+        }
+
+        var factors = topics.ToDictionary(static topic => topic.Name, _ => factor);
+        Goals goals = Goals.Of(cluster, throttle) with { UpTo = Goal.Factor, Factors = factors };
+        var lowered = cluster.Partitions.Values.Select(p => minIsr < p.Topic.MinIsr ? p with { Topic = p.Topic with { MinIsr = minIsr.Value } } : p);
+        PlanReport.Show(run, cluster with { Partitions = lowered.ToDictionary(static p => p.Name) }, goals);
+
+        // In this order the minimum is never above the number of replicas.
+        await SetMinimumAsync(topics.FindAll(topic => MinimumOf(topic) < topic.MinIsr)).ConfigureAwait(false);
+        Round last = await work.ExecuteAsync(cluster, goals).ConfigureAwait(false);
+        run.Results.Tell($"The replication factor of {BalanceText.Count(topics.Count, "topic")} is {factor}.");
+        if (last.Cluster.Partitions.Values.FirstOrDefault(WouldRefuseWrites) is { } weak)
+        {
+            throw new ToolException(
+                $"min.insync.replicas was not raised, because {weak.Name} has too few replicas in sync. Run this again when they are back.");
+        }
+
+        await SetMinimumAsync(topics.FindAll(topic => MinimumOf(topic) > topic.MinIsr)).ConfigureAwait(false);
+
+        // An internal topic keeps the minimum that it was created with, which on a single node is 1.
+        int MinimumOf(TopicSnapshot topic) =>
+            minIsr ?? Math.Max(topic.MinIsr, factor >= 3 && (topic.IsInternal || topic.Name == "_schemas") ? 2 : 1);
+
+        bool WouldRefuseWrites(PartitionSnapshot p) =>
+            factors.ContainsKey(p.Topic.Name) && MinimumOf(p.Topic) > Math.Max(p.Topic.MinIsr, p.Isr.Length);
+
+        async Task SetMinimumAsync(List<TopicSnapshot> changing)
+        {
+            foreach (TopicSnapshot topic in changing)
+            {
+                var resource = new ConfigResource(ConfigResourceType.Topic, topic.Name);
+                var change = new SettingChanges().Add(resource, "min.insync.replicas", SettingChanges.Operation.Set, $"{MinimumOf(topic)}");
+                await work.ChangeAsync(change).ConfigureAwait(false);
+                run.Results.Tell($"Set min.insync.replicas={MinimumOf(topic)} for {topic.Name}.");
+            }
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Network.Brokers;
+using Barnabas.Network.Connecting;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Broker.Tests.Replication;
+
+public sealed class StaleNameTests
+{
+    [Fact]
+    public async Task Follower_leaves_the_wrong_broker_to_which_a_name_has_led_it()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var leader = await site.StartBrokerAsync(1, settings: "replica.lag.time.max.ms=600000");
+        await site.StartBrokerAsync(3);
+        var dialer = new StaleDialer(site.Network.DialerOf("broker-2"));
+        await site.StartBrokerAsync(2, adjust: options => options with { Dialer = dialer });
+        await QuorumSite.CreateTopicAsync(leader, "orders", 1, 2);
+
+        await QuorumSite.UntilAsync(() => dialer.Attempts > 1);
+
+        await QuorumSite.UntilWrittenAsync(leader, "orders");
+        Assert.Equal(ErrorCode.None, await QuorumSite.ProduceAsync(leader, "orders"));
+        Assert.Contains(2, site.PartitionOf("orders").Isr);
+    }
+
+    /// <summary>The first connection to broker 1 reaches broker 3.</summary>
+    private sealed class StaleDialer(IBrokerDialer dialer) : IBrokerDialer
+    {
+        private int _attempts;
+
+        public int Attempts => Volatile.Read(ref _attempts);
+
+        public Task<KafkaConnection> ConnectAsync(string host, int port, KafkaConnectionOptions options, CancellationToken cancellation)
+        {
+            bool isStale = host == "broker-1" && Interlocked.Increment(ref _attempts) == 1;
+            return dialer.ConnectAsync(isStale ? "broker-3" : host, port, options, cancellation);
+        }
+    }
+}

@@ -1,0 +1,141 @@
+using Barnabas.Broker.Producing;
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Memory;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
+
+namespace Barnabas.Broker.Tests.Requests;
+
+/// <summary>What a broker still does, and what it refuses, when a pool of its memory budget is used up.</summary>
+public sealed class FullBudgetTests : IAsyncLifetime
+{
+    private EmbeddedBroker _broker = null!;
+
+    private MemoryBudget Memory => _broker.Broker.Memory;
+
+    public async ValueTask InitializeAsync()
+    {
+        _broker = await EmbeddedBroker.StartAsync();
+        await _broker.CreateTopicAsync("orders");
+    }
+
+    public ValueTask DisposeAsync() => _broker.DisposeAsync();
+
+    [Fact]
+    public async Task Groups_commit_and_are_deleted_but_do_not_grow()
+    {
+        await _broker.CallAsync(new FindCoordinatorRequest { Key = "old" }, 3);
+        await Wait.UntilAsync(async () => await CommitAsync("old", "") == ErrorCode.None);
+        Assert.Contains(Memory.Holdings(), static held => held is { Owner: "127.0.0.1", Use: MemoryUse.Groups });
+
+        using MemoryLease others = UseUpState();
+        Assert.Equal(ErrorCode.None, await CommitAsync("old", ""));
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, await CommitAsync("old", "longer"));
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, await CommitAsync("new", ""));
+        var join = new JoinGroupRequest { GroupId = "old", SessionTimeoutMs = 10_000, ProtocolType = "x", Protocols = [new() { Name = "x" }] };
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await _broker.CallAsync(join, 5)).ErrorCode);
+
+        Assert.Equal(ErrorCode.None, (await _broker.CallAsync(new DeleteGroupsRequest { GroupsNames = ["old"] }, 2)).Results[0].ErrorCode);
+        await Wait.UntilAsync(async () =>
+        {
+            await _broker.Broker.Monitor.RefreshMetricsAsync();
+            return !Memory.Holdings().Exists(static held => held.Use == MemoryUse.Groups);
+        });
+    }
+
+    [Fact]
+    public async Task Known_transactional_ids_start_but_no_new_ones()
+    {
+        await _broker.CallAsync(new FindCoordinatorRequest { Key = "old", KeyType = 1 }, 3);
+        await Wait.UntilAsync(async () => await StartAsync("old") == ErrorCode.None);
+
+        using MemoryLease others = UseUpState();
+        Assert.Equal(ErrorCode.None, await StartAsync("old"));
+        await Wait.UntilAsync(async () => await StartAsync("new") == ErrorCode.CoordinatorNotAvailable);
+
+        async Task<ErrorCode> StartAsync(string id) =>
+            (await _broker.CallAsync(new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 1000 }, 4)).ErrorCode;
+    }
+
+    [Fact]
+    public async Task A_session_that_cannot_grow_ends_and_its_consumer_fetches_without_one()
+    {
+        await _broker.ProduceAsync("orders", "a");
+        FetchRequest full = EmbeddedBroker.FetchRequestOf("orders", 0);
+        full.SessionEpoch = 0;
+        FetchRequest more = EmbeddedBroker.FetchRequestOf("payments", 0);
+        more.SessionEpoch = 1;
+        more.SessionId = (await _broker.CallAsync(full, 12)).SessionId;
+        Assert.Contains(Memory.Holdings(), static held => held.Use == MemoryUse.FetchSessions);
+
+        using MemoryLease others = UseUpState();
+        Assert.Equal(ErrorCode.FetchSessionIdNotFound, (await _broker.CallAsync(more, 12)).ErrorCode);
+        FetchResponse response = await _broker.CallAsync(full, 12);
+        Assert.Equal(0, response.SessionId);
+        Assert.Equal(["a"], EmbeddedBroker.ValuesOf(response));
+        Assert.DoesNotContain(Memory.Holdings(), static held => held.Use == MemoryUse.FetchSessions);
+    }
+
+    [Fact]
+    public async Task A_small_request_is_served_unless_its_parsed_form_is_large()
+    {
+        using MemoryLease others = UseUp(MemoryUse.Responses);
+        Assert.Equal(ErrorCode.None, (await _broker.ProduceAsync("orders", "a")).ErrorCode);
+        Assert.Equal(["a"], await _broker.ReadAsync("orders", 0));
+        Assert.Equal(0, Memory.Refusals);
+
+        await Assert.ThrowsAnyAsync<IOException>(() => _broker.CallAsync(new DescribeGroupsRequest { Groups = [.. Enumerable.Repeat("", 500)] }, 5));
+        Assert.Equal(1, Memory.Refusals);
+    }
+
+    [Fact]
+    public async Task Known_producers_go_on_and_a_new_one_waits_in_order()
+    {
+        MemoryLease others = UseUpState();
+        int id = 0;
+        while (id < 100 && await ProduceAsync(id, 0) == ErrorCode.None)
+        {
+            id++;
+        }
+
+        Assert.Equal(ProducerMemory.MinProducers, id);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, await ProduceAsync(id, 0));
+        Assert.Equal(ErrorCode.None, await ProduceAsync(0, 1));
+
+        others.Dispose();
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, await ProduceAsync(id, 1));
+        Assert.Equal(ErrorCode.None, await ProduceAsync(id, 0));
+
+        async Task<ErrorCode> ProduceAsync(long producer, int sequence)
+        {
+            var options = new RecordBatchOptions { ProducerId = producer, ProducerEpoch = 0, BaseSequence = sequence };
+            var request = EmbeddedBroker.ProduceRequestOf("orders", _broker.Time.GetUtcNow().ToUnixTimeMilliseconds(), options, "a");
+            return (await _broker.CallAsync(request, 9)).Responses[0].PartitionResponses[0].ErrorCode;
+        }
+    }
+
+    /// <summary>One kind of state alone cannot do that, even beyond its limit.</summary>
+    private MemoryLease UseUpState()
+    {
+        UseUp(MemoryUse.Registry);
+        return UseUp(MemoryUse.ShareSessions);
+    }
+
+    private MemoryLease UseUp(MemoryUse use)
+    {
+        MemoryLease lease = Memory.Open("others", use);
+        lease.ForceGrow(Memory.Limit);
+        return lease;
+    }
+
+    private async Task<ErrorCode> CommitAsync(string group, string metadata)
+    {
+        var request = new OffsetCommitRequest
+        {
+            GroupId = group,
+            Topics = [new() { Name = "orders", Partitions = [new() { CommittedOffset = 1, CommittedMetadata = metadata }] }],
+        };
+        return (await _broker.CallAsync(request, 8)).Topics[0].Partitions[0].ErrorCode;
+    }
+}

@@ -1,0 +1,23 @@
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Testing;
+using Barnabas.WebConsole.Tests.Fixtures;
+
+namespace Barnabas.WebConsole.Tests.Api;
+
+public sealed class BalanceTests
+{
+    [Fact]
+    public async Task Brokers_balance_once_on_request_although_the_mode_is_off()
+    {
+        Tier.RequireAll();
+        await using var site = await Site.StartAsync(new KafkaClusterOptions { Brokers = 2, InMemoryDisk = true });
+        (await site.Cluster.Admin.CreateTopicsAsync([new NewTopic("orders") { Assignments = [[1], [1]] }])).EnsureSuccess();
+        await site.UntilAsync("GET cluster/balance", static plan => (int)plan["brokers"]![1]!["after"]!["replicas"]! == 1);
+
+        await site.CallAsync("POST cluster/balance", new { });
+
+        await site.UntilAsync("GET why?kind=balancer", static why => why.ToJsonString().Contains("has moved from 1 to 2"));
+        await site.UntilAsync("GET why?kind=balancer", static why => !why.ToJsonString().Contains("the balancer is"));
+        await site.UntilAsync("GET cluster/balance", static plan => (int)plan["moves"]! == 0 && plan["refusal"] is null);
+    }
+}

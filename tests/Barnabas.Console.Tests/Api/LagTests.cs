@@ -1,0 +1,95 @@
+using Barnabas.Client.Consuming;
+using Barnabas.Protocol.History;
+using Barnabas.WebConsole.Tests.Fixtures;
+
+namespace Barnabas.WebConsole.Tests.Api;
+
+/// <summary>The pages, Why and the metrics give the same account of a group's lag.</summary>
+public sealed class LagTests(Shop shop)
+{
+    private Site Site => shop.Site;
+
+    [Theory]
+    [InlineData(0, 10, 10, 4, 6, null)]
+    [InlineData(3, 10, 10, null, 7, "never committed")]
+    [InlineData(10, 10, 10, null, 0, null)]
+    [InlineData(6, 8, 10, 4, 4, "deleted unread, open transaction")]
+    [InlineData(0, 3, 10, 4, 6, null)]
+    [InlineData(0, 10, 10, 12, 0, "beyond the end")]
+    [InlineData(null, null, 10, 4, null, "leader unavailable")]
+    public void A_position_has_a_lag_and_its_reasons(int? start, int? stable, int? end, int? committed, int? lag, string? reasons)
+    {
+        var position = new GroupPosition(new LogBounds(start, stable, end), committed);
+        Assert.Equal(lag, position.Lag);
+        Assert.Equal(reasons, GroupPosition.NamesOf(position.Reasons));
+    }
+
+    [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task An_assigned_partition_without_a_commit_counts(GroupProtocol protocol)
+    {
+        string name = $"stuck{protocol}";
+        await Site.FillAsync(name, 2, 20, Shop.Order);
+        await Site.CommitAsync(name, name, 10);
+        await using var consumer = Site.Cluster.CreateConsumer<string, string>(
+            new ConsumerOptions { GroupId = name, GroupProtocol = protocol, EnableAutoCommit = false, AutoOffsetReset = AutoOffsetReset.Earliest });
+        consumer.Subscribe([name]);
+        await Wait.UntilAsync(async () => (await consumer.PollAsync(TimeSpan.FromSeconds(1))).Count > 0);
+
+        await ExpectAsync(name, 10, "never committed", "backlog_never_committed", 10);
+        Assert.Contains($"kafka_consumergroup_lag_sum{LabelsOf(name)} 0\n", await ScrapeAsync());
+    }
+
+    [Fact]
+    public async Task Deleted_records_are_lost_rather_than_waiting()
+    {
+        await Site.FillAsync("purged", 1, 100, Shop.Order);
+        await Site.CommitAsync("purged", "purged", 1);
+        await Site.CallAsync("DELETE topic/records?topic=purged", new { });
+
+        await ExpectAsync("purged", 0, "99 records were deleted unread", "deleted_unread", 99);
+        Assert.Contains($"kafka_consumergroup_lag_sum{LabelsOf("purged")} 99\n", await ScrapeAsync());
+        var steps = await Site.CallAsync("POST group/preview?group=purged", new { topics = (string[])["purged", "shop.refunds"], to = "earliest" });
+        Assert.Equal(["purged 99", "shop.refunds 0"], steps.AsArray().Select(static step => $"{step!["topic"]} {step["deletedUnread"]}"));
+    }
+
+    [Fact]
+    public async Task An_open_transaction_is_named_and_so_is_its_marker()
+    {
+        await Site.Cluster.CreateTopicAsync("held");
+        await Site.CommitAsync("held", "held", 0);
+        await using var producer = Site.Cluster.CreateProducer<string, string>(new() { TransactionalId = "hanging", TransactionTimeoutMs = 600_000 });
+        await producer.InitTransactionsAsync();
+        await using var transaction = producer.BeginTransaction();
+        await producer.SendAsync(new("held", "key", "value"));
+
+        const string Reason = "held by transaction hanging for ";
+        await ExpectAsync("held", 1, Reason, "backlog_held", 1);
+        Assert.Contains(Reason, $"{await Site.CallAsync("GET topic?topic=held")}");
+        Assert.Contains(Reason, $"{await Site.CallAsync("GET why?kind=topic&name=held")}");
+
+        await transaction.CommitAsync();
+        await Site.CommitAsync("held", "held", 1);
+        await Site.UntilAsync("GET group?group=held", static group => (string?)group["reason"] == "transaction marker");
+    }
+
+    private static string LabelsOf(string name) => $$"""{consumergroup="{{name}}",topic="{{name}}"}""";
+
+    private Task<string> ScrapeAsync() => Site.Http.GetStringAsync($"{Site.Url}/metrics");
+
+    private async Task ExpectAsync(string name, long lag, string reason, string metric, long value)
+    {
+        var rows = (await Site.CallAsync($"GET group?group={name}"))["offsets"]!.AsArray();
+        Assert.Equal(lag, rows.Sum(static row => (long)row!["lag"]!));
+        Assert.Contains(reason, (string?)rows[^1]!["reason"]);
+        Assert.Contains(reason, $"{await Site.CallAsync($"GET why?kind=group&name={name}")}");
+        foreach (string list in new[] { "groups", "topics" })
+        {
+            await Site.UntilAsync($"GET {list}", page => page[list]!.AsArray().Any(row => (string?)row!["name"] == name && (long?)row["lag"] == lag));
+        }
+
+        await Wait.UntilAsync(async () => (await ScrapeAsync()).Contains($"barnabas_consumergroup_{metric}{LabelsOf(name)} {value}\n"));
+        Assert.Contains($"barnabas_consumergroup_backlog{LabelsOf(name)} {lag}\n", await ScrapeAsync());
+    }
+}

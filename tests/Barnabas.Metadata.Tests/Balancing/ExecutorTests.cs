@@ -1,0 +1,101 @@
+using Barnabas.Metadata.Balancing;
+
+namespace Barnabas.Metadata.Tests.Balancing;
+
+public sealed class ExecutorTests
+{
+    private static readonly Goals Drain = new(Goal.Factor) { DrainedBroker = 1 };
+
+    private readonly Executor _executor = new();
+
+    [Theory]
+    [InlineData("request")]
+    [InlineData("command.17")]
+    [InlineData("throttle.1000")]
+    [InlineData("rate..leader.replication.throttled.rate.5")]
+    [InlineData("rate.2.follower.replication.throttled.rate.5")]
+    [InlineData("move.a..b-1.7.1-2.1-3.1-2.3...Heal")]
+    [InlineData("move.a.0.1.1...1.2F64.Disks")]
+    public void Released_journal_entries_stay_readable(string name) =>
+        Assert.Equal(JournalEntry.Prefix + name, JournalEntry.Parse(JournalEntry.Prefix + name)?.Key);
+
+    [Theory]
+    [InlineData("throttle.0")]
+    [InlineData("command.x")]
+    [InlineData("rate..log.retention.ms.5")]
+    [InlineData("move.a.0.1.1...1.2.Disks")]
+    public void Other_names_are_no_entries(string name) => Assert.Null(JournalEntry.Parse(JournalEntry.Prefix + name));
+
+    [Theory]
+    [InlineData(1000, 20)]
+    [InlineData(Sketch.GiB, 2)]
+    public void Broker_has_few_moves_at_a_time(long bytes, int moves) =>
+        Assert.Equal(moves, _executor.Decide(OnTwo(30, bytes).Snapshot(), Drain, 0).Starts.Count);
+
+    [Fact]
+    public void Partition_that_outruns_the_throttle_does_not_start()
+    {
+        Round round = _executor.Decide(OnTwo(1).Change(static p => p with { BytesPerSecond = 60 << 20 }).Snapshot(), Drain, 0);
+        Assert.Empty(round.Starts);
+        Assert.Contains("throttle of 128 MiB/s", Assert.Single(round.Refusals).Text);
+    }
+
+    [Fact]
+    public void Lagging_replica_halves_the_rate_and_stops_optional_moves()
+    {
+        ClusterSnapshot cluster = OnTwo(9).Change(static p => p.Index == 0 ? p with { Isr = [0] } : p).Snapshot();
+        Assert.Empty(new Executor().Decide(cluster, new Goals(), 0).Starts);
+        Assert.Equal(Goals.DefaultThrottle / 2, _executor.Decide(cluster, Drain, 0).RatesToSet[0].Value);
+    }
+
+    [Fact]
+    public void Foreign_rate_and_move_stay_even_when_cancelling()
+    {
+        ClusterSnapshot cluster = OnTwo(1).Change(static p => p with { Target = [2, 1] }).Snapshot() with
+        {
+            Settings = new Dictionary<string, string?> { [Throttles.LeaderRate] = "7" },
+            Journal = [new RateEntry("", Throttles.LeaderRate, 5), new MoveEntry(new PartitionName("a", 0), [0, 1], [0, 2], Goal.Drain)],
+        };
+        Round round = _executor.Decide(cluster, new Goals { IsCancelling = true }, 0);
+        Assert.Empty(round.Cancellations);
+        Assert.DoesNotContain(round.RatesToSet.Concat(round.RatesToDelete), static rate => rate.Setting == Throttles.LeaderRate);
+    }
+
+    [Fact]
+    public void Stalled_move_is_reported_and_one_that_somebody_cancels_is_not_repeated()
+    {
+        ClusterSnapshot still = OnTwo(1).Snapshot();
+        ClusterSnapshot moving = OnTwo(1).Change(static p => p with { Target = [0, 2] }).Snapshot();
+        MoveEntry move = Assert.Single(_executor.Decide(still, Drain, 0).Starts);
+        Assert.Empty(_executor.Decide(moving, Drain, 1).Refusals);
+        Assert.Contains("broker 2 is not catching up", Assert.Single(_executor.Decide(moving, Drain, 700_000).Refusals).Text);
+        Assert.Equal([move], _executor.Decide(still, Drain, 720_000).Ended);
+        _executor.Moves.OnCleanedUp(move);
+        Assert.Contains("cancelled", Assert.Single(_executor.Decide(still, Drain, 730_000).Refusals).Text);
+    }
+
+    [Fact]
+    public void Unevenness_must_last_before_the_loop_acts()
+    {
+        ClusterSnapshot cluster = OnTwo(9).Snapshot();
+        Goals goals = new Autopilot().GoalsFor(cluster, new Goals(), -1, 0);
+        Assert.Empty(_executor.Decide(cluster, goals, 0).Starts);
+        Assert.NotEmpty(_executor.Decide(cluster, goals, 600_000).Starts);
+    }
+
+    [Theory]
+    [InlineData("a a b b", null)]
+    [InlineData("a a a", "a third")]
+    [InlineData("a b b c c", "rack a")]
+    public void Lost_broker_is_healed_in_time_unless_too_much_is_down(string racks, string? refusal)
+    {
+        ClusterSnapshot cluster = new Sketch(racks.Split(' ')) { Down = { 0 } }.Add("a", 0, 1, 0, 1).Snapshot();
+        var pilot = new Autopilot();
+        Assert.Empty(pilot.GoalsFor(cluster, new Goals(), 100, 1000).Lost);
+        Assert.Equal(refusal is null ? 1 : 0, pilot.GoalsFor(cluster, new Goals(), 100, 1100).Lost.Length);
+        Assert.Contains(refusal ?? "none", pilot.Refusal?.Text ?? "none");
+    }
+
+    private static Sketch OnTwo(int partitions, long bytes = 1000) =>
+        Enumerable.Range(0, partitions).Aggregate(new Sketch(3), (sketch, index) => sketch.Add("a", index, bytes, 0, 1));
+}

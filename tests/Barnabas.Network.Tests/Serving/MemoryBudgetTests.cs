@@ -1,0 +1,99 @@
+using Barnabas.Memory;
+using Barnabas.Network.Serving;
+using Barnabas.Network.Tests.Support;
+using Barnabas.Protocol.Apis;
+using Barnabas.Threading;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Barnabas.Network.Tests.Serving;
+
+public sealed class MemoryBudgetTests : IAsyncDisposable
+{
+    private const int MiB = 1 << 20;
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly MemoryBudget _memory;
+    private readonly TestServer _server;
+
+    public MemoryBudgetTests()
+    {
+        _memory = new MemoryBudget(128 * MiB, Threads.System, _time);
+        _server = new TestServer(ScriptedProcessor.Echo, new SocketServerOptions { Memory = _memory }, _time);
+    }
+
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    [Theory]
+    [InlineData((int)MemoryUse.Requests)]
+    [InlineData((int)MemoryUse.Groups)]
+    public void One_owner_gets_most_of_a_pool_and_leaves_room_for_the_next(int number)
+    {
+        var use = (MemoryUse)number;
+        Assert.NotNull(_memory.TryReserve("alice", use, _memory.MaxShare(use)));
+        Assert.Null(_memory.TryReserve("alice", use, 3 * MiB));
+        Assert.NotNull(_memory.TryReserve("bob", use, 3 * MiB));
+        Assert.Equal(use == MemoryUse.Requests, _memory.HasRoom("alice", use, MiB));
+    }
+
+    [Fact]
+    public async Task A_request_waits_for_room_while_small_ones_and_those_of_the_cluster_pass()
+    {
+        MemoryLease others = UseUp();
+        using FrameClient producer = _server.Attach(1), node = _server.Attach(2);
+        await producer.SendAsync(Request(ApiKey.Produce, 20_000));
+        await UntilAsync(() => _memory.Waits == 1);
+
+        foreach (byte[] request in new[] { Request(ApiKey.Produce, 1000), Request(ApiKey.Fetch, 20_000), Request(ApiKey.Heartbeat, 20_000) })
+        {
+            await node.SendAsync(request);
+            Assert.Equal(request, await node.ReceiveAsync());
+        }
+
+        others.Dispose();
+        Assert.Equal(20_000, (await producer.ReceiveAsync())?.Length);
+        await UntilAsync(() => _memory.Holdings() is []);
+    }
+
+    [Fact]
+    public async Task A_request_that_gets_no_room_in_time_is_refused_with_the_limit()
+    {
+        using MemoryLease others = UseUp();
+        using FrameClient client = _server.Attach(1);
+        await client.SendAsync(Request(ApiKey.Produce, 20_000));
+        Task<byte[]?> response = client.ReceiveAsync();
+        await Wait.UntilEndAsync(response, () => _time.Advance(TimeSpan.FromMilliseconds(_memory.Waits * 100)));
+
+        Assert.Null(await response);
+        Assert.Contains("64 MiB of 64 MiB", await _server.Log.LineAsync("memory budget"));
+    }
+
+    [Fact]
+    public async Task Peers_that_stall_keep_their_memory_only_until_it_is_short()
+    {
+        using FrameClient reader = _server.Attach(1), sender = _server.Attach(2), idle = _server.Attach(3);
+        await reader.SendAsync(Request(ApiKey.Produce, 200_000));
+        await sender.SendRawAsync(0, 16, 0, 0);
+        MemoryHolding[] held = [new("10.0.0.2", MemoryUse.Requests, MiB), new("10.0.0.1", MemoryUse.Responses, MiB / 4)];
+        await UntilAsync(() => _memory.Holdings().SequenceEqual(held));
+        _time.Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal(3, _server.Server.ConnectionCount);
+
+        await Wait.UntilAsync(
+            () => Task.FromResult(_memory.TryReserve("alice", MemoryUse.Requests, 48 * MiB) is not null),
+            () => _time.Advance(MemoryBudget.ShortageInterval),
+            mostMoves: 200);
+        await idle.SendAsync([1]);
+        Assert.Equal([1], await idle.ReceiveAsync());
+    }
+
+    private static Task UntilAsync(Func<bool> reached) => Wait.UntilAsync(() => Task.FromResult(reached()));
+
+    private static byte[] Request(ApiKey key, int size) => [0, (byte)key, .. new byte[size - 2]];
+
+    private MemoryLease UseUp()
+    {
+        MemoryLease lease = _memory.Open("others", MemoryUse.Responses);
+        lease.ForceGrow(_memory.LimitOf(BudgetPool.Work));
+        return lease;
+    }
+}

@@ -1,0 +1,3 @@
+namespace Barnabas.Simulation.Services;
+
+internal sealed class BrokenRuleException(string message) : Exception(message);

@@ -1,0 +1,208 @@
+using Barnabas.Client;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Records;
+using Barnabas.Testing;
+using Microsoft.EntityFrameworkCore;
+
+namespace Barnabas.Simulation.Services;
+
+/// <summary>Takes the services through the steps in a random order. After each, all records must be accounted for.</summary>
+internal sealed class Scenario(World world)
+{
+    private readonly int _instances = world.Random.Next(2, 4);
+
+    /// <summary>Whether audit-0 falls below <c>min.insync.replicas</c> without broker 3, instead of losing its only replica.</summary>
+    private readonly bool _keepsLeader = world.Random.Next(2) == 0;
+    private int _partitions = world.Random.Next(2, 5);
+
+    private KafkaCluster Kafka => world.Kafka;
+
+    public async Task RunAsync(Step[] steps)
+    {
+        await StartAsync();
+        await RunAsync("Create", CreateAsync);
+        foreach (Step step in steps.OrderBy(_ => world.Random.Next()).ToArray())
+        {
+            await RunAsync($"{step}", step switch
+            {
+                Step.Grow => GrowAsync,
+                Step.Expire => ExpireAsync,
+                Step.Recreate => RecreateAsync,
+                Step.Refuse => RefuseAsync,
+                Step.Offline => OfflineAsync,
+                Step.Fail => FailAsync,
+                Step.Hang => HangAsync,
+                Step.Crash => CrashAsync,
+                Step.Drop => () => world.SendAsync("mails", 1, Behaviour.Crashes),
+                _ => ShareAsync,
+            });
+        }
+    }
+
+    private async Task RunAsync(string name, Func<Task> step)
+    {
+        world.Phase = name;
+        world.Trace($"STEP {name}");
+        await TrafficAsync();
+        await step();
+        await TrafficAsync();
+        if (world.Random.Next(5) == 0)
+        {
+            await world.Instances[world.Random.Next(_instances)].KillAsync();
+        }
+
+        await world.AccountedForAsync();
+        await world.HealthyAsync();
+    }
+
+    private int Some() => world.Random.Next(5, 25);
+
+    private async Task StartAsync()
+    {
+        await world.StartAsync();
+        await Kafka.CreateTopicAsync("orders", _partitions, ("max.message.bytes", "20000"));
+        await Kafka.CreateTopicAsync("customers", 1, ("cleanup.policy", "compact"));
+        await Kafka.CreateTopicAsync("jobs");
+        await Kafka.CreateTopicAsync("mails", 2);
+        var audit = new NewTopic("audit") { Assignments = _keepsLeader ? [[1, 3], [1, 2]] : [[3], [1]] };
+        (await Kafka.Admin.CreateTopicsAsync([audit])).EnsureSuccess();
+        await Kafka.ConfigureGroupAsync("workers", ("share.auto.offset.reset", "earliest"));
+        await Kafka.ConfigureGroupAsync("mailers", ("share.auto.offset.reset", "earliest"), ("share.delivery.count.limit", "2"));
+        await world.StartInstancesAsync(_instances);
+        foreach (string group in Ledger.GroupsOf("orders"))
+        {
+            await world.UntilAsync(async () =>
+                (await Kafka.Admin.ListConsumerGroupOffsetsAsync(group)).Count(static offset => offset.Key.Topic == "orders") == _partitions
+                    ? null
+                    : $"{group} has not begun to read");
+        }
+    }
+
+    private async Task TrafficAsync()
+    {
+        await world.SaveAsync(world.Draft("orders", Some()));
+        await world.SendAsync("orders", Some());
+        await world.SendAsync("jobs", Some());
+        await world.SendAsync("mails", Some());
+    }
+
+    /// <summary>Comes first, because a missing topic would hide all other causes in the health checks.</summary>
+    private async Task CreateAsync()
+    {
+        await world.DegradedAsync("waits for the topic late");
+        await Kafka.CreateTopicAsync("late", 2);
+        await world.SendAsync("late", Some());
+    }
+
+    private async Task GrowAsync()
+    {
+        if (world.Random.Next(2) == 0)
+        {
+            await world.StopInstancesAsync();
+        }
+
+        _partitions++;
+        (await Kafka.Admin.CreatePartitionsAsync(new Dictionary<string, NewPartitions> { ["orders"] = new(_partitions) })).EnsureSuccess();
+        await world.SendAsync("orders", Some(), partition: _partitions - 1);
+        await world.StartInstancesAsync(_instances);
+    }
+
+    private async Task ExpireAsync()
+    {
+        await world.AccountedForAsync();
+        await world.StopInstancesAsync();
+        foreach (var (topic, partition, isEmptied) in new[] { ("orders", 0, false), ("orders", 1, true), ("jobs", 0, false) })
+        {
+            Entry[] waiting = await world.SendAsync(topic, Some(), partition: partition);
+            Entry[] expired = isEmptied ? waiting : waiting[..world.Random.Next(1, 4)];
+            Array.ForEach(expired, static entry => entry.HasExpired = true);
+            Dictionary<TopicPartition, long> starts = new() { [new TopicPartition(topic, partition)] = expired[^1].Place.Offset + 1 };
+            (await Kafka.Admin.DeleteRecordsAsync(starts)).EnsureSuccess();
+        }
+
+        await world.StartInstancesAsync(_instances);
+    }
+
+    /// <summary>The services are in the middle of the old topic, and the new one is long enough to contain their offsets.</summary>
+    private async Task RecreateAsync()
+    {
+        world.Gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Entry[] old = await world.SendAsync("late", 200, Behaviour.Hangs);
+        await world.UntilAsync(() => Task.FromResult(old.Any(static entry => !entry.Attempts.IsEmpty) ? null : "no handler starts"));
+        (await Kafka.Admin.DeleteTopicsAsync(["late"])).EnsureSuccess();
+        Array.ForEach(old, static entry => entry.IsOutOfReach = true);
+        await Kafka.CreateTopicAsync("late", 2);
+        await world.SendAsync("late", 300);
+        world.Gate.SetResult();
+        if (world.Random.Next(3) > 0)
+        {
+            await world.StopInstancesAsync();
+            await world.StartInstancesAsync(_instances);
+        }
+    }
+
+    private async Task RefuseAsync()
+    {
+        ProducerRecord<string?, string>[] refused = [new("customers", null, "no key"), new("orders", "large", new string('x', 30_000))];
+        await world.SaveAsync([.. world.Draft("orders", 200), .. refused]);
+        await world.AccountedForAsync();
+        await world.DegradedAsync("Refused records: 2.");
+        await using ShopDb database = world.OpenDatabase();
+        await database.Database.ExecuteSqlRawAsync("DELETE FROM kafka_outbox WHERE error_code > 0");
+    }
+
+    private async Task OfflineAsync()
+    {
+        await world.SaveAsync(world.Draft("audit", Some()));
+        await world.AccountedForAsync();
+        await Kafka.Node(3).StopAsync();
+        var held = world.Draft("audit", Some(), partition: 0);
+        Array.ForEach(held, record => world.Ledger[record.Value].IsOutOfReach = true);
+        await world.SaveAsync([.. held, .. world.Draft("audit", Some(), partition: 1), .. world.Draft("orders", Some())]);
+        await world.AccountedForAsync();
+        await world.DegradedAsync("The records for audit-0 are waiting");
+        if (!_keepsLeader)
+        {
+            await world.DegradedAsync("leader of audit");
+        }
+
+        await Kafka.Node(3).StartAgainAsync();
+        Array.ForEach(held, record => world.Ledger[record.Value].IsOutOfReach = false);
+    }
+
+    private async Task FailAsync()
+    {
+        foreach (string topic in new[] { "orders", "jobs", "mails" })
+        {
+            await world.SendAsync(topic, 3, Behaviour.FailsOnce);
+            await world.SendAsync(topic, 3, Behaviour.Fails);
+        }
+    }
+
+    private async Task HangAsync()
+    {
+        world.Gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await world.SendAsync("jobs", 1, Behaviour.Hangs);
+        var (partition, offset) = (await world.SendAsync("orders", 1, Behaviour.Hangs))[0].Place;
+        await world.DegradedAsync($"s for the handler of {partition}@{offset}");
+        world.Gate.SetResult();
+    }
+
+    private async Task CrashAsync()
+    {
+        await world.SendAsync("orders", 1, Behaviour.CrashesOnce);
+        await world.AccountedForAsync();
+        await world.SendAsync("jobs", 1, Behaviour.Crashes);
+    }
+
+    /// <summary>Every instance has to get jobs, although their topic has only one partition.</summary>
+    private Task ShareAsync()
+    {
+        var before = world.Instances.ToDictionary(static instance => instance, static instance => instance.Jobs);
+        return world.UntilAsync(async () =>
+        {
+            await world.SendAsync("jobs", 10);
+            return world.Instances.Find(instance => instance.Jobs == before.GetValueOrDefault(instance)) is { } idle ? $"{idle.Name} gets no jobs" : null;
+        });
+    }
+}

@@ -1,0 +1,16 @@
+namespace Barnabas.Simulation.Services;
+
+/// <summary>A situation that a <see cref="Scenario"/> brings about.</summary>
+internal enum Step
+{
+    Grow,
+    Expire,
+    Recreate,
+    Refuse,
+    Offline,
+    Fail,
+    Hang,
+    Crash,
+    Drop,
+    Share,
+}

@@ -1,0 +1,156 @@
+using Barnabas.Broker;
+using Barnabas.Broker.Configuration;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Metadata.Images;
+using Barnabas.Testing;
+using Barnabas.Tools.Tests.Embedding;
+using Barnabas.Tools.Tests.Running;
+
+namespace Barnabas.Tools.Tests.Balancing;
+
+public sealed class BalanceToolsTests
+{
+    private const string Defaults = "--alter --entity-type brokers --entity-default --add-config";
+
+    private static readonly TimeSpan Bound = TimeSpan.FromMinutes(2);
+
+    [Fact]
+    public async Task Cluster_is_balanced_and_a_broker_is_retired()
+    {
+        await using var kafka = await ThreeBrokers.StartAsync("a", "b", "c");
+        await RunAsync(kafka, "configs", "--alter --topic a --add-config leader.replication.throttled.replicas=0:1");
+        Assert.Contains("Copies 2 replicas", await RunAsync(kafka, "balance"));
+        Assert.StartsWith("""{"version":1,"partitions":[{"topic":""", await RunAsync(kafka, "balance", "--output json"));
+        Assert.Equal(0, ReplicasOn(kafka, 3));
+
+        await RunAsync(kafka, "balance", "--execute");
+        await Poll.UntilAsync("two replicas on each broker", Bound, () => kafka.Nodes.All(node => ReplicasOn(kafka, node.Id) == 2));
+        Assert.Contains("Nothing to move", await RunAsync(kafka, "balance"));
+
+        Assert.Contains("Node 3 is still a voter", await RunAsync(kafka, "drain", "--broker 3"));
+        Assert.Contains("a-0 needs 2 brokers", await FailAsync(kafka, "drain", "--broker 2"));
+        Assert.Contains("is running", await FailAsync(kafka, "drain", "--broker 3 --unregister"));
+        Assert.Equal(0, ReplicasOn(kafka, 3));
+        await kafka.Node(3).StopAsync();
+        await Poll.UntilAsync("broker 3 is fenced", Bound, () => kafka.Broker.Image.Cluster.Broker(3)!.Fenced);
+        await RunAsync(kafka, "drain", "--broker 3 --unregister");
+        await Poll.UntilAsync("broker 3 is gone", Bound, () => kafka.Broker.Image.Cluster.Broker(3) is null);
+        Assert.Equal(["leader.replication.throttled.replicas=0:1"], Leftovers(kafka));
+        Assert.Empty(kafka.Broker.Image.Configurations.Of(ConfigResource.Broker(2)));
+    }
+
+    [Fact]
+    public async Task Factor_changes_and_decides_whether_a_node_can_stop()
+    {
+        await using var kafka = await ThreeBrokers.StartAsync("a");
+        await RunAsync(kafka, "topics", "--alter --topic a --replication-factor 3 --min-insync-replicas 2");
+        Assert.Contains("min.insync.replicas of 2", await FailAsync(kafka, "topics", "--alter --topic a --replication-factor 1"));
+        Assert.Equal("Node 1 can stop.\n", await RunAsync(kafka, "can-stop", "--node 1 --wait 2m"));
+        Assert.Contains("no node 9", await FailAsync(kafka, "can-stop", "--node 9"));
+
+        await kafka.Node(3).StopAsync();
+        string refusal = await FailAsync(kafka, "can-stop", "--node 1");
+        Assert.Contains("a-0 would have 1 replica in sync", refusal);
+        Assert.Contains("lose its majority", refusal);
+        var waiting = RunAsync(kafka, "can-stop", "--node 1 --wait 2m");
+        await kafka.Node(3).StartAgainAsync();
+        await waiting;
+
+        await RunAsync(kafka, "topics", "--alter --topic a --replication-factor 1 --min-insync-replicas 1");
+        int last = Assert.Single(kafka.Broker.Image.Topics.Find("a")!.Partitions[0].Replicas);
+        Assert.Contains("Warning: a-0", await RunAsync(kafka, "can-stop", $"--node {last} --wait 2m"));
+    }
+
+    [Fact]
+    public async Task Interrupted_command_is_cancelled_and_a_running_one_gets_another_throttle()
+    {
+        Tier.RequireAll();
+        const string Slow = "--alter --topic a --replication-factor 3 --throttle 1KB";
+        await using var kafka = await ThreeBrokers.StartAsync("a");
+        await RunAsync(kafka, "producer-perf-test", "--topic a --num-records 50 --record-size 100000 --throughput -1");
+        using var stop = new CancellationTokenSource();
+        var first = OurTool.RunAsync("topics", OurTool.Words($"--bootstrap-server {kafka.BootstrapServers} {Slow}"), stop: stop.Token);
+        await MovingAsync();
+        await stop.CancelAsync();
+        Assert.Contains("Interrupted", (await first).Failed().Error);
+        Assert.Contains("leader.replication.throttled.rate=1024", Leftovers(kafka));
+
+        await RunAsync(kafka, "balance", "--cancel");
+        await Poll.UntilAsync("all is as before", Bound, () => Leftovers(kafka) is [] && ReplicasOn(kafka, 3) == 0);
+
+        var second = RunAsync(kafka, "topics", Slow);
+        await MovingAsync();
+        await RunAsync(kafka, "balance", "--status --throttle 1GB");
+        await second;
+        await Poll.UntilAsync("the move is over", Bound, () => Leftovers(kafka) is [] && ReplicasOn(kafka, 3) == 1);
+
+        Task MovingAsync() => Poll.UntilAsync(
+            "a move", Bound, async () => (await RunAsync(kafka, "balance", "--status")).Contains("from 1,2 to 1,2,3"), 250);
+    }
+
+    [Fact]
+    public async Task Loop_moves_to_the_next_broker_and_heals_the_loss_of_the_first()
+    {
+        Tier.RequireAll();
+        await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = 4, InMemoryDisk = true });
+        (await kafka.Admin.CreateTopicsAsync([new NewTopic("a") { Assignments = [[1, 2, 3]] }])).EnsureSuccess();
+        await FailAsync(kafka, "configs", $"{Defaults} barnabas.balancer.exclude.topics=(");
+        await RunAsync(kafka, "configs", $"{Defaults} barnabas.balancer.mode=heal,barnabas.balancer.heal.after.ms=1000");
+        await WhyAsync("balancer", "broker 1    the balancer is in charge");
+
+        await kafka.Node(1).StopAsync();
+        await WhyAsync("partition a-0", "has moved from 1,2,3 to 4,2,3 (balancer)");
+        await WhyAsync("balancer", "broker 2    a-0: moves from 1,2,3 to 4,2,3, to replace lost replicas");
+        await Poll.UntilAsync("no throttle is left", Bound, () => Leftovers(kafka) is []);
+
+        Task WhyAsync(string subject, string text) =>
+            Poll.UntilAsync(text, Bound, async () => (await RunAsync(kafka, "why", subject)).Contains(text), 500);
+    }
+
+    [Fact]
+    public async Task Disk_is_drained_to_another_of_its_broker()
+    {
+        using var directory = new TemporaryDirectory();
+        string[] disks = [Path.Combine(directory.Path, "one"), Path.Combine(directory.Path, "two")];
+        string address = $"127.0.0.1:{Ports.Next()}";
+        Dictionary<string, string> file = new() { ["node.id"] = "1", ["listeners"] = $"PLAINTEXT://{address}", ["log.dirs"] = string.Join(',', disks) };
+        await using var broker = await KafkaBroker.StartAsync(new() { Configuration = BrokerConfiguration.Parse(file) });
+        (await OurTool.RunAsync("topics", $"--bootstrap-server {address} --create --topic a --partitions 4")).Succeeded();
+        string[] drain = ["--bootstrap-server", address, "--broker", "1", "--log-dir"];
+        Assert.Contains($"It has {disks[0]}", (await OurTool.RunAsync("drain", [.. drain, "/typo"])).Failed().Error);
+
+        string output = (await OurTool.RunAsync("drain", [.. drain, disks[0]], isTerminal: true)).Succeeded().Out;
+        Assert.Contains("█ 100 %  0 partitions, 0 B to go\r\e[K", output);
+        Assert.Contains("still holds the metadata log", output);
+        Assert.Equal(4, Directory.GetDirectories(disks[1], "a-?").Length);
+    }
+
+    [Theory]
+    [InlineData("balance", "--throttle 0", "positive amount")]
+    [InlineData("balance", "--cancel --execute", "--execute")]
+    [InlineData("can-stop", "--node 1 --wait soon", "120s")]
+    [InlineData("topics", "--alter --topic a --replication-factor 2 --min-insync-replicas 3", "between 1 and")]
+    [InlineData("topics", "--alter --topic a --replication-factor 2 --partitions 3", "--partitions")]
+    public async Task Wrong_flags_are_refused_before_connecting(string tool, string arguments, string error) =>
+        Assert.Contains(error, (await OurTool.RunAsync(tool, $"--bootstrap-server 127.0.0.1:{Ports.Next()} {arguments}")).Failed().Error);
+
+    private static async Task<string> RunAsync(KafkaCluster kafka, string tool, string arguments = "") =>
+        (await OurTool.RunAsync(tool, $"--bootstrap-server {kafka.BootstrapServers} {arguments}")).Succeeded().Out;
+
+    private static async Task<string> FailAsync(KafkaCluster kafka, string tool, string arguments)
+    {
+        var result = (await OurTool.RunAsync(tool, $"--bootstrap-server {kafka.BootstrapServers} {arguments}")).Failed();
+        return result.Out + result.Error;
+    }
+
+    private static int ReplicasOn(KafkaCluster kafka, int broker) =>
+        kafka.Broker.Image.Topics.ById.Values.Sum(topic => topic.Partitions.Count(partition => partition.Replicas.Contains(broker)));
+
+    private static string[] Leftovers(KafkaCluster kafka)
+    {
+        MetadataImage image = kafka.Broker.Image;
+        var settings = image.Topics.ById.Values.SelectMany(topic => image.Configurations.OfTopic(topic.Name))
+            .Concat(image.Configurations.Of(ConfigResource.ClusterDefault));
+        return [.. settings.Where(static s => s.Key.Contains("throttled") || s.Key.Contains("journal")).Select(static s => $"{s.Key}={s.Value}")];
+    }
+}

@@ -1,0 +1,35 @@
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Groups;
+
+namespace Barnabas.Tools.Tests.Groups;
+
+public sealed class ResetPlanCsvTests
+{
+    [Theory]
+    [InlineData("Offsets of Monday,,\n\ntopic,partition,offset\norders,1,1200")]
+    [InlineData("Offsets, as of Monday\norders;1;1200")]
+    [InlineData(",orders,,1,1200")]
+    [InlineData("orders,1.0,1200.0")]
+    [InlineData("orders;1,0;1200,00")]
+    public void Forms_of_a_spreadsheet_are_read(string text) => Assert.Equal("orders-1 1200", Load(text));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("topic,partition,offset")]
+    [InlineData("orders,1,1200.5")]
+    [InlineData("orders;1;12.000")]
+    [InlineData("orders,1,1.2E+15")]
+    [InlineData("orders,0,\norders,1,1200")]
+    [InlineData("orders 0 5\norders,1,1200")]
+    [InlineData("g,,0,5\ng,orders,1,1200")]
+    [InlineData("orders,1,1200\nsomething else")]
+    public void Files_that_could_mean_something_else_are_refused(string text) => Assert.Throws<UsageException>(() => Load(text));
+
+    private static string Load(string text)
+    {
+        using var directory = new TemporaryDirectory();
+        string path = Path.Combine(directory.Path, "offsets.csv");
+        File.WriteAllText(path, text);
+        return string.Join('|', ResetPlanCsv.Load(path, ["g"])["g"].Select(static row => $"{row.Key} {row.Value}"));
+    }
+}

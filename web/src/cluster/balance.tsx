@@ -1,0 +1,99 @@
+import { useEffect, useState } from "preact/hooks";
+import { call, change, messageOf, type Loaded } from "../page/api";
+import { Dialog, Opens } from "../page/forms";
+import { Await, Notice } from "../page/layout";
+import { session } from "../page/session";
+import { Table, text, type Column } from "../page/table";
+import { bytes, number, visible } from "../page/words";
+import { Events } from "./why";
+
+type Load = Record<"replicas" | "leaders" | "bytes", number>;
+
+interface Broker {
+    id: number;
+    rack: string | null;
+    before: Load;
+    after: Load;
+}
+
+interface Plan {
+    brokers: Broker[];
+    moves: number;
+    summary: string[];
+    notes: string[];
+    refusal: string | null;
+}
+
+/** Two bars for each broker, on one scale: now, and after the plan. */
+function bars(title: string, key: keyof Load, brokers: Broker[], format: (value: number) => string): Column<Broker> {
+    const max = Math.max(1, ...brokers.flatMap(({ before, after }) => [before[key], after[key]]));
+    return {
+        title,
+        cell: ({ before, after }) => (
+            <div class="before-after">
+                {format(before[key])} → {format(after[key])}
+                <svg aria-hidden="true">
+                    <rect class="before" height="6" rx="2" width={`${(100 * before[key]) / max}%`} />
+                    <rect class="after" y="8" height="6" rx="2" width={`${(100 * after[key]) / max}%`} />
+                </svg>
+            </div>
+        ),
+    };
+}
+
+function Balance() {
+    const [plan, setPlan] = useState<Loaded<Plan>>({});
+    useEffect(() => {
+        call<Plan>("GET", "cluster/balance").then(
+            (data) => setPlan({ data }),
+            (failure) => setPlan({ error: messageOf(failure) }),
+        );
+    }, []);
+    return (
+        <Dialog
+            title="Balance the cluster"
+            action={session().isReadOnly ? undefined : "Start balancing"}
+            isReady={() => !!plan.data?.moves && !plan.data.refusal}
+            submit={() => change("POST", "cluster/balance", {})}
+        >
+            <Await resource={plan}>
+                {({ brokers, moves, summary, notes, refusal }) => (
+                    <>
+                        <Table<Broker>
+                            label="Before and after"
+                            rows={brokers}
+                            columns={[
+                                text("Broker", ({ id, rack }) => (rack ? `${id} (${rack})` : `${id}`)),
+                                bars("Size", "bytes", brokers, bytes),
+                                bars("Replicas", "replicas", brokers, number),
+                                bars("Leaders", "leaders", brokers, number),
+                            ]}
+                        />
+                        <p>{visible([...summary, ...notes].join(" "))}</p>
+                        {moves > 0 && <p class="muted">The brokers plan again when they start, with all topics and their write rates.</p>}
+                        <Notice tone="warn">{refusal}</Notice>
+                    </>
+                )}
+            </Await>
+        </Dialog>
+    );
+}
+
+const History = () => (
+    <Dialog title="What the balancer has done">
+        <Events kind="balancer" name="all" />
+    </Dialog>
+);
+
+export const Balancing = () => (
+    <div class="row end">
+        {session().hasHistory && (
+            <Opens onlyReads dialog={<History />}>
+                Balancer events
+            </Opens>
+        )}
+        <Opens onlyReads dialog={<Balance />}>
+            Balance
+        </Opens>
+    </div>
+);
