@@ -50,7 +50,7 @@ public sealed class AssemblyReferenceTests
         ],
         ["Client.Outbox"] =
         [
-            "Microsoft.EntityFrameworkCore", "Microsoft.EntityFrameworkCore.Relational", "Microsoft.Extensions.*.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks",
+            "Microsoft.EntityFrameworkCore", "Microsoft.EntityFrameworkCore.Relational", "Microsoft.Extensions.*.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks", "Microsoft.Extensions.Options",
         ],
         ["Client.Schemas"] = ["Avro", "Google.Protobuf", "Newtonsoft.Json"],
         ["Monitoring"] = ["Microsoft.Extensions.Logging.Abstractions", "OpenTelemetry", "OpenTelemetry.Api", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "Prometheus.NetStandard"],

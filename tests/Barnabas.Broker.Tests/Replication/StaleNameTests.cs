@@ -1,5 +1,5 @@
 using Barnabas.Broker.Tests.Embedding;
-using Barnabas.Network.Brokers;
+using Barnabas.Client.Clusters;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 
