@@ -243,6 +243,21 @@ public sealed class MovingLogsTests : IDisposable
         Assert.Equal(11, manager.Get(Partition)!.LogEndOffset);
     }
 
+    [Fact]
+    public void Move_waits_until_its_guard_has_room()
+    {
+        using LogManager manager = Open();
+        PartitionLog original = Fill(manager, 10);
+        PartitionLog copy = manager.Moving.Begin(original, Other(manager));
+        _disk.CreatingDirectory = static path => RefuseIf(path.Contains(MoveGuards.Prefix, StringComparison.Ordinal));
+
+        Assert.Throws<IOException>(() => manager.Moving.TryFinish(original, copy, static () => { }));
+        Assert.Same(original, manager.Get(Partition));
+
+        _disk.CreatingDirectory = null;
+        Assert.Equal((ErrorCode.None, true), manager.Moving.TryFinish(original, copy, static () => { }));
+    }
+
     /// <summary>The original goes on without the copy, which must not take its place if its disk fails later.</summary>
     [Theory]
     [InlineData(true)]

@@ -44,6 +44,8 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
     /// <summary>With so many files open, the process can open no other.</summary>
     public int MayBeOpen { get; set; } = int.MaxValue;
 
+    public Action<string>? CreatingDirectory { get; set; }
+
     public int NowOpen => Volatile.Read(ref _nowOpen);
 
     /// <summary>Called with the name of a file after it was read.</summary>
@@ -135,6 +137,7 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
     public void CreateDirectory(string path)
     {
         Change();
+        CreatingDirectory?.Invoke(path);
         _disk.CreateDirectory(path);
     }
 

@@ -57,7 +57,7 @@ internal sealed class StalledReplicas(LogManager logs, DiskWatch watch)
     /// <exception cref="IOException">The log has to be on a disk that hangs.</exception>
     public LogDirectory? DirectoryFor(TopicPartition id, LogDirectory? assigned)
     {
-        if (logs.Get(id) is not null || !logs.Directories.Any(IsOverdue))
+        if (logs.Get(id) is not null || !logs.Directories.Any(static directory => directory.IsOverdue))
         {
             return assigned;
         }
@@ -65,15 +65,13 @@ internal sealed class StalledReplicas(LogManager logs, DiskWatch watch)
         var chosen = assigned ?? logs.Directories.Where(static directory => directory.IsOnline)
             .OrderBy(static directory => directory.IsCordoned)
             .ThenBy(IsStalled)
-            .ThenBy(IsOverdue)
+            .ThenBy(static directory => directory.IsOverdue)
             .ThenBy(static directory => directory.LogCount)
             .FirstOrDefault();
         return chosen is not null && IsStalled(chosen) ? throw Stalled(chosen.DirectoryPath) : chosen;
     }
 
     private static IOException Stalled(string directory) => new($"The disk of {directory} is stalled.");
-
-    private bool IsOverdue(LogDirectory directory) => watch.Of(directory.DirectoryPath).IsOverdue;
 
     private bool IsStalled(LogDirectory directory) => watch.Of(directory.DirectoryPath).IsStalled;
 }

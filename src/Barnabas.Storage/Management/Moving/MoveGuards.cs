@@ -1,4 +1,6 @@
+using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
 
 namespace Barnabas.Storage.Management.Moving;
 
@@ -12,17 +14,13 @@ internal sealed class MoveGuards(LogManager manager, StorageContext context)
     public const string Prefix = "unfinished_move_start_Barnabas_once_";
 
     /// <summary>Runs the renames of a move. If a disk fails meanwhile, the guard stays for the next start.</summary>
-    public T During<T>(LogDirectory source, LogDirectory target, Func<T> renames)
+    /// <exception cref="IOException">The guard cannot be made now, as on a full disk. Nothing was renamed.</exception>
+    public ErrorCode During(LogDirectory source, LogDirectory target, Func<ErrorCode> renames)
     {
         string path = Path.Combine(target.DirectoryPath, $"{Prefix}{context.NewId():N}");
-        manager.Guarded(target, () =>
-        {
-            context.Disk.CreateDirectory(path);
-            target.Syncer.SyncDirectory(target.DirectoryPath);
-        });
         try
         {
-            return renames();
+            return TryCreate(target, path) ? renames() : ErrorCode.KafkaStorageError;
         }
         finally
         {
@@ -43,6 +41,21 @@ internal sealed class MoveGuards(LogManager manager, StorageContext context)
             {
                 Remove(directory, Path.Combine(directory.DirectoryPath, name));
             }
+        }
+    }
+
+    private bool TryCreate(LogDirectory directory, string path)
+    {
+        try
+        {
+            context.Disk.CreateDirectory(path);
+            directory.Syncer.SyncDirectory(directory.DirectoryPath);
+            return true;
+        }
+        catch (IOException failure) when (!failure.IsTransient())
+        {
+            manager.OnFailure(directory.DirectoryPath, failure);
+            return false;
         }
     }
 
