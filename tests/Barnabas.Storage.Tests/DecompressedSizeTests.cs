@@ -20,7 +20,7 @@ public sealed class DecompressedSizeTests
     [InlineData(BatchOpener.MaxBytes + 1, ErrorCode.MessageTooLarge)]
     public void A_batch_that_declares_more_than_readers_accept_is_refused_unopened(int declared, ErrorCode expected)
     {
-        using var fixture = new LogFixture();
+        using var fixture = new LogFixture(new LogConfig { ChecksEveryRecord = false });
         byte[] value = new byte[600_000];
         new Random(1).NextBytes(value);
         using RecordBatchBuilder builder = new(new() { Codec = CompressionCodec.Gzip });

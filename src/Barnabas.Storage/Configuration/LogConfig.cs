@@ -53,6 +53,9 @@ public sealed record LogConfig
     /// <summary><c>max.decompressed.message.bytes</c>: the largest size of a produced record inside a compressed batch.</summary>
     internal int MaxDecompressedMessageBytes { get; init; } = 2_147_483_639;
 
+    /// <summary><c>barnabas.check.records</c></summary>
+    internal bool ChecksEveryRecord { get; init; } = true;
+
     /// <summary><c>preallocate</c></summary>
     public bool Preallocate { get; init; }
 

@@ -6,68 +6,38 @@ using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Logs;
 
-/// <summary>
-/// Checks produced batches, except for what depends on the state of the log. Header and CRC are enough, unless the topic's configuration or a wrong header
-/// requires a look at the records. Stateless and thread-safe.
-/// </summary>
-internal static class BatchValidation
+/// <summary>Checks the batches of one append, except for what depends on the state of the log. Immutable.</summary>
+/// <param name="config">The log's settings.</param>
+/// <param name="opener">Has the limits for decompressing.</param>
+/// <param name="now">The time with which timestamps are compared.</param>
+/// <param name="mayTakeLong">False on a thread that serves connections.</param>
+internal readonly struct BatchValidation(LogConfig config, BatchOpener opener, long now, bool mayTakeLong)
 {
     /// <summary>A small batch can have millions of records.</summary>
     public const int MaxReportedRecords = 10_000;
 
+    /// <summary>A batch that expands by more than this takes longer to check than its size suggests.</summary>
+    private const int MaxQuickRatio = 32;
+    private const int MinQuickBytes = 16 * 1024;
+
     private const long NoTimestamp = -1;
 
-    /// <summary>Returns false if the batches are refused; <paramref name="refusal"/> then says why.</summary>
-    /// <remarks><paramref name="isMisnumbered"/>: the records were decoded, and their offset deltas do not count up from 0.</remarks>
-    public static bool TryAccept(
-        Memory<byte> batches, AppendOrigin origin, LogConfig config, BatchOpener opener, long now, out bool isMisnumbered, out AppendResult refusal)
+    /// <summary>If the batches are refused, <paramref name="refusal"/> says why.</summary>
+    public BatchVerdict Check(Memory<byte> batches, AppendOrigin origin, out AppendResult refusal)
     {
-        isMisnumbered = false;
-        ReadOnlySpan<byte> bytes = batches.Span;
-        int position = 0;
-        int count = 0;
-        while (position < bytes.Length)
+        refusal = RefusalOfFrames(batches.Span, origin);
+        if (refusal.ErrorCode != ErrorCode.None)
         {
-            RecordBatchFault fault = origin == AppendOrigin.Client
-                ? RecordBatchValidator.CheckProduced(bytes[position..], out int size)
-                : RecordBatchValidator.Check(bytes[position..], out size);
-
-            // As in Apache Kafka, the size is reported before any other fault except a wrong base offset.
-            if (size > config.MaxMessageBytes && origin != AppendOrigin.RaftLeader && fault != RecordBatchFault.NonZeroBaseOffset)
-            {
-                refusal = AppendResult.Failed(
-                    ErrorCode.MessageTooLarge, $"The record batch size is {size} bytes, which exceeds the maximum configured value of {config.MaxMessageBytes}.");
-                return false;
-            }
-
-            if (fault != RecordBatchFault.None)
-            {
-                refusal = AppendResult.Failed(fault.ToErrorCode(), $"The record batch is not valid: {fault}.");
-                return false;
-            }
-
-            if (origin == AppendOrigin.Client && !TryAcceptRecords(batches.Slice(position, size), config, opener, now, ref isMisnumbered, out refusal))
-            {
-                return false;
-            }
-
-            position += size;
-            count++;
+            return BatchVerdict.Refused;
         }
 
-        if (count == 0 || (count > 1 && origin == AppendOrigin.Client))
-        {
-            refusal = AppendResult.Failed(ErrorCode.InvalidRecord, $"Exactly one record batch is expected for a partition; there are {count}.");
-            return false;
-        }
-
-        refusal = default;
-        return true;
+        return origin == AppendOrigin.Client ? CheckProduced(batches, out refusal) : BatchVerdict.Accepted;
     }
 
     /// <summary>Whether the records of a produced batch must be checked, because its header is not enough.</summary>
     public static bool ChecksRecords(in RecordBatchHeader header, LogConfig config, long now) =>
-        config.IsCompacted
+        config.ChecksEveryRecord
+        || config.IsCompacted
         || LimitsRecordSize(header, config)
         || (config.MessageTimestampType == TimestampType.CreateTime
             && (IsMaxTimestampWrong(header) || IsOutOfRange(header.MaxTimestamp, config, now) || config.MessageTimestampBeforeMaxMs != long.MaxValue));
@@ -81,69 +51,107 @@ internal static class BatchValidation
     /// </summary>
     private static bool IsMaxTimestampWrong(in RecordBatchHeader header) => header.Attributes.IsLogAppendTime || header.MaxTimestamp < header.BaseTimestamp;
 
-    private static bool TryAcceptRecords(Memory<byte> batch, LogConfig config, BatchOpener opener, long now, ref bool isMisnumbered, out AppendResult refusal)
+    private AppendResult RefusalOfFrames(ReadOnlySpan<byte> rest, AppendOrigin origin)
     {
-        refusal = default;
-        if (DeclaredSize.RefusalOf(batch.Span) is { } tooLarge)
+        int count = 0;
+        for (; !rest.IsEmpty; count++)
         {
-            refusal = tooLarge;
-            return false;
+            RecordBatchFault fault = origin == AppendOrigin.Client
+                ? RecordBatchValidator.CheckProduced(rest, out int size)
+                : RecordBatchValidator.Check(rest, out size);
+
+            // As in Apache Kafka, the size is reported before any other fault except a wrong base offset.
+            if (size > config.MaxMessageBytes && origin != AppendOrigin.RaftLeader && fault != RecordBatchFault.NonZeroBaseOffset)
+            {
+                return AppendResult.Failed(
+                    ErrorCode.MessageTooLarge,
+                    $"The record batch size is {size} bytes, which exceeds the maximum configured value of {config.MaxMessageBytes}.");
+            }
+
+            if (fault != RecordBatchFault.None)
+            {
+                return AppendResult.Failed(fault.ToErrorCode(), $"The record batch is not valid: {fault}.");
+            }
+
+            rest = rest[size..];
+        }
+
+        return count == 0 || (count > 1 && origin == AppendOrigin.Client)
+            ? AppendResult.Failed(ErrorCode.InvalidRecord, $"Exactly one record batch is expected for a partition; there are {count}.")
+            : default;
+    }
+
+    private BatchVerdict CheckProduced(Memory<byte> batch, out AppendResult refusal)
+    {
+        refusal = DeclaredSize.RefusalOf(batch.Span) ?? default;
+        if (refusal.ErrorCode != ErrorCode.None)
+        {
+            return BatchVerdict.Refused;
         }
 
         var header = new RecordBatchHeader(batch.Span);
         bool checksRecords = ChecksRecords(header, config, now);
-        if (header.Attributes.IsLogAppendTime && config.MessageTimestampType == TimestampType.CreateTime)
+        if (header.Attributes.IsLogAppendTime)
         {
-            RecordBatchStamp.SetCreateTime(batch.Span);
-        }
-        else if (header.Attributes.IsLogAppendTime)
-        {
-            refusal = AppendResult.Failed(
-                ErrorCode.InvalidTimestamp, "Invalid timestamp type in message. Producer should not set timestamp type to LogAppendTime.");
-            return false;
-        }
+            if (config.MessageTimestampType != TimestampType.CreateTime)
+            {
+                refusal = AppendResult.Failed(
+                    ErrorCode.InvalidTimestamp,
+                    "Invalid timestamp type in message. Producer should not set timestamp type to LogAppendTime.");
+                return BatchVerdict.Refused;
+            }
 
-        if (!checksRecords)
-        {
-            return true;
+            // After the change, a second attempt could not tell that the header's timestamp is wrong.
+            if (!mayTakeLong)
+            {
+                return BatchVerdict.TakesLong;
+            }
+
+            RecordBatchStamp.SetCreateTime(batch.Span);
         }
 
         try
         {
-            bool accepted = TryAcceptEachRecord(batch, config, opener, now, ref isMisnumbered, out long maxTimestamp, out refusal);
-            if (accepted && config.MessageTimestampType == TimestampType.CreateTime && maxTimestamp != header.MaxTimestamp)
-            {
-                BinaryPrimitives.WriteInt64BigEndian(batch.Span[RecordBatchHeader.MaxTimestampOffset..], maxTimestamp);
-                RecordBatchStamp.RenewCrc(batch.Span);
-            }
-
-            return accepted;
+            return checksRecords ? CheckEachRecord(batch, out refusal) : BatchVerdict.Accepted;
+        }
+        catch (InvalidRecordsException e) when (!mayTakeLong && e is DecompressionLimitException or { ErrorCode: DecompressionMemory.Busy })
+        {
+            return BatchVerdict.TakesLong;
         }
         catch (DecompressionLimitException limit) when (limit.MaxBytes < BatchOpener.MaxBytes)
         {
             refusal = AppendResult.Failed(limit.ErrorCode, DecompressionMemory.TooLargeToRewrite(limit.MaxBytes).Message);
-            return false;
+            return BatchVerdict.Refused;
         }
         catch (InvalidRecordsException exception)
         {
             refusal = AppendResult.Failed(exception.ErrorCode, exception.Message);
-            return false;
+            return BatchVerdict.Refused;
         }
     }
 
-    private static bool TryAcceptEachRecord(
-        ReadOnlyMemory<byte> batch, LogConfig config, BatchOpener opener, long now, ref bool isMisnumbered, out long maxTimestamp, out AppendResult refusal)
+    private WalkOptions LimitsOf(ReadOnlySpan<byte> batch)
+    {
+        // Compaction will hold the whole batch.
+        int maxBytes = config.IsCompacted ? opener.MaxRewrittenBytes : BatchOpener.MaxBytes;
+        long quickBytes = Math.Max(MinQuickBytes, (long)batch.Length * MaxQuickRatio);
+        return opener.ForProduced with
+        {
+            MaxBytes = mayTakeLong ? maxBytes : (int)Math.Min(maxBytes, quickBytes),
+            MaxRecordBytes = LimitsRecordSize(new RecordBatchHeader(batch), config) ? config.MaxDecompressedMessageBytes : int.MaxValue,
+        };
+    }
+
+    /// <summary>Also corrects the largest timestamp in the header.</summary>
+    private BatchVerdict CheckEachRecord(Memory<byte> batch, out AppendResult refusal)
     {
         List<RecordError>? errors = null;
         bool checksTime = config.MessageTimestampType == TimestampType.CreateTime;
         bool timestampAtFault = false;
         int index = 0;
-        int maxSize = LimitsRecordSize(new(batch.Span), config) ? config.MaxDecompressedMessageBytes : int.MaxValue;
-        maxTimestamp = NoTimestamp;
-
-        // Compaction will hold the whole batch.
-        int maxBytes = config.IsCompacted ? opener.MaxRewrittenBytes : BatchOpener.MaxBytes;
-        foreach (Record record in new RecordWalk(batch, opener.ForProduced with { MaxBytes = maxBytes, MaxRecordBytes = maxSize }))
+        bool isMisnumbered = false;
+        long maxTimestamp = NoTimestamp;
+        foreach (ref readonly Record record in new RecordWalk(batch, LimitsOf(batch.Span)))
         {
             if (errors?.Count == MaxReportedRecords)
             {
@@ -168,10 +176,28 @@ internal static class BatchValidation
             index++;
         }
 
-        refusal = errors is null ? default
-            : timestampAtFault ? AppendResult.Failed(ErrorCode.InvalidTimestamp, "One or more records have been rejected due to invalid timestamp.", errors)
-            : AppendResult.Failed(ErrorCode.InvalidRecord, $"One or more records have been rejected due to {errors.Count} record errors in total.", errors);
-        return errors is null;
+        if (errors is not null)
+        {
+            const string Rejected = "One or more records have been rejected due to";
+            refusal = timestampAtFault
+                ? AppendResult.Failed(ErrorCode.InvalidTimestamp, $"{Rejected} invalid timestamp.", errors)
+                : AppendResult.Failed(ErrorCode.InvalidRecord, $"{Rejected} {errors.Count} record errors in total.", errors);
+            return BatchVerdict.Refused;
+        }
+
+        refusal = default;
+        if (isMisnumbered && !mayTakeLong)
+        {
+            return BatchVerdict.TakesLong;
+        }
+
+        if (checksTime && maxTimestamp != new RecordBatchHeader(batch.Span).MaxTimestamp)
+        {
+            BinaryPrimitives.WriteInt64BigEndian(batch.Span[RecordBatchHeader.MaxTimestampOffset..], maxTimestamp);
+            RecordBatchStamp.RenewCrc(batch.Span);
+        }
+
+        return isMisnumbered ? BatchVerdict.Misnumbered : BatchVerdict.Accepted;
     }
 
     private static bool IsOutOfRange(long timestamp, LogConfig config, long now) =>

@@ -34,7 +34,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     }
 
     /// <summary>
-    /// Appends without waiting for the disk. Returns false if that is not possible; nothing has changed then. If a flush is due, the caller must do it.
+    /// Appends without waiting for the disk or a long check. Returns false if that is not possible; nothing has changed then. If a flush is due, the caller must do it.
     /// </summary>
     public bool TryAsLeader(Memory<byte> batches, int leaderEpoch, AppendOrigin origin, out AppendResult result)
     {
@@ -143,13 +143,19 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     {
         LogConfig config = state.Config;
         long now = state.Context.Now;
-        if (!BatchValidation.TryAccept(batches, origin, config, state.Context.Batches, now, out bool isMisnumbered, out result))
+        BatchVerdict verdict = new BatchValidation(config, state.Context.Batches, now, mayWait).Check(batches, origin, out result);
+        if (verdict == BatchVerdict.TakesLong)
+        {
+            return false;
+        }
+
+        if (verdict == BatchVerdict.Refused)
         {
             KeepOrderOfRetry(batches, result);
             return true;
         }
 
-        if (isMisnumbered || (origin != AppendOrigin.RaftLeader && BatchRecompression.IsNeeded(batches.Span, config)))
+        if (verdict == BatchVerdict.Misnumbered || (origin != AppendOrigin.RaftLeader && BatchRecompression.IsNeeded(batches.Span, config)))
         {
             var memory = origin == AppendOrigin.Client ? state.Context.Batches.Memory : null;
             if (BatchRecompression.Rebuild(batches, config, memory, out result) is not { } rebuilt)

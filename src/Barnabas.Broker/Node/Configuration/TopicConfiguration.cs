@@ -81,6 +81,7 @@ public sealed class TopicConfiguration
         FlushMs = Get(TopicConfigs.FlushMs),
         MaxMessageBytes = Get(TopicConfigs.MaxMessageBytes),
         MaxDecompressedMessageBytes = Get(TopicConfigs.MaxDecompressedMessageBytes),
+        ChecksEveryRecord = Get(TopicConfigs.CheckRecords),
         Preallocate = Get(TopicConfigs.Preallocate),
         MessageTimestampType = Enum.Parse<TimestampType>(Get(TopicConfigs.MessageTimestampType)),
         MessageTimestampBeforeMaxMs = Get(TopicConfigs.MessageTimestampBeforeMaxMs),

@@ -159,12 +159,12 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     }
 
     /// <summary>
-    /// Whether an append has to decompress or compress records. Even a few kilobytes can take a second. The same pass collects the batches whose topics validate
+    /// Whether the appends decompress or compress too much for a network thread. The same pass collects the batches whose topics validate
     /// schemas, so that other topics pay nothing for that.
     /// </summary>
     private bool TakesLong(short version, ProduceRequest request, out ValidatedBatches? validated)
     {
-        bool takesLong = false;
+        long opened = 0;
         validated = null;
         foreach (var topic in request.TopicData)
         {
@@ -172,7 +172,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             {
                 if (!data.Records.IsNull && Find(version, topic, data, out var partition) == ErrorCode.None)
                 {
-                    takesLong = takesLong || ProducedRecords.TakeLong(version, data.Records, partition!.Log);
+                    opened += ProducedRecords.BytesToOpen(version, data.Records, partition!.Log);
                     if (partition!.SchemaRules is { } rules)
                     {
                         (validated ??= new(version)).Add(data, partition, rules);
@@ -181,7 +181,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             }
         }
 
-        return takesLong;
+        return opened > ProducedRecords.MaxQuickBytes;
     }
 
     private ErrorCode Find(short version, ProduceRequest.TopicProduceData topic, ProduceRequest.PartitionProduceData data, out Partition? partition) =>

@@ -4,6 +4,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
 using Barnabas.Storage;
+using Barnabas.Storage.Logs;
 
 namespace Barnabas.Broker.Producing;
 
@@ -13,6 +14,12 @@ namespace Barnabas.Broker.Producing;
 /// </summary>
 internal static class ProducedRecords
 {
+    /// <summary>Up to this many compressed bytes in a request, changing threads costs a noticeable share of the check.</summary>
+    public const int MaxQuickBytes = 32 * 1024;
+
+    /// <summary>Even the smallest batch needs a decoder, and may expand.</summary>
+    private const int MinCountedBytes = 512;
+
     private const short FirstVersionWithBatches = 3;
     private const short FirstVersionWithZstd = 7;
 
@@ -22,9 +29,22 @@ internal static class ProducedRecords
     /// <summary>Whether a producer of this version gets a successful response even if none of its records is complete.</summary>
     public static bool MayBeNothing(short version, RecordData records) => version < FirstVersionWithBatches && !records.IsNull;
 
-    /// <summary>Whether the records have to be decompressed or compressed before they can be appended.</summary>
-    public static bool TakeLong(short version, RecordData records, PartitionLog log) =>
-        version < FirstVersionWithBatches || (RecordBatchValidator.CheckFrame(records.Memory.Span, out _) == RecordBatchFault.None && log.OpensRecords(records.Memory.Span));
+    /// <summary>The compressed bytes that an append has to open, or more than <see cref="MaxQuickBytes"/> if it rewrites them.</summary>
+    public static int BytesToOpen(short version, RecordData records, PartitionLog log)
+    {
+        ReadOnlySpan<byte> batch = records.Memory.Span;
+        if (version < FirstVersionWithBatches)
+        {
+            return int.MaxValue;
+        }
+
+        if (RecordBatchValidator.CheckFrame(batch, out int size) != RecordBatchFault.None || !log.OpensRecords(batch))
+        {
+            return 0;
+        }
+
+        return BatchRecompression.IsNeeded(batch, log.Config) ? int.MaxValue : Math.Max(size, MinCountedBytes);
+    }
 
     /// <summary>Checks the records and converts old message sets to a batch.</summary>
     public static (ErrorCode Error, string? Message) Admit(short version, ref Memory<byte> records, RequestMemory? memory)

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Runtime.InteropServices;
 
@@ -10,12 +9,7 @@ internal sealed class GzipCodec : ICompressionCodec
     /// <summary>The zlib level that Kafka's default of -1 stands for.</summary>
     private const int ZlibDefaultLevel = 6;
 
-    /// <summary>The size of the header, the shortest deflate block, and the trailer with CRC-32 and size.</summary>
-    private const int MinSize = 20;
-
     private const int ChunkSize = 16 * 1024;
-
-    private static ReadOnlySpan<byte> MemberStart => [0x1f, 0x8b, 8];
 
     public CompressionCodec Codec => CompressionCodec.Gzip;
 
@@ -30,16 +24,20 @@ internal sealed class GzipCodec : ICompressionCodec
 
     public unsafe void Decompress(ReadOnlySpan<byte> source, int maxBytes, PooledBuffer target)
     {
-        RequireMinSize(source);
-        int total = 0;
+        if (source.IsEmpty)
+        {
+            throw Malformed();
+        }
+
+        long limit = (long)target.Length + maxBytes;
         fixed (byte* start = source)
         {
             // The stream classes only take memory by pointer, so the memory stays pinned as long as they exist.
             using var compressed = new UnmanagedMemoryStream(start, source.Length);
-            using var gzip = new GZipStream(compressed, CompressionMode.Decompress);
-            while (ReadPiece(gzip, source, ref total, target))
+            using var gzip = Open(compressed);
+            while (ReadPiece(gzip, target))
             {
-                if (total > maxBytes)
+                if (target.Length > limit)
                 {
                     throw new DecompressionLimitException(maxBytes);
                 }
@@ -47,58 +45,37 @@ internal sealed class GzipCodec : ICompressionCodec
         }
     }
 
-    private static void RequireMinSize(ReadOnlySpan<byte> source)
-    {
-        if (source.Length < MinSize)
-        {
-            throw new InvalidRecordsException("The gzip stream is shorter than its header and trailer.");
-        }
-    }
+    private static GZipStream Open(Stream source) => new(new GzipInput(source), CompressionMode.Decompress);
 
     /// <summary>Returns false at the end of the stream.</summary>
-    private static bool ReadPiece(GZipStream gzip, ReadOnlySpan<byte> source, ref int total, PooledBuffer target)
+    private static bool ReadPiece(GZipStream gzip, PooledBuffer target)
     {
-        int read;
         try
         {
-            read = gzip.Read(target.GetSpan(ChunkSize));
+            int read = gzip.Read(target.GetSpan(ChunkSize));
+            target.Advance(read);
+            return read > 0;
         }
         catch (InvalidDataException e)
         {
-            throw new InvalidRecordsException("The gzip stream is malformed.", innerException: e);
+            throw Malformed(e);
         }
-
-        if (read == 0 && !IsWhole(source, total))
-        {
-            throw new InvalidRecordsException("The gzip stream is truncated.");
-        }
-
-        target.Advance(read);
-        total += read;
-        return read > 0;
     }
 
-    /// <summary>
-    /// Checks that nothing is missing. The stream class ends silently if the bytes end too early, so truncation is detected from the size in the trailer. That
-    /// size only covers the last member, so there is nothing to compare if another one seems to follow.
-    /// </summary>
-    private static bool IsWhole(ReadOnlySpan<byte> source, int decompressed) =>
-        BinaryPrimitives.ReadUInt32LittleEndian(source[^sizeof(uint)..]) == (uint)decompressed || source[1..].IndexOf(MemberStart) >= 0;
+    private static InvalidRecordsException Malformed(Exception? reason = null) =>
+        new("The gzip stream is malformed or truncated.", innerException: reason);
 
     public sealed class Pieces : PieceDecoder
     {
-        private readonly ArraySegment<byte> _source;
         private readonly GZipStream _gzip;
-        private int _total;
 
         public Pieces(ReadOnlyMemory<byte> source)
         {
-            RequireMinSize(source.Span);
-            _source = MemoryMarshal.TryGetArray(source, out ArraySegment<byte> array) ? array : source.ToArray();
-            _gzip = new GZipStream(new MemoryStream(_source.Array!, _source.Offset, _source.Count), CompressionMode.Decompress);
+            ArraySegment<byte> bytes = MemoryMarshal.TryGetArray(source, out ArraySegment<byte> array) ? array : source.ToArray();
+            _gzip = GzipCodec.Open(new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count));
         }
 
-        public override bool Read(PooledBuffer target) => ReadPiece(_gzip, _source, ref _total, target);
+        public override bool Read(PooledBuffer target) => ReadPiece(_gzip, target);
 
         public override void Dispose()
         {

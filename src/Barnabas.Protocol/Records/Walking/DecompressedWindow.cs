@@ -1,9 +1,10 @@
 using Barnabas.Memory;
+using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Protocol.Records.Walking;
 
 /// <summary>Reads a compressed stream through a small pooled buffer. Bytes are valid until the next call. It owns the decoder.</summary>
-internal sealed class DecompressedWindow(PieceDecoder decoder, int maxBytes, MemoryBudget? memory) : IDisposable
+internal sealed class DecompressedWindow(PieceDecoder decoder, WalkOptions options) : IDisposable
 {
     /// <summary>A thread walks one batch at a time, so this much needs no reservation.</summary>
     private const int UnreservedBytes = 4 << 20;
@@ -69,6 +70,15 @@ internal sealed class DecompressedWindow(PieceDecoder decoder, int maxBytes, Mem
         }
     }
 
+    private void Reserve(long needed)
+    {
+        if (options.Memory is { } memory && needed > (_lease?.Bytes ?? UnreservedBytes))
+        {
+            _lease ??= memory.Open(MemoryOwners.Node, MemoryUse.Decompression);
+            memory.ResizeForRecords(_lease, needed);
+        }
+    }
+
     private void ReadPiece()
     {
         // Dropping moves the rest, so it is not done for every small piece.
@@ -80,17 +90,19 @@ internal sealed class DecompressedWindow(PieceDecoder decoder, int maxBytes, Mem
             _dropped += obsolete;
         }
 
-        long needed = decoder.NeededBytes;
-        if (memory is not null && needed > (_lease?.Bytes ?? UnreservedBytes))
+        try
         {
-            _lease ??= memory.Open(MemoryOwners.Node, MemoryUse.Decompression);
-            memory.ResizeForRecords(_lease, needed);
+            Reserve(decoder.NeededBytes);
+            _hasMore = decoder.Read(_buffer);
+        }
+        catch (InvalidRecordsException malformed) when (malformed.ErrorCode == ErrorCode.InvalidRecord)
+        {
+            throw new InvalidRecordsException(malformed.Message, options.CodecError, malformed);
         }
 
-        _hasMore = decoder.Read(_buffer);
-        if (_dropped + _buffer.Length > maxBytes)
+        if (_dropped + _buffer.Length > options.MaxBytes)
         {
-            throw new DecompressionLimitException(maxBytes);
+            throw new DecompressionLimitException(options.MaxBytes);
         }
     }
 }

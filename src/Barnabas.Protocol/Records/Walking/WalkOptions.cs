@@ -1,4 +1,5 @@
 using Barnabas.Memory;
+using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Protocol.Records.Walking;
 
@@ -11,6 +12,9 @@ internal readonly record struct WalkOptions(int MaxBytes)
 
     /// <summary>The names of the headers that an abridged record keeps.</summary>
     public byte[][] KeptHeaders { get; init; } = [];
+
+    /// <summary>The error for bytes that the codec cannot decompress.</summary>
+    public ErrorCode CodecError { get; init; } = ErrorCode.InvalidRecord;
 
     /// <summary>Counts unusually large blocks and windows. Null for stored batches, which must stay readable.</summary>
     public MemoryBudget? Memory { get; init; }

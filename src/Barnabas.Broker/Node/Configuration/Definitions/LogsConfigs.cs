@@ -121,10 +121,14 @@ internal static class LogsConfigs
         Theme.Int("num.recovery.threads.per.data.dir", High, ClusterWide).Default(2).AtLeast(1).ActedOn()
             .Doc("Threads per directory that load logs at start and flush them at shutdown.");
 
+    public static readonly ConfigKey<bool> CheckRecords =
+        Theme.Boolean("barnabas.check.records", Medium, ClusterWide).Default(true).Internal().ActedOn()
+            .Doc("Check every record of a produced batch. With false, header and checksum suffice unless the topic needs more.");
+
     public static readonly ConfigKey<int> MaxDecompressedMessageBytes =
         Theme.Int("max.decompressed.message.bytes", Medium, ClusterWide).Default(2_147_483_639)
             .Between(1, 2_147_483_639).ActedOn()
-            .Doc("Largest record inside a compressed batch. Setting it makes the broker decompress every produced batch.");
+            .Doc("Largest record inside a compressed batch.");
 
     public static readonly ConfigKey<int> MessageMaxBytes =
         Theme.Int("message.max.bytes", High, ClusterWide).Default(1_048_588).AtLeast(0).ActedOn()

@@ -111,10 +111,14 @@ internal static class TopicConfigs
             .From(CleaningConfigs.LogCleanerMaxCompactionLagMs).ActedOn()
             .Doc("Maximum age of a record before it must be compacted.");
 
+    public static readonly ConfigKey<bool> CheckRecords =
+        Theme.Boolean("barnabas.check.records", Medium, ClusterWide).Default(true).From(LogsConfigs.CheckRecords).Internal().ActedOn()
+            .Doc("Check every record of a produced batch. With false, header and checksum suffice unless the topic needs more.");
+
     public static readonly ConfigKey<int> MaxDecompressedMessageBytes =
         Theme.Int("max.decompressed.message.bytes", Medium, ClusterWide).Default(2_147_483_639)
             .Between(1, 2_147_483_639).From(LogsConfigs.MaxDecompressedMessageBytes).ActedOn()
-            .Doc("Largest record inside a compressed batch. Setting it makes the broker decompress every produced batch.");
+            .Doc("Largest record inside a compressed batch.");
 
     public static readonly ConfigKey<int> MaxMessageBytes =
         Theme.Int("max.message.bytes", Medium, ClusterWide).Default(1_048_588).AtLeast(0)

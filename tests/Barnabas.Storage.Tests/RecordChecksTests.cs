@@ -1,0 +1,88 @@
+using System.Buffers.Binary;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
+using Barnabas.Storage.Tests.Support;
+
+namespace Barnabas.Storage.Tests;
+
+/// <summary>Batches whose checksum is right, but whose records are not.</summary>
+public sealed class RecordChecksTests
+{
+    public static TheoryData<CompressionCodec> Codecs => [.. Enum.GetValues<CompressionCodec>()];
+
+    [Theory]
+    [MemberData(nameof(Codecs))]
+    public void A_wrong_number_of_records_is_refused(CompressionCodec codec)
+    {
+        using var fixture = new LogFixture();
+
+        Assert.Equal(ErrorCode.InvalidRecord, fixture.Append(WithRecordsOf(Batch.Of(2, codec: codec), claimed: 3)).ErrorCode);
+        Assert.Equal(ErrorCode.InvalidRecord, fixture.Append(WithRecordsOf(Batch.Of(4, codec: codec), claimed: 3)).ErrorCode);
+        Assert.Equal(0, fixture.Log.LogEndOffset);
+    }
+
+    [Theory]
+    [MemberData(nameof(Codecs))]
+    public void A_batch_that_is_cut_anywhere_is_refused_and_spoils_no_later_one(CompressionCodec codec)
+    {
+        using var fixture = new LogFixture();
+        byte[] whole = Batch.Of(3, codec: codec);
+
+        for (int length = RecordBatchHeader.Size; length < whole.Length; length++)
+        {
+            Assert.NotEqual(ErrorCode.None, fixture.Append(Sealed(whole[..length])).ErrorCode);
+            Assert.Equal(ErrorCode.None, fixture.Append([.. whole]).ErrorCode);
+        }
+    }
+
+    /// <summary>Java ignores such bytes. A producer that sends the whole buffer of a <see cref="MemoryStream"/> has them.</summary>
+    [Fact]
+    public void Padding_after_a_gzip_stream_is_accepted_and_read()
+    {
+        using var fixture = new LogFixture();
+
+        Assert.Equal(ErrorCode.None, fixture.Append(Sealed([.. Batch.Of(2, codec: CompressionCodec.Gzip), .. new byte[30]])).ErrorCode);
+        Assert.Equal([(0, "v0"), (1, "v1")], LogFixture.ReadAll(fixture.Log));
+    }
+
+    [Theory]
+    [MemberData(nameof(Codecs))]
+    public void Without_the_check_the_header_suffices_and_followers_never_check(CompressionCodec codec)
+    {
+        using var leader = new LogFixture(new LogConfig { ChecksEveryRecord = false });
+        using var follower = new LogFixture();
+        byte[] batch = WithRecordsOf(Batch.Of(2, codec: codec), claimed: 3);
+
+        Assert.Equal(ErrorCode.None, leader.Append(batch).ErrorCode);
+        Assert.Equal(ErrorCode.None, follower.Log.AppendAsFollower(batch).ErrorCode);
+        Assert.Equal(3, follower.OpenAfterKill().LogEndOffset);
+    }
+
+    [Theory]
+    [InlineData(CompressionCodec.Gzip)]
+    [InlineData(CompressionCodec.Lz4)]
+    [InlineData(CompressionCodec.Zstd)]
+    public void A_small_batch_that_expands_greatly_is_left_to_a_thread_that_may_wait(CompressionCodec codec)
+    {
+        using var fixture = new LogFixture();
+        fixture.Add();
+        byte[] expanding = Batch.Of(codec: codec, valueSize: 1 << 20);
+
+        Assert.True(fixture.Log.TryAppendAsLeader(Batch.Of(codec: codec), 0, AppendOrigin.Client, out _));
+        Assert.False(fixture.Log.TryAppendAsLeader(expanding, 0, AppendOrigin.Client, out _));
+        Assert.Equal(2, fixture.Append(expanding).BaseOffset);
+    }
+
+    private static byte[] WithRecordsOf(byte[] batch, int claimed)
+    {
+        byte[] header = Batch.Of(claimed, codec: new RecordBatchHeader(batch).Attributes.Codec)[..RecordBatchHeader.Size];
+        return Sealed([.. header, .. batch[RecordBatchHeader.Size..]]);
+    }
+
+    private static byte[] Sealed(byte[] batch)
+    {
+        BinaryPrimitives.WriteInt32BigEndian(batch.AsSpan(sizeof(long)), batch.Length - sizeof(long) - sizeof(int));
+        RecordBatchStamp.RenewCrc(batch);
+        return batch;
+    }
+}
