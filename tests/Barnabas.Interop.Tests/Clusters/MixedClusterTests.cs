@@ -35,6 +35,7 @@ public sealed class MixedClusterTests
     [Fact]
     public async Task Apache_broker_serves_its_clients_with_our_controllers()
     {
+        Storm.Require();
         ApacheKafka.Require();
         await using Cluster cluster = await Cluster.StartSeparateAsync(BrokerKind.Apache);
         BrokerProcess broker = cluster.Brokers[0];

@@ -32,6 +32,7 @@ public sealed partial class ApacheToolsTests(ApacheSecuredFixture apache, Secure
     [MemberData(nameof(Users))]
     public async Task Tools_end_alike(string user)
     {
+        Storm.Require();
         SecuredNode[] nodes = [await apache.StartAsync(), await ours.StartAsync()];
         using var directory = new TemporaryDirectory();
         var account = Account.Named(user);

@@ -22,6 +22,7 @@ public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposab
     [Fact]
     public async Task Streams_counts_each_word_once()
     {
+        Storm.Require();
         await using CrashingCluster cluster = new(Nodes, output);
         string program = Path.Combine(Repository.Root, "tests", "Barnabas.Interop.Tests", "Transactions", "WordCount.java");
         cluster.Add(await ApacheApplication.OfAsync("kafka-streams", program, cluster.Bootstrap, _directory.Path));
@@ -40,6 +41,7 @@ public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposab
     [Fact]
     public async Task A_source_of_distributed_Connect_writes_each_line_once()
     {
+        Storm.Require();
         await using CrashingCluster cluster = new(Nodes, output);
         string rest = $"http://127.0.0.1:{Ports.Next()}", file = Path.Combine(_directory.Path, "lines.txt");
         cluster.Add(await WorkerAsync("org.apache.kafka.connect.cli.ConnectDistributed", $"""

@@ -36,6 +36,7 @@ public sealed class MigrationTests(ITestOutputHelper output)
     [Fact]
     public async Task Apache_Kafka_takes_a_cluster_back_from_our_quorum()
     {
+        Storm.Require();
         await using var zooKeeper = await TestZooKeeper.StartAsync(isOriginal: true);
         await using var controller = await StartControllerAsync(BrokerKind.Barnabas, zooKeeper);
         await using var cluster = await MigrateAsync(zooKeeper, controller);

@@ -12,7 +12,7 @@ public sealed class MixedBrokersTests
     [InlineData(0, false)]
     public async Task A_cluster_is_administered_and_survives_its_controllers(int ours, bool onOriginal)
     {
-        Storm.Require(when: ours is 0 or 3);
+        Storm.Require(when: ours != 2);
         await using var zooKeeper = await TestZooKeeper.StartAsync(onOriginal);
         // The test waits for sessions to end.
         zooKeeper.SessionTimeoutMs = 6000;
