@@ -27,18 +27,19 @@ internal sealed partial class OutgrownTopics(CurrentConfiguration configuration,
 
         int replicas = found.Partitions.Min(static partition => partition.Replicas.Length);
         int brokers = image.Cluster.Brokers.Count;
-        if (replicas >= Math.Min(usual.ReplicationFactor, brokers))
+        int wanted = Math.Min(usual.ReplicationFactor, brokers);
+        if (replicas >= wanted)
         {
             return false;
         }
 
-        LogOutgrown(topic, replicas, brokers);
+        LogOutgrown(topic, replicas, brokers, wanted);
         return true;
     }
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Topic} has the replication factor {Replicas}, although the cluster now has {Brokers} brokers. "
-            + "Add replicas with kafka-reassign-partitions, and then check its min.insync.replicas")]
-    private partial void LogOutgrown(string topic, int replicas, int brokers);
+            + "Add replicas with: barnabas topics --alter --topic {Topic} --replication-factor {Wanted}")]
+    private partial void LogOutgrown(string topic, int replicas, int brokers, int wanted);
 }

@@ -80,6 +80,6 @@ internal sealed partial class SmallClusterReplicas(NodeContext context, Metadata
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "Internal topics such as {Topic} get the replication factor {Replicas}, because no more brokers have registered. "
-            + "If you add brokers, add replicas with kafka-reassign-partitions")]
+            + "If you add brokers, add replicas with barnabas topics --alter --replication-factor")]
     private partial void LogFewerReplicas(string topic, short replicas);
 }
