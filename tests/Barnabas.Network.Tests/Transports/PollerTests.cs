@@ -78,6 +78,21 @@ public sealed class PollerTests
     }
 
     [Fact]
+    public async Task The_end_of_the_stream_is_noticed_when_it_arrives_with_the_last_request()
+    {
+        await using var server = new TestServer(new ScriptedProcessor(ScriptedProcessor.Answer), _options);
+        for (int round = 0; round < 100; round++)
+        {
+            using var client = await server.ConnectAsync(TransportKind.Socket);
+            await client.SendAsync([7]);
+            client.CloseSending();
+
+            Assert.Equal(7, Assert.Single((await client.ReceiveAsync())!));
+            Assert.Null(await client.ReceiveAsync());
+        }
+    }
+
+    [Fact]
     public async Task Stop_ends_a_connection_that_waits_for_a_request()
     {
         var server = new TestServer(new ScriptedProcessor(ScriptedProcessor.Answer), _options);

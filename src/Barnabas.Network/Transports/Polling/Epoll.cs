@@ -9,9 +9,7 @@ internal sealed unsafe partial class Epoll
     private const int CloseOnExec = 0x80000;
     private const int AddOperation = 1;
     private const int Interrupted = 4;
-    private const uint Readable = 0x1;
-    private const uint Writable = 0x4;
-    private const uint ErrorOrHangUp = 0x8 | 0x10;
+    private const SocketEvents Interest = SocketEvents.Readable | SocketEvents.Writable | SocketEvents.PeerFinished;
     private const uint EdgeTriggered = 1u << 31;
     private const int MaxEvents = 256;
 
@@ -37,7 +35,7 @@ internal sealed unsafe partial class Epoll
     public void Add(SafeSocketHandle socket, long key)
     {
         Span<byte> interest = stackalloc byte[EventSize];
-        MemoryMarshal.Write(interest, Readable | Writable | EdgeTriggered);
+        MemoryMarshal.Write(interest, (uint)Interest | EdgeTriggered);
         MemoryMarshal.Write(interest[KeyOffset..], key);
         fixed (byte* start = interest)
         {
@@ -58,13 +56,11 @@ internal sealed unsafe partial class Epoll
         }
     }
 
-    /// <summary>Returns an event of the last wait. A failure counts for both directions, whose next operation reports it.</summary>
-    public (long Key, bool CanReceive, bool CanSend) EventAt(int index)
+    /// <summary>Returns an event of the last wait.</summary>
+    public (long Key, SocketEvents Events) EventAt(int index)
     {
         ReadOnlySpan<byte> entry = _events.AsSpan(index * EventSize, EventSize);
-        uint flags = MemoryMarshal.Read<uint>(entry);
-        long key = MemoryMarshal.Read<long>(entry[KeyOffset..]);
-        return (key, (flags & (Readable | ErrorOrHangUp)) != 0, (flags & (Writable | ErrorOrHangUp)) != 0);
+        return (MemoryMarshal.Read<long>(entry[KeyOffset..]), MemoryMarshal.Read<SocketEvents>(entry));
     }
 
     private static IOException Failure(string call) => new($"Cannot poll sockets: {call} failed: {Marshal.GetLastPInvokeErrorMessage()}");

@@ -24,6 +24,9 @@ internal abstract class PolledOperation : IValueTaskSource<int>
         Waiting,
     }
 
+    /// <summary>Whether the last attempt has shown that another one would block, unless an event has come since.</summary>
+    protected virtual bool NeedsEvent => false;
+
     /// <summary>Continues the operation that waits, if there is one, and then its caller.</summary>
     public void OnReady()
     {
@@ -55,13 +58,15 @@ internal abstract class PolledOperation : IValueTaskSource<int>
     protected ValueTask<int> RunAsync()
     {
         _completion.Reset();
-        if (!TryFinish(out int bytes, out Exception? failure))
+        if ((NeedsEvent && TryWait()) || !TryFinish(out int bytes, out Exception? failure))
         {
             return new ValueTask<int>(this, _completion.Version);
         }
 
         return failure is null ? new ValueTask<int>(bytes) : ValueTask.FromException<int>(failure);
     }
+
+    private bool TryWait() => Interlocked.CompareExchange(ref _state, State.Waiting, State.Quiet) == State.Quiet;
 
     /// <summary>Returns false if the operation now waits. Another thread may then continue it at any moment.</summary>
     private bool TryFinish(out int bytes, out Exception? failure)
@@ -79,7 +84,7 @@ internal abstract class PolledOperation : IValueTaskSource<int>
                     return true;
                 }
             }
-            while (Interlocked.CompareExchange(ref _state, State.Waiting, State.Quiet) != State.Quiet);
+            while (!TryWait());
 
             return false;
         }

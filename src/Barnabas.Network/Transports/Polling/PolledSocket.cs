@@ -19,15 +19,21 @@ internal sealed class PolledSocket(Socket socket, Action leave)
     public ValueTask<int> SendAsync(ReadOnlyMemory<byte> bytes) => _sending.RunAsync(bytes);
 
     /// <summary>Continues the operations that wait, and their callers, on this thread.</summary>
-    public void OnReady(bool canReceive, bool canSend)
+    public void OnReady(SocketEvents events)
     {
+        bool hasEnded = (events & (SocketEvents.Failed | SocketEvents.PeerFinished)) != 0;
+        if (hasEnded)
+        {
+            _receiving.OnEnded();
+        }
+
         // The send comes first, because a request that is received may take long.
-        if (canSend)
+        if (hasEnded || events.HasFlag(SocketEvents.Writable))
         {
             _sending.OnReady();
         }
 
-        if (canReceive)
+        if (hasEnded || events.HasFlag(SocketEvents.Readable))
         {
             _receiving.OnReady();
         }
@@ -37,12 +43,19 @@ internal sealed class PolledSocket(Socket socket, Action leave)
     public void OnClosed()
     {
         leave();
-        ThreadPool.UnsafeQueueUserWorkItem(static closed => closed.OnReady(canReceive: true, canSend: true), this, preferLocal: false);
+        ThreadPool.UnsafeQueueUserWorkItem(static closed => closed.OnReady(SocketEvents.Failed), this, preferLocal: false);
     }
 
     private sealed class Receiving(Socket socket) : PolledOperation
     {
         private Memory<byte> _destination;
+        private bool _hasTakenAll;
+        private volatile bool _hasEnded;
+
+        /// <summary>The end of the stream may have come in one event with the last bytes.</summary>
+        protected override bool NeedsEvent => _hasTakenAll && !_hasEnded;
+
+        public void OnEnded() => _hasEnded = true;
 
         public ValueTask<int> RunAsync(Memory<byte> destination)
         {
@@ -53,6 +66,7 @@ internal sealed class PolledSocket(Socket socket, Action leave)
         protected override SocketError Attempt(out int bytes)
         {
             bytes = socket.Receive(_destination.Span, SocketFlags.None, out SocketError error);
+            _hasTakenAll = bytes > 0 && bytes < _destination.Length;
             if (error != SocketError.WouldBlock)
             {
                 _destination = default;

@@ -47,12 +47,20 @@ internal sealed class Poller
     {
         long key = Interlocked.Increment(ref _lastKey);
         socket.Blocking = false;
-        _epoll.Add(socket.SafeHandle, key);
 
-        // An event that comes before this is not needed, because each operation is tried before it waits.
+        // Listed first, because the event that the peer has finished comes only once.
         var polled = new PolledSocket(socket, () => _sockets.TryRemove(key, out _));
         _sockets[key] = polled;
-        return polled;
+        try
+        {
+            _epoll.Add(socket.SafeHandle, key);
+            return polled;
+        }
+        catch
+        {
+            _sockets.TryRemove(key, out _);
+            throw;
+        }
     }
 
     /// <summary>Replaces the thread if it is still in the same work as at the last call. Returns false if it has been idle since then.</summary>
@@ -98,19 +106,19 @@ internal sealed class Poller
     {
         while (TryTake(out var ready))
         {
-            if (ready is not var (key, canReceive, canSend))
+            if (ready is not var (key, events))
             {
                 WaitForEvents();
             }
             else if (_sockets.TryGetValue(key, out PolledSocket? socket))
             {
-                socket.OnReady(canReceive, canSend);
+                socket.OnReady(events);
             }
         }
     }
 
     /// <summary>Takes the next event, or null if there is none. Returns false if this thread has been replaced.</summary>
-    private bool TryTake(out (long Key, bool CanReceive, bool CanSend)? ready)
+    private bool TryTake(out (long Key, SocketEvents Events)? ready)
     {
         ready = null;
         lock (_gate)
