@@ -1,12 +1,18 @@
 namespace Barnabas.Protocol.Records;
 
 /// <summary>
-/// Zstandard frames (KIP-110), with or without a content size. Stateless and thread-safe; the library allocates its working memory for each call.
+/// Zstandard frames (KIP-110), with or without a content size. Thread-safe.
 /// </summary>
 /// <param name="library">Null for the system's library if there is one, else the managed one. Either is loaded at its first use.</param>
 internal sealed class ZstdCodec(IZstdLibrary? library = null) : ICompressionCodec
 {
     private const int ChunkSize = 64 * 1024;
+
+    /// <summary>A context keeps its buffers, so it is reused only after a stream that wrote at most this much to them.</summary>
+    private const int MaxReusedBytes = 256 * 1024;
+
+    /// <summary>One for each processor, or 0. A new context costs more than decompressing a small batch.</summary>
+    private readonly nint[] _spareContexts = new nint[Environment.ProcessorCount];
 
     public CompressionCodec Codec => CompressionCodec.Zstd;
 
@@ -54,6 +60,11 @@ internal sealed class ZstdCodec(IZstdLibrary? library = null) : ICompressionCode
         }
     }
 
+    private nint SwapSpare(nint context) =>
+        Interlocked.Exchange(ref _spareContexts[Thread.GetCurrentProcessorId() % _spareContexts.Length], context);
+
+    private nint RentContext() => SwapSpare(0) is not 0 and nint spare ? spare : CreateContext();
+
     private nint CreateContext()
     {
         nint context = Library.CreateContext();
@@ -85,10 +96,11 @@ internal sealed class ZstdCodec(IZstdLibrary? library = null) : ICompressionCode
 
     public sealed class Pieces(ZstdCodec codec, ReadOnlyMemory<byte> source) : PieceDecoder
     {
-        private nint _context = codec.CreateContext();
+        private nint _context = codec.RentContext();
         private ReadOnlyMemory<byte> _rest = source;
         private long _window = WindowOf(source.Span);
         private long _total;
+        private bool _isComplete;
 
         /// <summary>The library keeps a window of the output, whose pages take memory only once they are written.</summary>
         public override long NeededBytes => Math.Min(_window, _total);
@@ -103,15 +115,17 @@ internal sealed class ZstdCodec(IZstdLibrary? library = null) : ICompressionCode
                 _window = Math.Max(_window, WindowOf(_rest.Span));
             }
 
-            return !endsFrame || !_rest.IsEmpty;
+            _isComplete = endsFrame && _rest.IsEmpty;
+            return !_isComplete;
         }
 
         public override void Dispose()
         {
-            if (_context != 0)
+            nint surplus = _isComplete && _total <= MaxReusedBytes ? codec.SwapSpare(_context) : _context;
+            _context = 0;
+            if (surplus != 0)
             {
-                codec.Library.FreeContext(_context);
-                _context = 0;
+                codec.Library.FreeContext(surplus);
             }
 
             base.Dispose();
