@@ -82,12 +82,12 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
         HasRead = true;
     }
 
-    private async Task WriteAsync(int partition)
+    private byte[] BatchOf(int partition, int[] values)
     {
-        int[] values = _pending[partition] ?? [.. Enumerable.Range(_records, client.Random.Next(1, topic.MostRecordsPerBatch + 1))];
-        _records += values.Length;
-        _pending[partition] = topic.IsIdempotent ? values : null;
-        using var batch = new RecordBatchBuilder(topic.IsIdempotent ? new() { ProducerId = _producerId, ProducerEpoch = 0, BaseSequence = AcknowledgedIn(partition) } : new());
+        // Snappy needs no library of the system, so a seed gives the same bytes everywhere.
+        var options = new RecordBatchOptions { Codec = values[0] % 7 == 3 ? CompressionCodec.Snappy : CompressionCodec.None };
+        using var batch = new RecordBatchBuilder(
+            topic.IsIdempotent ? options with { ProducerId = _producerId, ProducerEpoch = 0, BaseSequence = AcknowledgedIn(partition) } : options);
         foreach (int value in values)
         {
             byte[] bytes = [.. BitConverter.GetBytes(value), .. topic.IsRecreated ? _route.Id.ToByteArray() : []];
@@ -95,11 +95,26 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
             batch.Append(client.NowMs, BitConverter.GetBytes(deletes ? value - TopicPlan.TombstoneDistance : KeyOf(value)), deletes ? null : bytes);
         }
 
+        byte[] built = batch.ToArray();
+        if (values[0] % 11 == 3)
+        {
+            // The leader corrects this claim on another thread.
+            RecordBatchStamp.SetLogAppendTime(built, client.NowMs);
+        }
+
+        return built;
+    }
+
+    private async Task WriteAsync(int partition)
+    {
+        int[] values = _pending[partition] ?? [.. Enumerable.Range(_records, client.Random.Next(1, topic.MostRecordsPerBatch + 1))];
+        _records += values.Length;
+        _pending[partition] = topic.IsIdempotent ? values : null;
         var request = new ProduceRequest
         {
             Acks = (short)(topic.IsUnclean ? 1 : -1),
             TimeoutMs = Client.TimeoutMs,
-            TopicData = [new() { Name = topic.Name, TopicId = _route.Id, PartitionData = [new() { Index = partition, Records = new RecordData(batch.ToArray()) }] }],
+            TopicData = [new() { Name = topic.Name, TopicId = _route.Id, PartitionData = [new() { Index = partition, Records = new RecordData(BatchOf(partition, values)) }] }],
         };
 
         // A late request that names the topic could rightly land in its successor.
