@@ -73,6 +73,33 @@ public sealed class RecordChecksTests
         Assert.Equal(2, fixture.Append(expanding).BaseOffset);
     }
 
+    /// <summary>Apache Kafka 4.4 refuses these headers: linked blocks, and the checksum of message format 0.</summary>
+    [Theory]
+    [InlineData("4040C0")]
+    [InlineData("60401A")]
+    public void An_lz4_frame_that_Java_cannot_read_is_refused_but_stays_readable_if_stored(string header)
+    {
+        using var checking = new LogFixture();
+        using var trusting = new LogFixture(new LogConfig { ChecksEveryRecord = false });
+        byte[] batch = Batch.Of(codec: CompressionCodec.Lz4);
+        Convert.FromHexString(header).CopyTo(batch, RecordBatchHeader.Size + sizeof(uint));
+
+        Assert.Equal(ErrorCode.UnknownServerError, checking.Append(Sealed(batch)).ErrorCode);
+        Assert.Equal(ErrorCode.None, trusting.Append(batch).ErrorCode);
+        Assert.Equal([(0, "v0")], LogFixture.ReadAll(trusting.Log));
+    }
+
+    [Fact]
+    public void Records_in_two_lz4_frames_are_refused()
+    {
+        using var fixture = new LogFixture();
+        byte[] frame = Batch.Of(codec: CompressionCodec.Lz4);
+
+        var result = fixture.Append(WithRecordsOf([.. frame, .. frame[RecordBatchHeader.Size..]], claimed: 2));
+
+        Assert.Contains("Send one frame", result.ErrorMessage);
+    }
+
     private static byte[] WithRecordsOf(byte[] batch, int claimed)
     {
         byte[] header = Batch.Of(claimed, codec: new RecordBatchHeader(batch).Attributes.Codec)[..RecordBatchHeader.Size];

@@ -18,7 +18,7 @@ internal readonly struct BatchValidation(LogConfig config, BatchOpener opener, l
 
     /// <summary>A batch that expands by more than this takes longer to check than its size suggests.</summary>
     private const int MaxQuickRatio = 32;
-    private const int MinQuickBytes = 16 * 1024;
+    private const int MinQuickBytes = 128 * 1024;
 
     private const long NoTimestamp = -1;
 
@@ -137,6 +137,7 @@ internal readonly struct BatchValidation(LogConfig config, BatchOpener opener, l
         long quickBytes = Math.Max(MinQuickBytes, (long)batch.Length * MaxQuickRatio);
         return opener.ForProduced with
         {
+            IsStrict = config.ChecksEveryRecord,
             MaxBytes = mayTakeLong ? maxBytes : (int)Math.Min(maxBytes, quickBytes),
             MaxRecordBytes = LimitsRecordSize(new RecordBatchHeader(batch), config) ? config.MaxDecompressedMessageBytes : int.MaxValue,
         };

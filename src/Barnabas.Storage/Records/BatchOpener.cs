@@ -1,5 +1,4 @@
 using Barnabas.Memory;
-using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Walking;
 
@@ -25,8 +24,8 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
     /// <summary>Null outside a node.</summary>
     public MemoryBudget? Memory { get; private init; }
 
-    /// <summary>The options for walking over a batch from a producer. The error is Apache Kafka's.</summary>
-    public WalkOptions ForProduced => new(MaxBytes) { Memory = Memory, CodecError = ErrorCode.UnknownServerError };
+    /// <summary>The options for walking over a batch from a producer.</summary>
+    public WalkOptions ForProduced => new(MaxBytes) { Memory = Memory };
 
     /// <summary>The limit for a produced batch that has to be opened later.</summary>
     public int MaxRewrittenBytes => Math.Min(MaxBytes, Memory?.MaxRewrittenBytes() ?? MaxBytes);

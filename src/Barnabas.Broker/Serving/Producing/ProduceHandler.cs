@@ -136,7 +136,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         }
 
         var appended = await context.RunUnordered(() => Append(context, request, mayWait: true, admission)).ConfigureAwait(false);
-        await appended.FinishAsync().ConfigureAwait(false);
+        await appended.WrittenAsync().ConfigureAwait(false);
         return appended;
     }
 
@@ -164,7 +164,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     /// </summary>
     private bool TakesLong(short version, ProduceRequest request, out ValidatedBatches? validated)
     {
-        long opened = 0;
+        long work = 0;
         validated = null;
         foreach (var topic in request.TopicData)
         {
@@ -172,7 +172,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             {
                 if (!data.Records.IsNull && Find(version, topic, data, out var partition) == ErrorCode.None)
                 {
-                    opened += ProducedRecords.BytesToOpen(version, data.Records, partition!.Log);
+                    work += ProducedRecords.WorkOf(version, data.Records, partition!.Log);
                     if (partition!.SchemaRules is { } rules)
                     {
                         (validated ??= new(version)).Add(data, partition, rules);
@@ -181,7 +181,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             }
         }
 
-        return opened > ProducedRecords.MaxQuickBytes;
+        return work > ProducedRecords.MaxQuickBytes;
     }
 
     private ErrorCode Find(short version, ProduceRequest.TopicProduceData topic, ProduceRequest.PartitionProduceData data, out Partition? partition) =>
@@ -298,34 +298,42 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         }
 
         Producers?.BeforeAppend(partition);
-        var appended = Append(context, partition, batches, mayWait, request.TimeoutMs);
+        var appended = Append(context, partition, batches, mayWait, request.TimeoutMs, produced);
         produced.Add(answer, partition, appended, mustBeCommitted: request.Acks == AcksAll && partition.IsReplicated);
         return answer;
     }
 
     /// <summary>With <paramref name="mayWait"/>, the next request of the connection is held back already.</summary>
-    private ValueTask<AppendResult> Append(RequestContext context, Partition partition, Memory<byte> batches, bool mayWait, int timeoutMs)
+    private ValueTask<AppendResult> Append(
+        RequestContext context, Partition partition, Memory<byte> batches, bool mayWait, int timeoutMs, ProducedBatches produced)
     {
         if (_stalled.IsCrowded(context, partition, batches.Length))
         {
             return new(StalledAppends.Refusal(partition));
         }
 
-        if (mayWait)
+        if (mayWait && !partition.Log.Activity.WritesHang)
         {
-            return partition.Log.Activity.WritesHang
-                ? new(_stalled.AppendAsync(context, partition, batches, timeoutMs))
-                : _stalled.Limit(context, partition.AppendAsync(batches), batches.Length, timeoutMs);
+            return _stalled.Limit(context, partition.AppendAsync(batches), batches.Length, timeoutMs);
         }
 
-        if (partition.TryAppend(batches, out var appended))
+        if (!mayWait && partition.TryAppend(batches, out var appended))
         {
             return _stalled.Limit(context, appended, batches.Length, timeoutMs);
         }
 
-        var appending = _stalled.AppendAsync(context, partition, batches, timeoutMs);
-        context.HoldNextUntil(appending);
-        return new(appending);
+        // The order needs only the write. Later requests can share the flush.
+        Task<Task<AppendResult>> writing = _stalled.WriteAsync(context, partition, batches, timeoutMs);
+        if (mayWait)
+        {
+            produced.AddWrite(writing);
+        }
+        else
+        {
+            context.HoldNextUntil(writing);
+        }
+
+        return new(writing.Unwrap());
     }
 
     private static ProduceResponse.PartitionProduceResponse Refused(int index, ErrorCode error, string? message = null) =>

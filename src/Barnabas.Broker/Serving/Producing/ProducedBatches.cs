@@ -14,6 +14,7 @@ internal sealed class ProducedBatches
 {
     private const long UnknownOffset = -1;
 
+    private List<Task>? _unwritten;
     private List<Task>? _unfinished;
     private List<Replicated>? _replicated;
     private long _recordErrors;
@@ -50,6 +51,12 @@ internal sealed class ProducedBatches
 
     /// <summary>Fills in the part of a batch that is refused instead of appended.</summary>
     public void Refuse(ProduceResponse.PartitionProduceResponse answer, Partition partition, in AppendResult refusal) => Fill(answer, partition, null, refusal);
+
+    /// <summary>Adds a write that waits for its disk.</summary>
+    public void AddWrite(Task writing) => (_unwritten ??= []).Add(writing);
+
+    /// <summary>Waits until no later request can overtake these batches.</summary>
+    public Task WrittenAsync() => _unwritten is null ? Task.CompletedTask : Task.WhenAll(_unwritten);
 
     /// <summary>Waits for the appends. Their bytes are not needed any more afterwards.</summary>
     public Task FinishAsync() => _unfinished is null ? Task.CompletedTask : Task.WhenAll(_unfinished);

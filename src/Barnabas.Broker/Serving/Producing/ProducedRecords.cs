@@ -29,8 +29,8 @@ internal static class ProducedRecords
     /// <summary>Whether a producer of this version gets a successful response even if none of its records is complete.</summary>
     public static bool MayBeNothing(short version, RecordData records) => version < FirstVersionWithBatches && !records.IsNull;
 
-    /// <summary>The compressed bytes that an append has to open, or more than <see cref="MaxQuickBytes"/> if it rewrites them.</summary>
-    public static int BytesToOpen(short version, RecordData records, PartitionLog log)
+    /// <summary>The work of checking a batch, as a number of compressed bytes. Rewriting it is never quick.</summary>
+    public static long WorkOf(short version, RecordData records, PartitionLog log)
     {
         ReadOnlySpan<byte> batch = records.Memory.Span;
         if (version < FirstVersionWithBatches)
@@ -38,12 +38,18 @@ internal static class ProducedRecords
             return int.MaxValue;
         }
 
-        if (RecordBatchValidator.CheckFrame(batch, out int size) != RecordBatchFault.None || !log.OpensRecords(batch))
+        if (RecordBatchValidator.CheckFrame(batch, out int size) != RecordBatchFault.None)
         {
             return 0;
         }
 
-        return BatchRecompression.IsNeeded(batch, log.Config) ? int.MaxValue : Math.Max(size, MinCountedBytes);
+        long ofRecords = Math.Max(new RecordBatchHeader(batch).RecordCount, 0);
+        if (!log.OpensRecords(batch))
+        {
+            return ofRecords;
+        }
+
+        return BatchRecompression.IsNeeded(batch, log.Config) ? int.MaxValue : ofRecords + Math.Max(size, MinCountedBytes);
     }
 
     /// <summary>Checks the records and converts old message sets to a batch.</summary>

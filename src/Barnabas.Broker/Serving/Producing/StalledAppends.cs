@@ -52,7 +52,8 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
         appended.IsCompleted ? appended : new(WaitForFlushAsync(context, appended.AsTask(), bytes, timeoutMs));
 
     /// <summary>Appends a request's batches for one partition. The caller has to hold back the next request of the connection.</summary>
-    public async Task<AppendResult> AppendAsync(RequestContext context, Partition partition, Memory<byte> batches, int timeoutMs)
+    /// <returns>Completes with the write. The inner task also waits for a flush that is due.</returns>
+    public async Task<Task<AppendResult>> WriteAsync(RequestContext context, Partition partition, Memory<byte> batches, int timeoutMs)
     {
         long began = time.GetTimestamp();
         while (true)
@@ -60,19 +61,19 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
             // Checked on the disk's thread too, because the work may have been queued behind the threads that got stuck.
             if (!partition.Log.Activity.WritesHang && await context.RunUnordered(AppendUnlessStalled).ConfigureAwait(false) is { } result)
             {
-                return await result.ConfigureAwait(false);
+                return result;
             }
 
             var disk = partition.Log.Activity;
             var left = TimeSpan.FromMilliseconds(timeoutMs) - time.GetElapsedTime(began);
             if (left <= TimeSpan.Zero)
             {
-                return AppendResult.Failed(ErrorCode.RequestTimedOut, $"The disk of {partition.Id} is stalled. Nothing was appended.");
+                return Failed(ErrorCode.RequestTimedOut, $"The disk of {partition.Id} is stalled. Nothing was appended.");
             }
 
             if (!TryAdmit(context, batches.Length))
             {
-                return Refusal(partition);
+                return Task.FromResult(Refusal(partition));
             }
 
             try
@@ -87,9 +88,11 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
             if (!partition.Role.IsLeader)
             {
                 // A log on a disk that hangs learns its new role only later.
-                return AppendResult.Failed(ErrorCode.NotLeaderOrFollower, $"The leadership of {partition.Id} has changed in the meantime.");
+                return Failed(ErrorCode.NotLeaderOrFollower, $"The leadership of {partition.Id} has changed in the meantime.");
             }
         }
+
+        static Task<AppendResult> Failed(ErrorCode error, string message) => Task.FromResult(AppendResult.Failed(error, message));
 
         Task<AppendResult>? AppendUnlessStalled() =>
             partition.Log.Activity.WritesHang ? null : Limit(context, partition.AppendAsync(batches), batches.Length, timeoutMs).AsTask();

@@ -9,7 +9,8 @@ internal sealed unsafe partial class Epoll
     private const int CloseOnExec = 0x80000;
     private const int AddOperation = 1;
     private const int Interrupted = 4;
-    private const SocketEvents Interest = SocketEvents.Readable | SocketEvents.Writable | SocketEvents.PeerFinished;
+    private const SocketEvents Interest =
+        SocketEvents.Readable | SocketEvents.Urgent | SocketEvents.Writable | SocketEvents.PeerFinished;
     private const uint EdgeTriggered = 1u << 31;
     private const int MaxEvents = 256;
 

@@ -22,9 +22,9 @@ internal sealed class PolledSocket(Socket socket, Action leave)
     public void OnReady(SocketEvents events)
     {
         bool hasEnded = (events & (SocketEvents.Failed | SocketEvents.PeerFinished)) != 0;
-        if (hasEnded)
+        if (hasEnded || events.HasFlag(SocketEvents.Urgent))
         {
-            _receiving.OnEnded();
+            _receiving.DistrustShortReads();
         }
 
         // The send comes first, because a request that is received may take long.
@@ -49,13 +49,13 @@ internal sealed class PolledSocket(Socket socket, Action leave)
     private sealed class Receiving(Socket socket) : PolledOperation
     {
         private Memory<byte> _destination;
-        private bool _hasTakenAll;
-        private volatile bool _hasEnded;
+        private bool _wasShort;
+        private volatile bool _distrustsShortReads;
 
-        /// <summary>The end of the stream may have come in one event with the last bytes.</summary>
-        protected override bool NeedsEvent => _hasTakenAll && !_hasEnded;
+        /// <summary>A short read has emptied the socket, unless it stopped at urgent data or before the end of the stream.</summary>
+        protected override bool NeedsEvent => _wasShort && !_distrustsShortReads;
 
-        public void OnEnded() => _hasEnded = true;
+        public void DistrustShortReads() => _distrustsShortReads = true;
 
         public ValueTask<int> RunAsync(Memory<byte> destination)
         {
@@ -66,7 +66,7 @@ internal sealed class PolledSocket(Socket socket, Action leave)
         protected override SocketError Attempt(out int bytes)
         {
             bytes = socket.Receive(_destination.Span, SocketFlags.None, out SocketError error);
-            _hasTakenAll = bytes > 0 && bytes < _destination.Length;
+            _wasShort = bytes > 0 && bytes < _destination.Length;
             if (error != SocketError.WouldBlock)
             {
                 _destination = default;

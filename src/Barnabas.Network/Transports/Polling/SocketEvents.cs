@@ -6,6 +6,7 @@ internal enum SocketEvents : uint
 {
     None = 0,
     Readable = 0x1,
+    Urgent = 0x2,
     Writable = 0x4,
 
     /// <summary>An error or a hang-up. The next operation in either direction reports it.</summary>

@@ -1,6 +1,6 @@
 namespace Barnabas.Protocol.Records;
 
-/// <summary>Decompresses one stream piece by piece. It accepts the same bytes as its codec. Owned by one reader.</summary>
+/// <summary>Decompresses one stream piece by piece. Unless it is strict, it accepts the same bytes as its codec. Owned by one reader.</summary>
 internal abstract class PieceDecoder : IDisposable
 {
     /// <summary>The reader must leave this much of the output in the buffer, because later pieces may refer to it.</summary>
@@ -10,11 +10,11 @@ internal abstract class PieceDecoder : IDisposable
     public virtual long NeededBytes => 0;
 
     /// <exception cref="InvalidRecordsException">There is no such codec.</exception>
-    public static PieceDecoder Open(CompressionCodec codec, ReadOnlyMemory<byte> source) => Compression.For(codec) switch
+    public static PieceDecoder Open(CompressionCodec codec, ReadOnlyMemory<byte> source, bool isStrict = false) => Compression.For(codec) switch
     {
         GzipCodec => new GzipCodec.Pieces(source),
         SnappyCodec => new SnappyCodec.Pieces(source),
-        Lz4Codec lz4 => new Lz4Codec.Pieces(lz4, source),
+        Lz4Codec lz4 => new Lz4Codec.Pieces(lz4, source, isStrict),
         var zstd => new ZstdCodec.Pieces((ZstdCodec)zstd, source),
     };
 

@@ -95,9 +95,9 @@ internal sealed class DecompressedWindow(PieceDecoder decoder, WalkOptions optio
             Reserve(decoder.NeededBytes);
             _hasMore = decoder.Read(_buffer);
         }
-        catch (InvalidRecordsException malformed) when (malformed.ErrorCode == ErrorCode.InvalidRecord)
+        catch (InvalidRecordsException malformed) when (options.IsStrict && malformed.ErrorCode == ErrorCode.InvalidRecord)
         {
-            throw new InvalidRecordsException(malformed.Message, options.CodecError, malformed);
+            throw new InvalidRecordsException(malformed.Message, ErrorCode.UnknownServerError, malformed);
         }
 
         if (_dropped + _buffer.Length > options.MaxBytes)

@@ -34,7 +34,7 @@ internal struct RecordWalk : IDisposable
         _records = new RecordIterator(body, header);
         if (header.Attributes.Codec != CompressionCodec.None)
         {
-            _window = new DecompressedWindow(PieceDecoder.Open(header.Attributes.Codec, body), options);
+            _window = new DecompressedWindow(PieceDecoder.Open(header.Attributes.Codec, body, options.IsStrict), options);
         }
     }
 

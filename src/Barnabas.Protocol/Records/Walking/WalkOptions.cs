@@ -1,5 +1,4 @@
 using Barnabas.Memory;
-using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Protocol.Records.Walking;
 
@@ -13,8 +12,8 @@ internal readonly record struct WalkOptions(int MaxBytes)
     /// <summary>The names of the headers that an abridged record keeps.</summary>
     public byte[][] KeptHeaders { get; init; } = [];
 
-    /// <summary>The error for bytes that the codec cannot decompress.</summary>
-    public ErrorCode CodecError { get; init; } = ErrorCode.InvalidRecord;
+    /// <summary>Refuses the compressed streams that Apache Kafka refuses, with its error. Stored batches need not pass that.</summary>
+    public bool IsStrict { get; init; }
 
     /// <summary>Counts unusually large blocks and windows. Null for stored batches, which must stay readable.</summary>
     public MemoryBudget? Memory { get; init; }

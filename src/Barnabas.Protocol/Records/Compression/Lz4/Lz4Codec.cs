@@ -143,9 +143,10 @@ internal sealed class Lz4Codec(bool brokenHeaderChecksum, ILz4Library? library =
 
     private static InvalidRecordsException Malformed() => new("The lz4 frame is malformed or truncated.");
 
-    /// <summary>A piece is a block.</summary>
-    public sealed class Pieces(Lz4Codec codec, ReadOnlyMemory<byte> source) : PieceDecoder
+    /// <summary>A piece is a block. If strict, it accepts only the single, simple frame that Java's clients can read.</summary>
+    public sealed class Pieces(Lz4Codec codec, ReadOnlyMemory<byte> source, bool isStrict) : PieceDecoder
     {
+        private readonly int _length = source.Length;
         private ReadOnlyMemory<byte> _rest = source;
         private Lz4FrameHeader? _frame;
         private XxHash32? _checksum;
@@ -181,6 +182,13 @@ internal sealed class Lz4Codec(bool brokenHeaderChecksum, ILz4Library? library =
 
         private void Begin(Lz4FrameHeader header)
         {
+            if (isStrict && (_rest.Length < _length || !header.SuitsJava(_rest.Span)))
+            {
+                throw new InvalidRecordsException(
+                    "Java's clients could not read this lz4 stream. Send one frame of independent blocks, "
+                    + "without a dictionary and with the standard header checksum.");
+            }
+
             _frame = header;
             _frameBytes = 0;
             _checksum = header.HasContentChecksum ? new XxHash32() : null;

@@ -75,6 +75,10 @@ internal readonly record struct Lz4FrameHeader(int Size, byte Flags, int MaxBloc
 
     public static bool Begins(ReadOnlySpan<byte> bytes) => bytes.Length >= MagicSize && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Magic;
 
+    /// <summary>Whether Java's clients accept this header, which begins <paramref name="frame"/>, in a record batch.</summary>
+    public bool SuitsJava(ReadOnlySpan<byte> frame) =>
+        HasIndependentBlocks && (Flags & DictionaryFlag) == 0 && frame[Size - 1] == Checksum(frame[..Size], withMagic: false);
+
     private static byte Checksum(ReadOnlySpan<byte> header, bool withMagic) =>
         (byte)(XxHash32.HashToUInt32(withMagic ? header[..^1] : header[MagicSize..^1]) >> 8);
 }
