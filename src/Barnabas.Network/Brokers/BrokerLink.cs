@@ -17,6 +17,9 @@ internal sealed class BrokerLink : IAsyncDisposable
     /// <summary>A caller that still wants a broker tries again within this time.</summary>
     private const long WantedMs = 10_000;
 
+    /// <summary>Longer than the right node takes to learn of an election, and shorter than a broker's session.</summary>
+    private const long MaxRefusedMs = 3000;
+
     private readonly BrokerLinkOptions _options;
     private readonly Backoff _backoff;
     private readonly Backoff _connectTimes;
@@ -33,6 +36,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     private long _notBeforeMs = long.MinValue;
     private long _throttledUntilMs = long.MinValue;
     private long _lastUsedMs;
+    private long? _refusedSinceMs;
     private bool _closed;
 
     /// <summary>Completes when all connections so far have ended.</summary>
@@ -189,20 +193,6 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes the connection, so that the next request resolves the broker's name again.</summary>
-    public void Reconnect()
-    {
-        lock (_gate)
-        {
-            if (_connection is { } open && !_closed)
-            {
-                _connecting = null;
-                _connection = null;
-                AwaitAtDisposal(open.DisposeAsync().AsTask());
-            }
-        }
-    }
-
     public async ValueTask DisposeAsync()
     {
         Task<BrokerSession>? connecting;
@@ -259,6 +249,11 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
 
         var answer = await AnswerAsync<TResponse>(sending, key, version).ConfigureAwait(false);
+        if (_options.IsMisdirected?.Invoke(answer.Response) is { } isRefusal)
+        {
+            ReconnectIfRefusalsLast(isRefusal);
+        }
+
         if (answer.Response is IThrottledResponse { ThrottleTimeMs: > 0 } throttled)
         {
             lock (_gate)
@@ -346,6 +341,7 @@ internal sealed class BrokerLink : IAsyncDisposable
                 _connection = session.Connection;
                 _failures = 0;
                 _refusal = null;
+                _refusedSinceMs = null;
             }
 
             _options.Connected?.Invoke();
@@ -385,6 +381,29 @@ internal sealed class BrokerLink : IAsyncDisposable
         if (_connection is { IsQuiet: true } && _options.MaxIdleMs >= 0 && Now - _lastUsedMs > _options.MaxIdleMs)
         {
             Reconnect();
+        }
+    }
+
+    private void ReconnectIfRefusalsLast(bool isRefusal)
+    {
+        lock (_gate)
+        {
+            _refusedSinceMs = isRefusal ? _refusedSinceMs ?? Now : null;
+            if (isRefusal && Now - _refusedSinceMs >= MaxRefusedMs)
+            {
+                Reconnect();
+            }
+        }
+    }
+
+    /// <summary>Closes the connection, so that the next request resolves the name again. Called under the lock.</summary>
+    private void Reconnect()
+    {
+        if (_connection is { } open && !_closed)
+        {
+            _connecting = null;
+            _connection = null;
+            AwaitAtDisposal(open.DisposeAsync().AsTask());
         }
     }
 

@@ -2,6 +2,7 @@ using Barnabas.Client.Clusters;
 using Barnabas.Network.Connecting;
 using Barnabas.Network.Sasl;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Network.Brokers;
@@ -22,6 +23,12 @@ internal sealed record BrokerLinkOptions
 
     /// <summary>Null if any broker may answer at the address.</summary>
     public ClusterCheck? Check { get; init; }
+
+    /// <summary>
+    /// Returns true if a response says that another node is in charge, false if it shows that this one is, and null if it
+    /// does neither. If such refusals last, the link connects anew, because a stale name may have led to the wrong node.
+    /// </summary>
+    public Func<IResponse, bool?>? IsMisdirected { get; init; }
 
     public required ILogger Logger { get; init; }
 

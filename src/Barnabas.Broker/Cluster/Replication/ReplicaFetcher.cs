@@ -34,8 +34,6 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     /// </summary>
     private const long WithdrawnIntervalMs = 30_000;
 
-    private const long ReconnectIntervalMs = 5000;
-
     private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Keeps a repeated unexpected failure from flooding the log.</summary>
@@ -57,7 +55,6 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _running;
     private Completion _work;
-    private long _nextReconnectMs = long.MinValue;
 
     /// <summary>Whether it has been logged already that the leader does not respond.</summary>
     private bool _isSilent;
@@ -442,18 +439,6 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         if (followed.Failures > UsualFailures)
         {
             partition.Report(new ReplicationEvent.FetchRefused(partition.Id, Leader, error));
-            ReconnectIfMisled(error);
-        }
-    }
-
-    /// <summary>A stale name may have led to another broker, and one before Kafka 4.4 cannot be asked who it is.</summary>
-    private void ReconnectIfMisled(ErrorCode lasting)
-    {
-        if (lasting is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition
-            && _time.MonotonicMs >= _nextReconnectMs)
-        {
-            _nextReconnectMs = _time.MonotonicMs + ReconnectIntervalMs;
-            _link.Reconnect();
         }
     }
 

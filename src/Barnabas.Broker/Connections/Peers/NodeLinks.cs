@@ -46,6 +46,7 @@ internal sealed class NodeLinks(BrokerOptions options, NodeTls tls, Func<string?
 
         // A stale name may lead to another broker. The link then fails, and resolves the name again.
         Check = new ClusterCheck(clusterId, OnMismatch: static () => { }),
+        IsMisdirected = Misdirection.IsShownBy,
     };
 
     /// <summary>Creates links for the requests between a controller and brokers in ZooKeeper mode. Callers log their own failures.</summary>
