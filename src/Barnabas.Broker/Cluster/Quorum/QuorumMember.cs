@@ -24,6 +24,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
 
     private readonly QuorumLinks _quorumLinks;
     private readonly QuorumLinks _controllerLinks;
+    private readonly QuorumLinks _forwardingLinks;
     private readonly Threads _threads;
     private readonly TimeProvider _time;
     private readonly TimeSpan _patience;
@@ -52,8 +53,11 @@ internal sealed partial class QuorumMember : IAsyncDisposable
             Connection = nodes.Connection with { RequestTimeout = TimeSpan.FromMilliseconds(configuration.QuorumTimes.RequestTimeout) },
         };
         _quorumLinks = new QuorumLinks(links, new Random(random.Next()));
+        int seed = random.Next();
         // Requests to the active controller would wait behind the fetches of its log.
-        _controllerLinks = new QuorumLinks(links with { Connection = links.Connection with { RequestTimeout = _patience } }, new Random(random.Next()));
+        _controllerLinks = new QuorumLinks(links with { Connection = links.Connection with { RequestTimeout = _patience } }, new Random(seed));
+        var forwarding = links.Connection with { RequestTimeout = TimeSpan.FromMilliseconds(configuration.RequestTimeoutMs) };
+        _forwardingLinks = new QuorumLinks(links with { Connection = forwarding }, new Random(seed));
         var node = new QuorumNode(new Voter(new ReplicaKey(identity.NodeId, directoryId)) { Endpoints = endpoints, MaxKRaftVersion = Voter.HighestKRaftVersion })
         {
             Contacts = [.. contacts.Keys.Order()],
@@ -109,7 +113,8 @@ internal sealed partial class QuorumMember : IAsyncDisposable
     public IReadOnlyList<IApiHandler> Handlers { get; }
 
     /// <summary>The channel to the active controller, wherever it is.</summary>
-    public IControllerChannel Controllers => new ControllerChannel(_controllerLinks, ActiveController, _patience, _threads, _time);
+    public IControllerChannel Controllers =>
+        new ControllerChannel(_controllerLinks, ActiveController, _patience, _threads, _time) { Forwarding = _forwardingLinks };
 
     /// <summary>For a node that is about to stop: see <see cref="StoppedVotersWatch.WhenVacantAsync"/>.</summary>
     public Task WhenVacantAsync(CancellationToken cancellation)
@@ -143,6 +148,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
         _reachability.Mute();
         await _quorumLinks.DisposeAsync().ConfigureAwait(false);
         await _controllerLinks.DisposeAsync().ConfigureAwait(false);
+        await _forwardingLinks.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>May do a DNS lookup, so it runs off the metadata loop.</summary>

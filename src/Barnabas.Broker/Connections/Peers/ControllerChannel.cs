@@ -11,7 +11,7 @@ namespace Barnabas.Broker.Peers;
 
 /// <summary>
 /// Sends requests to the active controller, which this node knows from the metadata quorum or from ZooKeeper. <c>activeController</c> returns its id, or -1
-/// during an election, and its address. <c>timeout</c> covers both the wait for an election and the response. Thread-safe.
+/// during an election, and its address. No attempt begins after <c>timeout</c>. Thread-safe.
 /// </summary>
 internal sealed class ControllerChannel(
     QuorumLinks links, Func<(int Id, NodeAddress? Address)> activeController, TimeSpan timeout, Threads threads, TimeProvider time) : IControllerChannel
@@ -19,9 +19,16 @@ internal sealed class ControllerChannel(
     private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>
+    /// Carries clients' requests, if they get more time than heartbeats. A request that is given up may still take effect,
+    /// and its repetition then fails, for example because the topic exists.
+    /// </summary>
+    public QuorumLinks? Forwarding { get; init; }
+
     public async Task<TResponse> AskAsync<TResponse>(ApiKey key, Func<short, IRequest<TResponse>> request, CancellationToken cancellation = default)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
+        QuorumLinks route = key == ApiKey.Envelope ? Forwarding ?? links : links;
         long began = time.GetTimestamp();
         string reason = "none is elected";
         while (!links.IsDisposed && time.GetElapsedTime(began) < timeout)
@@ -34,7 +41,7 @@ internal sealed class ControllerChannel(
                 using ITimer watch = time.CreateTimer(_ => CancelIfReplaced(controller, replaced), null, WatchInterval, WatchInterval);
                 try
                 {
-                    return await links.AskAsync(controller, address, key, request, Detach, replaced.Token).ConfigureAwait(false);
+                    return await route.AskAsync(controller, address, key, request, Detach, replaced.Token).ConfigureAwait(false);
                 }
                 catch (BrokerLinkException failure)
                 {
