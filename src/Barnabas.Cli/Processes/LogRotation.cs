@@ -1,9 +1,10 @@
 using System.Globalization;
+using System.IO.Compression;
 
 namespace Barnabas.Cli.Processes;
 
 /// <summary>
-/// Moves the content of a large log to a file with the time in its name, and deletes the oldest of those. It copies and
+/// Compresses the content of a large log into a file with the time in its name. It copies and
 /// truncates, because the runtime and other servers hold the log open. Thread-safe, also across processes.
 /// </summary>
 /// <param name="log">The file that gets this process's output.</param>
@@ -15,14 +16,14 @@ internal sealed class LogRotation(string log, long maxBytes, int maxFiles, TimeP
     private const string FilesVariable = "BARNABAS_LOG_FILES";
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     private const long MaxBytes = 100 << 20;
-    private const int DefaultFiles = 10;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     /// <summary>Rotates the log until the result is disposed. Returns null if the user has turned that off.</summary>
     public static IDisposable? Start(string log, TimeProvider time)
     {
-        int files = DefaultFiles;
+        // The log may be an audit trail, so only its owner decides that some of it can go.
+        int files = int.MaxValue;
         if (Environment.GetEnvironmentVariable(FilesVariable) is { Length: > 0 } text
             && !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out files))
         {
@@ -60,7 +61,7 @@ internal sealed class LogRotation(string log, long maxBytes, int maxFiles, TimeP
 
         // First, because the copy needs the space.
         DeleteOldest();
-        string path = $"{log}.{time.GetUtcNow().ToString(TimeFormat, CultureInfo.InvariantCulture)}";
+        string path = $"{log}.{time.GetUtcNow().ToString(TimeFormat, CultureInfo.InvariantCulture)}.gz";
         using var copy = new FileStream(path, FileMode.CreateNew, FileAccess.Write, FileShare.Delete, bufferSize: 0);
         try
         {
@@ -69,14 +70,16 @@ internal sealed class LogRotation(string log, long maxBytes, int maxFiles, TimeP
                 File.SetUnixFileMode(path, File.GetUnixFileMode(log));
             }
 
-            source.CopyTo(copy);
+            using var compressed = new GZipStream(copy, CompressionLevel.Optimal, leaveOpen: true);
+            source.CopyTo(compressed);
             lock (writer)
             {
-                source.CopyTo(copy);
+                source.CopyTo(compressed);
+                compressed.Close();
                 source.SetLength(0);
             }
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             File.Delete(path);
             throw;
@@ -85,7 +88,7 @@ internal sealed class LogRotation(string log, long maxBytes, int maxFiles, TimeP
 
     private void DeleteOldest()
     {
-        string[] earlier = Directory.GetFiles(Path.GetDirectoryName(log)!, $"{Path.GetFileName(log)}.????????T??????Z");
+        string[] earlier = Directory.GetFiles(Path.GetDirectoryName(log)!, $"{Path.GetFileName(log)}.????????T??????Z.gz");
         foreach (string path in earlier.OrderDescending(StringComparer.Ordinal).Skip(maxFiles - 1))
         {
             File.Delete(path);

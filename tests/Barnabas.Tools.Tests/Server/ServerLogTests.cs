@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using Barnabas.Cli.Processes;
 using Microsoft.Extensions.Time.Testing;
 
@@ -22,7 +23,7 @@ public sealed class ServerLogTests
             rotation.RotateIfLarge(errors);
         }
 
-        var contents = Directory.GetFiles(directory.Path).Order(StringComparer.Ordinal).Select(File.ReadAllText);
+        var contents = Directory.GetFiles(directory.Path).Order(StringComparer.Ordinal).Select(Read);
         Assert.Equal(["b", "of logrotate", "asecond", "third", ""], contents);
         Assert.Empty(errors.ToString());
     }
@@ -39,6 +40,13 @@ public sealed class ServerLogTests
         log.Write("three");
 
         Assert.Equal("\nEntries that could not be written to this log: 2 (full)\nthree", file.ToString().ReplaceLineEndings("\n"));
+    }
+
+    private static string Read(string path)
+    {
+        using Stream file = File.OpenRead(path);
+        using var reader = new StreamReader(Path.GetExtension(path) == ".gz" ? new GZipStream(file, CompressionMode.Decompress) : file);
+        return reader.ReadToEnd();
     }
 
     private sealed class FillingWriter : StringWriter
