@@ -41,7 +41,8 @@ internal static partial class ResetPlanCsv
 
         Dictionary<string, Dictionary<TopicPartition, long>> plans = new(StringComparer.Ordinal);
         string form = groups.Length == 1 ? "topic,partition,offset" : "group,topic,partition,offset";
-        var rows = ReadRows(text, path, form).Where(static row => !IsHeading(row.Fields)).SkipWhile(static row => IsTitle(row.Fields)).ToList();
+        var rows = InUsualOrder(ReadRows(text, path, form), path)
+            .Where(static row => !IsHeading(row.Fields)).SkipWhile(static row => IsTitle(row.Fields)).ToList();
         if (rows.Count == 0)
         {
             throw new UsageException($"--from-file: {path} has no line of the form {form}.");
@@ -68,6 +69,49 @@ internal static partial class ResetPlanCsv
         }
 
         return plans;
+    }
+
+    /// <summary>Below a header, the columns may come in any order, and with others after the topic.</summary>
+    private static IEnumerable<(long Line, string[] Fields)> InUsualOrder(List<(long Line, string[] Fields)> rows, string path)
+    {
+        int[]? order = null;
+        int width = 0;
+        foreach (var (line, fields) in rows)
+        {
+            if (OrderOf(fields) is { } named)
+            {
+                order = named.SequenceEqual(Enumerable.Range(0, fields.Length)) ? null : named;
+                width = fields.Length;
+            }
+            else if (order is null)
+            {
+                yield return (line, fields);
+            }
+            else if (fields.Length > width || fields.Length <= order.Max())
+            {
+                throw new UsageException($"--from-file: line {line} of {path} has {fields.Length} columns, but its header has {width}.");
+            }
+            else
+            {
+                yield return (line, Array.ConvertAll(order, column => fields[column]));
+            }
+        }
+    }
+
+    /// <summary>Returns the columns of the group, topic, partition and offset, or null if the row does not name them.</summary>
+    private static int[]? OrderOf(string[] header)
+    {
+        if (Named("topic") is not [int topic] || Named("partition") is not [int partition] || Named("offset") is not [int offset])
+        {
+            return null;
+        }
+
+        int[] usual = [topic, partition, offset];
+        int[] group = Named("group") is [int found] ? [found] : [.. Enumerable.Range(0, topic).Except(usual)];
+        return usual.Distinct().Count() == usual.Length ? [.. group, .. usual] : null;
+
+        int[] Named(string word) =>
+            [.. Enumerable.Range(0, header.Length).Where(column => header[column].Contains(word, StringComparison.OrdinalIgnoreCase))];
     }
 
     /// <summary>Returns the rows that are not empty.</summary>

@@ -8,6 +8,9 @@ public sealed class ResetPlanCsvTests
     [Theory]
     [InlineData("Offsets of Monday,,\n\ntopic,partition,offset\norders,1,1200")]
     [InlineData("Offsets, as of Monday\norders;1;1200")]
+    [InlineData("offset,partition,topic\n1200,1,orders")]
+    [InlineData("Topic,Partition,Note,New offset,Group\norders,1,late,1200,g\norders,1,,5,other")]
+    [InlineData("consumer,topic,partition,offset\ng,orders,1,1200\nother,orders,1,5")]
     [InlineData(",orders,,1,1200")]
     [InlineData("orders,1.0,1200.0")]
     [InlineData("orders;1,0;1200,00")]
@@ -15,6 +18,8 @@ public sealed class ResetPlanCsvTests
 
     [Theory]
     [InlineData("")]
+    [InlineData("topic,offset,partition,group\norders,5,1")]
+    [InlineData("topic,partition,current-offset,log-end-offset,lag\norders,1,5,7,2")]
     [InlineData("topic,partition,offset")]
     [InlineData("orders,1,1200.5")]
     [InlineData("orders;1;12.000")]
