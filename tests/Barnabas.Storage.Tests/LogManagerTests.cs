@@ -189,6 +189,24 @@ public sealed class LogManagerTests : IDisposable
     }
 
     [Fact]
+    public void Slow_deletions_are_spread_over_several_ticks()
+    {
+        using LogManager manager = Open("a");
+        for (int index = 0; index < 3; index++)
+        {
+            Fill(manager, new TopicPartition("t", index), 1);
+            manager.Delete(new TopicPartition("t", index));
+        }
+
+        _disk.DeletingDirectory = () => _clock.Advance(TimeSpan.FromSeconds(1));
+        _clock.Advance(TimeSpan.FromMinutes(1));
+        manager.Tick(Now);
+        Assert.Single(Directory.GetDirectories(_root.Combine("a")));
+        manager.Tick(Now);
+        Assert.Empty(Directory.GetDirectories(_root.Combine("a")));
+    }
+
+    [Fact]
     public void New_log_is_not_recovered_by_what_the_checkpoints_say_of_a_deleted_one_of_its_name()
     {
         var partition = new TopicPartition("t", 0);

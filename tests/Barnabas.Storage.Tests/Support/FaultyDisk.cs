@@ -54,6 +54,8 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
     /// <summary>Called with the path of a file before it is opened or renamed.</summary>
     public Action<string>? Using { get; set; }
 
+    public Action? DeletingDirectory { get; set; }
+
     /// <summary>How many times a file was opened.</summary>
     public int Opened { get; private set; }
 
@@ -151,6 +153,7 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
     public void DeleteDirectory(string path)
     {
         CountDown();
+        DeletingDirectory?.Invoke();
         _disk.DeleteDirectory(path);
     }
 
