@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Barnabas.Metadata.Images;
 
 namespace Barnabas.Metadata.Balancing;
 
@@ -10,7 +11,7 @@ namespace Barnabas.Metadata.Balancing;
 /// </summary>
 internal abstract record JournalEntry
 {
-    public const string Prefix = "barnabas.balancer.journal.";
+    public const string Prefix = ConfigurationsDelta.JournalPrefix;
 
     public string Key => Prefix + Fields;
 

@@ -8,14 +8,22 @@ namespace Barnabas.Metadata.Images;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ConfigurationsDelta(ConfigurationsImage image)
 {
+    /// <summary>The balancer keeps its journal in cluster-wide settings whose names begin with this.</summary>
+    internal const string JournalPrefix = "barnabas.balancer.journal.";
+
     private readonly Dictionary<ConfigResource, ImmutableSortedDictionary<string, string>> _resources = [];
 
     /// <summary>The resources that changed.</summary>
     public IReadOnlyCollection<ConfigResource> ChangedResources => _resources.Keys;
 
+    /// <summary>Whether brokers have something to apply. The journal changes every few seconds, and configures nothing.</summary>
+    internal bool ReconfiguresBrokers { get; private set; }
+
     internal void Replay(ConfigRecord record)
     {
         var resource = new ConfigResource((ConfigResourceType)record.ResourceType, record.ResourceName);
+        ReconfiguresBrokers |=
+            resource.Type == ConfigResourceType.Broker && !record.Name.StartsWith(JournalPrefix, StringComparison.Ordinal);
         ImmutableSortedDictionary<string, string> values = Of(resource);
         _resources[resource] = record.Value is null ? values.Remove(record.Name) : values.SetItem(record.Name, record.Value);
     }
@@ -25,6 +33,7 @@ public sealed class ConfigurationsDelta(ConfigurationsImage image)
         if (!Of(resource).IsEmpty)
         {
             _resources[resource] = ConfigurationsImage.NoValues;
+            ReconfiguresBrokers |= resource.Type == ConfigResourceType.Broker;
         }
     }
 

@@ -64,7 +64,7 @@ internal sealed partial class PartitionPublisher(
 
         if (change.Delta.Configurations is { } configurations)
         {
-            Reconfigure(configurations.ChangedResources, change.Image);
+            Reconfigure(configurations, change.Image);
             fetchers.Resize(configuration.Value.NumReplicaFetchers, change.Image.Cluster);
         }
 
@@ -374,12 +374,11 @@ internal sealed partial class PartitionPublisher(
         return !isNew && logs.Directories.Any(static directory => !directory.IsOnline);
     }
 
-    private void Reconfigure(IReadOnlyCollection<ConfigResource> changed, MetadataImage image)
+    private void Reconfigure(ConfigurationsDelta changes, MetadataImage image)
     {
-        bool all = changed.Any(static resource => resource.Type == ConfigResourceType.Broker);
         foreach (var topic in table.Topics)
         {
-            if (!all && !changed.Contains(ConfigResource.Topic(topic.Name)))
+            if (!changes.ReconfiguresBrokers && !changes.ChangedResources.Contains(ConfigResource.Topic(topic.Name)))
             {
                 continue;
             }

@@ -28,7 +28,10 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
         {
             var configurations = change.Image.Configurations;
             _value = _value.WithDynamic(configurations.Of(ConfigResource.ClusterDefault), configurations.Of(ConfigResource.Broker(_value.NodeId)));
-            Changed?.Invoke(_value);
+            if (change.Delta.Configurations.ReconfiguresBrokers)
+            {
+                Changed?.Invoke(_value);
+            }
         }
     }
 
