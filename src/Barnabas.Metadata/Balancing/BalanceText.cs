@@ -5,6 +5,8 @@ namespace Barnabas.Metadata.Balancing;
 /// <summary>The words that the commands, the log and the console share. Stateless.</summary>
 internal static class BalanceText
 {
+    public const string Hidden = "cannot be checked or moved without the right to describe its topic";
+
     private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
     public static string Reason(Goal goal) => goal switch

@@ -49,6 +49,25 @@ internal sealed class Balancer(IBrokerRequests brokers, Func<long> nowMs)
         return round;
     }
 
+    /// <summary>Changes nothing. A caller with only some of the rights could begin a move that it cannot clean up.</summary>
+    /// <exception cref="BalancingException">A right is missing, or a request has failed.</exception>
+    public async Task RequireRightsAsync(BalancePlan plan)
+    {
+        var response = await brokers.SendAsync(IBrokerRequests.AnyBroker, new AlterPartitionReassignmentsRequest()).ConfigureAwait(false);
+        if (response.ErrorCode == ErrorCode.ClusterAuthorizationFailed)
+        {
+            BalancingException.ThrowIfFailed(response.ErrorCode, "reassign partitions");
+        }
+
+        SettingChanges trial = new SettingChanges { ValidateOnly = true }.Erase(new RequestEntry());
+        foreach (PlannedMove move in plan.Moves.Where(static move => move.Target.Except(move.Partition.Replicas).Any()))
+        {
+            trial.Add(ConfigResource.Topic(move.Partition.Topic.Name), Throttles.LeaderReplicas, Operation.Delete);
+        }
+
+        await trial.SendAsync(brokers, IBrokerRequests.AnyBroker).ConfigureAwait(false);
+    }
+
     private async Task WriteSettingsAsync(Round round)
     {
         await SendAsync(Lists(round, round.Ended, Operation.Subtract)).ConfigureAwait(false);

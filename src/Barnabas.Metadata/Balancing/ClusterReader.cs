@@ -59,6 +59,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
         }
 
         var partitions = Partitions(metadata, topics, targets, logs);
+        AddReplicasOfFailedDisks(partitions, all.Values);
         var fenced = await FencedAsync().ConfigureAwait(false);
         foreach (int id in partitions.Values.SelectMany(static p => p.Replicas.Concat(p.Target ?? [])).Union(fenced))
         {
@@ -76,6 +77,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
             Controller = first.ControllerId,
             Settings = shared,
             Journal = journal,
+            Hidden = await HiddenAsync(topics, logs).ConfigureAwait(false),
         };
     }
 
@@ -97,6 +99,20 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
         BalancingException.ThrowIfFailed(response.ErrorCode, "list the moves in progress", response.ErrorMessage);
         return response.Topics.SelectMany(static topic => topic.Partitions, static (topic, p) =>
             (new PartitionName(topic.Name, p.PartitionIndex), p.Replicas.Except(p.RemovingReplicas).ToArray())).ToDictionary();
+    }
+
+    /// <summary>In ZooKeeper mode the metadata may not list them as offline. A new replica may just have no log yet.</summary>
+    private static void AddReplicasOfFailedDisks(
+        Dictionary<PartitionName, PartitionSnapshot> partitions, IEnumerable<BrokerSnapshot> all)
+    {
+        foreach (int id in all.Where(static broker => broker.HasFailedDisk).Select(static broker => broker.Id))
+        {
+            var behind = partitions.Values.Where(p => p.Target is null && p.Replicas.Contains(id) && !p.Isr.Contains(id));
+            foreach (PartitionSnapshot lost in behind.Where(p => p.LogOn(id) is null).ToArray())
+            {
+                partitions[lost.Name] = lost with { Offline = [.. lost.Offline.Union([id])] };
+            }
+        }
     }
 
     private Dictionary<PartitionName, PartitionSnapshot> Partitions(
@@ -136,6 +152,27 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
         }
 
         return partitions;
+    }
+
+    /// <summary>A log without a topic may also be one that has just been created or deleted, so this asks.</summary>
+    private async Task<(PartitionName, DiskSnapshot)[]> HiddenAsync(
+        Dictionary<string, TopicSnapshot> topics, Dictionary<PartitionName, LogSnapshot[]> logs)
+    {
+        var unknown = logs.Keys.Where(name => !topics.ContainsKey(name.Topic)).ToLookup(static name => name.Topic);
+        if (unknown.Count == 0)
+        {
+            return [];
+        }
+
+        MetadataResponse metadata = await MetadataAsync(_source, unknown.Select(static topic => topic.Key)).ConfigureAwait(false);
+        return
+        [
+            .. from topic in metadata.Topics
+               where topic.ErrorCode == ErrorCode.TopicAuthorizationFailed
+               from name in unknown[topic.Name!]
+               from log in logs[name]
+               select (name, log.Disk),
+        ];
     }
 
     private Task<MetadataResponse> MetadataAsync(int broker, IEnumerable<string>? topics) => brokers.SendAsync(broker, new MetadataRequest
@@ -178,6 +215,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
             {
                 Disks = [.. response.Results.OrderBy(static r => r.LogDir, StringComparer.Ordinal).Select(r => DiskOf(id, r, logs))],
                 HasTieredStorage = settings.Exists(static setting => setting is { Name: TieredBroker, Value: "true" }),
+                Overrides = [.. own.Select(static setting => setting.Name)],
                 OwnRates = hasRates ? own.ToDictionary(static setting => setting.Name, static setting => setting.Value) : null,
             };
         }

@@ -12,6 +12,9 @@ internal sealed record ClusterSnapshot(
 
     public IReadOnlyList<JournalEntry> Journal { get; init; } = [];
 
+    /// <summary>The logs of topics that the caller may not describe. They are missing from the partitions.</summary>
+    public IReadOnlyList<(PartitionName Partition, DiskSnapshot Disk)> Hidden { get; init; } = [];
+
     public long? ChosenThrottle => Journal.OfType<ThrottleEntry>().Min(static entry => (long?)entry.BytesPerSecond);
 
     public bool IsUp(int broker) => Brokers.TryGetValue(broker, out var found) && found.IsUp;
@@ -29,7 +32,12 @@ internal readonly record struct PartitionName(string Topic, int Index)
 /// <summary>A broker without disks has not described them. It is unknown, not empty.</summary>
 internal sealed record BrokerSnapshot(int Id, string? Rack, bool IsUp, IReadOnlyList<DiskSnapshot> Disks)
 {
+    public bool HasFailedDisk => Disks.Any(static disk => disk.IsOffline);
+
     public bool HasTieredStorage { get; init; }
+
+    /// <summary>The throttles that are set for this broker alone, and so override those of the whole cluster.</summary>
+    public string[] Overrides { get; init; } = [];
 
     /// <summary>Its own dynamic throttles, if it is too old to obey those of the whole cluster.</summary>
     public IReadOnlyDictionary<string, string?>? OwnRates { get; init; }

@@ -140,16 +140,21 @@ internal sealed class Executor
         };
     }
 
-    /// <summary>Replaces one replica at a time, those that are out of sync first.</summary>
+    /// <summary>
+    /// Replaces one replica at a time, those that are out of sync first. Offline ones go together: a controller refuses a
+    /// target with an unregistered broker, and on ZooKeeper it waits for all of the target to be in sync.
+    /// </summary>
     private static MoveEntry? NextStep(PlannedMove move, PartitionSnapshot partition)
     {
         int[] present = partition.Replicas;
         int[] adding = [.. move.Target.Except(present)];
-        int[] removing = [.. present.Except(move.Target).OrderBy(id => partition.Isr.Contains(id))];
+        int[] removing = [.. present.Except(move.Target).OrderBy(id => (partition.Isr.Contains(id), !partition.Offline.Contains(id)))];
         var step = new MoveEntry(partition.Name, present, move.Target, move.Goal);
-        if (adding.Length > 0 && removing.Length > 0 && adding.Length + removing.Length > 2)
+        int atOnce = Math.Max(1, removing.Intersect(partition.Offline).Count());
+        var successors = removing.Zip(adding).Take(atOnce).ToDictionary();
+        if (successors.Count > 0 && adding.Length + removing.Length > 2 * successors.Count)
         {
-            return step with { To = Array.ConvertAll(present, id => id == removing[0] ? adding[0] : id) };
+            return step with { To = Array.ConvertAll(present, id => successors.GetValueOrDefault(id, id)) };
         }
 
         if (!present.SequenceEqual(move.Target))

@@ -135,7 +135,7 @@ internal sealed class MoveWatch
         }
 
         round.BytesLeft += Math.Max(0, (move.Receivers.Length * partition.Bytes) - copied);
-        if (ReasonToCancel(round, move, partition) is { } reason)
+        if (ReasonToCancel(round, move, partition, isIdle: round.NowMs - watched.ProgressMs >= GraceMs) is { } reason)
         {
             // Cancelling drops the new replicas, and may elect uncleanly if no old one is in sync.
             int staying = partition.Isr.Intersect(move.From).Count();
@@ -158,7 +158,7 @@ internal sealed class MoveWatch
         }
     }
 
-    private static string? ReasonToCancel(Round round, MoveEntry move, PartitionSnapshot partition)
+    private static string? ReasonToCancel(Round round, MoveEntry move, PartitionSnapshot partition, bool isIdle)
     {
         if (round.Goals.IsCancelling)
         {
@@ -167,7 +167,7 @@ internal sealed class MoveWatch
 
         foreach (int broker in move.Receivers)
         {
-            if (!IsOnline(broker))
+            if (!IsOnline(broker) || (isIdle && partition.LogOn(broker) is null && round.Cluster.Brokers[broker].HasFailedDisk))
             {
                 return $"broker {broker} or its disk is down";
             }

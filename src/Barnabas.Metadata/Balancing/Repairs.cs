@@ -31,6 +31,11 @@ internal sealed class Repairs(ClusterSnapshot cluster, Goals goals, Layout layou
             Refusals.Add(new Remark(null, $"What is left in {path} is unknown, because broker {id} does not respond"));
         }
 
+        // A broker that is down lists no logs, so any hidden partition may have a replica there.
+        bool isBlind = goals.Lost.Length > 0
+            || (goals.DrainedBroker is { } drained && cluster.Brokers.GetValueOrDefault(drained) is null or { Disks: [] });
+        var hidden = cluster.Hidden.Where(log => isBlind || goals.Drains(log.Disk));
+        Refusals.AddRange(hidden.Select(static log => new Remark(log.Partition, BalanceText.Hidden)).Distinct());
         foreach (Placement placement in layout.Partitions)
         {
             if (PlaceRequired(placement) is { } reason)
@@ -52,6 +57,16 @@ internal sealed class Repairs(ClusterSnapshot cluster, Goals goals, Layout layou
 
     public IEnumerable<Remark> Notes()
     {
+        foreach (var disk in layout.Hosts.SelectMany(static host => host.Broker.Disks).Where(static disk => disk.IsCordoned))
+        {
+            yield return new Remark(null, $"{disk.Path} of broker {disk.Broker} gets no replicas, because it is in cordoned.log.dirs");
+        }
+
+        foreach (var (partition, _) in cluster.Hidden.DistinctBy(static log => log.Partition.Topic))
+        {
+            yield return new Remark(partition, BalanceText.Hidden);
+        }
+
         foreach (Volume full in layout.Hosts.SelectMany(static host => host.Volumes).Where(static v => !v.IsRoomyWith(0)))
         {
             yield return new Remark(

@@ -18,6 +18,9 @@ internal sealed class SettingChanges
         Subtract,
     }
 
+    /// <summary>Whether the brokers only check the changes.</summary>
+    public bool ValidateOnly { get; init; }
+
     public SettingChanges Add(ConfigResource resource, string key, Operation operation, string? value = null)
     {
         _changes[(resource, key)] = (operation, value);
@@ -44,7 +47,7 @@ internal sealed class SettingChanges
     {
         foreach (var resources in _changes.GroupBy(static change => change.Key.Resource).GroupBy(changes => BrokerOf(changes.Key)))
         {
-            var request = new IncrementalAlterConfigsRequest();
+            var request = new IncrementalAlterConfigsRequest { ValidateOnly = ValidateOnly };
             request.Resources.AddRange(resources.Select(static changes => new IncrementalAlterConfigsRequest.AlterConfigsResource
             {
                 ResourceType = (sbyte)changes.Key.Type,

@@ -42,11 +42,24 @@ internal static class Throttles
         {
             long? wanted = Array.Exists(copying, move => (move.Disk is not null) == (setting == DirectoryRate)) ? rate : null;
             Decide(round, "", round.Cluster.Settings, setting, wanted);
-            foreach (BrokerSnapshot broker in round.Cluster.Brokers.Values.Where(static b => b.OwnRates is not null))
+            foreach (BrokerSnapshot broker in round.Cluster.Brokers.Values)
             {
-                Decide(round, $"{broker.Id}", broker.OwnRates!, setting, wanted);
+                if (broker.OwnRates is { } rates)
+                {
+                    Decide(round, $"{broker.Id}", rates, setting, wanted);
+                }
+                else if (wanted is not null && broker.Overrides.Contains(setting))
+                {
+                    round.Waits.Add(Foreign(setting, $"{broker.Id}"));
+                }
             }
         }
+    }
+
+    private static Remark Foreign(string setting, string broker)
+    {
+        string owner = broker.Length == 0 ? "the cluster" : $"broker {broker}";
+        return new Remark(null, $"Somebody else has set {setting} for {owner}, which applies instead of the throttle");
     }
 
     private static void Decide(
@@ -65,7 +78,7 @@ internal static class Throttles
         }
         else if (isForeign)
         {
-            round.Waits.Add(new Remark(null, $"Somebody else has set {setting}, which applies instead of the throttle"));
+            round.Waits.Add(Foreign(setting, broker));
         }
         else if (!isSet || own!.Value != rate || entries.Length > 1)
         {

@@ -57,6 +57,13 @@ internal sealed class BalanceRun : IAsyncDisposable
         return true;
     });
 
+    /// <exception cref="ToolException">The user may not carry out the plan.</exception>
+    public Task RequireRightsAsync(BalancePlan plan) => RetryAsync(async () =>
+    {
+        await _balancer.RequireRightsAsync(plan).ConfigureAwait(false);
+        return true;
+    });
+
     public Task DelayAsync(long milliseconds) =>
         Task.Delay(TimeSpan.FromMilliseconds(milliseconds), _run.Context.Time, _run.Cancellation);
 
@@ -64,7 +71,7 @@ internal sealed class BalanceRun : IAsyncDisposable
     /// <exception cref="ToolException">The goals cannot be reached, or another command has taken over.</exception>
     public async Task<Round> ExecuteAsync(ClusterSnapshot cluster, Goals goals)
     {
-        var command = new CommandEntry(_run.Context.NowMs);
+        var command = new CommandEntry((_run.Context.NowMs * 1000) + _run.Context.Random.Next(1000));
         await ChangeAsync(new SettingChanges()
             .Erase(cluster.Journal.Where(static entry => entry is CommandEntry or RequestEntry or ThrottleEntry))
             .Record(command, new ThrottleEntry(goals.Throttle))).ConfigureAwait(false);
@@ -133,6 +140,15 @@ internal sealed class BalanceRun : IAsyncDisposable
 
             wasSeen = true;
             seenMs = ElapsedMs;
+
+            // Commands that start together have not seen each other, and could undo each other's moves for ever.
+            CommandEntry[] earlier = [.. cluster.Journal.OfType<CommandEntry>().OrderBy(static entry => entry.Id).SkipLast(1)];
+            if (earlier.Length > 0)
+            {
+                await new SettingChanges().Erase(earlier).SendAsync(_requests, cluster.Controller).ConfigureAwait(false);
+                return null;
+            }
+
             return await _balancer.StepAsync(cluster, goals).ConfigureAwait(false);
         }
     }

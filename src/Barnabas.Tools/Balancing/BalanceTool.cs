@@ -65,6 +65,7 @@ internal sealed class BalanceTool : Tool
             BalancePlan plan = PlanReport.Show(run, cluster, goals);
             if (run.Has(Execute))
             {
+                await work.RequireRightsAsync(plan).ConfigureAwait(false);
                 await ExecuteAsync(run, work, cluster, goals).ConfigureAwait(false);
             }
             else if (plan.Moves.Count > 0)
@@ -95,9 +96,11 @@ internal sealed class BalanceTool : Tool
 
     private static async Task ShowStatusAsync(Invocation run, BalanceRun work, ClusterSnapshot cluster, long? throttle)
     {
+        // The rate of a single broker stays in the journal for as long as that broker is down.
+        bool isIdle = cluster.Journal.All(static entry => entry is RateEntry { Broker.Length: > 0 });
         if (throttle is { } rate)
         {
-            if (cluster.Journal.Count == 0)
+            if (isIdle)
             {
                 throw new ToolException("The balancer is not at work, so there is no throttle to change.");
             }
@@ -121,7 +124,7 @@ internal sealed class BalanceTool : Tool
             PlanReport.Table(run, listing);
         }
 
-        run.Results.Tell(cluster.Journal.Count == 0
+        run.Results.Tell(isIdle
             ? "The balancer is not at work."
             : $"{BalanceText.Count(listing.Rows.Count, "move")} in progress, at {BalanceText.Size(Goals.Of(cluster, throttle).Throttle)}/s.");
         if (cluster.Journal.OfType<CommandEntry>().Any())

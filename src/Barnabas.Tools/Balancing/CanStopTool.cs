@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Barnabas.Client.Errors;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
@@ -32,15 +33,16 @@ internal sealed class CanStopTool : Tool
         await using var work = await BalanceRun.OpenAsync(run, Connection).ConfigureAwait(false);
         while (true)
         {
-            ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
-            var quorum = await StopCheck.QuorumAsync(work.Admin, run.Cancellation).ConfigureAwait(false);
-            int[] nodes = [.. cluster.Brokers.Keys.Union(quorum?.Voters.Concat(quorum.Observers).Select(static r => r.Id) ?? []).Order()];
-            if (!nodes.Contains(node))
+            StopCheck check;
+            try
             {
-                throw new ToolException($"There is no node {node}. The nodes are {string.Join(", ", nodes)}.");
+                check = await CheckAsync(run, work, node).ConfigureAwait(false);
+            }
+            catch (Exception failure) when (IsTransient(failure))
+            {
+                check = new StopCheck([new Remark(null, $"The cluster's state is unknown: {failure.Message.TrimEnd('.')}")], []);
             }
 
-            var check = StopCheck.Of(node, cluster, quorum);
             if (check.Errors.Count == 0 || work.ElapsedMs >= waitMs)
             {
                 Show(run, node, check);
@@ -49,6 +51,23 @@ internal sealed class CanStopTool : Tool
 
             await work.DelayAsync(IntervalMs).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>A cluster may be without a controller for longer than a request waits, and still recover in time.</summary>
+    private static bool IsTransient(Exception failure) =>
+        failure is KafkaException { IsRetriable: true } or { InnerException: BalancingException { IsRetriable: true } };
+
+    private static async Task<StopCheck> CheckAsync(Invocation run, BalanceRun work, int node)
+    {
+        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
+        var quorum = await StopCheck.QuorumAsync(work.Admin, run.Cancellation).ConfigureAwait(false);
+        int[] nodes = [.. cluster.Brokers.Keys.Union(quorum?.Voters.Concat(quorum.Observers).Select(static r => r.Id) ?? []).Order()];
+        if (!nodes.Contains(node))
+        {
+            throw new ToolException($"There is no node {node}. The nodes are {string.Join(", ", nodes)}.");
+        }
+
+        return StopCheck.Of(node, cluster, quorum);
     }
 
     private static void Show(Invocation run, int node, StopCheck check)

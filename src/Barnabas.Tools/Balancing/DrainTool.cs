@@ -46,12 +46,13 @@ internal sealed class DrainTool : Tool
         ClusterSnapshot cluster = await work.MeasureAsync().ConfigureAwait(false);
         string? path = Check(run, cluster, id);
         Goals goals = Goals.Of(cluster, throttle) with { UpTo = Goal.Factor, DrainedBroker = id, DrainedDirectory = path };
-        PlanReport.Show(run, cluster, goals);
+        BalancePlan plan = PlanReport.Show(run, cluster, goals);
         if (run.Has(DryRun))
         {
             return 0;
         }
 
+        await work.RequireRightsAsync(plan).ConfigureAwait(false);
         var settings = cluster.IsUp(id) ? await SettingsAsync(run, work, id).ConfigureAwait(false) : [];
         bool isCordoned = await CordonAsync(run, work, id, path, settings).ConfigureAwait(false);
         await work.ExecuteAsync(cluster, goals).ConfigureAwait(false);

@@ -11,7 +11,7 @@ internal static class Quantities
     public static Option<string?> ThrottleFlag() => Flags.Text(
         "--throttle", "rate", "Bytes per second that each broker copies, such as 200MB (default: barnabas.balancer.throttle, or 50MB).");
 
-    public static long? Rate(Invocation run, Option<string?> flag) => Read(run, flag, "50MB", static unit => unit switch
+    public static long? Rate(Invocation run, Option<string?> flag) => Read(run, flag, "50MB", min: 1, static unit => unit.Replace("/S", "") switch
     {
         "" or "B" => 1,
         "K" or "KB" or "KIB" => 1 << 10,
@@ -20,7 +20,7 @@ internal static class Quantities
         _ => 0,
     });
 
-    public static long? Milliseconds(Invocation run, Option<string?> flag) => Read(run, flag, "120s or 5m", static unit => unit switch
+    public static long? Milliseconds(Invocation run, Option<string?> flag) => Read(run, flag, "120s or 5m", min: 0, static unit => unit switch
     {
         "MS" => 1,
         "" or "S" => 1000,
@@ -29,7 +29,7 @@ internal static class Quantities
         _ => 0,
     });
 
-    private static long? Read(Invocation run, Option<string?> flag, string example, Func<string, int> factorOf)
+    private static long? Read(Invocation run, Option<string?> flag, string example, int min, Func<string, int> factorOf)
     {
         if (run.Get(flag) is not { } text)
         {
@@ -38,7 +38,8 @@ internal static class Quantities
 
         int digits = text.TakeWhile(static character => char.IsAsciiDigit(character) || character == '.').Count();
         return double.TryParse(text.AsSpan(0, digits), CultureInfo.InvariantCulture, out double number)
-            && number * factorOf(text[digits..].Trim().ToUpperInvariant()) is >= 1 and < 1e15 and var value
+            && factorOf(text[digits..].Trim().ToUpperInvariant()) is > 0 and var factor
+            && number * factor is < 1e15 and var value && value >= min
             ? (long)value
             : throw new UsageException($"{flag.Name} is '{text}'; it is a positive amount such as {example}.");
     }

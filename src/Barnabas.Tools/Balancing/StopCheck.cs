@@ -37,6 +37,8 @@ internal sealed record StopCheck(List<Remark> Errors, List<Remark> Warnings)
             }
         }
 
+        var hidden = cluster.Hidden.Where(log => log.Disk.Broker == node);
+        check.Errors.AddRange(hidden.Select(static log => new Remark(log.Partition, BalanceText.Hidden)));
         return check;
     }
 

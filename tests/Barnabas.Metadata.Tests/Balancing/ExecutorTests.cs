@@ -1,4 +1,6 @@
 using Barnabas.Metadata.Balancing;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Tests.Balancing;
 
@@ -31,6 +33,34 @@ public sealed class ExecutorTests
     [InlineData(Sketch.GiB, 2)]
     public void Broker_has_few_moves_at_a_time(long bytes, int moves) =>
         Assert.Equal(moves, _executor.Decide(OnTwo(30, bytes).Snapshot(), Drain, 0).Starts.Count);
+
+    [Fact]
+    public void Lost_replicas_are_replaced_in_one_step()
+    {
+        ClusterSnapshot cluster = new Sketch(5) { Down = { 1, 2 } }.Add("a", 0, 1, 0, 1, 2).Snapshot();
+        Round round = _executor.Decide(cluster, new Goals { Lost = [1, 2] }, 0);
+        Assert.Equal([0, 3, 4], Assert.Single(round.Starts).To);
+    }
+
+    [Fact]
+    public void Forgotten_rate_of_one_broker_is_named()
+    {
+        ClusterSnapshot cluster = OnTwo(1).Snapshot();
+        var brokers = cluster.Brokers.ToDictionary();
+        brokers[2] = brokers[2] with { Overrides = [Throttles.FollowerRate] };
+        Round round = _executor.Decide(cluster with { Brokers = brokers }, Drain, 0);
+        Assert.Contains($"{Throttles.FollowerRate} for broker 2", Assert.Single(round.Waits).Text);
+    }
+
+    [Theory]
+    [InlineData(JournalEntry.Prefix + "request", false)]
+    [InlineData(Throttles.LeaderRate, true)]
+    public void Journal_reconfigures_no_broker(string key, bool reconfigures)
+    {
+        var delta = new ConfigurationsDelta(MetadataImage.Empty.Configurations);
+        delta.Replay(new ConfigRecord { ResourceType = (sbyte)ConfigResourceType.Broker, ResourceName = "", Name = key, Value = "1" });
+        Assert.Equal(reconfigures, delta.ReconfiguresBrokers);
+    }
 
     [Fact]
     public void Partition_that_outruns_the_throttle_does_not_start()

@@ -1,9 +1,13 @@
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Metadata.Images;
+using Barnabas.Network.Serving;
 using Barnabas.Testing;
 using Barnabas.Tools.Tests.Embedding;
+using Barnabas.Tools.Tests.Monitoring;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Balancing;
@@ -28,6 +32,7 @@ public sealed class BalanceToolsTests
         Assert.Contains("Nothing to move", await RunAsync(kafka, "balance"));
 
         Assert.Contains("Node 3 is still a voter", await RunAsync(kafka, "drain", "--broker 3"));
+        Assert.Contains("of broker 3 gets no replicas", await RunAsync(kafka, "balance"));
         Assert.Contains("a-0 needs 2 brokers", await FailAsync(kafka, "drain", "--broker 2"));
         Assert.Contains("is running", await FailAsync(kafka, "drain", "--broker 3 --unregister"));
         Assert.Equal(0, ReplicasOn(kafka, 3));
@@ -46,7 +51,7 @@ public sealed class BalanceToolsTests
         await RunAsync(kafka, "topics", "--alter --topic a --replication-factor 3 --min-insync-replicas 2");
         Assert.Contains("min.insync.replicas of 2", await FailAsync(kafka, "topics", "--alter --topic a --replication-factor 1"));
         Assert.Equal("Node 1 can stop.\n", await RunAsync(kafka, "can-stop", "--node 1 --wait 2m"));
-        Assert.Contains("no node 9", await FailAsync(kafka, "can-stop", "--node 9"));
+        Assert.Contains("no node 9", await FailAsync(kafka, "can-stop", "--node 9 --wait 0"));
 
         await kafka.Node(3).StopAsync();
         string refusal = await FailAsync(kafka, "can-stop", "--node 1");
@@ -80,7 +85,7 @@ public sealed class BalanceToolsTests
 
         var second = RunAsync(kafka, "topics", Slow);
         await MovingAsync();
-        await RunAsync(kafka, "balance", "--status --throttle 1GB");
+        await RunAsync(kafka, "balance", "--status --throttle 1GiB/s");
         await second;
         await Poll.UntilAsync("the move is over", Bound, () => Leftovers(kafka) is [] && ReplicasOn(kafka, 3) == 1);
 
@@ -102,9 +107,62 @@ public sealed class BalanceToolsTests
         await WhyAsync("partition a-0", "has moved from 1,2,3 to 4,2,3 (balancer)");
         await WhyAsync("balancer", "broker 2    a-0: moves from 1,2,3 to 4,2,3, to replace lost replicas");
         await Poll.UntilAsync("no throttle is left", Bound, () => Leftovers(kafka) is []);
+        using var scraper = new Scraper(kafka.Node(2).Broker);
+        var metrics = await scraper.ScrapeAsync();
+        Assert.Equal(1, metrics["barnabas_balancer_active"]);
+        Assert.Equal(1, metrics["barnabas_balancer_moves_total"]);
 
         Task WhyAsync(string subject, string text) =>
             Poll.UntilAsync(text, Bound, async () => (await RunAsync(kafka, "why", subject)).Contains(text), 500);
+    }
+
+    [Fact]
+    public async Task Missing_rights_stop_a_drain_before_it_changes_anything()
+    {
+        Tier.RequireAll();
+        TestUser reader = Operator("reader", AclOperation.Describe, AclOperation.DescribeConfigs);
+        await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions
+        {
+            Brokers = 2,
+            InMemoryDisk = true,
+            SecurityProtocol = SecurityProtocol.SaslPlaintext,
+            Users = [Operator("blind"), reader, Operator("mover", AclOperation.Describe, AclOperation.AlterConfigs)],
+        });
+        (await kafka.Admin.CreateTopicsAsync([new NewTopic("a") { Assignments = [[2]] }])).EnsureSuccess();
+        using var directory = new TemporaryDirectory();
+
+        Assert.Contains("a-0 cannot be checked or moved", await FailAsync(kafka, "drain", $"--broker 2 {As("blind")}"));
+        Assert.Contains("a-0 cannot be checked or moved", await FailAsync(kafka, "can-stop", $"--node 2 {As("blind")}"));
+        Assert.Contains("change the settings of 'a'", await FailAsync(kafka, "drain", $"--broker 2 {As("reader")}"));
+        Assert.Empty(Leftovers(kafka));
+        Assert.Empty(kafka.Broker.Image.Configurations.Of(ConfigResource.Broker(2)));
+        Assert.Contains("Broker 2 has no replicas left", await RunAsync(kafka, "drain", $"--broker 2 {As("mover")}"));
+
+        static TestUser Operator(string name, params AclOperation[] onTopics) => onTopics
+            .Aggregate(new TestUser(name), static (user, operation) => user.May(operation, AclResourceType.Topic, "*"))
+            .May(AclOperation.Alter, AclResourceType.Cluster, "kafka-cluster")
+            .May(AclOperation.AlterConfigs, AclResourceType.Cluster, "kafka-cluster");
+
+        string As(string user)
+        {
+            string path = Path.Combine(directory.Path, user);
+            File.WriteAllLines(path, kafka.ClientProperties(user).Select(static pair => $"{pair.Key}={pair.Value}"));
+            return $"--command-config {path}";
+        }
+    }
+
+    [Fact]
+    public async Task Command_yields_to_a_later_one_that_has_not_seen_it()
+    {
+        Tier.RequireAll();
+        await using var kafka = await ThreeBrokers.StartAsync("a");
+        await RunAsync(kafka, "producer-perf-test", "--topic a --num-records 50 --record-size 100000 --throughput -1");
+        var first = FailAsync(kafka, "drain", "--broker 2 --throttle 1KB");
+        await Poll.UntilAsync("a move", Bound, () => ReplicasOn(kafka, 3) == 1);
+
+        await RunAsync(kafka, "configs", $"{Defaults} barnabas.balancer.journal.command.{long.MaxValue}=1");
+
+        Assert.Contains("taken over", await first.WaitAsync(Bound));
     }
 
     [Fact]
