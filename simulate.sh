@@ -11,6 +11,7 @@
 #   migration       the same on their way to KRaft
 #   transactions    transactions on whole nodes    docs/design/simulated-transactions.md
 #   queues          share groups on whole nodes    docs/design/simulated-queues.md
+#   balancer        the balancer on whole nodes    docs/design/balancing.md
 #   services        hosted services, the outbox    docs/design/simulated-services.md
 #
 #        ./simulate.sh all [--minutes N] [--first SEED] [--jobs N]
@@ -20,7 +21,7 @@
 
 cd "$(dirname "${BASH_SOURCE[0]}")" || exit
 configuration=${CONFIGURATION:-Release}
-kinds=(quorum replication moves nodes zookeeper migration transactions queues services)
+kinds=(quorum replication moves nodes zookeeper migration transactions queues balancer services)
 
 usage() { sed -n '2,/^$/s/^# \{0,1\}//p' simulate.sh; }
 
@@ -32,7 +33,7 @@ refuse() {
 project_of() {
     case $1 in
         replication | moves) echo Barnabas.Simulation.Replication ;;
-        nodes | zookeeper | migration | transactions | queues) echo Barnabas.Simulation.Nodes ;;
+        nodes | zookeeper | migration | transactions | queues | balancer) echo Barnabas.Simulation.Nodes ;;
         services) echo Barnabas.Simulation.Services ;;
         *) echo Barnabas.Simulation ;;
     esac

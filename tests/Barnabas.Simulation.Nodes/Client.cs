@@ -63,14 +63,19 @@ internal sealed class Client
     public Task PauseAsync(TimeSpan longest) => Task.Delay(longest * Random.NextDouble(), _time);
 
     /// <summary>Asks a node. Returns null if there is no answer, in which case the node may have done all the same what it was asked for.</summary>
-    public async Task<TResponse?> AskAsync<TResponse>(int node, ApiKey key, IRequest<TResponse> request, short highestVersion = short.MaxValue)
+    public Task<TResponse?> AskAsync<TResponse>(int node, ApiKey key, IRequest<TResponse> request, short highestVersion = short.MaxValue)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new() => AskAsync(node, key, _ => request, highestVersion);
+
+    /// <summary>The same for a request that depends on the version.</summary>
+    public async Task<TResponse?> AskAsync<TResponse>(
+        int node, ApiKey key, Func<short, IRequest<TResponse>> request, short highestVersion = short.MaxValue)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
         using CancellationTokenSource over = _time.Limit(Timeout);
         try
         {
             // Not disposed, because the response may refer to its bytes.
-            return (await _links[node].AskAsync(key, _ => request, over.Token, highestVersion)).Response;
+            return (await _links[node].AskAsync(key, request, over.Token, highestVersion)).Response;
         }
         catch (Exception failure) when (failure is BrokerLinkException or OperationCanceledException)
         {

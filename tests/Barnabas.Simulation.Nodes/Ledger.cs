@@ -27,6 +27,9 @@ internal sealed class Ledger(World world, MetadataHome home, IReadOnlyList<Topic
     /// <summary>Whether a KRaft controller has taken over from ZooKeeper.</summary>
     public bool HasMigrated { get; private set; }
 
+    /// <summary>Gets each change that a node publishes, with the name of the node.</summary>
+    public Action<string, MetadataChange>? Observer { get; init; }
+
     public int Acknowledged => _acknowledged.Count;
 
     /// <summary>The topics that get records.</summary>

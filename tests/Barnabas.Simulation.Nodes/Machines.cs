@@ -3,7 +3,7 @@ using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 namespace Barnabas.Simulation.Nodes;
 
-/// <summary>Three brokers, their network, ZooKeeper and a separate controller if they have them, and the faults that happen to them.</summary>
+/// <summary>The brokers, their network, ZooKeeper and a separate controller if they have them, and the faults that happen to them.</summary>
 internal sealed class Machines
 {
     public const int Count = 3;
@@ -29,13 +29,13 @@ internal sealed class Machines
         (_world, _settings, _random) = (world, settings, random);
         _faults = [.. FaultsOf(settings)];
         _network = new SimulatedNetwork(world, new Random(random.Next()), settings);
-        _nodes = [.. Enumerable.Range(1, settings.Home == MetadataHome.Migration || settings.HasPlainBroker ? Count + 1 : Count)
+        _nodes = [.. Enumerable.Range(1, settings.Home == MetadataHome.Migration || settings.HasPlainBroker ? settings.Brokers + 1 : settings.Brokers)
             .Select(id => new Node(world, _network, ledger, settings, id, new Random(random.Next())))];
         _zooKeeper = settings.Home == MetadataHome.KRaft ? null : new(world, _network, settings, new Random(random.Next()));
         _zooKeeper?.Start();
         if (settings.Home == MetadataHome.Migration)
         {
-            _nodes[Count].Rest(TimeSpan.FromSeconds(15 * random.NextDouble()));
+            _nodes[^1].Rest(TimeSpan.FromSeconds(15 * random.NextDouble()));
         }
 
         if (settings.Mistake == NodeMistake.AssumesReplicaStays)
@@ -73,7 +73,7 @@ internal sealed class Machines
 
     public Node this[int id] => _nodes[id - 1];
 
-    public Client NewClient() => new(_world, _network, ++_clients, Count, new Random(_random.Next())) { MinBytesOf = _settings.MinBytesOf };
+    public Client NewClient() => new(_world, _network, ++_clients, _settings.Brokers, new Random(_random.Next())) { MinBytesOf = _settings.MinBytesOf };
 
     /// <summary>Ends all faults.</summary>
     public void Heal()
@@ -94,7 +94,7 @@ internal sealed class Machines
     /// <summary>Kills a node until the next <see cref="Heal"/>, and returns its index.</summary>
     public int KillOne()
     {
-        int index = _settings.OnlyCrashingNode - 1 ?? _random.Next(Count);
+        int index = _settings.OnlyCrashingNode - 1 ?? _random.Next(_settings.Brokers);
         _dead = _nodes[index];
         _dead.Kill();
         return index;

@@ -3,15 +3,16 @@ using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 namespace Barnabas.Simulation.Nodes;
 
-/// <summary>The configuration of a node. The first <see cref="Machines.Count"/> nodes are the brokers, and a further one is only a controller.</summary>
+/// <summary>The configuration of a node. The first <see cref="Settings.Brokers"/> nodes are the brokers, and a further one is only a controller.</summary>
 internal sealed class NodeConfiguration(Settings settings, int id)
 {
     private const int ControllerPort = 9093;
-    private const int ControllerOnly = Machines.Count + 1;
 
     public bool IsBroker => id != ControllerOnly;
 
     public bool IsController => Voters.Contains(id);
+
+    private int ControllerOnly => settings.Brokers + 1;
 
     private int[] Voters => settings.Home != MetadataHome.KRaft ? [ControllerOnly] : [1, 2, settings.HasPlainBroker ? ControllerOnly : 3];
 

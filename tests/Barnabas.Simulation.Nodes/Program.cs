@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Barnabas.Simulation.Nodes;
+using Barnabas.Simulation.Nodes.Balancing;
 using Barnabas.Simulation.Nodes.Queues;
 using Barnabas.Simulation.Nodes.Transactions;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
@@ -20,9 +21,13 @@ var watch = Stopwatch.StartNew();
 int failed = 0;
 for (int seed = first; seed < first + seeds; seed++)
 {
-    Outcome outcome = args.Contains("queues") ? QueueRun.Run(seed, Enum.Parse<QueueMistake>(mistake, ignoreCase: true), log, draw)
-        : args.Contains("transactions") ? TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake, ignoreCase: true), log, draw)
-        : SimulatedCluster.Run(seed, Enum.Parse<NodeMistake>(mistake, ignoreCase: true), log, home, args.Contains("--windows"), draw);
+    Outcome outcome = args switch
+    {
+        _ when args.Contains("balancer") => BalancerRun.Run(seed, log, draw),
+        _ when args.Contains("queues") => QueueRun.Run(seed, Enum.Parse<QueueMistake>(mistake, ignoreCase: true), log, draw),
+        _ when args.Contains("transactions") => TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake, ignoreCase: true), log, draw),
+        _ => SimulatedCluster.Run(seed, Enum.Parse<NodeMistake>(mistake, ignoreCase: true), log, home, args.Contains("--windows"), draw),
+    };
     failed += outcome.Failure is null ? 0 : 1;
     Console.WriteLine(outcome);
 }

@@ -28,6 +28,8 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
         Properties = PropertiesOf(random, features),
     };
 
+    public int Brokers { get; init; } = Machines.Count;
+
     public MetadataHome Home { get; init; }
 
     public Features Features { get; init; }

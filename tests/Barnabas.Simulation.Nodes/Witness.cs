@@ -19,6 +19,7 @@ internal sealed class Witness(Process process, Ledger ledger, Settings settings,
     {
         _mayHaveNewReplicas = true;
         ledger.NoteMoves(change);
+        ledger.Observer?.Invoke(process.Name, change);
         if (settings.Home == MetadataHome.KRaft)
         {
             ledger.OnImage(process.Name, change.Image);

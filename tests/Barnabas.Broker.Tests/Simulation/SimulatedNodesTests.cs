@@ -1,4 +1,5 @@
 using Barnabas.Simulation.Nodes;
+using Barnabas.Simulation.Nodes.Balancing;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 namespace Barnabas.Broker.Tests.Simulation;
@@ -57,6 +58,15 @@ public sealed class SimulatedNodesTests
             MetadataHome home = seed % 2 == 0 ? MetadataHome.ZooKeeper : MetadataHome.KRaft;
             AssertPassed(SimulatedCluster.Run(seed, home: home, onWindows: true));
         }
+    }
+
+    [Fact]
+    public void Balancers_keep_their_promises()
+    {
+        Tier.RequireAll();
+
+        // Seed 24 loses a disk in ZooKeeper mode.
+        Assert.All(Enumerable.Range(24, Storm.IsOn ? 20 : 1), static seed => AssertPassed(BalancerRun.Run(seed)));
     }
 
     [Fact]

@@ -15,7 +15,7 @@ internal sealed class RecordReader(World world, Client client, TopicPlan topic, 
     {
         // After unclean elections, the last leader decides what the partition has.
         var expected = topic.IsUnclean ? (await ReadAsync(() => route.LeaderOf(partition), end: 0))!.Value.Records : acknowledged;
-        foreach (int node in Enumerable.Range(1, Machines.Count))
+        foreach (int node in Enumerable.Range(1, client.Nodes))
         {
             if (await ReadAsync(() => route.ReplicasOf(partition).Contains(node) ? node : null, expected.Keys.LastOrDefault(-1) + 1) is var (start, records))
             {
