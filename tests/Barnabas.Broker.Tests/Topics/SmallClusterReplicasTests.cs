@@ -12,6 +12,20 @@ namespace Barnabas.Broker.Tests.Topics;
 public sealed class SmallClusterReplicasTests
 {
     [Theory]
+    [InlineData(1, "1", 1)]
+    [InlineData(2, "2", 2)]
+    [InlineData(2, "3", 3)]
+    [InlineData(3, "1", 3)]
+    public void Share_state_follows_the_offsets_topic_only_if_brokers_are_missing(int brokers, string offsets, int expected)
+    {
+        var node = BrokerConfiguration.Unchecked(new Dictionary<string, string> { ["offsets.topic.replication.factor"] = offsets });
+
+        var topic = InternalTopicSettings.Find("__share_group_state", SmallClusterReplicas.FollowOffsetsTopic(node, brokers));
+
+        Assert.Equal(expected, topic!.ReplicationFactor);
+    }
+
+    [Theory]
     [InlineData("1 2", 2, 0, "2 2 1")]
     [InlineData("1 2", 1, 29, "3 3 2")]
     [InlineData("1 2", 3, 30, "3 3 2")]

@@ -45,13 +45,13 @@ internal static class InternalTopicSettings
         {
             Name = name,
             NumPartitions = configuration.Get(ShareCoordinatorStateTopicNumPartitions),
-            ReplicationFactor = ShareStateReplicas(configuration),
+            ReplicationFactor = configuration.Get(ShareCoordinatorStateTopicReplicationFactor),
             Configs =
             [
                 Config(TopicConfigs.CleanupPolicy, "delete"),
                 Config(TopicConfigs.CompressionType, "producer"),
                 Config(TopicConfigs.RetentionMs, "-1"),
-                Copied(TopicConfigs.MinInSyncReplicas, ShareStateMinInSync(configuration)),
+                Copied(TopicConfigs.MinInSyncReplicas, configuration.Get(ShareCoordinatorStateTopicMinIsr)),
                 Copied(TopicConfigs.SegmentBytes, configuration.Get(ShareCoordinatorStateTopicSegmentBytes)),
             ],
         },
@@ -76,16 +76,6 @@ internal static class InternalTopicSettings
             Config(TopicConfigs.SegmentBytes, "104857600"),
         ],
     };
-
-    /// <summary>A configuration from before share groups lowers only the offsets topic's replicas for a small cluster.</summary>
-    private static short ShareStateReplicas(BrokerConfiguration configuration) =>
-        UnlessSet(configuration, ShareCoordinatorStateTopicReplicationFactor, configuration.OffsetsTopicReplicationFactor);
-
-    private static short ShareStateMinInSync(BrokerConfiguration configuration) =>
-        UnlessSet(configuration, ShareCoordinatorStateTopicMinIsr, ShareStateReplicas(configuration));
-
-    private static short UnlessSet(BrokerConfiguration configuration, ConfigKey<short> key, short max) =>
-        configuration.TextOf(key.Name) is null ? Math.Min(configuration.Get(key), max) : configuration.Get(key);
 
     private static CreateTopicsRequest.CreatableTopicConfig Copied(ConfigKey<int> key, int value) =>
         Config(key, ConfigValue.Format(value));

@@ -1,7 +1,9 @@
 using System.Globalization;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
+using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
 using Microsoft.Extensions.Logging;
 
@@ -25,13 +27,18 @@ internal sealed partial class SmallClusterReplicas(NodeContext context, Metadata
     /// <summary>The configuration from which a topic is created now.</summary>
     public BrokerConfiguration For(string topic)
     {
+        ClusterImage cluster = metadata.Image().Cluster;
         BrokerConfiguration node = context.Current.Value;
+        if (topic == TopicName.ShareGroupState)
+        {
+            node = FollowOffsetsTopic(node, cluster.Brokers.Count);
+        }
+
         if (context.Options.HasConfigurationFile || InternalTopicSettings.Find(topic, node) is not { } usual)
         {
             return node;
         }
 
-        ClusterImage cluster = metadata.Image().Cluster;
         BrokerConfiguration small = Apply(node, cluster, metadata.Arrivals.QuietTimeOf(cluster));
         short replicas = InternalTopicSettings.Find(topic, small)!.ReplicationFactor;
         if (replicas < usual.ReplicationFactor && !Interlocked.Exchange(ref _hasWarned, true))
@@ -56,6 +63,22 @@ internal sealed partial class SmallClusterReplicas(NodeContext context, Metadata
         // Whoever has set a topic's replication factor keeps Kafka's minimum for it.
         var lowered = minimums.Where(key => node.TextOf(key[..^MinIsr.Length] + "replication.factor") is null);
         return node.WithDefault(lowered, "1").WithDefault(SingleNodeReplicas.Keys.Except(minimums), replicas);
+    }
+
+    /// <summary>
+    /// A configuration from before share groups lowers only the offsets topic's replicas for a small cluster. The share
+    /// state follows that, unless the cluster has enough brokers for the default.
+    /// </summary>
+    public static BrokerConfiguration FollowOffsetsTopic(BrokerConfiguration node, int brokers)
+    {
+        string factor = SharingConfigs.ShareCoordinatorStateTopicReplicationFactor.Name;
+        if (brokers >= UsualReplicas || node.OffsetsTopicReplicationFactor >= UsualReplicas || node.TextOf(factor) is not null)
+        {
+            return node;
+        }
+
+        return node.WithDefault([factor], node.OffsetsTopicReplicationFactor.ToString(CultureInfo.InvariantCulture))
+            .WithDefault([SharingConfigs.ShareCoordinatorStateTopicMinIsr.Name], "1");
     }
 
     private static bool IsComplete(BrokerConfiguration node, ClusterImage cluster, TimeSpan quiet)
