@@ -44,7 +44,7 @@ internal sealed class ShareGroup(string id) : Group(id)
     /// <summary>The failures since the last successful initialization, or null. Not recorded.</summary>
     public InitializationFailure? Failure { get; set; }
 
-    /// <summary>For each topic, whether a member had subscribed before it existed. Not recorded.</summary>
+    /// <summary>For each topic, whether a member had subscribed when this coordinator first saw it. Not recorded.</summary>
     public Dictionary<Guid, bool> WasAwaited { get; } = [];
 
     /// <summary>The next epoch. It also passes the epoch of any state that an earlier group with this id has left behind.</summary>

@@ -34,6 +34,7 @@ internal sealed class ShareRebalance(ShareStateChanges state, MetadataHash hash,
     public void Remove(Decision decision, ShareGroup group, ShareMember member)
     {
         ShareStateChanges.NoteTopics(group, member.Topics.Select(decision.Topics.Find).OfType<CatalogTopic>(), decision.Topics);
+        ShareStateChanges.RecordAwaited(decision, group);
         ShareRecords.AppendMemberTombstones(decision, group.Id, member.Id);
         int epoch = Bump(decision, group, hash.Of(TopicsOf(group.Members.Values.Where(other => other.Id != member.Id)), decision.Topics));
         if (group.Members.Count == 1)
@@ -69,6 +70,10 @@ internal sealed class ShareRebalance(ShareStateChanges state, MetadataHash hash,
         if (initializes)
         {
             state.Initialize(decision, group, epoch, missing);
+        }
+        else
+        {
+            ShareStateChanges.RecordAwaited(decision, group);
         }
 
         if (missing.IsEmpty)

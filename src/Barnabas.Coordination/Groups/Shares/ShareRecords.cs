@@ -3,6 +3,7 @@ using Barnabas.Coordination.Assignors;
 using Barnabas.Coordination.Groups.Consumers;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.GroupRecords;
+using Barnabas.Protocol.Wire;
 using TopicPartitionsInfo = Barnabas.Protocol.GroupRecords.ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo;
 
 namespace Barnabas.Coordination.Groups.Shares;
@@ -10,6 +11,11 @@ namespace Barnabas.Coordination.Groups.Shares;
 /// <summary>Converts between share groups and their records, which have the types 10 to 15.</summary>
 internal static class ShareRecords
 {
+    /// <summary>Our own tagged field, with the ids of <see cref="StatePartitions.Awaited"/>. Apache Kafka ignores it.</summary>
+    private const int AwaitedTag = 0xBA41;
+
+    private const int IdBytes = 16;
+
     public static IEnumerable<CoordinatorRecordType> Types =>
     [
         CoordinatorRecordType.Of<ShareGroupMemberMetadataKey, ShareGroupMemberMetadataValue>(ShareGroupMemberMetadataKey.RecordType),
@@ -52,12 +58,14 @@ internal static class ShareRecords
 
     public static CoordinatorRecord State(string groupId, StatePartitions state)
     {
+        byte[] awaited = [.. state.Awaited.SelectMany(static id => id.ToByteArray(bigEndian: true))];
         return StateRecord(groupId, new()
         {
             InitializingTopics = Named(state.Initializing),
             InitializedTopics = Named(state.Initialized),
             DeletingTopics =
                 [.. state.Deleting.Select(id => new ShareGroupStatePartitionMetadataValue.TopicInfo { TopicId = id, TopicName = state.Names[id] })],
+            UnknownTaggedFields = awaited is [] ? null : [new RawTaggedField(AwaitedTag, awaited)],
         });
 
         List<TopicPartitionsInfo> Named(Assignment partitions) => [.. partitions.Topics.Select(topic =>
@@ -107,11 +115,15 @@ internal static class ShareRecords
     {
         var names = value.DeletingTopics.Select(static topic => KeyValuePair.Create(topic.TopicId, topic.TopicName))
             .Concat(value.InitializingTopics.Concat(value.InitializedTopics).Select(static topic => KeyValuePair.Create(topic.TopicId, topic.TopicName)));
+        byte[] awaited = value.UnknownTaggedFields?.Find(static field => field.Tag == AwaitedTag).Data.ToArray() ?? [];
         return new(
             Partitions(value.InitializingTopics),
             Partitions(value.InitializedTopics),
             [.. value.DeletingTopics.Select(static topic => topic.TopicId)],
-            ImmutableDictionary<Guid, string>.Empty.SetItems(names));
+            ImmutableDictionary<Guid, string>.Empty.SetItems(names))
+        {
+            Awaited = [.. awaited.Chunk(IdBytes).Where(static id => id.Length == IdBytes).Select(static id => new Guid(id, bigEndian: true))],
+        };
 
         static Assignment Partitions(List<TopicPartitionsInfo> topics) =>
             Assignment.Of(topics.Select(static topic => (topic.TopicId, topic.Partitions.AsEnumerable())));

@@ -53,17 +53,29 @@ internal sealed class ShareStateChanges(GroupTable groups, IShareGroupHost host,
         }
     }
 
+    /// <summary>Records the awaited topics that are not initialized now, so that the next coordinator knows them too.</summary>
+    public static void RecordAwaited(Decision decision, ShareGroup group)
+    {
+        StatePartitions state = WithAwaited(group, decision.Topics);
+        if (!state.Awaited.SetEquals(group.State.Awaited))
+        {
+            decision.Append(ShareRecords.State(group.Id, state));
+        }
+    }
+
     /// <summary>
     /// Initializes partitions that members have subscribed to. The epoch must be new, so that it fences any earlier attempt which is still under way and would
     /// otherwise erase the group's progress.
     /// </summary>
     public void Initialize(Decision decision, ShareGroup group, int epoch, Assignment partitions)
     {
+        StatePartitions state = WithAwaited(group, decision.Topics);
+
         // A partition that is younger than the subscription starts at 0, or its first records would be skipped.
-        bool IsNew(Guid topic) => !group.State.Initialized.Of(topic).IsEmpty || group.WasAwaited.GetValueOrDefault(topic);
+        bool IsNew(Guid topic) => !state.Initialized.Of(topic).IsEmpty || state.Awaited.Contains(topic);
 
         var starts = KeysOf(group.Id, partitions).ToDictionary(static key => key, key => IsNew(key.TopicId) ? 0 : Unchosen);
-        decision.Append(ShareRecords.State(group.Id, group.State.BeginInitializing(partitions, decision.Topics)));
+        decision.Append(ShareRecords.State(group.Id, state.BeginInitializing(partitions, decision.Topics)));
         Call(decision, group.Id, [.. starts.Keys], key => host.InitializeAsync(key, epoch, starts[key]), OnAnswered, static (_, _) => { });
 
         void OnAnswered(Decision next, ShareGroup current, Dictionary<SharePartitionKey, ShareStateResult> failures)
@@ -162,6 +174,14 @@ internal sealed class ShareStateChanges(GroupTable groups, IShareGroupHost host,
         {
             decision.Append(ShareRecords.State(group.Id, group.State.Without(new HashSet<Guid> { topic })));
         }
+    }
+
+    private static StatePartitions WithAwaited(ShareGroup group, ITopicCatalog catalog)
+    {
+        IEnumerable<Guid> awaited = group.WasAwaited.Where(static topic => topic.Value).Select(static topic => topic.Key)
+            .Concat(group.State.Awaited)
+            .Where(id => catalog.Find(id) is not null && group.State.Initialized.Of(id).IsEmpty);
+        return group.State with { Awaited = [.. awaited] };
     }
 
     private static IEnumerable<SharePartitionKey> KeysOf(string groupId, Assignment partitions) =>

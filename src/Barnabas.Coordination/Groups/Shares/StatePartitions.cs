@@ -17,6 +17,9 @@ internal sealed record StatePartitions(
 {
     public static StatePartitions None { get; } = new(Assignment.Empty, Assignment.Empty, [], []);
 
+    /// <summary>Topics that were created under a subscription, and start at their first record once they get state.</summary>
+    public ImmutableSortedSet<Guid> Awaited { get; init; } = [];
+
     public bool IsEmpty => Initializing.IsEmpty && Initialized.IsEmpty && Deleting.IsEmpty;
 
     public IEnumerable<Guid> Topics => Initializing.Topics.Concat(Initialized.Topics).Select(static topic => topic.TopicId).Concat(Deleting).Distinct();
@@ -27,17 +30,23 @@ internal sealed record StatePartitions(
     public Assignment MissingOf(IEnumerable<CatalogTopic> topics) =>
         Assignment.Of(topics.Select(topic => (topic.Id, Enumerable.Range(0, topic.PartitionCount).Except(Initialized.Of(topic.Id)))));
 
-    public StatePartitions BeginInitializing(Assignment partitions, ITopicCatalog catalog) => new(
-        Union(Initializing, partitions),
-        Initialized,
-        Deleting.Except(partitions.Topics.Select(static topic => topic.TopicId)),
-        Names.SetItems(partitions.Topics.Select(topic => KeyValuePair.Create(topic.TopicId, catalog.Find(topic.TopicId)!.Name))));
+    public StatePartitions BeginInitializing(Assignment partitions, ITopicCatalog catalog) => this with
+    {
+        Initializing = Union(Initializing, partitions),
+        Deleting = Deleting.Except(partitions.Topics.Select(static topic => topic.TopicId)),
+        Names = Names.SetItems(partitions.Topics.Select(topic => KeyValuePair.Create(topic.TopicId, catalog.Find(topic.TopicId)!.Name))),
+    };
 
     /// <summary>Partitions of a topic that was deleted in the meantime are ignored. A failed partition stays on the list unless it had state before.</summary>
     public StatePartitions EndInitializing(Assignment succeeded)
     {
         Assignment initialized = Union(Initialized, Where(succeeded, Initializing.Contains));
-        return this with { Initialized = initialized, Initializing = Where(Initializing, (topic, partition) => !initialized.Contains(topic, partition)) };
+        return this with
+        {
+            Initialized = initialized,
+            Initializing = Where(Initializing, (topic, partition) => !initialized.Contains(topic, partition)),
+            Awaited = Awaited.Except(initialized.Topics.Select(static topic => topic.TopicId)),
+        };
     }
 
     public StatePartitions BeginDeleting(IReadOnlySet<Guid> topics) => Without(topics) with { Deleting = Deleting.Union(topics) };
@@ -47,6 +56,7 @@ internal sealed record StatePartitions(
         Initializing = Where(Initializing, (topic, _) => !topics.Contains(topic)),
         Initialized = Where(Initialized, (topic, _) => !topics.Contains(topic)),
         Deleting = Deleting.Except(topics),
+        Awaited = Awaited.Except(topics),
     };
 
     private static Assignment Union(Assignment one, Assignment other) =>

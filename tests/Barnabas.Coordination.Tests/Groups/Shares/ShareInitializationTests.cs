@@ -89,19 +89,18 @@ public sealed class ShareInitializationTests
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData("failover")]
-    [InlineData("retry")]
-    [InlineData("leave")]
-    public void A_topic_that_a_member_has_waited_for_starts_at_its_first_record(string mishap)
+    [InlineData("", false)]
+    [InlineData("", true)]
+    [InlineData("retry", false)]
+    [InlineData("retry", true)]
+    [InlineData("leave", false)]
+    [InlineData("leave", true)]
+    public void A_topic_that_a_member_has_waited_for_starts_at_its_first_record(string mishap, bool failsOver)
     {
         _bench.Join("a", "new");
         _bench.Shard.ChangeTopics(static topics => topics.With("new", 1));
         switch (mishap)
         {
-            case "failover":
-                _bench.Shard.Restart();
-                break;
             case "retry":
                 _bench.Host.ErrorOf = static _ => ErrorCode.CoordinatorNotAvailable;
                 _bench.Beat("a");
@@ -110,6 +109,11 @@ public sealed class ShareInitializationTests
             case "leave":
                 _bench.Leave("a");
                 break;
+        }
+
+        if (failsOver)
+        {
+            _bench.Shard.Restart();
         }
 
         _bench.Join("b", "new", "bar");
