@@ -4,6 +4,8 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Outbox.Tables;
 using Barnabas.Client.Outbox.Tests.Scenarios;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Testing;
 using Barnabas.Testing.Fakes;
@@ -92,6 +94,7 @@ public sealed class HeldBackRecordTests : OutboxFixture
             await first.BecomesAsync(HealthStatus.Degraded, reason);
             await RowsLeftAsync(1);
             Assert.Equal(["flows"], await ValuesAsync());
+            Assert.Equal(0, await QueryAsync<long>("SELECT COUNT(*) FROM kafka_outbox WHERE error_code > 0"));
             Assert.Equal(["anywhere", "beside"], (await ReadAsync("audit", 1)).Select(static record => record.Value));
         }
 
@@ -102,6 +105,58 @@ public sealed class HeldBackRecordTests : OutboxFixture
         await RowsLeftAsync(0);
         Assert.Equal(Numbers(1, 3), await ValuesAsync("audit"));
         await second.BecomesAsync(HealthStatus.Healthy);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Relay_that_finds_its_id_stuck_takes_another_or_waits_if_that_is_forbidden(bool mayReplace)
+    {
+        TaskCompletionSource refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Kafka.Replies.On<InitProducerIdRequest>(request =>
+        {
+            if (request.TransactionalId == "shop" && !refused.Task.IsCompleted)
+            {
+                return FakeReply.Answer(new InitProducerIdResponse { ErrorCode = ErrorCode.ConcurrentTransactions });
+            }
+
+            if (mayReplace || request.TransactionalId is null or "shop")
+            {
+                return FakeReply.Default;
+            }
+
+            refused.TrySetResult();
+            return FakeReply.Answer(new InitProducerIdResponse { ErrorCode = ErrorCode.TransactionalIdAuthorizationFailed });
+        });
+        await SaveAsync("1", "2");
+
+        await using Instance instance = await StartAsync(
+            Steady with { Producer = static options => options with { TransactionalId = "shop", MaxBlockMs = 1000 } });
+
+        await RowsLeftAsync(0);
+        Assert.Equal(["1", "2"], await ValuesAsync());
+        Assert.Matches(mayReplace ? "^shop.next-" : "^shop$", await QueryAsync<string>("SELECT transactional_id FROM kafka_outbox_relay"));
+    }
+
+    [Fact]
+    public async Task Relay_whose_successor_has_another_id_commits_nothing()
+    {
+        TaskCompletionSource sent = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Kafka.Replies.Next(ApiKey.Produce, _ =>
+        {
+            sent.SetResult();
+            return FakeReply.When(replaced.Task);
+        });
+        await SaveAsync("1");
+        await using Instance instance = await StartAsync(Steady with { LeaseTimeout = TimeSpan.FromHours(1) });
+        await sent.Task.WaitAsync(Bound);
+
+        await ExecuteAsync("UPDATE kafka_outbox_relay SET holder = 'successor', transactional_id = 'another'");
+        replaced.SetResult();
+        await instance.Host.StopAsync();
+
+        Assert.Empty(await ValuesAsync());
     }
 
     [Fact]

@@ -7,8 +7,8 @@ namespace Barnabas.Client.Outbox.Relaying;
 
 /// <summary>
 /// The producer of a term. If a partition fails after it has joined a transaction, the <c>transactional.id</c> is unusable
-/// until the partition is back, so the relay moves to a new one. That keeps the order: this relay has fenced all earlier ones and
-/// commits nothing more with the old id, and later ones find the new id in the lease. Used by the relay's loop only.
+/// until the partition is back, so the relay moves to a new one. That keeps the order: no relay commits records that it
+/// wrote after losing the lease, and later ones find the new id there. Used by the relay's loop only.
 /// </summary>
 internal sealed class RelayProducer(OutboxDatabase database, string holder, ProducerOptions options, ILogger logger)
 {
@@ -20,6 +20,22 @@ internal sealed class RelayProducer(OutboxDatabase database, string holder, Prod
     public KafkaProducer<byte[]?, byte[]?> Current { get; private set; } = new(options);
 
     public static string OriginalOf(string transactionalId) => transactionalId.Split(Separator)[0];
+
+    /// <summary>Fences the earlier relays, or leaves their id behind if their last transaction cannot end.</summary>
+    public async Task StartAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await Current.InitTransactionsAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (KafkaTimeoutException) when (Current.AwaitsEarlierTransaction)
+        {
+            if (!await TryReplaceAsync(cancellation).ConfigureAwait(false))
+            {
+                throw;
+            }
+        }
+    }
 
     /// <summary>Gives up the open transaction together with its id. Returns false if the brokers grant no other id.</summary>
     public async Task<bool> TryReplaceAsync(CancellationToken cancellation)

@@ -53,7 +53,7 @@ internal sealed class RelayTerm(
         using var idle = CancellationTokenSource.CreateLinkedTokenSource(stopping, cancellation);
         try
         {
-            await _producer.Current.InitTransactionsAsync(idle.Token).ConfigureAwait(false);
+            await _producer.StartAsync(idle.Token).ConfigureAwait(false);
 
             // If this instance was paused after it took the lease, it has just fenced its successor, which will start over.
             if (!await database.RunAsync(context => LeaseTable.RenewAsync(context, holder, cancellation)).ConfigureAwait(false))
@@ -203,6 +203,14 @@ internal sealed class RelayTerm(
     private async Task CommitAsync(CancellationToken cancellation)
     {
         using Waits.Call committing = _waits.Begin("commit its transaction");
+
+        // A successor that had to leave this id behind has not fenced it. If the lease is still ours, the batch is in the
+        // log before anything that a successor writes.
+        if (!await database.RunAsync(context => LeaseTable.IsHeldAsync(context, holder, cancellation)).ConfigureAwait(false))
+        {
+            throw new LeaseLostException();
+        }
+
         long started = _time.GetTimestamp();
         while (true)
         {

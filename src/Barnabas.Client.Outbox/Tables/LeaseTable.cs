@@ -61,6 +61,9 @@ internal static class LeaseTable
                 .SetProperty(row => EF.Property<long>(row, Heartbeat), row => EF.Property<long>(row, Heartbeat) + 1),
             cancellation).ConfigureAwait(false) > 0;
 
+    public static Task<bool> IsHeldAsync(DbContext context, string holder, CancellationToken cancellation) =>
+        HeldBy(context, holder).AnyAsync(cancellation);
+
     public static IQueryable<Row> HeldBy(DbContext context, string holder) => context.Set<Row>(Name).Where(row => EF.Property<string>(row, Holder) == holder);
 
     private static Task<Lease?> ReadAsync(DbContext context, CancellationToken cancellation) => context.Set<Row>(Name)

@@ -24,8 +24,11 @@ internal static class RecordTable
     /// <summary>The <see cref="KeyHash"/> of records with neither key nor partition, which have no order to keep.</summary>
     public const long Unordered = 0;
 
-    /// <summary>The <see cref="Code"/> of rows that wait for their partition. The relay sets and clears it.</summary>
-    private const int Held = (int)ErrorCode.LeaderNotAvailable;
+    /// <summary>
+    /// Begins the <see cref="Error"/> of rows that wait for their partition. Their <see cref="Code"/> stays 0, because
+    /// operators delete rows with any other, and the relays of earlier releases would never send them.
+    /// </summary>
+    private const string Held = "Waits until ";
 
     private const long MaxBatchBytes = 4 << 20;
 
@@ -107,14 +110,15 @@ internal static class RecordTable
 
     /// <summary>Takes rows out of the reads until their partition is released.</summary>
     public static Task<int> HoldAsync(DbContext context, long[] ids, TopicPartition partition, string holder, CancellationToken cancellation) =>
-        MarkAsync(WhileHeld(context, holder).Where(row => Enumerable.Contains(ids, EF.Property<long>(row, Id))), Held, MarkOf(partition), cancellation);
+        MarkAsync(WhileHeld(context, holder).Where(row => Enumerable.Contains(ids, EF.Property<long>(row, Id))), 0, MarkOf(partition), cancellation);
 
     /// <summary>Returns all held rows to the reads, except those of some partitions. Writes nothing if there are none.</summary>
     public static async Task<int> ReleaseAsync(DbContext context, IEnumerable<TopicPartition> except, string holder, CancellationToken cancellation)
     {
         string[] kept = [.. except.Select(MarkOf)];
         IQueryable<Row> rows = WhileHeld(context, holder)
-            .Where(row => EF.Property<int>(row, Code) == Held && !Enumerable.Contains(kept, EF.Property<string>(row, Error)));
+            .Where(row => EF.Property<int>(row, Code) == 0 && EF.Property<string>(row, Error).StartsWith(Held))
+            .Where(row => !Enumerable.Contains(kept, EF.Property<string>(row, Error)));
         return await rows.AnyAsync(cancellation).ConfigureAwait(false) ? await MarkAsync(rows, 0, null, cancellation).ConfigureAwait(false) : 0;
     }
 
@@ -132,20 +136,19 @@ internal static class RecordTable
 
     /// <summary>When the first record that is not refused was added; null if there is none.</summary>
     public static Task<long?> OldestAsync(DbContext context, CancellationToken cancellation) => Of(context)
-        .Where(static row => Math.Abs(EF.Property<int>(row, Code)) < 1 || EF.Property<int>(row, Code) == Held)
+        .Where(static row => Math.Abs(EF.Property<int>(row, Code)) < 1)
         .OrderBy(static row => EF.Property<long>(row, Id))
         .Select(static row => (long?)EF.Property<long>(row, AddedAt))
         .FirstOrDefaultAsync(cancellation);
 
-    private static string MarkOf(TopicPartition partition) => $"Waits until {partition} takes writes.";
+    private static string MarkOf(TopicPartition partition) => $"{Held}{partition} takes writes.";
 
     private static Task<int> MarkAsync(IQueryable<Row> rows, int code, string? error, CancellationToken cancellation) => rows.ExecuteUpdateAsync(
         set => set.SetProperty(row => EF.Property<int>(row, Code), code).SetProperty(row => EF.Property<string?>(row, Error), error), cancellation);
 
-    /// <summary>Closed ranges make a database use the index, unlike "not equal", even if it has no statistics.</summary>
-    private static IQueryable<Row> Refused(DbContext context) => Of(context).Where(static row =>
-        (EF.Property<int>(row, Code) > 0 && EF.Property<int>(row, Code) < Held)
-        || (EF.Property<int>(row, Code) > Held && EF.Property<int>(row, Code) <= int.MaxValue));
+    /// <summary>A closed range makes a database use the index, unlike "not equal", even if it has no statistics.</summary>
+    private static IQueryable<Row> Refused(DbContext context) =>
+        Of(context).Where(static row => EF.Property<int>(row, Code) > 0 && EF.Property<int>(row, Code) <= int.MaxValue);
 
     private static IQueryable<Row> Sendable(DbContext context, RowFilter filter)
     {
@@ -154,7 +157,8 @@ internal static class RecordTable
         // Without statistics, PostgreSQL expects few rows to pass a plain condition, and sorts the whole backlog for each batch.
         // It expects nearly all to pass "not equal", and then walks the primary key.
         IQueryable<Row> rows = Of(context).Where(row =>
-            (EF.Property<int>(row, Code) == 0 && !blocked.Contains(EF.Property<long>(row, KeyHash)) ? EF.Property<int>(row, Code) : 1) != 1);
+            (EF.Property<int>(row, Code) == 0 && !blocked.Contains(EF.Property<long>(row, KeyHash))
+                && !(EF.Property<string?>(row, Error) ?? "").StartsWith(Held) ? EF.Property<int>(row, Code) : 1) != 1);
         return filter switch
         {
             { Only: { } topic } => rows.Where(row => EF.Property<string>(row, Topic) == topic),

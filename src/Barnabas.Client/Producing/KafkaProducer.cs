@@ -82,6 +82,12 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
 
     internal IPartitioner Partitioner { get; }
 
+    /// <inheritdoc cref="TransactionCoordinatorClient.AwaitsEarlier"/>
+    internal bool AwaitsEarlierTransaction => _transactions is { AwaitsEarlier: true };
+
+    /// <inheritdoc cref="ProducerLoop.HasFailed"/>
+    internal bool HasFailed => _loop.HasFailed;
+
     ClusterClient ICopyingProducer.Cluster => _cluster;
 
     public Task<RecordMetadata> SendAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellation = default)

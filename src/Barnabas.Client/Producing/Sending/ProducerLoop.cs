@@ -32,6 +32,7 @@ internal sealed class ProducerLoop : IDisposable
     private bool _isRefreshing;
     private volatile bool _isClosing;
     private volatile bool _hasSent;
+    private volatile bool _hasFailed;
     private volatile KafkaException? _abortion;
 
     public ProducerLoop(
@@ -63,6 +64,9 @@ internal sealed class ProducerLoop : IDisposable
 
     /// <summary>Whether records of the current transaction were sent, with whatever outcome.</summary>
     public bool HasSent => _hasSent;
+
+    /// <summary>Whether an exception has ended the loop, so that the producer sends nothing any more.</summary>
+    public bool HasFailed => _hasFailed;
 
     /// <summary>
     /// Continues with the id and epoch of the next transaction. Completes when the loop has them: a record appended earlier could be sent as part of the last
@@ -115,6 +119,7 @@ internal sealed class ProducerLoop : IDisposable
         catch (Exception e)
         {
             // This is a bug in the producer. Fail everything, so that no sender waits forever.
+            _hasFailed = true;
             ProducerLog.LoopFailed(_logger, e);
             AbortAll(new KafkaException(ErrorCode.UnknownServerError, "The producer failed: " + e.Message, e));
         }

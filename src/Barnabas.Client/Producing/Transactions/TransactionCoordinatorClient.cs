@@ -33,6 +33,10 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
 
     private readonly Backoff _backoff = new(options.RetryBackoffMs, options.RetryBackoffMaxMs, random);
     private readonly string _id = options.TransactionalId!;
+    private volatile bool _awaitsEarlier;
+
+    /// <summary>Whether the last response said that an earlier transaction has yet to end.</summary>
+    public bool AwaitsEarlier => _awaitsEarlier;
 
     /// <summary>Whether the cluster bumps the producer's epoch at the end of each transaction (transaction.version 2).</summary>
     public async Task<bool> HasEpochsAsync()
@@ -148,6 +152,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
                 int node = await cluster.FindCoordinatorAsync(type, of, closing).ConfigureAwait(false);
                 using var answer = await cluster.AskAsync(node, key, _ => request, closing, highestVersion).ConfigureAwait(false);
                 error = errorOf(answer.Response);
+                _awaitsEarlier = error == ErrorCode.ConcurrentTransactions;
                 if (error == ErrorCode.None)
                 {
                     return answer.Response;

@@ -50,6 +50,8 @@ internal sealed class TransactionManager
 
     public QueuedSends Queued { get; }
 
+    public bool AwaitsEarlier => _coordinators.AwaitsEarlier;
+
     /// <summary>Whether a transaction is open and no commit or abort has started.</summary>
     public bool IsOpen
     {
