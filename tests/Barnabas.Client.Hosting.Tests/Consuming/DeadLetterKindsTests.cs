@@ -2,6 +2,8 @@ using System.Text.RegularExpressions;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Testing;
 
@@ -31,6 +33,26 @@ public sealed class DeadLetterKindsTests(Cluster cluster)
 
         var letter = Assert.Single(await _kafka.ReadAsync<string>($"{topic}.{_group}.dead-letter", 1));
         Assert.Equal((codec, size, "1"), (letter.Codec, letter.Value.Length, letter.Headers.GetText("step")));
+    }
+
+    [Fact]
+    public async Task A_producer_that_has_failed_for_good_is_replaced()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("orders");
+        await kafka.FillAsync("orders", 1);
+
+        // The producer's loop logs this error, and does not survive a logger that throws.
+        kafka.Replies.Next<InitProducerIdRequest>(static _ => new InitProducerIdResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed });
+        await using var service = new Instance(kafka, _group)
+        {
+            OnLog = static logged => ArgumentOutOfRangeException.ThrowIfEqual(logged.Name, "NoProducerId"),
+        };
+        await service.StartAsync(Instance.Reading("orders") with { DeadLetters = true }, static (_, _) => throw new IOException("down"));
+
+        await kafka.CommittedIsAsync(_group, "orders", 1);
+        Assert.Single(await kafka.ReadAsync<string>($"orders.{_group}.dead-letter", 1));
+        Assert.Contains(service.Log, static line => line.Contains("The producer has failed, and is replaced."));
     }
 
     [Fact]

@@ -42,6 +42,9 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
 
     public ConcurrentQueue<string> Log { get; } = [];
 
+    /// <summary>Runs before each warning is logged.</summary>
+    public Action<EventId>? OnLog { get; init; }
+
     public IHost Host => _host!;
 
     public IKafkaProducer<string, string> Producer => Host.Services.GetRequiredService<IKafkaProducer<string, string>>();
@@ -156,8 +159,11 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
 
     bool ILogger.IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
 
-    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        OnLog?.Invoke(eventId);
         Log.Enqueue($"{formatter(state, exception)} {exception?.Message}".TrimEnd());
+    }
 
     private async Task<Instance> StartAsync(Action<IServiceCollection> add)
     {

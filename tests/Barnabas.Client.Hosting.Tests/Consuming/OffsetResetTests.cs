@@ -88,7 +88,9 @@ public sealed class OffsetResetTests(Cluster cluster)
         await _kafka.FillAsync(added, 3, first: 200);
         (await _kafka.Admin.CreatePartitionsAsync(new Dictionary<string, NewPartitions> { [old] = new(2) })).EnsureSuccess();
         await using var producer = _kafka.CreateProducer<string, string>();
+        await producer.SendAsync(new(old, 1, 1000, "key", "300"));
         await producer.SendAsync(new(old, 1, 1000, "key", "0"));
+        await DeleteBeforeAsync(old, 1, partition: 1);
         await producer.SendAsync(new(young, "key", "1"));
         await RunAsync([old, young], () => _ledger.HasAsync(2));
 
@@ -97,6 +99,7 @@ public sealed class OffsetResetTests(Cluster cluster)
         Assert.Equal([0, 1], _ledger.Numbers.Order());
         var offsets = (await _kafka.Admin.ListConsumerGroupOffsetsAsync(_group)).EnsureSuccess();
         Assert.Equal(2, CommitNote.Parse(offsets[new TopicPartition(old, 0)]!.Metadata).Skips["offset_reset"].Count);
+        Assert.Equal(1, CommitNote.Parse(offsets[new TopicPartition(old, 1)]!.Metadata).Skips["expired"].Count);
 
         async Task RunAsync(string[] topics, Func<Task> until)
         {
@@ -119,6 +122,6 @@ public sealed class OffsetResetTests(Cluster cluster)
         Assert.Single(service.Log, static line => line.Contains("offset.metadata.max.bytes is too low"));
     }
 
-    private async Task DeleteBeforeAsync(string topic, long offset) =>
-        (await _kafka.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new TopicPartition(topic, 0)] = offset })).EnsureSuccess();
+    private async Task DeleteBeforeAsync(string topic, long offset, int partition = 0) =>
+        (await _kafka.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new TopicPartition(topic, partition)] = offset })).EnsureSuccess();
 }

@@ -26,7 +26,13 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     private static readonly TimeSpan TopicCheckInterval = TimeSpan.FromSeconds(3);
 
     /// <summary>A record keeps its codec: it may fit only with that one, and the cluster may refuse others.</summary>
-    private readonly ConcurrentDictionary<CompressionCodec, Lazy<KafkaProducer<byte[]?, byte[]?>>> _producers = [];
+    private readonly Dictionary<CompressionCodec, KafkaProducer<byte[]?, byte[]?>> _producers = [];
+
+    /// <summary>Guards the producers, and <see cref="_closing"/>.</summary>
+    private readonly Lock _gate = new();
+
+    /// <summary>The producers that have failed and were replaced.</summary>
+    private readonly List<Task> _closing = [];
 
     /// <summary>The topics of a pattern whose failure topics have been created.</summary>
     private readonly ConcurrentDictionary<string, bool> _prepared = [];
@@ -60,10 +66,17 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
             throw Refused(topic, original, failure, refusal);
         }
 
-        Task SendAsync(CompressionCodec codec)
+        async Task SendAsync(CompressionCodec codec)
         {
             KafkaProducer<byte[]?, byte[]?> producer = ProducerOf(codec);
-            return WatchAsync(producer.SendAsync(record, cancellation), producer.Cluster, topic, cancellation);
+            try
+            {
+                await WatchAsync(producer.SendAsync(record, cancellation), producer.Cluster, topic, cancellation).ConfigureAwait(false);
+            }
+            catch (Exception lost) when (producer.HasFailed && lost is not OperationCanceledException)
+            {
+                throw new KafkaException(ErrorCode.NetworkException, "The producer has failed, and is replaced.", lost);
+            }
         }
     }
 
@@ -96,7 +109,13 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     public async ValueTask DisposeAsync()
     {
         TimeSpan timeout = context.Abort.IsCancellationRequested ? TimeSpan.Zero : CloseTime;
-        await Task.WhenAll(_producers.Values.Select(producer => producer.Value.CloseAsync(timeout))).ConfigureAwait(false);
+        Task closed;
+        lock (_gate)
+        {
+            closed = Task.WhenAll([.. _closing, .. _producers.Values.Select(producer => producer.CloseAsync(timeout))]);
+        }
+
+        await closed.ConfigureAwait(false);
     }
 
     /// <summary>A topic that the service has not created may have no room for the headers, unless the record is compressed.</summary>
@@ -128,7 +147,18 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
 
     private KafkaProducer<byte[]?, byte[]?> ProducerOf(CompressionCodec codec)
     {
-        return _producers.GetOrAdd(codec, _ => new Lazy<KafkaProducer<byte[]?, byte[]?>>(Create)).Value;
+        lock (_gate)
+        {
+            KafkaProducer<byte[]?, byte[]?>? producer = _producers.GetValueOrDefault(codec);
+            if (producer is { HasFailed: false })
+            {
+                return producer;
+            }
+
+            _closing.RemoveAll(static closing => closing.IsCompletedSuccessfully);
+            _closing.Add(producer?.CloseAsync(CloseTime) ?? Task.CompletedTask);
+            return _producers[codec] = Create();
+        }
 
         KafkaProducer<byte[]?, byte[]?> Create() => new(Connect(
             new ProducerOptions { LingerMs = 0, CompressionType = codec, MaxRequestSize = MaxRecordBytes, BufferMemory = MaxRecordBytes },
@@ -203,7 +233,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
 
     /// <summary>A client that may not write to any topic gets no producer id, and that missing ACL is reported as one on the cluster.</summary>
     private bool IsTransient(KafkaException failure) =>
-        failure.Code == ErrorCode.ClusterAuthorizationFailed || TransientFailures.Includes(failure) || (RetriesRefusals && !failure.IsFatal);
+        failure.Code == ErrorCode.ClusterAuthorizationFailed || TransientFailures.Includes(failure) || RetriesRefusals;
 
     private static TOptions Connect<TOptions>(TOptions options, ClientOptions like)
         where TOptions : ClientOptions

@@ -217,8 +217,17 @@ internal sealed class ServiceResets(FailureTopics topics, ServiceContext context
             ConsumerServiceLog.LogReplaced(context.Logger, reset.Partition, reset.From, reset.To);
         }
 
+        if (reset.Cause != ResetCause.OutOfRange && IsYoung(reset))
+        {
+            Skip(reset.Partition, 0, logStart, SkipReason.Expired);
+        }
+
         Skip(reset.Partition, logStart, reset.To, SkipReason.Reset);
     }
+
+    /// <summary>Whether all records of the partition were written under the subscription, even those that are gone.</summary>
+    private bool IsYoung(PositionReset reset) => reset.Cause == ResetCause.TopicRecreated
+        || (context.Consumer.ChosenReset is null && reset.Place == AutoOffsetReset.Earliest && !topics.IsRead(reset.Partition.Topic));
 
     private void Skip(TopicPartition partition, long from, long to, SkipReason reason)
     {
