@@ -63,11 +63,10 @@ internal sealed class Scenario(World world)
         await Kafka.CreateTopicAsync("orders", _partitions, ("max.message.bytes", "20000"));
         await Kafka.CreateTopicAsync("customers", 1, ("cleanup.policy", "compact"));
         await Kafka.CreateTopicAsync("jobs");
-        await Kafka.CreateTopicAsync("mails", 2);
         var audit = new NewTopic("audit") { Assignments = _keepsLeader ? [[1, 3], [1, 2]] : [[3], [1]] };
         (await Kafka.Admin.CreateTopicsAsync([audit])).EnsureSuccess();
         await Kafka.ConfigureGroupAsync("workers", ("share.auto.offset.reset", "earliest"));
-        await Kafka.ConfigureGroupAsync("mailers", ("share.auto.offset.reset", "earliest"), ("share.delivery.count.limit", "2"));
+        await Kafka.ConfigureGroupAsync("mailers", ("share.delivery.count.limit", "2"));
         await world.StartInstancesAsync(_instances);
         foreach (string group in Ledger.GroupsOf("orders"))
         {
@@ -76,6 +75,14 @@ internal sealed class Scenario(World world)
                     ? null
                     : $"{group} has not begun to read");
         }
+
+        // This queue's topic is younger than its members, so its first jobs count without share.auto.offset.reset.
+        await world.UntilAsync(async () =>
+            (await Kafka.Admin.DescribeShareGroupsAsync(["mailers"]))["mailers"] is { IsSuccess: true } mailers && mailers.Value.Members.Any()
+                ? null
+                : "mailers has no member");
+        await Kafka.CreateTopicAsync("mails", 2);
+        await world.SendAsync("mails", Some());
     }
 
     private async Task TrafficAsync()
@@ -102,7 +109,9 @@ internal sealed class Scenario(World world)
         }
 
         _partitions++;
-        (await Kafka.Admin.CreatePartitionsAsync(new Dictionary<string, NewPartitions> { ["orders"] = new(_partitions) })).EnsureSuccess();
+        Dictionary<string, NewPartitions> grown = new() { ["orders"] = new(_partitions), ["mails"] = new(3) };
+        (await Kafka.Admin.CreatePartitionsAsync(grown)).EnsureSuccess();
+        await world.SendAsync("mails", Some(), partition: 2);
         await world.SendAsync("orders", Some(), partition: _partitions - 1);
         await world.StartInstancesAsync(_instances);
     }
