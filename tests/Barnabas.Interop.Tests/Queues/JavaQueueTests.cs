@@ -38,6 +38,14 @@ public sealed class JavaQueueTests
         Assert.Contains("was successful", await GroupsAsync("--delete --group mailers"), StringComparison.Ordinal);
         Assert.DoesNotContain("mailers", await GroupsAsync("--list"), StringComparison.Ordinal);
 
+        // The broker cuts a few jobs out of a large batch, with holes between them.
+        await queue.ConfigureAsync("cutters");
+        await queue.FinishAsync("cutters");
+        await queue.ProduceAsync(["a", "rra", "x", "ra", .. Enumerable.Repeat("a", 300)]);
+        Assert.Equal("6:1 7:1 8:1 9:1", await queue.WorkAsync("cutters", "record_limit"));
+        Assert.StartsWith("7:2 9:2", await queue.WorkAsync("cutters", "record_limit"), StringComparison.Ordinal);
+        await queue.FinishAsync("cutters");
+
         async Task<string> GroupsAsync(string arguments) =>
             (await tools.RunAsync("share-groups", $"--bootstrap-server {broker.Bootstrap} {arguments}")).Succeeded().All;
     }
