@@ -4,11 +4,12 @@ namespace Barnabas.Schemas.Registry;
 
 /// <summary>
 /// Decides what the references of one schema mean, for the registry and all its clients. It does no I/O: the caller
-/// supplies each <see cref="Missing"/> version, and then resolves. The order of references never changes their meaning.
+/// supplies each <see cref="Missing"/> version, and then resolves.
 /// </summary>
 /// <remarks>
 /// In JSON Schema, a name counts only in the document that has the reference. In Avro and Protobuf a name has one
-/// meaning, so the reference that is nearest to the schema wins, and among equally near ones the highest version.
+/// meaning, so a schema's own reference wins over those of the schemas that it uses. The order matters only in a stored
+/// schema that <see cref="ValidateAsNew"/> would refuse: the first wins, because its records were written that way.
 /// </remarks>
 internal sealed class ReferenceResolver
 {
@@ -77,7 +78,8 @@ internal sealed class ReferenceResolver
     private void Link(Document parent, IEnumerable<SchemaReference> references)
     {
         string context = SubjectName.PrefixOf(parent.Reference.Subject);
-        foreach (var written in references.OrderBy(to => to.Name, StringComparer.Ordinal).ThenByDescending(to => to.Version))
+        var ordered = _type == SchemaType.Json ? references.OrderBy(to => to.Name, StringComparer.Ordinal) : references;
+        foreach (var written in ordered)
         {
             bool isQualified = SubjectName.PrefixOf(written.Subject).Length > 0;
             var reference = isQualified ? written : written with { Subject = context + written.Subject };
@@ -110,25 +112,18 @@ internal sealed class ReferenceResolver
     private List<ResolvedReference> ResolveByName()
     {
         Dictionary<string, Document> chosen = [];
-        for (List<Document> level = [_root]; level.Count > 0;)
-        {
-            var targets = level.SelectMany(document => document.Targets).Distinct();
-            level = [.. targets.OrderByDescending(target => target.Reference.Version).Where(target => chosen.TryAdd(target.Name, target))];
-        }
-
+        HashSet<string> visited = [];
         List<ResolvedReference> resolved = [];
         AddTargets(_root);
         return resolved;
 
         void AddTargets(Document parent)
         {
-            foreach (var target in parent.Targets)
+            parent.Targets.ForEach(target => chosen.TryAdd(target.Name, target));
+            foreach (string name in parent.Targets.Select(target => target.Name).Where(visited.Add))
             {
-                if (chosen.Remove(target.Name, out var document))
-                {
-                    AddTargets(document);
-                    resolved.Add(new ResolvedReference(document.Name, document.Text));
-                }
+                AddTargets(chosen[name]);
+                resolved.Add(new ResolvedReference(name, chosen[name].Text));
             }
         }
     }

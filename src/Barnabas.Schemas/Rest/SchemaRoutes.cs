@@ -81,6 +81,14 @@ internal static class SchemaRoutes
         var versions = call.Catalog.WithId(subject.Context, id);
         var named = versions.Under(subject);
 
+        // A topic may still have records from before its subject became an alias into another context.
+        var own = call.Target.Qualify(name);
+        if (named is null && own.Context != subject.Context
+            && call.Catalog.WithId(own.Context, id).Under(own) is { } earlier && call.Permissions.MaySee(own))
+        {
+            return (earlier, false);
+        }
+
         // Deserializers that know nothing of contexts send their topic's subject, which may be in any of them.
         bool mayBeElsewhere = named is null && !subject.IsContext && call.Target.Context is null && subject == new SubjectName(SubjectName.DefaultContext, name)
             && call.Catalog.Contexts().Any(context => context != SubjectName.DefaultContext);

@@ -34,17 +34,25 @@ public sealed class ReferenceResolverTests
     }
 
     [Fact]
-    public async Task Two_indirect_meanings_are_refused_with_both_paths_unless_the_schema_is_stored_already()
+    public void Two_indirect_meanings_are_refused_with_both_paths()
     {
         string order = Record("Order", "line:Line", "tax:Tax");
         string references = Uses("AVRO", "Line line 1", "Tax tax 1");
         Assert.Contains(
             "version 1 of 'money' through version 1 of 'line', and version 2 of 'money' through version 1 of 'tax'",
             _registry.Post("order", order, references).Text);
+    }
 
+    [Theory]
+    [InlineData("Line line 1", "Tax tax 1", false)]
+    [InlineData("Tax tax 1", "Line line 1", true)]
+    public async Task A_stored_schema_with_two_meanings_keeps_the_one_of_its_records(string first, string second, bool hasCurrency)
+    {
+        string order = Record("Order", "line:Line", "tax:Tax");
+        string references = Uses("AVRO", first, second);
         _registry.Produce(TakeoverTests.Key("order", 1), TakeoverTests.Value("order", 1, 9, order, more: "," + references));
         Assert.Equal(9, _registry.Register("order", order, references));
-        Assert.Contains("currency", (await FetchAsync(9)).Format("resolved"));
+        Assert.Equal(hasCurrency, (await FetchAsync(9)).Format("resolved")!.Contains("currency", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -84,6 +92,19 @@ public sealed class ReferenceResolverTests
         _registry.Configure("money", """{"alias":"coins"}""");
 
         Assert.Contains("cents", (await FetchAsync(3)).Format("resolved"));
+    }
+
+    [Fact]
+    public void An_id_keeps_its_meaning_when_its_subject_becomes_an_alias()
+    {
+        _registry.Register(":.prod:stock", Record("Stock", "left:long"));
+        _registry.Register(":.prod:coins", Record("Money", "coins:long"));
+        _registry.Configure("money", """{"alias":":.prod:coins"}""");
+        _registry.Configure("line", """{"alias":":.prod:coins"}""");
+
+        Assert.Contains("cents", _registry.Get("/schemas/ids/1?subject=money").Text);
+        Assert.Contains("price", _registry.Get("/schemas/ids/3?subject=line").Text);
+        Assert.Contains("coins", _registry.Get("/schemas/ids/2?subject=line").Text);
     }
 
     /// <summary>A reference is its name, subject and version.</summary>
