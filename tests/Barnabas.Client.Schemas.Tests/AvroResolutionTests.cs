@@ -98,6 +98,7 @@ public sealed class AvroResolutionTests : IAsyncDisposable
 
         Assert.All([defaults, again], static ledger => Assert.Equal(
             (1, Level.Gold, 1.25m, null), (ledger.Rows![0]["a"], ledger.Cube!["x"]["y"]["z"], (decimal)ledger.Sum, ledger.Note)));
+        Assert.Equal("123456789012"u8, ((GenericFixed)again.Terms![0]).Value);
     }
 
     [Theory]

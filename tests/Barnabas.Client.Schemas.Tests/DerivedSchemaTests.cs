@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Barnabas.Client.Errors;
 using Barnabas.Client.Schemas.JsonValues;
 using Barnabas.Client.Serialization;
 using Barnabas.Schemas.Languages;
@@ -49,6 +48,14 @@ public sealed class DerivedSchemaTests
             new Marked(null, 0, "secret", 1),
             new Page<string?>([null], null),
             node,
+            new Page<Unset>([default], default),
+            new Page<FileAccess?>([FileAccess.Read, null], default(FileAccess)),
+            new Page<Pet?>([new Dog(null, 0), new Cat(), null], new Dog("Rex", 1)),
+            new Page<KeyValuePair<int, string?>>([default], default),
+            new Page<Dictionary<DayOfWeek, HashSet<byte[]?>>>([], new() { [DayOfWeek.Monday] = [null, [1]] }),
+            new Page<decimal?>([-0.5m, null], null),
+            new Page<float>([1e-20f], float.MaxValue),
+            new Quoted { Id = null, Count = 0, Sizes = [1], Rest = { ["more"] = 1 } },
         ];
         Assert.All(values, value =>
         {
@@ -76,7 +83,7 @@ public sealed class DerivedSchemaTests
         var serializer = Serializers.JsonSchema<Point>(registry: registry.Options with { AutoRegisterSchemas = false });
 
         Assert.Equal(1, (await TestRegistry.WriteAsync(serializer, new Point(1, ["a"])))[4]);
-        await Assert.ThrowsAsync<KafkaException>(() => TestRegistry.WriteAsync(serializer, new Point(1, [null])));
+        Assert.Equal(1, (await TestRegistry.WriteAsync(serializer, new Point(1, [null])))[4]);
         Assert.Equal(2, (await TestRegistry.WriteAsync(Serializers.JsonSchema<Point>(registry: registry.Options), new Point(1, [null])))[4]);
     }
 
@@ -86,7 +93,7 @@ public sealed class DerivedSchemaTests
         await using TestRegistry registry = new();
         await registry.RegisterAsync("orders-key", Derive(typeof(Point), JsonSerializerOptions.Default).Exported, SchemaType.Json);
         var serializer = Serializers.JsonSchema<Point>(registry: registry.Options);
-        Point key = new(1, ["é+"]);
+        Point key = new(1, ["é+", null]);
 
         byte[] bytes = await TestRegistry.WriteAsync(serializer, key, part: RecordPart.Key);
 
@@ -127,6 +134,33 @@ public sealed class DerivedSchemaTests
     private record Shape;
 
     private sealed record Circle(int Radius, List<string?> Labels) : Shape;
+
+    private enum Unset
+    {
+        First = 1,
+    }
+
+    [JsonDerivedType(typeof(Dog), 1)]
+    [JsonDerivedType(typeof(Cat))]
+    private abstract record Pet(string? Name);
+
+    private sealed record Dog(string? Name, int Age) : Pet(Name);
+
+    private sealed record Cat() : Pet("Tom");
+
+    private sealed class Quoted
+    {
+        public required string? Id { get; init; }
+
+        [JsonNumberHandling(JsonNumberHandling.WriteAsString)]
+        public required long Count { get; init; }
+
+        [JsonNumberHandling(JsonNumberHandling.WriteAsString)]
+        public List<int> Sizes { get; init; } = [];
+
+        [JsonExtensionData]
+        public Dictionary<string, object> Rest { get; init; } = [];
+    }
 
     private sealed class Node
     {

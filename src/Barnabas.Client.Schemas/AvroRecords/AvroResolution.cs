@@ -63,7 +63,7 @@ internal sealed class AvroResolution(AvroValues values)
             }
         }
 
-        return logical is null ? PlanPlain(writer, reader, AvroValues.BaseOf(holder)) : PlanLogical(writer, reader, logical);
+        return logical is null ? PlanPlain(writer, reader, holder) : PlanLogical(writer, reader, logical);
     }
 
     private static InvalidSchemaException Mismatch(AvroType writer, AvroType reader) =>
@@ -94,10 +94,10 @@ internal sealed class AvroResolution(AvroValues values)
         (AvroKind.Bytes, _) => static decoder => decoder.ReadBytes(),
         (AvroKind.String, _) => static decoder => decoder.ReadString(),
         (AvroKind.Fixed, _) => PlanFixed(reader.Size, values.FixedFactory(holder)),
-        (AvroKind.Enum, _) => PlanEnum(writer, reader, (EnumSchema)holder),
-        (AvroKind.Array, _) => PlanArray(writer, reader, ((ArraySchema)holder).ItemSchema),
-        (AvroKind.Map, _) => PlanMap(writer, reader, ((MapSchema)holder).ValueSchema),
-        _ => PlanRecord(writer, reader, (RecordSchema)holder),
+        (AvroKind.Enum, _) => PlanEnum(writer, reader, (EnumSchema)AvroValues.BaseOf(holder)),
+        (AvroKind.Array, _) => PlanArray(writer, reader, ((ArraySchema)AvroValues.BaseOf(holder)).ItemSchema),
+        (AvroKind.Map, _) => PlanMap(writer, reader, ((MapSchema)AvroValues.BaseOf(holder)).ValueSchema),
+        _ => PlanRecord(writer, reader, (RecordSchema)AvroValues.BaseOf(holder)),
     };
 
     private static Read PlanFixed(int size, Func<byte[], object> create) => decoder => create(decoder.ReadFixed(size));

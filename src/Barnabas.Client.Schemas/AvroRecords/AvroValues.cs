@@ -49,26 +49,20 @@ internal sealed class AvroValues(ISpecificRecord? root)
             return position => new GenericEnum(schema, schema[position]);
         }
 
-        try
-        {
-            Type type = ObjectCreator.Instance.GetType(schema.Fullname, Schema.Type.Enumeration);
-            return position => type.IsEnum ? Enum.ToObject(type, position) : position;
-        }
-        catch (AvroException)
-        {
-            // A class that was not generated may cast the number to an enum of any name.
-            return static position => position;
-        }
+        // A class that was not generated may cast the number to an enum of any name.
+        Type? type = FindType(schema);
+        return position => type is { IsEnum: true } ? Enum.ToObject(type, position) : position;
     }
 
     public Func<byte[], object> FixedFactory(Schema holder)
     {
-        if (holder is not FixedSchema schema)
+        if (BaseOf(holder) is not FixedSchema schema)
         {
             return _ => new GenericRecord((RecordSchema)holder);
         }
 
-        Func<GenericFixed> create = IsSpecific ? Factory<GenericFixed>(TypeOf(schema)) : () => new GenericFixed(schema);
+        Type type = TypeOf(holder);
+        Func<GenericFixed> create = type == typeof(object) ? () => new GenericFixed(schema) : Factory<GenericFixed>(type);
         return bytes =>
         {
             GenericFixed value = create();
@@ -77,11 +71,27 @@ internal sealed class AvroValues(ISpecificRecord? root)
         };
     }
 
+    private static Type? FindType(Schema schema)
+    {
+        try
+        {
+            return ObjectCreator.Instance.GetType(schema.Fullname, schema.Tag);
+        }
+        catch (AvroException)
+        {
+            // The library has no other way to say that there is none.
+            return null;
+        }
+    }
+
     private static Func<T> Factory<T>(Type type) => () => (T)Activator.CreateInstance(type)!;
 
     private Type TypeOf(Schema schema) => schema switch
     {
         _ when root is null => typeof(object),
+
+        // avrogen generates no class for a fixed whose logical type it does not know, such as a duration.
+        LogicalSchema { LogicalType: UnknownLogicalType, BaseSchema: FixedSchema bytes } => FindType(bytes) ?? typeof(object),
         LogicalSchema logical => ConversionOf(logical)?.LogicalType.GetCSharpType(false) ?? TypeOf(logical.BaseSchema),
         NamedSchema => schema.Fullname == root.Schema.Fullname ? root.GetType() : ClassNamed(schema.Fullname),
         ArraySchema array => typeof(IList<>).MakeGenericType(TypeOf(array.ItemSchema)),

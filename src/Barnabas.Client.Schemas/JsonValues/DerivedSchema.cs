@@ -79,7 +79,15 @@ internal sealed class DerivedSchema
         // The exporter forgets the null of a number that may also be "NaN".
         if (Nullable.GetUnderlyingType(type.Type) is not null && schema.ContainsKey("anyOf"))
         {
-            AllowNull(schema);
+            Allow(schema, "null");
+        }
+
+        // An enum that is written by name may have none for its default, which is then written as 0.
+        Type value = Nullable.GetUnderlyingType(type.Type) ?? type.Type;
+        if (value.IsEnum && !Enum.IsDefined(value, Enum.ToObject(value, 0)))
+        {
+            (schema["enum"] as JsonArray)?.Add((JsonNode)0);
+            Allow(schema, "integer");
         }
 
         // It leaves out the derived types of a base class without properties.
@@ -104,6 +112,7 @@ internal sealed class DerivedSchema
 
         NullabilityInfo? declared = property.AttributeProvider switch
         {
+            MemberInfo member when UsesTypeParameter(member) => null,
             PropertyInfo member => _nullability.Create(member),
             FieldInfo member => _nullability.Create(member),
             _ => null,
@@ -111,9 +120,14 @@ internal sealed class DerivedSchema
         WidenItems(schema, property.PropertyType, declared, depth: 0);
         if (mayBeCut)
         {
-            AllowNull(schema);
+            Allow(schema, "null");
         }
     }
+
+    /// <summary>Type arguments lose their annotations, and reflection then reports those nested in them as not null.</summary>
+    private static bool UsesTypeParameter(MemberInfo member) => member.DeclaringType is { IsGenericType: true } owner
+        && owner.GetGenericTypeDefinition().GetMemberWithSameMetadataDefinitionAs(member)
+            is PropertyInfo { PropertyType.ContainsGenericParameters: true } or FieldInfo { FieldType.ContainsGenericParameters: true };
 
     /// <summary>Whether a value of the type is written as null if it closes a cycle.</summary>
     private bool MayBeCut(Type type) =>
@@ -155,12 +169,12 @@ internal sealed class DerivedSchema
         WidenItems(items, type, item, depth + 1);
         if (!type.IsValueType && (item?.ReadState != NullabilityState.NotNull || MayBeCut(type)))
         {
-            AllowNull(items);
+            Allow(items, "null");
         }
     }
 
     /// <summary>Changes the target of a <c>$ref</c>, because moving a subschema would break the pointers into it.</summary>
-    private void AllowNull(JsonNode node)
+    private void Allow(JsonNode node, string kind)
     {
         if (Follow(node) is not { } schema)
         {
@@ -169,14 +183,14 @@ internal sealed class DerivedSchema
 
         switch (schema["type"])
         {
-            case JsonValue single:
-                schema["type"] = new JsonArray(single.DeepClone(), "null");
+            case JsonValue single when (string?)single != kind:
+                schema["type"] = new JsonArray(single.DeepClone(), kind);
                 break;
-            case JsonArray types when !types.Any(static type => (string?)type == "null"):
-                types.Add((JsonNode)"null");
+            case JsonArray types when !types.Any(type => (string?)type == kind):
+                types.Add((JsonNode)kind);
                 break;
             case null when schema["anyOf"] is JsonArray { Count: > 0 } alternatives:
-                AllowNull(alternatives[0]!);
+                Allow(alternatives[0]!, kind);
                 break;
         }
     }

@@ -37,7 +37,7 @@ internal sealed class JsonWriting<T> : LocalSchema<T>, IWritingFormat<T>
     public override Task<SchemaSource> DescribeAsync(RegistryConnection registry, CancellationToken cancellation) =>
         Task.FromResult(new SchemaSource(SchemaType.Json, Derived.Text));
 
-    /// <summary>A producer that may not register the wider schema keeps its version, and its values are validated.</summary>
+    /// <summary>A producer that may not register the wider schema goes on as in the earlier release.</summary>
     public override bool StandsFor(RemoteSchema registered) =>
         registered.Parsed.NormalizedText == SchemaLanguages.Parse(SchemaType.Json, Derived.Exported, []).NormalizedText;
 

@@ -69,7 +69,7 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
         }
         catch (InvalidPayloadException e)
         {
-            throw new KafkaException(ErrorCode.InvalidRecord, $"The record does not fit the registered schema of {registration.Subject}: {e.Message}", e);
+            throw new KafkaException(ErrorCode.InvalidRecord, $"The record does not fit the latest version of {registration.Subject}: {e.Message}", e);
         }
     }
 
@@ -142,8 +142,7 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
             {
                 if (version.Source.Type == _format.Type && schema.StandsFor(registered))
                 {
-                    var (indexes, check) = schema.AdaptTo(registered);
-                    return new Registration(subject, Encode(version.Id, version.Guid, indexes), check is null ? null : OnlyChecking(check));
+                    return new Registration(subject, Encode(version.Id, version.Guid, schema.MessageIndexes), null);
                 }
             }
             catch (InvalidSchemaException)
@@ -154,13 +153,6 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
 
         return null;
     }
-
-    /// <summary>A conversion may escape text differently, and a key must keep its bytes.</summary>
-    private static PayloadConversion OnlyChecking(PayloadConversion convert) => (payload, target) =>
-    {
-        convert(payload, new ArrayBufferWriter<byte>());
-        target.Write(payload.Span);
-    };
 
     private async Task<Registration> FetchLatestAsync(string subject, LocalSchema<T> schema, CancellationToken cancellation)
     {
