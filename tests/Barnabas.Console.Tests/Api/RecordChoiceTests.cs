@@ -33,6 +33,25 @@ public sealed class RecordChoiceTests(Shop shop)
     }
 
     [Theory]
+    [InlineData("meters", ":.plant:meters-value", false)]
+    [InlineData("gauges", "readings", true)]
+    [InlineData("dials.audit.dead-letter", "dials-value", false)]
+    public async Task Eight_bytes_are_decoded_with_any_subject_of_the_topic(string topic, string subject, bool isAlias)
+    {
+        int id = await RegisterAsync(subject, "AVRO", "\"long\"");
+        if (isAlias)
+        {
+            await shop.Site.Http.AskAsync(shop.Site.Url, $"PUT /config/{topic}-value", 200, JsonContent.Create(new { alias = subject }));
+        }
+
+        byte[] value = [0, 0, 0, 0, (byte)id, 0x80, 0x80, 1];
+        await shop.Site.Cluster.CreateTopicAsync(topic);
+        await shop.Site.CallAsync($"POST records?topic={topic}", new { value });
+
+        Assert.Equal("8192", (string?)Assert.Single(await SearchAsync(topic, new { }))!["valueSchema"]?["json"]);
+    }
+
+    [Theory]
     [InlineData("AVRO", """
         {"type":"record","name":"A","fields":[{"name":"city","type":["null","string"]},{"name":"next","type":["null","A"]},
         {"name":"days","type":{"type":"array","items":{"type":"int","logicalType":"date"}}},

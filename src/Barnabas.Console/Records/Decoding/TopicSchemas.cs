@@ -21,6 +21,7 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
     private const int MaxSchemas = 256;
     private const string NoRegistry = "The bytes seem to name a schema, but this console has no schema registry.";
 
+    private static readonly string[] WordsOfCopies = ["dead-letter", "redrive", "retry", "dlq", "dlt"];
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
     private readonly RegistryClient? _client = registry is null ? null : new(registry);
@@ -86,8 +87,7 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
             return registry is null || _halt is null;
         }
 
-        bool isOfRecord = schema.Parsed?.Name is { } name && (subject == name || subject == $"{topic}-{name}");
-        return !isOfRecord && subject != (isKey ? _keys : _values).Name;
+        return !IsOfTopic(subject, schema, isKey);
     }
 
     /// <summary>A version that has the schema, preferably of the topic's own subject. Null if the registry names none.</summary>
@@ -112,7 +112,9 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
                 null,
                 json => json.AsArray().Select(item => new Origin((string)Member(item, "subject")!, (int)Member(item, "version"), schema.Id.Id)).ToList(),
                 token));
-            origin = all?.FindLast(candidate => IsNamed(candidate.Subject, own)) ?? all?.FirstOrDefault();
+            origin = all?.FindLast(candidate => IsNamed(candidate.Subject, own))
+                ?? all?.FindLast(candidate => all.Count == 1 || IsOfTopic(candidate.Subject, schema, isKey))
+                ?? all?.FirstOrDefault();
         }
 
         return _origins[(schema.Id, isKey)] = origin;
@@ -126,6 +128,28 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
     }
 
     private static bool IsNamed(string subject, string name) => subject == name || subject.EndsWith($":{name}", StringComparison.Ordinal);
+
+    private bool IsOfTopic(string subject, KnownSchema schema, bool isKey)
+    {
+        var own = isKey ? _keys : _values;
+        if (IsNamed(subject, own.Name) || HoldsCopiesOf(subject, isKey ? "-key" : "-value")
+            || (schema.Parsed?.Name is { } name && (IsNamed(subject, name) || IsNamed(subject, $"{topic}-{name}"))))
+        {
+            return true;
+        }
+
+        own.Target ??= TargetOf(own.Name) ?? own.Name;
+        return subject == own.Target;
+    }
+
+    /// <summary>Dead letters and retries keep the ids of the topic that their own is named after.</summary>
+    private bool HoldsCopiesOf(string subject, string suffix) => subject.EndsWith(suffix, StringComparison.Ordinal)
+        && topic.Contains(subject[(subject.LastIndexOf(':') + 1)..^suffix.Length], StringComparison.Ordinal)
+        && WordsOfCopies.Any(word => topic.Contains(word, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>A version names its real subject, and needs fewer rights than the setting with the alias.</summary>
+    private string? TargetOf(string subject) => TryAsk(token => _client!.SendAsync(
+        "GET", RegistryClient.VersionPath(subject, RegistryClient.Latest), null, json => (string?)json["subject"] ?? subject, token));
 
     private KnownSchema Fetch(SchemaId id, string subject)
     {
@@ -221,6 +245,9 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
 
         public string NotLookedUp { get; } =
             $"The bytes seem to name a schema that is not under the subject {name}. It was not looked up, because {MaxMisses} other ids were unknown.";
+
+        /// <summary>The subject that it is an alias of, or its own name. Null until it is needed.</summary>
+        public string? Target { get; set; }
 
         public int Misses { get; set; }
 
