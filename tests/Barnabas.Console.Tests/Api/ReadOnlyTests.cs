@@ -21,6 +21,13 @@ public sealed partial class ReadOnlyTests
 
         Assert.True((bool)(await site.CallAsync("GET session"))["isReadOnly"]!);
         Assert.Equal(3, (await site.CallAsync("POST records/search?topic=orders", new { }))["records"]!.AsArray().Count);
+
+        await site.Http.AskAsync(site.Url, "POST /subjects/orders-value/versions", 200, RegistryCalls.Schema);
+        foreach (string call in (string[])["DELETE /subjects/orders-value", "PUT /config", "PUT /mode"])
+        {
+            var refusal = await site.Http.AskAsync(site.Url, call, 40301);
+            Assert.Contains("barnabas.console.read.only=true", (string?)refusal["message"]);
+        }
     }
 
     [GeneratedRegex("""(\w+) /(\S+)" => \S*(Change|Produce|Run|Register)Async""")]

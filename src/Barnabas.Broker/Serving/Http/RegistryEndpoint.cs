@@ -53,6 +53,15 @@ internal sealed class RegistryEndpoint(NodeContext node, NodeTls tls, BrokerSasl
         }
 
         call.OnAuthenticated?.Invoke(principal);
+
+        // Whoever reaches the console reaches this API too. Producers need only POST, which destroys nothing.
+        if (call.Method is "PUT" or "DELETE" && node.Configuration.IsConsoleReadOnly)
+        {
+            return RegistryErrors.Forbidden(
+                $"This node has {ListenersConfigs.ConsoleReadOnly}=true, so it deletes no schemas and changes no settings. "
+                + "Use a node without that setting.");
+        }
+
         if (call.Method is not ("POST" or "PUT"))
         {
             return await ServeAsync(default).ConfigureAwait(false);

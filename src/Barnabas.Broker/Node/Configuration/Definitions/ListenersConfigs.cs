@@ -117,7 +117,7 @@ internal static class ListenersConfigs
 
     public static readonly ConfigKey<bool> ConsoleReadOnly =
         Theme.Boolean("barnabas.console.read.only", Low).Default(false).Internal().ActedOn()
-            .Doc("Makes this node's web console refuse every change, whatever the user's ACLs allow.");
+            .Doc("Makes this node's web console refuse every change, and its schema registry every change but new schemas.");
 
     public static readonly ConfigKey<IReadOnlyList<string>> HttpHostNames =
         Theme.List("barnabas.http.host.names", Low).Default("").Internal().ActedOn()
