@@ -10,4 +10,7 @@ namespace Barnabas.WebConsole;
 internal sealed record ShownCluster(string? Name, AdminOptions Client, RegistryCall? Registry = null)
 {
     public bool IsReadOnly { get; init; }
+
+    /// <summary>Whether it did not respond at the start, which then does not wait for it.</summary>
+    public bool IsDown { get; init; }
 }

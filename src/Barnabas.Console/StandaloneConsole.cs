@@ -92,7 +92,8 @@ internal sealed class StandaloneConsole : IAsyncDisposable
         _sites.Add((cluster.Name, new ConsoleSite(owner, cluster.Client.Time, isThrottled: false)));
         try
         {
-            status.HasHistory = await HasHistoryAsync(session.Brokers);
+            // If the guess is wrong, the Why pages say so.
+            status.HasHistory = cluster.IsDown || await HasHistoryAsync(session.Brokers);
         }
         catch (KafkaException e) when (cluster.Name is not null)
         {

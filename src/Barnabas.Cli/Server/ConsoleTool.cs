@@ -75,7 +75,7 @@ internal sealed class ConsoleTool : Tool
             }
 
             WebFramework.Require("The console", "use an archive of Barnabas, which includes it");
-            await Task.WhenAll(clusters.Select(cluster => BrokerProbe.RequireAsync(cluster.Client, "", run.Cancellation)));
+            clusters = await ProbeAsync(clusters, run);
             foreach (var registry in registries)
             {
                 await CheckAsync(registry, run);
@@ -113,6 +113,34 @@ internal sealed class ConsoleTool : Tool
         {
             throw new UsageException(e.Message);
         }
+    }
+
+    /// <summary>One cluster that is down must not keep the operator from the others.</summary>
+    private static async Task<List<ShownCluster>> ProbeAsync(List<ShownCluster> clusters, Invocation run)
+    {
+        if (clusters is [{ Name: null } only])
+        {
+            await BrokerProbe.RequireAsync(only.Client, "", run.Cancellation);
+            return clusters;
+        }
+
+        string?[] errors = await Task.WhenAll(clusters.Select(ErrorOfAsync));
+        if (!errors.Contains(null))
+        {
+            throw new ToolException($"{string.Join(' ', errors)} Start a broker, or correct --cluster.");
+        }
+
+        foreach (string error in errors.OfType<string>())
+        {
+            await run.Context.Error.WriteLineAsync($"WARN {error} Its pages keep trying.");
+        }
+
+        return [.. clusters.Zip(errors, static (cluster, error) => cluster with { IsDown = error is not null })];
+
+        async Task<string?> ErrorOfAsync(ShownCluster cluster) =>
+            await BrokerProbe.FindErrorAsync(cluster.Client, run.Cancellation) is { } reason
+                ? $"No broker of cluster {cluster.Name} answers at {cluster.Client.BootstrapServers} ({reason})."
+                : null;
     }
 
     /// <summary>Only warns, because the rest of the console is useful without the registry.</summary>

@@ -34,6 +34,10 @@ internal static class BrokerProbe
         ? RequireControllerAsync(controllers, client.Time, cancellation, client.SecurityProtocol.HasTls)
         : RequireAsync(client.BootstrapServers, client.Time, cancellation, client.SecurityProtocol.HasTls);
 
+    /// <summary>Why none of the client's brokers responds, or null if one does.</summary>
+    public static Task<string?> FindErrorAsync(ClientOptions client, CancellationToken cancellation) => ReasonOfSilenceAsync(
+        BootstrapAddresses.Parse(client.BootstrapServers), client.SecurityProtocol.HasTls, client.Time, cancellation);
+
     /// <param name="servers">The addresses in the form of <c>bootstrap.servers</c>.</param>
     /// <param name="time">The clock for pauses.</param>
     /// <param name="cancellation">Ends the wait.</param>

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using Barnabas.Network.Serving;
 using Barnabas.Testing;
 using Barnabas.Tests.Processes;
@@ -36,15 +38,18 @@ public sealed class ConsoleCommandTests(ShopInBrowser shop)
     }
 
     [Fact]
-    public async Task Several_clusters_are_shown_read_only()
+    public async Task Several_clusters_are_shown_read_only_although_one_is_down()
     {
         await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { SecurityProtocol = SecurityProtocol.SaslPlaintext });
         await kafka.CreateTopicAsync("salaries");
         using var directory = new TemporaryDirectory();
         string file = Path.Combine(directory.Path, "office.properties");
         await File.WriteAllLinesAsync(file, kafka.ClientProperties().Select(static pair => $"{pair.Key}={pair.Value}"));
+        using var down = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        down.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         using var console = await ConsoleProcess.StartAsync(
-            "--cluster", $"shop={shop.Site.Cluster.BootstrapServers}", "--cluster", $"office={file}", "--read-only");
+            "--cluster", $"shop={shop.Site.Cluster.BootstrapServers}", "--cluster", $"office={file}",
+            "--cluster", $"depot={down.LocalEndPoint}", "--read-only");
         using var withoutToken = await console.Http.GetAsync("clusters/office/api/topics");
         Assert.Contains("with its token", await withoutToken.Content.ReadAsStringAsync());
         await console.Http.GetStringAsync(console.Url);
