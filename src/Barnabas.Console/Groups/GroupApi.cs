@@ -34,7 +34,7 @@ internal static class GroupApi
 
         var committed = await CommittedAsync(call);
         var read = committed.Keys.Union(group.Members.SelectMany(static member => member.Assignment)).ToHashSet();
-        var partitions = await PartitionsAsync(call, read);
+        var partitions = await PartitionsAsync(call, read, wholeTopics: !group.IsSimple);
 
         // Not from the survey: end offsets that are older than the commits would hide lag.
         await call.Session.Brokers.FindBoundsAsync(partitions);
@@ -97,13 +97,13 @@ internal static class GroupApi
         group.Members.Select(static member => new { member.MemberId, member.InstanceId, member.ClientId, member.Host, member.Assignment });
 
     /// <summary>Those of the partitions that exist, sorted by topic, with their leaders.</summary>
-    public static async Task<PartitionFacts[]> PartitionsAsync(ApiCall call, HashSet<TopicPartition> wanted)
+    public static async Task<PartitionFacts[]> PartitionsAsync(ApiCall call, HashSet<TopicPartition> wanted, bool wholeTopics = false)
     {
         var metadata = await call.Session.Brokers.MetadataAsync([.. wanted.Select(static partition => partition.Topic).Distinct()]);
         return
         [
             .. metadata.Topics.SelectMany(static topic => new TopicFacts(topic).Partitions)
-                .Where(partition => wanted.Contains(new(partition.Topic, partition.Index)))
+                .Where(partition => wholeTopics || wanted.Contains(partition.Id))
                 .OrderBy(static partition => partition.Topic, StringComparer.Ordinal),
         ];
     }

@@ -1,4 +1,3 @@
-using Barnabas.Client;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
@@ -7,13 +6,13 @@ using Barnabas.WebConsole.Sessions;
 
 namespace Barnabas.WebConsole.Surveys;
 
-/// <summary>Asks one coordinator which partitions its groups' members have, in one request a protocol. Stateless.</summary>
+/// <summary>Asks one coordinator which topics its groups' members have, in one request a protocol. Stateless.</summary>
 internal static class AssignmentSurvey
 {
     /// <summary>Leaves out empty groups. A group that cannot be described has null.</summary>
-    public static async Task<Dictionary<string, TopicPartition[]?>> AskAsync(BrokerCalls calls, int coordinator, GroupFacts[] groups)
+    public static async Task<Dictionary<string, string[]?>> AskAsync(BrokerCalls calls, int coordinator, GroupFacts[] groups)
     {
-        Dictionary<string, TopicPartition[]?> assigned = [];
+        Dictionary<string, string[]?> assigned = [];
         var active = groups.Where(static group => group.State is not ("Empty" or "Dead"));
         foreach (var names in active.GroupBy(static group => group.Type.ToLowerInvariant(), static group => group.Name))
         {
@@ -21,16 +20,16 @@ internal static class AssignmentSurvey
             {
                 case "consumer":
                     var consumers = await calls.SendAsync(coordinator, new ConsumerGroupDescribeRequest { GroupIds = [.. names] });
-                    consumers.Groups.ForEach(group => assigned[group.GroupId] = PartitionsOf(group));
+                    consumers.Groups.ForEach(group => assigned[group.GroupId] = TopicsOf(group));
                     break;
                 case "streams":
                     var streams = await calls.SendAsync(coordinator, new StreamsGroupDescribeRequest { GroupIds = [.. names] });
-                    streams.Groups.ForEach(group => assigned[group.GroupId] = PartitionsOf(group));
+                    streams.Groups.ForEach(group => assigned[group.GroupId] = TopicsOf(group));
                     break;
                 default:
                     using (var classic = await calls.AskAsync(coordinator, new DescribeGroupsRequest { Groups = [.. names] }, short.MaxValue))
                     {
-                        classic.Response.Groups.ForEach(group => assigned[group.GroupId] = PartitionsOf(group));
+                        classic.Response.Groups.ForEach(group => assigned[group.GroupId] = TopicsOf(group));
                     }
 
                     break;
@@ -40,27 +39,25 @@ internal static class AssignmentSurvey
         return assigned;
     }
 
-    private static TopicPartition[]? PartitionsOf(ConsumerGroupDescribeResponse.DescribedGroup described) =>
+    private static string[]? TopicsOf(ConsumerGroupDescribeResponse.DescribedGroup described) =>
         described.ErrorCode != ErrorCode.None ? null :
         [
             .. from member in described.Members
                from topic in member.Assignment.TopicPartitions
-               from index in topic.Partitions
-               select new TopicPartition(topic.TopicName, index),
+               select topic.TopicName,
         ];
 
-    private static TopicPartition[]? PartitionsOf(StreamsGroupDescribeResponse.DescribedGroup described) =>
+    private static string[]? TopicsOf(StreamsGroupDescribeResponse.DescribedGroup described) =>
         described.ErrorCode != ErrorCode.None ? null :
         [
             .. from member in described.Members
                from tasks in member.Assignment.ActiveTasks
                join part in described.Topology?.Subtopologies ?? [] on tasks.SubtopologyId equals part.SubtopologyId
                from topic in part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(static source => source.Name))
-               from index in tasks.Partitions
-               select new TopicPartition(topic, index),
+               select topic,
         ];
 
-    private static TopicPartition[]? PartitionsOf(DescribeGroupsResponse.DescribedGroup described)
+    private static string[]? TopicsOf(DescribeGroupsResponse.DescribedGroup described)
     {
         // During a rebalance, a classic group reports no assignment.
         if (described.ErrorCode != ErrorCode.None || described.GroupState.EndsWith("Rebalance", StringComparison.Ordinal))
@@ -70,7 +67,7 @@ internal static class AssignmentSurvey
 
         try
         {
-            return [.. ClassicGroupCalls.MembersOf(described).SelectMany(static member => member.Assignment)];
+            return [.. ClassicGroupCalls.MembersOf(described).SelectMany(static member => member.Assignment, static (_, id) => id.Topic)];
         }
         catch (KafkaException e) when (e.Code == ErrorCode.InconsistentGroupProtocol)
         {

@@ -20,6 +20,9 @@ internal sealed record GroupFacts(string Name)
 
     internal LagReasons Reasons { get; set; }
 
+    /// <summary>Whether the group has only commits, and never had members.</summary>
+    internal bool IsSimple { get; set; }
+
     internal bool IsQueue => Type.Equals("share", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>For each topic in which the group has commits or assigned partitions, or start offsets if it is a share group.</summary>

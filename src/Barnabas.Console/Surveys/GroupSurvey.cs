@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Barnabas.Client;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
@@ -105,12 +104,13 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
             (group.State, group.Type) = (string.Intern(listed.GroupState), string.Intern(listed.GroupType));
         }
 
+        group.IsSimple = listed.ProtocolType.Length == 0;
         bool isFirst = group.Round != _round;
         group.Round = _round;
         return isFirst ? group : null;
     }
 
-    private void AddOffsets(OffsetFetchResponse.OffsetFetchResponseGroup offsets, TopicPartition[]? assigned)
+    private void AddOffsets(OffsetFetchResponse.OffsetFetchResponseGroup offsets, string[]? assigned)
     {
         AddUncommitted(offsets, assigned ?? []);
         lock (_merging)
@@ -160,27 +160,28 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         }
     }
 
-    /// <summary>Lists the assigned partitions that have no commit, as far as the user may see their topics.</summary>
-    private void AddUncommitted(OffsetFetchResponse.OffsetFetchResponseGroup offsets, TopicPartition[] assigned)
+    /// <summary>Lists the partitions without a commit in the group's topics, as far as the user may see those.</summary>
+    private void AddUncommitted(OffsetFetchResponse.OffsetFetchResponseGroup offsets, string[] assigned)
     {
-        if (assigned is [])
+        if (_groups[offsets.GroupId].IsSimple)
         {
             return;
         }
 
-        var topics = offsets.Topics.ToDictionary(static topic => topic.Name);
-        var committed = offsets.Topics.SelectMany(
-            static topic => topic.Partitions, static (topic, commit) => new TopicPartition(topic.Name, commit.PartitionIndex));
-        foreach (var id in assigned.Except(committed).Where(id => id.Partition < findTopic(id.Topic)?.Partitions.Length).ToList())
+        string[] others = [.. assigned.Except(offsets.Topics.Select(static topic => topic.Name))];
+        foreach (string name in others.Where(name => findTopic(name) is not null))
         {
-            if (!topics.TryGetValue(id.Topic, out var topic))
-            {
-                topic = new() { Name = id.Topic };
-                topics.Add(id.Topic, topic);
-                offsets.Topics.Add(topic);
-            }
+            offsets.Topics.Add(new() { Name = name });
+        }
 
-            topic.Partitions.Add(new() { PartitionIndex = id.Partition, CommittedOffset = -1 });
+        foreach (var topic in offsets.Topics)
+        {
+            int count = findTopic(topic.Name)?.Partitions.Length ?? 0;
+            if (topic.Partitions.Count < count)
+            {
+                int[] missing = [.. Enumerable.Range(0, count).Except(topic.Partitions.Select(static one => one.PartitionIndex))];
+                Array.ForEach(missing, index => topic.Partitions.Add(new() { PartitionIndex = index, CommittedOffset = -1 }));
+            }
         }
     }
 

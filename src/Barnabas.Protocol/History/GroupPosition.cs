@@ -6,6 +6,10 @@ namespace Barnabas.Protocol.History;
 /// Where a group stands in a partition, and why. The console, <c>top</c>, <c>why</c> and the metrics all take their
 /// figures from here.
 /// </summary>
+/// <remarks>
+/// A group that has had members has a position in every partition of its topics, so its lag does not vanish when a stuck
+/// member drops out. Other groups choose their partitions, so only their commits count.
+/// </remarks>
 /// <param name="Log">The partition's offsets.</param>
 /// <param name="Committed">Null if the group has no commit.</param>
 /// <param name="Owner">The client id of the member that is assigned the partition, if that is known.</param>

@@ -12,6 +12,6 @@ internal enum LagReasons
     BeyondEnd = 16,
     TransactionMarker = 32,
 
-    /// <summary>Of a whole group: its assignment could not be read, so only partitions with commits count.</summary>
+    /// <summary>Of a whole group: its assignment could not be read, so only topics with commits count.</summary>
     AssignmentUnknown = 64,
 }

@@ -116,6 +116,7 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
                 group => new GroupSample(group.GroupId, group.State, group.Members.Length, CommittedOf(offsets[group.GroupId].Value))
                 {
                     Assigned = [.. group.Members.SelectMany(static member => member.Assignment)],
+                    HasHadMembers = !group.IsSimple,
                 });
         }
         catch (KafkaException e) when (!cancellation.IsCancellationRequested)

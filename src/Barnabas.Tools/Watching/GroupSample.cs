@@ -8,4 +8,7 @@ namespace Barnabas.Tools.Watching;
 internal sealed record GroupSample(string Name, GroupState State, int Members, ImmutableDictionary<TopicPartition, long> Committed)
 {
     public ImmutableArray<TopicPartition> Assigned { get; init; } = [];
+
+    /// <summary>Whether all partitions of its topics count towards its lag.</summary>
+    public bool HasHadMembers { get; init; }
 }

@@ -25,17 +25,23 @@ public sealed class LagTests(Shop shop)
     }
 
     [Theory]
-    [InlineData(GroupProtocol.Classic)]
-    [InlineData(GroupProtocol.Consumer)]
-    public async Task An_assigned_partition_without_a_commit_counts(GroupProtocol protocol)
+    [InlineData(GroupProtocol.Classic, false)]
+    [InlineData(GroupProtocol.Classic, true)]
+    [InlineData(GroupProtocol.Consumer, false)]
+    [InlineData(GroupProtocol.Consumer, true)]
+    public async Task A_partition_without_a_commit_counts_even_if_its_member_has_left(GroupProtocol protocol, bool hasLeft)
     {
-        string name = $"stuck{protocol}";
+        string name = $"stuck{protocol}{hasLeft}";
         await Site.FillAsync(name, 2, 20, Shop.Order);
         await Site.CommitAsync(name, name, 10);
         await using var consumer = Site.Cluster.CreateConsumer<string, string>(
             new ConsumerOptions { GroupId = name, GroupProtocol = protocol, EnableAutoCommit = false, AutoOffsetReset = AutoOffsetReset.Earliest });
         consumer.Subscribe([name]);
         await Wait.UntilAsync(async () => (await consumer.PollAsync(TimeSpan.FromSeconds(1))).Count > 0);
+        if (hasLeft)
+        {
+            await consumer.DisposeAsync();
+        }
 
         await ExpectAsync(name, 10, "never committed", "backlog_never_committed", 10);
         Assert.Contains($"kafka_consumergroup_lag_sum{LabelsOf(name)} 0\n", await ScrapeAsync());

@@ -28,5 +28,9 @@ public sealed class LagReasonTests
         string why = (await OurTool.RunAsync("why", $"group billing {server}")).Succeeded().Out;
         Assert.Contains("orders-0: the lag is 2, and client till has the partition; 7 records were deleted unread", why);
         Assert.Contains("orders-1: the lag is 10, and client till has the partition; never committed", why);
+
+        await consumer.DisposeAsync();
+        top = (await OurTool.RunAsync("top", $"{server} --interval 0.1")).Succeeded().Out;
+        Assert.Matches("billing +Empty +0 +1 +12 +0.0 +never committed", top);
     }
 }

@@ -18,7 +18,11 @@ internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvide
         Dictionary<(string Group, string Topic), Position> positions = [];
         foreach (var current in shard.Offsets.Current(topics))
         {
-            positions[(current.Group, current.Topic)] = new Position(current.Group, current.Topic, current.Offsets);
+            bool isSimple = shard.Groups.Find(current.Group) is not { ProtocolType.Length: > 0 };
+            positions[(current.Group, current.Topic)] = new Position(current.Group, current.Topic, current.Offsets)
+            {
+                Subscribed = isSimple ? 0 : topics.Find(current.Topic)?.PartitionCount ?? 0,
+            };
         }
 
         foreach (var group in shard.Groups.All.Where(static group => !group.IsEmpty))
@@ -86,7 +90,7 @@ internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvide
     /// <summary>A group's committed offsets for a topic.</summary>
     internal sealed record Position(string Group, string Topic, (int Partition, long Offset)[] Offsets)
     {
-        /// <summary>The topic's number of partitions if a member subscribes to it, and otherwise 0.</summary>
+        /// <summary>The topic's number of partitions if the group has had members, and otherwise 0.</summary>
         public int Subscribed { get; init; }
 
         public IEnumerable<TopicPartition> Partitions => Offsets.Where(static at => at.Offset >= 0).Select(static at => at.Partition)

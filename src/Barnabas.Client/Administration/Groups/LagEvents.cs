@@ -52,7 +52,19 @@ internal static class LagEvents
             .EnsureSuccess().ToDictionary(static pair => pair.Key, static pair => pair.Value?.Offset);
         var lookup = new LogBoundsLookup(admin, Timeout, cancellation);
         var assigned = group.Members.SelectMany(static member => member.Assignment);
-        var logs = await lookup.ReadAsync([.. commits.Keys.Union(assigned)]).ConfigureAwait(false);
+        HashSet<TopicPartition> read = [.. commits.Keys, .. assigned];
+        if (!group.IsSimple)
+        {
+            string[] names = [.. read.Select(static id => id.Topic).Distinct()];
+            var topics = await admin.DescribeTopicsAsync(names, probe, cancellation).ConfigureAwait(false);
+            read.UnionWith(
+                from topic in topics
+                where topic.Value.IsSuccess
+                from partition in topic.Value.Value.Partitions
+                select new TopicPartition(topic.Key, partition.Partition));
+        }
+
+        var logs = await lookup.ReadAsync(read).ConfigureAwait(false);
         var positions = await lookup.PositionsAsync(group, commits, logs, nowMs).ConfigureAwait(false);
         int coordinator = group.Coordinator.Id;
         return
