@@ -91,7 +91,7 @@ public sealed class RegistryPortTests(RegistryPortTests.Node node) : IClassFixtu
 
         using MemoryLease everything = memory.Open("others", MemoryUse.Http);
         everything.ForceGrow(memory.Limit);
-        await Http.AskAsync(node.Site.Url, "GET /subjects/long/versions/1", 429);
+        await Http.AskAsync(node.Site.Url, "GET /subjects/long/versions/1", 50301);
     }
 
     [Fact]
