@@ -52,6 +52,9 @@ internal sealed class Tab(IPage page)
     /// <summary>Until the next load.</summary>
     public Task TurnIntoPhoneAsync() => page.SetViewportSizeAsync(PhoneWidth, Height);
 
+    /// <summary>Until the next load or inspection.</summary>
+    public Task TurnIntoLaptopAsync() => page.SetViewportSizeAsync(LaptopWidth, LaptopHeight);
+
     /// <summary>Activates a control with the keyboard.</summary>
     public Task PressAsync(string name, AriaRole role = AriaRole.Button) => Front.GetByRole(role, new() { Name = name, Exact = true, Disabled = false }).Last.PressAsync("Enter");
 

@@ -126,6 +126,40 @@ public sealed class ClusterScreenTests(ShopInBrowser shop)
     }
 
     [Fact]
+    public async Task A_plan_shows_each_broker_before_and_after_and_the_brokers_carry_it_out()
+    {
+        await using var site = await Site.StartAsync(new() { Brokers = 3, InMemoryDisk = true });
+        (await site.Cluster.Admin.CreateTopicsAsync([new NewTopic("scans") { Assignments = [[1], [1], [2]] }])).EnsureSuccess();
+        for (int partition = 0; partition < 3; partition++)
+        {
+            await site.Cluster.LeaderAsync(new("scans", partition));
+            await site.CallAsync("POST records?topic=scans", new { partition, value = new byte[600_000] });
+        }
+
+        var tab = await shop.OpenAsync("cluster", site);
+        await tab.PressAsync("Balance");
+        await tab.SeeAsync("3 0 B → 586 KiB 0 → 1 0 → 1");
+        await tab.InspectAsync("balance");
+        var plan = await site.CallAsync("GET cluster/balance");
+        await tab.PressAsync("Start balancing");
+        await tab.SeeAsync("has moved from 1 to 3");
+        await tab.InspectAsync("balancer-events");
+        await tab.ConfirmAsync("Close");
+
+        // Many brokers must not push the warnings out of sight.
+        plan["brokers"] = new JsonArray([.. Enumerable.Range(0, 30).Select(_ => plan["brokers"]![0]!.DeepClone())]);
+        plan["refusal"] = "The balancer is already at work.";
+        await tab.Page.RouteAsync(
+            "**/api/cluster/balance",
+            route => route.FulfillAsync(new RouteFulfillOptions { Body = plan.ToJsonString(), ContentType = "application/json" }),
+            new PageRouteOptions { Times = 1 });
+        await tab.PressAsync("Balance");
+        await tab.SeeAsync("already at work");
+        await Assertions.Expect(tab.Page.Locator(".closing .primary")).ToBeDisabledAsync();
+        await tab.ConfirmAsync("Cancel");
+    }
+
+    [Fact]
     public async Task A_move_shows_how_much_is_copied()
     {
         await using var site = await Site.StartAsync(new() { Brokers = 2, Configuration = new Dictionary<string, string> { ["replication.quota.window.size.seconds"] = "100" } });

@@ -1,3 +1,4 @@
+using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
@@ -8,6 +9,22 @@ namespace Barnabas.WebConsole.EndToEnd.Tests.Screens;
 
 public sealed class GroupScreenTests(ShopInBrowser shop)
 {
+    [Fact]
+    public async Task Records_that_a_service_has_skipped_are_shown_for_its_group_and_their_topic()
+    {
+        await shop.Site.FillAsync("postcards", 1, 20, Shop.Order);
+        var commit = new OffsetAndMetadata(20) { Metadata = $"barnabas skipped.deserialization=17@{Shop.Opening}" };
+        var commits = new Dictionary<TopicPartition, OffsetAndMetadata> { [new TopicPartition("postcards", 0)] = commit };
+        (await shop.Site.Cluster.Admin.AlterConsumerGroupOffsetsAsync("postman", commits)).EnsureSuccess();
+        foreach (string page in (string[])["topic?topic=postcards", "group?group=postman"])
+        {
+            var tab = await shop.OpenAsync($"{page}&tab=why");
+            await tab.TurnIntoLaptopAsync();
+            await tab.SeeAsync("Client postcards-0 group postman has skipped 17 records so far: deserialization failed");
+            await tab.InspectAsync($"skips-{page.Split('?')[0]}");
+        }
+    }
+
     [Fact]
     public async Task A_group_shows_members_lag_and_events_and_is_reset_once_it_is_empty()
     {

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { call, change, messageOf, type Loaded } from "../page/api";
-import { Dialog, Opens } from "../page/forms";
+import { Dialog, Opens, staysOpen } from "../page/forms";
 import { Await, Notice } from "../page/layout";
 import { session } from "../page/session";
 import { Table, text, type Column } from "../page/table";
@@ -49,16 +49,32 @@ function Balance() {
             (failure) => setPlan({ error: messageOf(failure) }),
         );
     }, []);
+    const [hasStarted, setStarted] = useState(false);
+    async function start() {
+        await change("POST", "cluster/balance", {});
+        setStarted(true);
+        return staysOpen;
+    }
+
+    if (hasStarted)
+        return (
+            <Dialog title="Balance the cluster">
+                <Notice tone="good">The brokers have the request, and go on if you close this page.</Notice>
+                <Events kind="balancer" name="all" />
+            </Dialog>
+        );
     return (
         <Dialog
             title="Balance the cluster"
             action={session().isReadOnly ? undefined : "Start balancing"}
             isReady={() => !!plan.data?.moves && !plan.data.refusal}
-            submit={() => change("POST", "cluster/balance", {})}
+            submit={start}
         >
             <Await resource={plan}>
                 {({ brokers, moves, summary, notes, refusal }) => (
                     <>
+                        <Notice tone="warn">{refusal}</Notice>
+                        <p>{visible([...summary, ...notes].join(" "))}</p>
                         <Table<Broker>
                             label="Before and after"
                             rows={brokers}
@@ -69,9 +85,7 @@ function Balance() {
                                 bars("Leaders", "leaders", brokers, number),
                             ]}
                         />
-                        <p>{visible([...summary, ...notes].join(" "))}</p>
                         {moves > 0 && <p class="muted">The brokers plan again when they start, with all topics and their write rates.</p>}
-                        <Notice tone="warn">{refusal}</Notice>
                     </>
                 )}
             </Await>

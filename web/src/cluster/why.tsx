@@ -36,7 +36,7 @@ export function Events({ kind, name, partition }: { kind: string; name: string; 
                             ),
                         },
                         text("Where", (entry) => sources[entry.node] ?? `Broker ${entry.node}`, "minor"),
-                        ...(kind !== "group" || events.some((entry) => entry.partition >= 0)
+                        ...(!["group", "balancer"].includes(kind) || events.some((entry) => entry.partition >= 0)
                             ? [text<Entry>("Partition", (entry) => (entry.partition < 0 ? "–" : `${entry.topic ?? name}-${entry.partition}`), "short")]
                             : []),
                         {
