@@ -1,6 +1,7 @@
 using System.Net;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Groups;
+using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
@@ -32,7 +33,9 @@ internal static class GroupApi
             return await QueueApi.DescribeAsync(call, group, time);
         }
 
-        var committed = await CommittedAsync(call);
+        var commits = (await call.Admin.ListConsumerGroupOffsetsAsync(name, null, null, call.Aborted)).EnsureSuccess();
+        var committed = commits.ToDictionary(static pair => pair.Key, static pair => pair.Value?.Offset);
+        var skips = commits.SelectMany(static pair => CommitNote.Parse(pair.Value?.Metadata ?? "").Skips.Values);
         var read = committed.Keys.Union(group.Members.SelectMany(static member => member.Assignment)).ToHashSet();
         var partitions = await PartitionsAsync(call, read, wholeTopics: !group.IsSimple);
 
@@ -45,6 +48,9 @@ internal static class GroupApi
         {
             time = nowMs,
             reason = GroupPosition.NamesOf(GroupPosition.ReasonsOf(positions.Values)),
+
+            // Clients write these counts, so a sum of longs could overflow.
+            skipped = skips.Sum(static skip => (decimal)skip.Count),
             group.State,
             group.Type,
             group.Assignor,

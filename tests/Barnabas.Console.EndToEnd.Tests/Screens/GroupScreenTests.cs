@@ -16,13 +16,15 @@ public sealed class GroupScreenTests(ShopInBrowser shop)
         var commit = new OffsetAndMetadata(20) { Metadata = $"barnabas skipped.deserialization=17@{Shop.Opening}" };
         var commits = new Dictionary<TopicPartition, OffsetAndMetadata> { [new TopicPartition("postcards", 0)] = commit };
         (await shop.Site.Cluster.Admin.AlterConsumerGroupOffsetsAsync("postman", commits)).EnsureSuccess();
-        foreach (string page in (string[])["topic?topic=postcards", "group?group=postman"])
-        {
-            var tab = await shop.OpenAsync($"{page}&tab=why");
-            await tab.TurnIntoLaptopAsync();
-            await tab.SeeAsync("Client postcards-0 group postman has skipped 17 records so far: deserialization failed");
-            await tab.InspectAsync($"skips-{page.Split('?')[0]}");
-        }
+        const string Event = "Client postcards-0 group postman has skipped 17 records so far: deserialization failed";
+
+        var tab = await shop.OpenAsync("topic?topic=postcards&tab=why");
+        await tab.SeeAsync(Event);
+        await tab.LoadAsync(shop.Site.Url, "group?group=postman&tab=why");
+        await tab.TurnIntoLaptopAsync();
+        await tab.SeeAsync("Lag 0 Skipped 17 records");
+        await tab.SeeAsync(Event);
+        await tab.InspectAsync("skips");
     }
 
     [Fact]

@@ -25,6 +25,7 @@ interface Offset {
 
 interface Description {
     time: number;
+    skipped: number;
     reason: string | null;
     state: string;
     type: string;
@@ -70,7 +71,7 @@ export function Group() {
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ time, state, type, assignor, coordinator, members, offsets, reason }) => (
+                {({ time, state, type, assignor, coordinator, members, offsets, reason, skipped }) => (
                     <>
                         <Facts
                             facts={{
@@ -81,6 +82,7 @@ export function Group() {
                                 ) : (
                                     <NoCommits />
                                 ),
+                                ...(skipped > 0 && { Skipped: count(skipped, "record") }),
                                 State: spaced(state),
                                 Members: members.length,
                                 Protocol: type.toLowerCase(),
