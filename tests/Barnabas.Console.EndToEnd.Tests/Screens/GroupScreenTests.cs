@@ -12,13 +12,13 @@ public sealed class GroupScreenTests(ShopInBrowser shop)
     [Fact]
     public async Task Records_that_a_service_has_skipped_are_shown_for_its_group_and_their_topic()
     {
-        await shop.Site.FillAsync("postcards", 1, 20, Shop.Order);
+        await shop.Site.FillAsync("telegrams", 1, 20, Shop.Order);
         var commit = new OffsetAndMetadata(20) { Metadata = $"barnabas skipped.deserialization=17@{Shop.Opening}" };
-        var commits = new Dictionary<TopicPartition, OffsetAndMetadata> { [new TopicPartition("postcards", 0)] = commit };
+        var commits = new Dictionary<TopicPartition, OffsetAndMetadata> { [new TopicPartition("telegrams", 0)] = commit };
         (await shop.Site.Cluster.Admin.AlterConsumerGroupOffsetsAsync("postman", commits)).EnsureSuccess();
-        const string Event = "Client postcards-0 group postman has skipped 17 records so far: deserialization failed";
+        const string Event = "Client telegrams-0 group postman has skipped 17 records so far: deserialization failed";
 
-        var tab = await shop.OpenAsync("topic?topic=postcards&tab=why");
+        var tab = await shop.OpenAsync("topic?topic=telegrams&tab=why");
         await tab.SeeAsync(Event);
         await tab.LoadAsync(shop.Site.Url, "group?group=postman&tab=why");
         await tab.TurnIntoLaptopAsync();
