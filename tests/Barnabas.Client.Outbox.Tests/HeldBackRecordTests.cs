@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Outbox.Tables;
 using Barnabas.Client.Outbox.Tests.Scenarios;
+using Barnabas.Client.Producing;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -107,10 +108,29 @@ public sealed class HeldBackRecordTests : OutboxFixture
         await second.BecomesAsync(HealthStatus.Healthy);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Relay_that_finds_its_id_stuck_takes_another_or_waits_if_that_is_forbidden(bool mayReplace)
+    [Fact]
+    public async Task Relay_that_finds_its_id_stuck_takes_another()
+    {
+        await StartClusterAsync(new KafkaClusterOptions { Brokers = 3 });
+        (await Kafka.Admin.CreateTopicsAsync([new NewTopic("audit") { Assignments = [[3]] }])).EnsureSuccess();
+        await using var earlier = Kafka.CreateProducer<string?, string?>(new ProducerOptions { TransactionalId = "shop" });
+        await earlier.InitTransactionsAsync();
+        earlier.BeginTransaction();
+        await earlier.SendAsync(new Saved("audit", "key", "open"));
+        await Kafka.Node(3).StopAsync();
+        await earlier.CloseAsync(TimeSpan.Zero);
+        await SaveAsync("1", "2");
+
+        await using Instance instance = await StartAsync(
+            Steady with { Producer = static options => options with { TransactionalId = "shop", MaxBlockMs = 3000 } });
+
+        await RowsLeftAsync(0);
+        Assert.Equal(["1", "2"], await ValuesAsync());
+        Assert.Matches("^shop.next-", await QueryAsync<string>("SELECT transactional_id FROM kafka_outbox_relay"));
+    }
+
+    [Fact]
+    public async Task Relay_that_may_use_no_other_id_waits_for_its_own()
     {
         TaskCompletionSource refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Kafka.Replies.On<InitProducerIdRequest>(request =>
@@ -120,7 +140,7 @@ public sealed class HeldBackRecordTests : OutboxFixture
                 return FakeReply.Answer(new InitProducerIdResponse { ErrorCode = ErrorCode.ConcurrentTransactions });
             }
 
-            if (mayReplace || request.TransactionalId is null or "shop")
+            if (request.TransactionalId is null or "shop")
             {
                 return FakeReply.Default;
             }
@@ -135,7 +155,7 @@ public sealed class HeldBackRecordTests : OutboxFixture
 
         await RowsLeftAsync(0);
         Assert.Equal(["1", "2"], await ValuesAsync());
-        Assert.Matches(mayReplace ? "^shop.next-" : "^shop$", await QueryAsync<string>("SELECT transactional_id FROM kafka_outbox_relay"));
+        Assert.Equal("shop", await QueryAsync<string>("SELECT transactional_id FROM kafka_outbox_relay"));
     }
 
     [Fact]
