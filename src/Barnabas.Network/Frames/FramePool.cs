@@ -1,4 +1,5 @@
 using System.Numerics;
+using Barnabas.Memory;
 
 namespace Barnabas.Network.Frames;
 
@@ -30,7 +31,7 @@ public sealed class FramePool(long maxIdleBytes = 64L << 20)
         ArgumentOutOfRangeException.ThrowIfNegative(size);
         if (size > MaxPooled)
         {
-            return GC.AllocateUninitializedArray<byte>(size);
+            return LargeArrays.Allocate(size);
         }
 
         int fitting = ClassOf(size);
@@ -43,7 +44,7 @@ public sealed class FramePool(long maxIdleBytes = 64L << 20)
             }
         }
 
-        return GC.AllocateUninitializedArray<byte>(_classes[fitting].Size);
+        return LargeArrays.Allocate(_classes[fitting].Size);
     }
 
     /// <summary>Takes a buffer back. Call it once for each buffer, and only when nothing reads or writes the buffer any more.</summary>

@@ -14,7 +14,7 @@ public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
 
     private byte[] _array;
 
-    public PooledBuffer(int capacity = InitialCapacity) => _array = ArrayPool<byte>.Shared.Rent(Math.Max(capacity, 1));
+    public PooledBuffer(int capacity = InitialCapacity) => _array = SharedArrays.Rent(Math.Max(capacity, 1));
 
     /// <summary>The number of bytes written.</summary>
     public int Length { get; private set; }
@@ -77,7 +77,7 @@ public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
             throw new InvalidOperationException($"A buffer of {needed} bytes is more than an array can hold.");
         }
 
-        byte[] larger = ArrayPool<byte>.Shared.Rent((int)Math.Min(Math.Max(needed, 2L * _array.Length), Array.MaxLength));
+        byte[] larger = SharedArrays.Rent((int)Math.Min(Math.Max(needed, 2L * _array.Length), Array.MaxLength));
         WrittenSpan.CopyTo(larger);
         SharedArrays.Return(_array);
         _array = larger;

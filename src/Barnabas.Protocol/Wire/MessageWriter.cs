@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
@@ -22,7 +21,7 @@ public sealed class MessageWriter : IDisposable
     private int _position;
     private long _splicedBytes;
 
-    public MessageWriter(int initialCapacity = 256) => _buffer = ArrayPool<byte>.Shared.Rent(initialCapacity);
+    public MessageWriter(int initialCapacity = 256) => _buffer = SharedArrays.Rent(initialCapacity);
 
     /// <summary>The number of bytes in <see cref="WrittenMemory"/>.</summary>
     public int Position => _position;
@@ -361,7 +360,7 @@ public sealed class MessageWriter : IDisposable
         int needed = checked(_position + count);
         int doubled = (int)Math.Min(Array.MaxLength, (long)_buffer.Length * 2);
         Meter?.Reserve(Math.Max(needed, doubled) - _buffer.Length);
-        byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(needed, doubled));
+        byte[] larger = SharedArrays.Rent(Math.Max(needed, doubled));
         _buffer.AsSpan(0, _position).CopyTo(larger);
         SharedArrays.Return(_buffer);
         _buffer = larger;

@@ -152,12 +152,15 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
         Report("HTTP", "all");
         await FillStateAsync(kafka);
 
-        // Together, these responses are larger than the heap.
-        var echo = new MetadataRequest { Topics = [.. Enumerable.Range(0, 60).Select(static i => new MetadataRequest.MetadataRequestTopic { Name = $"{i}".PadRight(32_000) })] };
-        byte[] echoed = LargeRequests.Encode(echo, 12);
-        for (int i = 0; i < 40; i++)
+        // Together, these responses are larger than the heap. Each size has a pool of idle buffers of its own.
+        foreach (int names in new[] { 60, 30, 15, 7 })
         {
-            await kafka.SendAsync(echoed, 4);
+            var topics = Enumerable.Range(0, names).Select(static i => new MetadataRequest.MetadataRequestTopic { Name = $"{i}".PadRight(32_000) });
+            byte[] echoed = LargeRequests.Encode(new MetadataRequest { Topics = [.. topics] }, 12);
+            for (int i = 0; i < 600 / names; i++)
+            {
+                await kafka.SendAsync(echoed, 4);
+            }
         }
 
         await Poll.UntilAsync("slow readers are closed", Bound, () => node.Process.Log.Contains("too slow to send or read"));
