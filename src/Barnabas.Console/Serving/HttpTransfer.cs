@@ -90,6 +90,12 @@ internal sealed class HttpTransfer : Stream
         BeginWait(_lease is null ? 0 : _maxBodyBytes);
         int read = await _input.ReadAsync(buffer, cancellationToken);
         _read += read;
+        if (read == 0 && !buffer.IsEmpty)
+        {
+            // A body without a length was taken to be the largest.
+            _lease?.ForceResize(_read * CostOfBodyByte);
+        }
+
         EndWait();
         return read;
     }

@@ -22,16 +22,23 @@ public sealed class FrameSender(Transport transport, FramePool pool, int copiedR
     /// <summary>Writes the frame length, which excludes the length field itself, into the first four bytes.</summary>
     public static void SetLength(MessageWriter frame) => frame.PatchInt32(0, checked((int)(frame.TotalLength - FrameReader.LengthSize)));
 
+    /// <summary>Set for a node's connections, which send in small pieces unless it has room for larger buffers.</summary>
+    internal Func<int, IDisposable?>? TryReserveBuffers { get; init; }
+
     /// <summary>Sends whole frames in order. Their owner must keep them until the returned task is complete.</summary>
     public ValueTask SendAsync(IReadOnlyList<MessageWriter> frames) =>
-        frames is [{ Splices.Count: 0 } single] ? transport.SendAsync(single.WrittenMemory, more: false) : GatherAsync(frames);
+        frames is [{ Splices.Count: 0 } single] && (TryReserveBuffers is null || single.Position <= Transport.SmallPiece)
+            ? transport.SendAsync(single.WrittenMemory, more: false)
+            : GatherAsync(frames);
 
-    /// <summary>The memory that a frame takes until it is sent.</summary>
-    internal static long MemoryOf(MessageWriter frame) => frame.Capacity + Math.Min(frame.TotalLength - frame.Position, MaxGather);
+    /// <summary>The memory that a frame takes until it is sent in small pieces.</summary>
+    internal long MemoryOf(MessageWriter frame) => frame.Capacity
+        + (frame.Splices.Count > 0 ? Math.Min(GatheredBytes(frame), MaxCopiedPiece) : 0)
+        + Math.Min(frame.TotalLength, transport.SmallSendBufferBytes);
 
     private async ValueTask GatherAsync(IReadOnlyList<MessageWriter> frames)
     {
-        _gather = pool.Rent(GatherSize(frames));
+        using IDisposable? reserved = RentBuffers(frames);
         try
         {
             for (int i = 0; i < frames.Count; i++)
@@ -58,15 +65,37 @@ public sealed class FrameSender(Transport transport, FramePool pool, int copiedR
         }
     }
 
-    private static int GatherSize(IReadOnlyList<MessageWriter> frames)
+    /// <summary>Returns the reservation for what they take beyond <see cref="MemoryOf"/>, if any.</summary>
+    private IDisposable? RentBuffers(IReadOnlyList<MessageWriter> frames)
     {
         long total = 0;
+        long gathered = 0;
         for (int i = 0; i < frames.Count; i++)
         {
             total += frames[i].TotalLength;
+            gathered += GatheredBytes(frames[i]);
         }
 
-        return (int)Math.Min(total, MaxGather);
+        int size = (int)Math.Min(gathered, MaxGather);
+        int extra = Math.Max(size - MaxCopiedPiece, 0)
+            + (total > Transport.SmallPiece ? transport.SendBufferBytes - transport.SmallSendBufferBytes : 0);
+        IDisposable? reserved = extra > 0 ? TryReserveBuffers?.Invoke(extra) : null;
+        transport.SendsSmallPieces = extra > 0 && TryReserveBuffers is not null && reserved is null;
+        _gather = pool.Rent(transport.SendsSmallPieces ? Math.Min(size, MaxCopiedPiece) : size);
+        return reserved;
+    }
+
+    /// <summary>An upper bound.</summary>
+    private long GatheredBytes(MessageWriter frame)
+    {
+        long bytes = frame.Position;
+        for (int i = 0; i < frame.Splices.Count; i++)
+        {
+            int length = frame.Splices[i].Source.Length;
+            bytes += length <= copiedRegionBytes ? length : 0;
+        }
+
+        return bytes;
     }
 
     private async ValueTask SendAsync(ReadOnlyMemory<byte> piece)
@@ -89,7 +118,7 @@ public sealed class FrameSender(Transport transport, FramePool pool, int copiedR
 
     private async ValueTask SendAsync(FileRegionSource region)
     {
-        if (region.Length > copiedRegionBytes || region.Length > MaxGather)
+        if (region.Length > copiedRegionBytes || region.Length > Math.Min(_gather.Length, MaxGather))
         {
             await FlushAsync(more: true).ConfigureAwait(false);
             await transport.SendAsync(region).ConfigureAwait(false);

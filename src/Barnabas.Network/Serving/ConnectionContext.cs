@@ -40,8 +40,11 @@ public sealed class ConnectionContext
     /// <summary>Whether the peer has yet to log in with SASL. Until then its frames must be small, and its time is limited.</summary>
     internal bool AwaitsLogin { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether the peer has fetched as a consumer, and so has no claim to the memory that is reserved for replication.</summary>
-    internal bool IsOfConsumer { get; set; }
+    /// <summary>Whether the peer's last fetch was that of an authorized follower; null before its first.</summary>
+    internal bool? IsOfFollower { get; set; }
+
+    /// <summary>Whether the peer has closed its sending side, as it does when it exits.</summary>
+    internal bool HasPeerFinished { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>State of the SASL exchange.</summary>
     internal object? Login { get; set; }
@@ -54,5 +57,9 @@ public sealed class ConnectionContext
 
     public override string ToString() => Id;
 
-    internal void OnPeerFinished() => PeerFinished?.Invoke();
+    internal void OnPeerFinished()
+    {
+        HasPeerFinished = true;
+        PeerFinished?.Invoke();
+    }
 }

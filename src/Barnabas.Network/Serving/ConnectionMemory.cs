@@ -21,10 +21,17 @@ internal sealed class ConnectionMemory(MemoryBudget budget, ConnectionContext co
 
     public MemoryBudget Budget => budget;
 
+    public bool IsOfFollower => connection.IsOfFollower == true;
+
     public string Owner
     {
         get
         {
+            if (IsOfFollower)
+            {
+                return MemoryOwners.Followers;
+            }
+
             KafkaPrincipal principal = connection.Principal;
             if (_identity is not { } known || !ReferenceEquals(known.Principal, principal))
             {
@@ -35,6 +42,19 @@ internal sealed class ConnectionMemory(MemoryBudget budget, ConnectionContext co
 
             return known.Owner;
         }
+    }
+
+    /// <summary>Returns null if there is no memory to spare, which is neither a refusal nor a shortage.</summary>
+    public MemoryLease? TryReserveSendBuffers(int bytes)
+    {
+        if (!budget.HasRoom(Owner, MemoryUse.SendBuffers, bytes))
+        {
+            return null;
+        }
+
+        MemoryLease lease = budget.Open(Owner, MemoryUse.SendBuffers);
+        lease.ForceGrow(bytes);
+        return lease;
     }
 
     public bool TryTakeAllowance(long bytes)
@@ -61,7 +81,7 @@ internal sealed class ConnectionMemory(MemoryBudget budget, ConnectionContext co
     /// </summary>
     public MemoryUse? ReserveFor(ApiKey? key, long bytes) => key switch
     {
-        ApiKey.Fetch or ApiKey.OffsetForLeaderEpoch when !connection.IsOfConsumer => MemoryUse.Cluster,
+        ApiKey.Fetch or ApiKey.OffsetForLeaderEpoch when connection.IsOfFollower != false => MemoryUse.Cluster,
         ApiKey.Vote or ApiKey.BeginQuorumEpoch or ApiKey.EndQuorumEpoch or ApiKey.FetchSnapshot or ApiKey.UpdateRaftVoter
             or ApiKey.BrokerRegistration or ApiKey.ControllerRegistration or ApiKey.BrokerHeartbeat or ApiKey.AlterPartition
             or ApiKey.AssignReplicasToDirs or ApiKey.LeaderAndIsr or ApiKey.UpdateMetadata or ApiKey.StopReplica

@@ -40,6 +40,9 @@ public sealed class InboundRequest
 
     internal MessageWriter? Response { get; private set; }
 
+    /// <summary>The bytes that the response holds until it is sent.</summary>
+    internal long ResponseMemory { get; private set; }
+
     internal string? CloseReason { get; private set; }
 
     /// <summary>The work that must complete before the connection's next request is processed; null if there is none.</summary>
@@ -83,7 +86,7 @@ public sealed class InboundRequest
             throw;
         }
 
-        long bytes = FrameSender.MemoryOf(response);
+        long bytes = _owner.Responses.MemoryOf(response);
         if (Memory?.TryKeepResponse(bytes) == false)
         {
             CloseReason = Memory.Budget.Refusal(Memory.Owner, MemoryUse.Responses, bytes);
@@ -92,6 +95,7 @@ public sealed class InboundRequest
             return;
         }
 
+        ResponseMemory = bytes;
         _owner.Responses.Completed(this, RequestOutcome.Response);
     }
 

@@ -11,11 +11,17 @@ namespace Barnabas.Network.Serving;
 internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter, IDisposable
 {
     /// <summary>A response of this size is never refused, because it may confirm a write.</summary>
-    private const int MaxForcedResponse = 4096;
+    private const int MaxForcedResponse = 8192;
+
+    /// <summary>About how much larger a fetch is when parsed. It waits for that with its frame, as it cannot wait later.</summary>
+    private const int ParsedFetchFactor = 20;
 
     /// <summary>Null while the bytes come from the connection's allowance.</summary>
     private MemoryLease? _lease;
     private long _bytes;
+
+    /// <summary>The part of the bytes that was reserved in advance, and is not used yet.</summary>
+    private long _prepaid;
 
     /// <summary>Null until it has arrived.</summary>
     public ApiKey? Key { get; set; }
@@ -24,26 +30,28 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
 
     public string Owner => connection.Owner;
 
-    /// <summary>Whether the request holds memory that others could use.</summary>
-    public bool IsCounted => _lease is not null;
-
     /// <exception cref="MemoryLimitException">There was no room in time.</exception>
     public Task AdmitAsync(int frameBytes, CancellationToken cancellation)
     {
-        if (connection.TryTakeAllowance(frameBytes))
+        bool isPoll = Key == ApiKey.Fetch && !connection.IsOfFollower;
+        _prepaid = isPoll ? Math.Min((long)frameBytes * ParsedFetchFactor, Budget.MaxShare(MemoryUse.Fetches) / 4) : 0;
+        long bytes = frameBytes + _prepaid;
+        if (connection.TryTakeAllowance(bytes))
         {
-            _bytes = frameBytes;
+            _bytes = bytes;
             return Task.CompletedTask;
         }
 
-        if (connection.ReserveFor(Key, frameBytes) is not null && TryReserve(frameBytes))
+        // A connection's first fetch may be a follower's, but must not pass the consumers that wait for the work pool.
+        if (connection.ReserveFor(Key, bytes) is { } reserve
+            && (isPoll ? Budget.HasRoom(Owner, reserve, bytes) && TryMove(reserve, bytes) : TryResize(bytes)))
         {
             return Task.CompletedTask;
         }
 
-        _bytes = frameBytes;
-        _lease = Budget.Open(Owner, MemoryUse.Requests);
-        return _lease.GrowAsync(frameBytes, cancellation);
+        _bytes = bytes;
+        _lease = Budget.Open(Owner, isPoll ? MemoryUse.Fetches : MemoryUse.Requests);
+        return _lease.GrowAsync(bytes, cancellation);
     }
 
     public void Reserve(long bytes)
@@ -56,17 +64,29 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
 
     public bool TryReserve(long bytes)
     {
-        long total = _bytes + bytes;
-        if (_lease?.TryResize(total) ?? connection.TryTakeAllowance(bytes))
+        if (bytes > _prepaid && !TryResize(_bytes + bytes - _prepaid))
         {
-            _bytes = total;
-            return true;
+            return false;
         }
 
-        return TryMove(MemoryUse.Requests, total) || (connection.ReserveFor(Key, total) is { } use && TryMove(use, total));
+        _prepaid = Math.Max(_prepaid - bytes, 0);
+        return true;
     }
 
-    public void Return(long bytes) => TryReserve(-Math.Min(bytes, _bytes));
+    /// <summary>Like <see cref="TryReserve"/>, for a request that several threads work on.</summary>
+    public bool TryReserveConcurrently(long bytes)
+    {
+        lock (connection)
+        {
+            return TryReserve(bytes);
+        }
+    }
+
+    public void Return(long bytes)
+    {
+        TryResize(Math.Max(_bytes - _prepaid - bytes, 0));
+        _prepaid = 0;
+    }
 
     /// <summary>Keeps only the bytes of the response. Returns false if there is no room for them.</summary>
     public bool TryKeepResponse(long bytes)
@@ -77,7 +97,7 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
             return true;
         }
 
-        bool fits = TryReserve(bytes - _bytes);
+        bool fits = TryResize(bytes, MemoryUse.Responses);
         if (!fits && bytes > MaxForcedResponse)
         {
             return false;
@@ -89,7 +109,7 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
             response.ForceGrow(bytes);
             Replace(response, bytes);
         }
-        else if (_lease is { Use: MemoryUse.Requests } lease)
+        else if (_lease is { Use: MemoryUse.Requests or MemoryUse.Fetches } lease)
         {
             Budget.Relabel(lease, MemoryUse.Responses);
         }
@@ -98,6 +118,17 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
     }
 
     public void Dispose() => Replace(null, 0);
+
+    private bool TryResize(long total, MemoryUse work = MemoryUse.Requests)
+    {
+        if (_lease?.TryResize(total) ?? connection.TryTakeAllowance(total - _bytes))
+        {
+            _bytes = total;
+            return true;
+        }
+
+        return TryMove(work, total) || (connection.ReserveFor(Key, total) is { } use && TryMove(use, total));
+    }
 
     private bool TryMove(MemoryUse use, long total)
     {

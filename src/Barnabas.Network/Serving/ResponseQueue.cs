@@ -49,6 +49,9 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
 
     private bool HasRoom => _aborted || (_inFlight < options.MaxInFlightPerConnection && _unsentBytes < options.MaxUnsentBytesPerConnection);
 
+    /// <inheritdoc cref="FrameSender.MemoryOf"/>
+    public long MemoryOf(MessageWriter response) => sender.MemoryOf(response);
+
     /// <summary>Adds a request, and holds responses back until <see cref="Release"/>. Called by the receive loop only.</summary>
     public void Enqueue(InboundRequest request)
     {
@@ -112,7 +115,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
             if (!_aborted)
             {
                 _unsentBytes += request.Response?.Position ?? 0;
-                _unreadBytes += request.Response is { } response ? FrameSender.MemoryOf(response) : 0;
+                _unreadBytes += request.ResponseMemory;
                 if ((_holding && ++_heldBack < options.MaxCoalescedResponses) || !StartSending())
                 {
                     return;
@@ -296,7 +299,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
 
             total += response.TotalLength;
             _batchBytes += response.Position;
-            _batchMemory += FrameSender.MemoryOf(response);
+            _batchMemory += request.ResponseMemory;
             request.DisposeResponse();
         }
 

@@ -72,7 +72,11 @@ internal sealed class ServerConnection
         Index = index;
         Context = new ConnectionContext(index, listener, transport.LocalEndPoint, transport.RemoteEndPoint, _closed.Token);
         _memory = server.Options.Memory is { } budget ? new ConnectionMemory(budget, Context) : null;
-        Responses = new ResponseQueue(new FrameSender(transport, server.Pool, server.Options.CopiedRegionBytes), server.Options, server.Metrics, Close);
+        var sender = new FrameSender(transport, server.Pool, server.Options.CopiedRegionBytes)
+        {
+            TryReserveBuffers = _memory is null ? null : _memory.TryReserveSendBuffers,
+        };
+        Responses = new ResponseQueue(sender, server.Options, server.Metrics, Close);
     }
 
     public long Index { get; }
@@ -299,6 +303,9 @@ internal sealed class ServerConnection
             _arriving?.Key = KeyOf(buffer.AsSpan(0, length));
             var received = new InboundRequest(this, buffer, length, _arriving);
             _arriving = null;
+
+            // The variable outlives the waits below, by when the frame's room may have gone to another request.
+            buffer = [];
             Process(received);
             if (received.Ahead is { } ahead)
             {

@@ -42,6 +42,10 @@ internal sealed class TlsTransport : Transport
 
     internal override bool BlocksWhileReceiving => _inner.BlocksWhileReceiving;
 
+    internal override int SendBufferBytes => base.SendBufferBytes + CipherStream.LargeBuffer;
+
+    internal override int SmallSendBufferBytes => base.SmallSendBufferBytes + SmallPiece;
+
     /// <summary>Performs the handshake as the server.</summary>
     /// <param name="options">The options for this connection only.</param>
     /// <param name="threads">Runs the cryptography, which would otherwise delay the other connections of the thread that polls the socket.</param>
@@ -75,12 +79,12 @@ internal sealed class TlsTransport : Transport
     {
         while (!bytes.IsEmpty)
         {
-            if (_cipher.CollectedBytes > MaxCollected)
+            if (_cipher.CollectedBytes > (SendsSmallPieces ? 0 : MaxCollected))
             {
                 await _cipher.SendCollectedAsync(more: true).ConfigureAwait(false);
             }
 
-            int count = Math.Min(bytes.Length, Slice);
+            int count = Math.Min(bytes.Length, SendsSmallPieces ? SmallPiece : Slice);
             await _ssl.WriteAsync(bytes[..count]).ConfigureAwait(false);
             CountSent(count);
             bytes = bytes[count..];

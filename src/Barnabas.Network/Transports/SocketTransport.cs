@@ -42,6 +42,10 @@ public sealed class SocketTransport : Transport
     /// <summary>If false, file ranges are copied.</summary>
     internal bool UsesSendFile { get; init; } = NativeSocket.HasSendFile;
 
+    internal override int SendBufferBytes => UsesSendFile ? ChunkAfterFull : base.SendBufferBytes;
+
+    internal override int SmallSendBufferBytes => UsesSendFile ? ChunkAfterFull : base.SmallSendBufferBytes;
+
     public override ValueTask<int> ReceiveAsync(Memory<byte> destination) =>
         _polled?.ReceiveAsync(destination) ?? _socket.ReceiveAsync(destination, SocketFlags.None);
 

@@ -11,6 +11,9 @@ namespace Barnabas.Network.Transports;
 /// </summary>
 public abstract class Transport : IDisposable
 {
+    /// <summary>With the overhead of a TLS record, it fits into a pooled buffer of 16 KiB.</summary>
+    internal const int SmallPiece = 15 * 1024;
+
     private const int CopyChunk = 64 * 1024;
 
     private long _bytesSent;
@@ -24,6 +27,15 @@ public abstract class Transport : IDisposable
 
     /// <summary>Whether <see cref="ReceiveAsync"/> blocks the calling thread, which must then serve this connection alone.</summary>
     internal virtual bool BlocksWhileReceiving => false;
+
+    /// <summary>The most memory that a send holds besides its bytes while it waits for the peer.</summary>
+    internal virtual int SendBufferBytes => CopyChunk;
+
+    /// <summary>The same if <see cref="SendsSmallPieces"/> is set.</summary>
+    internal virtual int SmallSendBufferBytes => SmallPiece;
+
+    /// <summary>Saves memory at the cost of more system calls. The sender sets it between sends.</summary>
+    internal bool SendsSmallPieces { get; set; }
 
     /// <summary>Receives at least one byte. Returns 0 if the peer has closed its sending side.</summary>
     public abstract ValueTask<int> ReceiveAsync(Memory<byte> destination);
@@ -74,12 +86,13 @@ public abstract class Transport : IDisposable
     /// </summary>
     protected async ValueTask CopyAsync(FileRegionSource region, int offset, int count)
     {
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(Math.Min(count, CopyChunk));
+        int chunk = Math.Min(count, SendsSmallPieces ? SmallPiece : CopyChunk);
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(chunk);
         try
         {
             while (count > 0)
             {
-                int read = region.Read(offset, buffer.AsSpan(0, Math.Min(count, buffer.Length)));
+                int read = region.Read(offset, buffer.AsSpan(0, Math.Min(count, chunk)));
                 if (read == 0)
                 {
                     throw FileTooShort(region, offset);

@@ -25,11 +25,22 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     private const int StateUseWeight = 7;
     private const int SmallWorkWeight = 7;
 
+    /// <summary>Long polls stay for a while, and must leave room for the records that they wait for.</summary>
+    private const int FetchesWeight = 2;
+
+    /// <summary>For work that would starve, because its owner's small requests take every byte that becomes free.</summary>
+    private const int PreferredWeight = 15;
+
+    /// <summary>Buffers that only make sending faster take at most one part in this many of what stays free.</summary>
+    private const int SendBuffersDivisor = 3;
+
     /// <summary>Work that cannot wait has usually begun, so new work must leave it room to finish.</summary>
     private const int BegunWorkWeight = 31;
 
     private const int UseCount = (int)MemoryUse.Heartbeats + 1;
     private const int PoolCount = (int)BudgetPool.Reserve + 1;
+
+    private static readonly Account Empty;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Account> _owners = [];
@@ -123,7 +134,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         long held;
         lock (_gate)
         {
-            held = HeldBy(owner, pool);
+            held = AccountOf(owner).Pools[(int)pool];
         }
 
         string advice = bytes > MaxShare(use) ? "Ask for less at once" : "Try again later";
@@ -193,7 +204,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
                 return Task.CompletedTask;
             }
 
-            if (lease.IsDisposed || bytes > MaxShare(lease.Use))
+            if (lease.IsDisposed || lease.Bytes + bytes > MaxShare(lease.Use))
             {
                 return Task.FromException(Refuse(lease, bytes));
             }
@@ -231,6 +242,8 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
             Count(lease, bytes);
         }
     }
+
+    private static bool IsLargeWork(MemoryLease lease) => lease.Bytes > SmallBytes && PoolOf(lease.Use) == BudgetPool.Work;
 
     private async Task WaitAsync(LinkedListNode<Waiter> place, CancellationToken cancellation)
     {
@@ -296,14 +309,33 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
             return false;
         }
 
-        long held = HeldBy(owner, pool);
+        ref readonly Account account = ref AccountOf(owner);
+        long held = account.Pools[(int)pool] + bytes;
         if (pool == BudgetPool.State)
         {
             // State may stay for good, so no kind of it may displace the others either.
-            return (held + bytes) / OwnerWeight <= free && (_all.Uses[(int)use] + bytes) / StateUseWeight <= free;
+            // Clients can do without fetch sessions, which therefore leave room for the same owner's groups.
+            int weight = use == MemoryUse.FetchSessions ? 1 : OwnerWeight;
+            return held / weight <= free && (_all.Uses[(int)use] + bytes) / StateUseWeight <= free;
         }
 
-        return (held + bytes) / (leased + bytes <= SmallBytes ? smallWeight : OwnerWeight) <= free;
+        if (use == MemoryUse.SendBuffers)
+        {
+            return _all.Uses[(int)use] + bytes <= free / SendBuffersDivisor;
+        }
+
+        if (use == MemoryUse.Fetches && leased == 0)
+        {
+            return (account.Uses[(int)use] + bytes) / FetchesWeight <= free && held / PreferredWeight <= free;
+        }
+
+        if (leased + bytes <= SmallBytes)
+        {
+            return held / smallWeight <= free;
+        }
+
+        bool isOnlyLarge = pool == BudgetPool.Work && account.LargeWork == (leased > SmallBytes ? 1 : 0);
+        return leased + bytes <= MaxShare(use) && held / (isOnlyLarge ? PreferredWeight : OwnerWeight) <= free;
     }
 
     /// <summary>Stored state may be far above its limit, and must not keep the other kinds from growing at all.</summary>
@@ -319,18 +351,20 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         return counted;
     }
 
-    private long HeldBy(string owner, BudgetPool pool)
+    private ref readonly Account AccountOf(string owner)
     {
         ref Account account = ref CollectionsMarshal.GetValueRefOrNullRef(_owners, owner);
-        return Unsafe.IsNullRef(ref account) ? 0 : account.Pools[(int)pool];
+        return ref Unsafe.IsNullRef(ref account) ? ref Empty : ref account;
     }
 
     private void Count(MemoryLease lease, long bytes)
     {
-        lease.Bytes += bytes;
         _all.Add(lease.Use, bytes);
         ref Account account = ref CollectionsMarshal.GetValueRefOrAddDefault(_owners, lease.Owner, out _);
         account.Add(lease.Use, bytes);
+        account.LargeWork -= IsLargeWork(lease) ? 1 : 0;
+        lease.Bytes += bytes;
+        account.LargeWork += IsLargeWork(lease) ? 1 : 0;
         if (account.Total == 0)
         {
             _owners.Remove(lease.Owner);
@@ -362,6 +396,9 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         public ByUse Uses;
         public ByPool Pools;
         public long Total;
+
+        /// <summary>The number of leases in the work pool above <see cref="SmallBytes"/>.</summary>
+        public int LargeWork;
 
         public void Add(MemoryUse use, long bytes)
         {

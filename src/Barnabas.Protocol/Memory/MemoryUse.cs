@@ -4,7 +4,9 @@ namespace Barnabas.Memory;
 internal enum MemoryUse
 {
     Requests,
+    Fetches,
     Responses,
+    SendBuffers,
     Decompression,
     Http,
     Metrics,

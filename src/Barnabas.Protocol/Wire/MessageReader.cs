@@ -268,7 +268,14 @@ public ref struct MessageReader
         }
 
         CountElements(1, "tagged field");
-        return new(tag, TakeMemory(length));
+        if (Meter is null)
+        {
+            return new(tag, TakeMemory(length));
+        }
+
+        // A slice would keep the whole frame alive after a waiting request has released it.
+        Reserve(length);
+        return new(tag, Take(length).ToArray());
     }
 
     /// <summary>Reads the tagged fields of a structure that defines none. Returns null if there are none.</summary>

@@ -1,9 +1,11 @@
 using Barnabas.Broker.Producing;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Memory;
+using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Tests.Requests;
 
@@ -37,11 +39,7 @@ public sealed class FullBudgetTests : IAsyncLifetime
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await _broker.CallAsync(join, 5)).ErrorCode);
 
         Assert.Equal(ErrorCode.None, (await _broker.CallAsync(new DeleteGroupsRequest { GroupsNames = ["old"] }, 2)).Results[0].ErrorCode);
-        await Wait.UntilAsync(async () =>
-        {
-            await _broker.Broker.Monitor.RefreshMetricsAsync();
-            return !Memory.Holdings().Exists(static held => held.Use == MemoryUse.Groups);
-        });
+        await Wait.UntilAsync(() => Task.FromResult(!Holds(MemoryUse.Groups)), AdvanceClock, mostMoves: 100);
     }
 
     [Fact]
@@ -114,6 +112,83 @@ public sealed class FullBudgetTests : IAsyncLifetime
             return (await _broker.CallAsync(request, 9)).Responses[0].PartitionResponses[0].ErrorCode;
         }
     }
+
+    [Fact]
+    public async Task A_fetch_of_many_partitions_waits_for_room()
+    {
+        await _broker.ProduceAsync("orders", "a");
+        await _broker.ReadAsync("orders", 0);
+        MemoryLease others = UseUp(MemoryUse.Responses);
+        Task<FetchResponse> fetching = _broker.CallAsync(WideFetch(maxWaitMs: 0), 12);
+        await Wait.UntilAsync(() => Task.FromResult(Memory.Waits > 0 || fetching.IsCompleted));
+        others.Dispose();
+        Assert.Equal(["a"], EmbeddedBroker.ValuesOf(await fetching));
+    }
+
+    [Fact]
+    public async Task A_long_poll_returns_its_memory_when_its_client_has_gone()
+    {
+        KafkaConnection connection = await _broker.ConnectAsync();
+        await EmbeddedBroker.CallAsync(connection, WideFetch(maxWaitMs: 0), 12);
+        Task fetching = EmbeddedBroker.CallAsync(connection, WideFetch(int.MaxValue), 12);
+        await Wait.UntilAsync(() => Task.FromResult(Holds(MemoryUse.Fetches)));
+        await connection.DisposeAsync();
+        await Assert.ThrowsAnyAsync<Exception>(() => fetching);
+        await Wait.UntilAsync(() => Task.FromResult(Memory.UsedOf(BudgetPool.Work) == 0), AdvanceClock, mostMoves: 30);
+    }
+
+    [Fact]
+    public async Task A_long_poll_is_answered_early_when_memory_is_short()
+    {
+        using MemoryLease others = UseUp(MemoryUse.Responses);
+        Task<FetchResponse> fetching = _broker.CallAsync(EmbeddedBroker.FetchRequestOf("orders", 0, maxWaitMs: int.MaxValue), 12);
+        await Wait.UntilAsync(() => Task.FromResult(IsRefused() && fetching.IsCompleted), AdvanceClock, mostMoves: 30);
+        Assert.Empty(EmbeddedBroker.ValuesOf(await fetching));
+
+        bool IsRefused() => Memory.TryReserve("alice", MemoryUse.Requests, 1) is null;
+    }
+
+    [Fact]
+    public async Task Described_configurations_are_counted_before_they_are_encoded()
+    {
+        // This response takes less than a connection's allowance when encoded, but its objects take more.
+        var request = new DescribeConfigsRequest
+        {
+            Resources = [.. Enumerable.Range(0, 2).Select(static _ => new DescribeConfigsRequest.DescribeConfigsResource { ResourceType = 2, ResourceName = "orders" })],
+        };
+        using var encoded = new MessageWriter();
+        (await _broker.CallAsync(request, 4)).Encode(encoded, 4);
+        Assert.InRange(encoded.Position, 2000, 4000);
+
+        using MemoryLease others = UseUp(MemoryUse.Responses);
+        await Assert.ThrowsAnyAsync<IOException>(() => _broker.CallAsync(request, 4));
+    }
+
+    [Fact]
+    public async Task A_coordinator_copies_no_state_without_room_and_the_client_retries()
+    {
+        await _broker.CallAsync(new FindCoordinatorRequest { Key = "any" }, 3);
+        for (int group = 0; group < 120; group++)
+        {
+            await Wait.UntilAsync(async () => await CommitAsync($"{group}", "") == ErrorCode.None);
+        }
+
+        await Wait.UntilAsync(async () => (await _broker.CallAsync(new ListGroupsRequest(), 3)).Groups.Count == 120);
+        using MemoryLease others = UseUp(MemoryUse.Responses);
+        Assert.Equal(ErrorCode.CoordinatorLoadInProgress, (await _broker.CallAsync(new ListGroupsRequest(), 3)).ErrorCode);
+    }
+
+    /// <summary>Its frame fits into a connection's allowance, but its parsed form does not.</summary>
+    private static FetchRequest WideFetch(int maxWaitMs)
+    {
+        FetchRequest request = EmbeddedBroker.FetchRequestOf("orders", 0, maxWaitMs: maxWaitMs);
+        request.Topics[0].Partitions = [.. Enumerable.Repeat(request.Topics[0].Partitions[0], 100)];
+        return request;
+    }
+
+    private bool Holds(MemoryUse use) => Memory.Holdings().Exists(held => held.Use == use);
+
+    private void AdvanceClock() => _broker.Time.Advance(TimeSpan.FromMilliseconds(100));
 
     /// <summary>One kind of state alone cannot do that, even beyond its limit.</summary>
     private MemoryLease UseUpState()

@@ -1,7 +1,12 @@
 using Barnabas.Memory;
+using Barnabas.Network.Connecting;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tests.Support;
+using Barnabas.Network.Tests.Tls;
+using Barnabas.Network.Transports;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Wire;
 using Barnabas.Threading;
 using Microsoft.Extensions.Time.Testing;
 
@@ -73,22 +78,93 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
         using FrameClient reader = _server.Attach(1), sender = _server.Attach(2), idle = _server.Attach(3);
         await reader.SendAsync(Request(ApiKey.Produce, 200_000));
         await sender.SendRawAsync(0, 16, 0, 0);
-        MemoryHolding[] held = [new("10.0.0.2", MemoryUse.Requests, MiB), new("10.0.0.1", MemoryUse.Responses, MiB / 4)];
-        await UntilAsync(() => _memory.Holdings().SequenceEqual(held));
+        MemoryHolding[] held = [new("10.0.0.2", MemoryUse.Requests, MiB), new("10.0.0.1", MemoryUse.Responses, (MiB / 4) + Transport.SmallPiece)];
+        await UntilAsync(() => _memory.Holdings().Take(2).SequenceEqual(held));
         _time.Advance(TimeSpan.FromMinutes(1));
         Assert.Equal(3, _server.Server.ConnectionCount);
 
+        using MemoryLease? first = _memory.TryReserve("alice", MemoryUse.Requests, 24 * MiB);
         await Wait.UntilAsync(
-            () => Task.FromResult(_memory.TryReserve("alice", MemoryUse.Requests, 48 * MiB) is not null),
+            () => Task.FromResult(_memory.TryReserve("alice", MemoryUse.Requests, 24 * MiB) is not null),
             () => _time.Advance(MemoryBudget.ShortageInterval),
             mostMoves: 200);
         await idle.SendAsync([1]);
         Assert.Equal([1], await idle.ReceiveAsync());
     }
 
+    [Fact]
+    public async Task Small_requests_do_not_starve_a_large_one_of_the_same_owner()
+    {
+        await FillAsync(MemoryUse.Requests);
+        using MemoryLease? large = _memory.TryReserve("alice", MemoryUse.Requests, 3 * MiB);
+        Assert.NotNull(large);
+        Assert.Null(_memory.TryReserve("alice", MemoryUse.Requests, 3 * MiB));
+    }
+
+    [Theory]
+    [InlineData((int)MemoryUse.Fetches, (int)MemoryUse.Requests)]
+    [InlineData((int)MemoryUse.Requests, (int)MemoryUse.Fetches)]
+    [InlineData((int)MemoryUse.SendBuffers, (int)MemoryUse.Requests)]
+    [InlineData((int)MemoryUse.FetchSessions, (int)MemoryUse.Groups)]
+    public async Task One_use_leaves_its_owner_room_for_another(int full, int other)
+    {
+        await FillAsync((MemoryUse)full);
+        Assert.True(_memory.HasRoom("alice", (MemoryUse)other, 2 * MiB));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Records_arrive_intact_whether_or_not_there_is_room_for_send_buffers(bool isCrowded)
+    {
+        using var file = new TestFile(300_000);
+        var processor = new ScriptedProcessor();
+        await using var server = new TestServer(processor, new SocketServerOptions { Memory = _memory }, _time);
+        using MemoryLease others = _memory.Open("others", MemoryUse.SendBuffers);
+        others.ForceGrow(isCrowded ? 16 * MiB : 0);
+        using FrameClient client = server.Attach(1);
+        await client.SendAsync([1]);
+
+        MessageWriter response = ScriptedProcessor.Response([]);
+        using var expected = new MessageWriter();
+        foreach (int length in new[] { 16_384, 9000, 9000, 300_000, 1 })
+        {
+            response.WriteRecords(new RecordData(file.Region(0, length)), flexible: false, "records");
+            expected.WriteRecords(new RecordData(file.Content[..length]), flexible: false, "records");
+        }
+
+        (await processor.NextAsync()).Complete(response);
+        await UntilAsync(() => _memory.Holdings().Count(static held => held.Owner == "10.0.0.1") == (isCrowded ? 1 : 2));
+        Assert.InRange(_memory.Holdings().Single(static held => held.Use == MemoryUse.Responses).Bytes, 1, 40_000);
+        Assert.Equal(expected.WrittenSpan.ToArray(), await client.ReceiveAsync());
+        await UntilAsync(() => _memory.UsedOf(BudgetPool.Work) == others.Bytes);
+        Assert.Equal(0, _memory.Refusals);
+    }
+
+    [Fact]
+    public async Task Tls_sends_a_large_response_without_room_for_its_buffers()
+    {
+        using MemoryLease others = _memory.Open("others", MemoryUse.SendBuffers);
+        others.ForceGrow(16 * MiB);
+        var bench = new TlsBench { Memory = _memory };
+        await using TestServer server = bench.Start();
+        await using KafkaConnection connection = await bench.ConnectAsync(server.Port);
+        byte[] body = new byte[300_000];
+        new Random(1).NextBytes(body);
+        Assert.Equal(body, (await TlsBench.AskAsync(connection, body))[..body.Length]);
+    }
+
     private static Task UntilAsync(Func<bool> reached) => Wait.UntilAsync(() => Task.FromResult(reached()));
 
     private static byte[] Request(ApiKey key, int size) => [0, (byte)key, .. new byte[size - 2]];
+
+    private async Task FillAsync(MemoryUse use)
+    {
+        while (_memory.HasRoom("alice", use, MiB))
+        {
+            await _memory.ReserveAsync("alice", use, MiB, default);
+        }
+    }
 
     private MemoryLease UseUp()
     {

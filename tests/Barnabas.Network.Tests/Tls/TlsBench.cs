@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Barnabas.Memory;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Connecting;
 using Barnabas.Network.Serving;
@@ -27,6 +28,8 @@ internal sealed class TlsBench
 
     public Dictionary<string, string> Client { get; } = new() { [TlsSettings.HostCheck] = "https" };
 
+    public MemoryBudget? Memory { get; init; }
+
     public static TlsSettings Settings(Dictionary<string, string> values) => new(values.GetValueOrDefault, static key => key);
 
     public static void Show(Dictionary<string, string> end, X509Certificate2 own, X509Certificate2? issuer = null) =>
@@ -42,7 +45,7 @@ internal sealed class TlsBench
     {
         TlsSettings settings = Settings(Server);
         var tls = new TlsServer(settings, TlsIdentity.Load(settings)!, TlsTrust.Load(settings), clientAuth, new("rules", rules));
-        return new(new ScriptedProcessor(static request => request.Complete(Answer(request))), new() { Tls = _ => tls }, time, new ListenerEndpoint("SSL", "127.0.0.1", 0, SecurityProtocol.Ssl));
+        return new(new ScriptedProcessor(static request => request.Complete(Answer(request))), new() { Tls = _ => tls, Memory = Memory }, time, new ListenerEndpoint("SSL", "127.0.0.1", 0, SecurityProtocol.Ssl));
     }
 
     public Task<KafkaConnection> ConnectAsync(int port, KafkaConnectionOptions? options = null)

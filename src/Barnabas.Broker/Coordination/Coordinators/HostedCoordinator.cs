@@ -3,6 +3,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Metadata.Images;
+using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Broker.Coordinators;
@@ -42,6 +43,23 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
             {
                 request(shard, decision, reply);
             }
+        };
+
+    /// <summary>
+    /// Wraps a request whose reply copies stored state, so that it runs only if there is memory for the copy. Replies pile
+    /// up while they wait for replication.
+    /// </summary>
+    public static Action<TShard, Decision, PendingReply<TResponse>> Copying<TResponse>(
+        RequestMemory? memory, Func<TShard, long> bytes, Action<TShard, Decision, PendingReply<TResponse>> request)
+        where TResponse : class => (shard, decision, reply) =>
+        {
+            if (memory?.TryReserveConcurrently(bytes(shard)) == false)
+            {
+                reply.Fail(ErrorCode.CoordinatorLoadInProgress);
+                return;
+            }
+
+            request(shard, decision, reply);
         };
 
     /// <summary>Sends a request about several keys to the coordinator that they share.</summary>

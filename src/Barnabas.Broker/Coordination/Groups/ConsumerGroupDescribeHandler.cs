@@ -20,6 +20,7 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups) : Gr
 
         var described = await GroupsByPartition.AskAsync<ConsumerGroupDescribeResponse, DescribedGroup>(
             groups,
+            context.Memory,
             request.GroupIds,
             id => context.May(Right.DescribeGroup, id),
             static (shard, decision, ids, reply) => decision.Reply(

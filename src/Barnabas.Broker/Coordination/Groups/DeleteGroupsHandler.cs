@@ -16,6 +16,7 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator groups) : GroupApiHan
     {
         Results = await GroupsByPartition.AskAsync<DeleteGroupsResponse, DeleteGroupsResponse.DeletableGroupResult>(
             groups,
+            memory: null,
             [.. request.GroupsNames.Distinct(StringComparer.Ordinal)],
             id => context.May(Right.DeleteGroup, id),
             (shard, decision, ids, reply) => shard.Administration.Delete(decision, ids, reply),

@@ -18,6 +18,7 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator groups) : GroupApiH
         var origin = OriginOf(context);
         var described = await GroupsByPartition.AskAsync<DescribeGroupsResponse, DescribeGroupsResponse.DescribedGroup>(
             groups,
+            context.Memory,
             request.Groups,
             id => context.May(Right.DescribeGroup, id),
             (shard, decision, ids, reply) => shard.Administration.Describe(decision, origin, ids, reply),

@@ -22,7 +22,10 @@ internal abstract class GroupApiHandler<TRequest, TResponse> : IApiHandler
     public async ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
         context.Memory?.Reserve(body.Length);
-        var request = RequestBody.Decode<TRequest>(body.ToArray(), context.ApiVersion, context.Memory);
+
+        // The parameter would otherwise keep the frame alive while the request waits.
+        body = body.ToArray();
+        var request = RequestBody.Decode<TRequest>(body, context.ApiVersion, context.Memory);
         context.ReleaseBody();
         return (context.Authorizer is null ? null : Authorize(context, request)) ?? await AnswerAsync(context, request).ConfigureAwait(false);
     }

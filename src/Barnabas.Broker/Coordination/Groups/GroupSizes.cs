@@ -20,8 +20,18 @@ internal static class GroupSizes
     /// <summary>An offset of an open transaction is in three tables.</summary>
     private const int PendingOffset = 512;
 
+    private const long Listed = 80;
+
     public static IEnumerable<(string Key, long Bytes)> Of(GroupShard shard) => shard.Groups.All.Select(
         group => (group.Id, EmptyGroup + Text(group.Id) + MembersOf(group) + OffsetsOf(shard.Offsets, group.Id)));
+
+    /// <summary>A description shares the members' strings and bytes.</summary>
+    public static long OfDescription(GroupShard shard, string id) => shard.Groups.Find(id) is { } group ? MembersOf(group) / 4 : 0;
+
+    public static long OfFetchedOffsets(GroupShard shard, string id) =>
+        shard.Offsets.Committed.Of(id).Values.Sum(static topic => (topic.Offsets.Length + 1L) * Partition);
+
+    public static long OfList(GroupShard shard) => shard.Groups.All.Sum(static _ => Listed);
 
     /// <summary>A string, and its entry in a table.</summary>
     public static long Text(string? text) => string.IsNullOrEmpty(text) ? 0 : 64 + (sizeof(char) * text.Length);

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Runtime;
+using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Broker.Groups;
@@ -11,24 +12,30 @@ internal static class GroupsByPartition
     /// <summary>For requests that only name their groups.</summary>
     public static Task<List<TResult>> AskAsync<TResponse, TResult>(
         GroupCoordinator coordinator,
+        RequestMemory? memory,
         IReadOnlyList<string> groupIds,
         Func<string, bool> isAllowed,
         Action<GroupShard, Decision, IReadOnlyList<string>, PendingReply<TResponse>> ask,
         Func<TResponse, IReadOnlyList<TResult>> resultsOf,
         Func<string, ErrorCode, TResult> refuse)
-        where TResponse : class => AskAsync(coordinator, groupIds, static id => id, isAllowed, ask, resultsOf, refuse);
+        where TResponse : class =>
+        AskAsync(coordinator, memory, groupIds, static id => id, GroupSizes.OfDescription, isAllowed, ask, resultsOf, refuse);
 
     /// <param name="coordinator">The coordinators of this broker.</param>
+    /// <param name="memory">Counts the results; null if they copy no state.</param>
     /// <param name="groups">The part of the request for each group. A group may occur twice.</param>
     /// <param name="idOf">Returns a group's id.</param>
+    /// <param name="sizeOf">Estimates the bytes of a group's result.</param>
     /// <param name="isAllowed">Whether the client is authorized for a group. Other groups are not sent to the coordinators.</param>
     /// <param name="ask">Sends the request for some of the groups to their coordinator.</param>
     /// <param name="resultsOf">Returns the results in a response: one for each group, in the same order.</param>
     /// <param name="refuse">Creates the result of a group whose coordinator returned an error.</param>
     public static async Task<List<TResult>> AskAsync<TGroup, TResponse, TResult>(
         GroupCoordinator coordinator,
+        RequestMemory? memory,
         IReadOnlyList<TGroup> groups,
         Func<TGroup, string> idOf,
+        Func<GroupShard, TGroup, long> sizeOf,
         Func<TGroup, bool> isAllowed,
         Action<GroupShard, Decision, IReadOnlyList<TGroup>, PendingReply<TResponse>> ask,
         Func<TResponse, IReadOnlyList<TResult>> resultsOf,
@@ -53,7 +60,9 @@ internal static class GroupsByPartition
         {
             var places = byPartition[partition];
             var some = places.ConvertAll(place => groups[place]);
-            var answer = await coordinator.AskAsync<TResponse>(partition, (shard, decision, reply) => ask(shard, decision, some, reply)).ConfigureAwait(false);
+            var decide = GroupCoordinator.Copying<TResponse>(
+                memory, shard => some.Sum(group => sizeOf(shard, group)), (shard, decision, reply) => ask(shard, decision, some, reply));
+            var answer = await coordinator.AskAsync(partition, decide).ConfigureAwait(false);
             var given = answer.Response is { } response ? resultsOf(response) : null;
             for (int i = 0; i < places.Count; i++)
             {

@@ -15,7 +15,9 @@ internal sealed class ListGroupsHandler(GroupCoordinator groups) : GroupApiHandl
 
     protected override async Task<ListGroupsResponse> AnswerAsync(RequestContext context, ListGroupsRequest request)
     {
-        var answers = await groups.AskAllAsync<ListGroupsResponse>((shard, decision, reply) => shard.Administration.List(decision, request, reply)).ConfigureAwait(false);
+        var list = GroupCoordinator.Copying<ListGroupsResponse>(
+            context.Memory, GroupSizes.OfList, (shard, decision, reply) => shard.Administration.List(decision, request, reply));
+        var answers = await groups.AskAllAsync(list).ConfigureAwait(false);
         var response = new ListGroupsResponse { Groups = new(answers.Sum(static answer => answer.Response?.Groups.Count ?? 0)) };
         foreach (var answer in answers)
         {

@@ -54,8 +54,10 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         var questions = requested.ConvertAll(group => Screen(context, group));
         var answers = await GroupsByPartition.AskAsync<Question, List<OffsetFetchResponseGroup>, OffsetFetchResponseGroup>(
             groups,
+            context.Memory,
             questions,
             static question => question.Group.GroupId,
+            static (shard, question) => question.Group.Topics is null ? GroupSizes.OfFetchedOffsets(shard, question.Group.GroupId) : 0,
             static question => question.IsAllowed,
             (shard, decision, some, reply) => decision.Reply(reply, [.. some.Select(question => shard.Offsets.Fetch(question.Group, requireStable, TopicIdOf))]),
             static answers => answers,

@@ -28,7 +28,11 @@ internal sealed class DescribeTransactionsHandler(TransactionCoordinator coordin
             return new() { TransactionalId = id, ErrorCode = ErrorCode.InvalidRequest };
         }
 
-        var answer = await coordinator.AskAsync<State>(id, (shard, decision, reply) => decision.Reply(reply, Describe(id, shard.Find(id)))).ConfigureAwait(false);
+        var describe = TransactionCoordinator.Copying<State>(
+            context.Memory,
+            shard => TransactionSizes.OfDescription(shard, id),
+            (shard, decision, reply) => decision.Reply(reply, Describe(id, shard.Find(id))));
+        var answer = await coordinator.AskAsync(id, describe).ConfigureAwait(false);
         answer.Response?.Topics.RemoveAll(topic => !context.Has(Right.DescribeTopic, topic.Topic));
         return answer.Response ?? new() { TransactionalId = id, ErrorCode = answer.Error };
     }

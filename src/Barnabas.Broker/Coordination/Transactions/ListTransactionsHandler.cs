@@ -34,7 +34,7 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
             return response;
         }
 
-        var answers = await coordinator.AskAllAsync<ListTransactionsResponse>((shard, decision, reply) => decision.Reply(reply, new()
+        var list = TransactionCoordinator.Copying<ListTransactionsResponse>(context.Memory, TransactionSizes.OfList, (shard, decision, reply) => decision.Reply(reply, new()
         {
             TransactionStates = [.. shard.Transactions.Where(IsAsked).Select(static transaction => new ListTransactionsResponse.TransactionStateData
             {
@@ -42,7 +42,8 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
                 ProducerId = transaction.ProducerId,
                 TransactionState = transaction.Status.ToString(),
             })],
-        })).ConfigureAwait(false);
+        }));
+        var answers = await coordinator.AskAllAsync(list).ConfigureAwait(false);
         foreach (var answer in answers)
         {
             if (answer.Response is null)

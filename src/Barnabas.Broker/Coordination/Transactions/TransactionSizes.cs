@@ -7,9 +7,14 @@ internal static class TransactionSizes
 {
     private const int Idle = 512;
     private const int Partition = 96;
+    private const long Listed = 80;
 
     public static IEnumerable<(string Key, long Bytes)> Of(TransactionShard shard) =>
         shard.Transactions.Select(static known => (known.Id, OfId(known.Id) + ((long)known.Partitions.Count * Partition)));
+
+    public static long OfDescription(TransactionShard shard, string id) => Listed * (shard.Find(id)?.Partitions.Count ?? 0);
+
+    public static long OfList(TransactionShard shard) => shard.Transactions.Sum(static _ => Listed);
 
     /// <summary>The bytes that the start of a producer adds.</summary>
     public static long OfStart(TransactionShard shard, string id) => shard.Find(id) is null ? OfId(id) : 0;

@@ -2,14 +2,17 @@ using System.Diagnostics.Metrics;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Memory;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Monitoring;
 
 /// <summary>Shows who holds how much of the memory budget, in the metrics and in <c>barnabas why memory</c>. Thread-safe.</summary>
-internal sealed class MemoryReport : NodePart
+internal sealed class MemoryReport : BackgroundPart
 {
     /// <summary>Every address can be an owner, so only the largest holdings are named.</summary>
     public const int MaxHoldings = 20;
+
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(10);
 
     private readonly MemoryBudget _memory;
     private readonly Func<Task>[] _refreshes;
@@ -17,10 +20,17 @@ internal sealed class MemoryReport : NodePart
     /// <param name="node">The node.</param>
     /// <param name="refreshes">Update the holdings that are measured instead of counted.</param>
     public MemoryReport(NodeContext node, params Func<Task>[] refreshes)
+        : base(node.NewTasks(node.Logging.CreateLogger<MemoryReport>()))
     {
         _memory = node.Memory;
         _refreshes = refreshes;
         node.History.MemoryStatus = DescribeAsync;
+    }
+
+    public override Task StartAsync(CancellationToken cancellation)
+    {
+        Tasks.Every("checking the memory of stored state", RefreshInterval, RefreshIfCrowded);
+        return Task.CompletedTask;
     }
 
     public override void DeclareMetrics(Instruments instruments)
@@ -39,6 +49,15 @@ internal sealed class MemoryReport : NodePart
 
     private static IEnumerable<Measurement<long>> ByPool(Func<BudgetPool, long> read) =>
         Enum.GetValues<BudgetPool>().Select(pool => Instruments.Series(read(pool), "pool", MemoryBudget.NameOf(pool)));
+
+    /// <summary>Otherwise, state that has been deleted would keep other kinds from growing until the next scrape.</summary>
+    private void RefreshIfCrowded()
+    {
+        if (_memory.UsedOf(BudgetPool.State) > _memory.LimitOf(BudgetPool.State) / 2)
+        {
+            Tasks.Start("measuring the memory of stored state", RefreshAsync);
+        }
+    }
 
     private Task RefreshAsync() => Task.WhenAll(_refreshes.Select(static refresh => refresh()));
 

@@ -60,7 +60,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
         bool claimsToFollow = ReplicaIdOf(request, version) >= 0;
         bool isFollower = claimsToFollow && context.May(Right.ClusterAction);
         context.IsFromFollower = isFollower;
-        context.Network?.IsOfConsumer = !isFollower;
+        context.Network?.IsOfFollower = isFollower;
         var error = FetchContext.Resolve(_sessions, SessionOf(request, version, isFollower, context.Connection), out var fetch);
         if (fetch is null)
         {
@@ -133,11 +133,8 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
                 FetchReader.ReleaseRecords(read);
                 context.ReleaseBody();
                 var left = limit - _time.GetElapsedTime(began);
-
-                // The client chooses the limit, so a request that holds memory looks now and then whether others need it.
-                bool isInterrupted = left > MemoryBudget.ShortageInterval && context.Memory is { IsCounted: true };
-                left = isInterrupted ? MemoryBudget.ShortageInterval : left;
                 using var wait = new FetchWait(MissingBytes(limits, outcome, read), left > TimeSpan.Zero ? left : TimeSpan.Zero, _time);
+                using var watch = LongPolls.Watch(context, left, _time, wait, static wait => wait.Expire());
                 if (limits.ReplicaId >= 0)
                 {
                     _followers.Add(limits.ReplicaId, wait);
@@ -151,7 +148,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
                     _followers.Remove(limits.ReplicaId, wait);
                 }
 
-                isExpired = isInterrupted ? context.Memory!.Budget.IsShort : wait.IsExpired || left <= TimeSpan.Zero;
+                isExpired = wait.IsExpired || left <= TimeSpan.Zero;
             }
         }
         finally

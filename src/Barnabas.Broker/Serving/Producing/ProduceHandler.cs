@@ -113,6 +113,8 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         await appended.FinishAsync().ConfigureAwait(false);
         if (appended.IsReplicated)
         {
+            // The records would keep the frame alive, which is no longer counted.
+            request.TopicData.ForEach(static topic => topic.PartitionData.ForEach(static data => data.Records = default));
             context.ReleaseBody();
             await appended.CommitAsync(TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0))).ConfigureAwait(false);
         }

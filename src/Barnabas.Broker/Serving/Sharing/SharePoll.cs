@@ -51,6 +51,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
     public async ValueTask<PolledPartition[]> RunAsync(TimeSpan maxWait)
     {
         ITimer? timer = null;
+        using var watch = LongPolls.Watch(request, maxWait, time, this, static poll => poll.Expire());
         _isExpired = maxWait <= TimeSpan.Zero;
         try
         {
@@ -300,7 +301,9 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
         ReadOnlyMemory<byte>? excerpt = excerpts.CutFromMemory(batches, deliveries) is { } quick
             ? new ReadOnlyMemory<byte>(quick)
             : await request.RunUnordered(() => excerpts.Cut(file, batches, deliveries)).ConfigureAwait(false);
-        if (excerpt is { IsEmpty: false } bytes)
+
+        // The excerpt is copied into the response, whose buffer grows by doubling.
+        if (excerpt is { IsEmpty: false } bytes && request.Memory?.TryReserve(3L * bytes.Length) != false)
         {
             file.Dispose();
             partition.Records = null;

@@ -20,6 +20,7 @@ internal sealed class ShareGroupDescribeHandler(GroupCoordinator groups) : Group
 
         var described = await GroupsByPartition.AskAsync<ShareGroupDescribeResponse, DescribedGroup>(
             groups,
+            context.Memory,
             request.GroupIds,
             id => context.May(Right.DescribeGroup, id),
             static (shard, decision, ids, reply) => decision.Reply(

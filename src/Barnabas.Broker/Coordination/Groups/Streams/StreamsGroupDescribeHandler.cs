@@ -27,6 +27,7 @@ internal sealed class StreamsGroupDescribeHandler(GroupCoordinator groups, Func<
 
         var described = await GroupsByPartition.AskAsync<StreamsGroupDescribeResponse, DescribedGroup>(
             groups,
+            context.Memory,
             ids,
             id => context.May(Right.DescribeGroup, id),
             static (shard, decision, some, reply) => decision.Reply(
