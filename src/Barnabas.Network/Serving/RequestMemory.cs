@@ -23,6 +23,9 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
     /// <summary>The part of the bytes that was reserved in advance, and is not used yet.</summary>
     private long _prepaid;
 
+    /// <summary>A frame that has had its turn may grow by a quarter, even if others have taken the last room meanwhile.</summary>
+    private long _assured;
+
     /// <summary>Null until it has arrived.</summary>
     public ApiKey? Key { get; set; }
 
@@ -50,6 +53,7 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
         }
 
         _bytes = bytes;
+        _assured = bytes + (frameBytes / 4);
         _lease = Budget.Open(Owner, isPoll ? MemoryUse.Fetches : MemoryUse.Requests);
         return _lease.GrowAsync(bytes, cancellation);
     }
@@ -86,6 +90,7 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
     {
         TryResize(Math.Max(_bytes - _prepaid - bytes, 0));
         _prepaid = 0;
+        _assured = 0;
     }
 
     /// <summary>Keeps only the bytes of the response. Returns false if there is no room for them.</summary>
@@ -121,6 +126,13 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
 
     private bool TryResize(long total, MemoryUse work = MemoryUse.Requests)
     {
+        if (_lease is not null && total <= _assured)
+        {
+            _lease.ForceResize(total);
+            _bytes = total;
+            return true;
+        }
+
         if (_lease?.TryResize(total) ?? connection.TryTakeAllowance(total - _bytes))
         {
             _bytes = total;

@@ -93,6 +93,21 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_admitted_request_is_parsed_although_others_have_taken_the_last_room()
+    {
+        var processor = new ScriptedProcessor();
+        await using var server = new TestServer(processor, new SocketServerOptions { Memory = _memory }, _time);
+        using FrameClient client = server.Attach(1);
+        await client.SendAsync(Request(ApiKey.Produce, 20_000));
+        InboundRequest request = await processor.NextAsync();
+
+        using MemoryLease others = UseUp();
+        bool[] granted = [request.Memory!.TryReserve(4000), request.Memory.TryReserve(4000)];
+        request.CompleteWithoutResponse();
+        Assert.Equal([true, false], granted);
+    }
+
+    [Fact]
     public async Task Small_requests_do_not_starve_a_large_one_of_the_same_owner()
     {
         await FillAsync(MemoryUse.Requests);
