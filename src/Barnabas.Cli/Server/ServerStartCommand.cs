@@ -4,6 +4,7 @@ using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Cli.Processes;
+using Barnabas.Memory;
 using Barnabas.Monitoring;
 using Microsoft.Extensions.Logging;
 
@@ -67,6 +68,7 @@ internal static class ServerStartCommand
 
             ServiceManager.TellReady(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"));
             using var trimming = NativeHeap.KeepTrimmed(TimeProvider.System);
+            LargeArrays.ReleaseEarly();
             await broker.Failed.WaitAsync(stop.Token).ContinueWith(static _ => { }, TaskScheduler.Default);
             await broker.StopAsync();
             return broker.Failed.IsFaulted ? ExitFailure : 0;

@@ -49,8 +49,16 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
     /// <summary>A required parameter. Names travel in the query, since a group may be called "a/b" or "..".</summary>
     public string this[string name] => (string?)http.Request.Query[name] ?? throw new Refusal($"The parameter {name} is missing.");
 
-    public static async Task<T> ReadAsync<T>(HttpContext http) =>
-        await JsonSerializer.DeserializeAsync<T>(http.Request.Body, Json, http.RequestAborted) ?? throw new Refusal("The body must not be null.");
+    public static async Task<T> ReadAsync<T>(HttpContext http)
+    {
+        // Given a stream, the serializer rents buffers of up to twice its size, which the shared pool keeps for each thread.
+        using var body = new MemoryStream();
+        await http.Request.Body.CopyToAsync(body, HttpTransfer.PieceBytes, http.RequestAborted);
+        ReadOnlySpan<byte> json = body.GetBuffer().AsSpan(0, (int)body.Length);
+        ReadOnlySpan<byte> byteOrderMark = "\uFEFF"u8;
+        return JsonSerializer.Deserialize<T>(json.StartsWith(byteOrderMark) ? json[byteOrderMark.Length..] : json, Json)
+            ?? throw new Refusal("The body must not be null.");
+    }
 
     public Task<T> ReadAsync<T>() => ReadAsync<T>(http);
 

@@ -1,24 +1,46 @@
 namespace Barnabas.Memory;
 
 /// <summary>
-/// The garbage collector keeps freed regions for reuse, and they count towards the heap's limit. So an array that fits into
-/// none of them can fail although half the heap is free. Only an aggressive collection releases them at once. Stateless.
+/// The garbage collector keeps the regions of huge arrays for reuse, and they count towards the heap's limit. So any other
+/// allocation can fail although half the heap is free. Only an aggressive collection releases them at once. Thread-safe.
 /// </summary>
 internal static class LargeArrays
 {
+    private static long _minHugeBytes = long.MaxValue;
+    private static long _hugeBytesSinceRelease;
+
+    /// <summary>Releases the regions before they crowd the heap. That stops all threads, so only the executable asks for it.</summary>
+    public static void ReleaseEarly() => _minHugeBytes = Math.Min(MemoryBudget.HeapOfProcess / 64, 32 << 20) + 1;
+
     /// <summary>Returns an array with arbitrary content.</summary>
     public static byte[] Allocate(int length) => Allocate(length, static length => GC.AllocateUninitializedArray<byte>(length));
 
     public static byte[] Allocate(int length, Func<int, byte[]> allocate)
     {
+        if (length >= _minHugeBytes)
+        {
+            CountHuge(length);
+        }
+
         try
         {
             return allocate(length);
         }
         catch (OutOfMemoryException)
         {
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            Release();
             return allocate(length);
         }
     }
+
+    private static void CountHuge(int length)
+    {
+        if (Interlocked.Add(ref _hugeBytesSinceRelease, length) > MemoryBudget.HeapOfProcess / 4)
+        {
+            Volatile.Write(ref _hugeBytesSinceRelease, length);
+            Release();
+        }
+    }
+
+    private static void Release() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 }
