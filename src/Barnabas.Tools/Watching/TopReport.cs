@@ -12,7 +12,7 @@ internal static class TopReport
         "Cluster", "Cluster id", "In per second", "Out per second", "Topic count", "Partition count", "Under replicated", "Without leader", "Group count", "Notes",
         "Brokers", "Topics", "Groups", "Partitions").Add(
             activity.Last.ClusterId, Rate(activity.In), Rate(activity.Out), activity.Topics.Length, activity.Topics.Sum(static topic => topic.Partitions), activity.UnderReplicated,
-            activity.WithoutLeader, activity.Groups.Length, activity.Last.Notes.ToArray(), Brokers(activity), Topics(activity, rows), Groups(activity, rows), Partitions(activity, rows));
+            activity.WithoutLeader, activity.Groups.Length, activity.Last.Notes.ToArray(), Brokers(activity), Topics(activity, rows), Groups(activity, rows, withReason: true), Partitions(activity, rows));
 
     public static void Write(TextWriter writer, ClusterActivity activity, int rows)
     {
@@ -23,12 +23,16 @@ internal static class TopReport
             $"{activity.UnderReplicated} under-replicated{ClusterActivity.Internal(activity.HiddenUnderReplicated)}, " +
             $"{activity.WithoutLeader} without leader{ClusterActivity.Internal(activity.HiddenWithoutLeader)}, " +
             $"{activity.Groups.Length} groups, {Text(Rate(activity.In))} records/s in, {Text(Rate(activity.Out))} records/s out"));
-        foreach (string note in activity.Last.Notes)
+
+        // Scripts read the tables by position, so reasons are notes and not a column.
+        var reasons = activity.Groups.Take(rows).Where(static group => group.Reason is not null)
+            .Select(static group => $"Group {group.Name}: {group.Reason}");
+        foreach (string note in activity.Last.Notes.Concat(reasons))
         {
             writer.WriteLine(note);
         }
 
-        foreach (var listing in (Listing[])[Brokers(activity), Topics(activity, rows), Groups(activity, rows), Partitions(activity, rows)])
+        foreach (var listing in (Listing[])[Brokers(activity), Topics(activity, rows), Groups(activity, rows, withReason: false), Partitions(activity, rows)])
         {
             writer.WriteLine();
             Write(writer, listing);
@@ -58,12 +62,14 @@ internal static class TopReport
         return listing;
     }
 
-    private static Listing Groups(ClusterActivity activity, int rows)
+    private static Listing Groups(ClusterActivity activity, int rows, bool withReason)
     {
-        var listing = new Listing("Groups", "Group", "State", "Members", "Topics", "Lag", "Out per second", "Reason");
+        string[] columns = ["Group", "State", "Members", "Topics", "Lag", "Out per second"];
+        var listing = new Listing("Groups", withReason ? [.. columns, "Reason"] : [.. columns]);
         foreach (var group in activity.Groups.Take(rows))
         {
-            listing.Add(group.Name, group.State.ToString(), group.Members, group.Topics, group.Lag, Rate(group.Out), group.Reason);
+            object?[] cells = [group.Name, group.State.ToString(), group.Members, group.Topics, group.Lag, Rate(group.Out)];
+            listing.Add(withReason ? [.. cells, group.Reason] : cells);
         }
 
         return listing;

@@ -24,13 +24,15 @@ public sealed class LagReasonTests
 
         string server = $"--bootstrap-server {cluster.BootstrapServers}";
         string top = (await OurTool.RunAsync("top", $"{server} --interval 0.1")).Succeeded().Out;
-        Assert.Matches("billing +Stable +1 +1 +12 +0.0 +never committed, deleted unread", top);
+        Assert.Matches("billing +Stable +1 +1 +12 +0.0", top);
+        Assert.Contains("Group billing: never committed, deleted unread", top);
         string why = (await OurTool.RunAsync("why", $"group billing {server}")).Succeeded().Out;
         Assert.Contains("orders-0: the lag is 2, and client till has the partition; 7 records were deleted unread", why);
         Assert.Contains("orders-1: the lag is 10, and client till has the partition; never committed", why);
 
         await consumer.DisposeAsync();
         top = (await OurTool.RunAsync("top", $"{server} --interval 0.1")).Succeeded().Out;
-        Assert.Matches("billing +Empty +0 +1 +12 +0.0 +never committed", top);
+        Assert.Matches("billing +Empty +0 +1 +12 +0.0", top);
+        Assert.Contains("Group billing: never committed", top);
     }
 }
