@@ -11,7 +11,7 @@ internal sealed class ZstdCodec(IZstdLibrary? library = null) : ICompressionCode
     /// <summary>A context keeps its buffers, so it is reused only after a stream that wrote at most this much to them.</summary>
     private const int MaxReusedBytes = 256 * 1024;
 
-    /// <summary>One for each processor, or 0. A new context costs more than decompressing a small batch.</summary>
+    /// <summary>As many slots as processors; 0 is empty. A new context costs more than decompressing a small batch.</summary>
     private readonly nint[] _spareContexts = new nint[Environment.ProcessorCount];
 
     public CompressionCodec Codec => CompressionCodec.Zstd;
@@ -61,7 +61,7 @@ internal sealed class ZstdCodec(IZstdLibrary? library = null) : ICompressionCode
     }
 
     private nint SwapSpare(nint context) =>
-        Interlocked.Exchange(ref _spareContexts[Thread.GetCurrentProcessorId() % _spareContexts.Length], context);
+        Interlocked.Exchange(ref _spareContexts[Environment.CurrentManagedThreadId % _spareContexts.Length], context);
 
     private nint RentContext() => SwapSpare(0) is not 0 and nint spare ? spare : CreateContext();
 
