@@ -84,7 +84,8 @@ public sealed partial class FrameReader(Transport transport, FramePool pool, int
                     buffer = Grow(buffer, length);
                 }
 
-                int limit = Math.Min(length, buffer.Length);
+                // Asking for more saves the receive for the next length, or shows that no frame follows.
+                int limit = (int)Math.Min((long)length + _stage.Length, buffer.Length);
                 int received = await ReceiveAsync(buffer.AsMemory(have, limit - have)).ConfigureAwait(false);
                 if (received == 0)
                 {
@@ -93,6 +94,13 @@ public sealed partial class FrameReader(Transport transport, FramePool pool, int
 
                 have += received;
                 BodyBytesReceived += received;
+            }
+
+            if (have > length)
+            {
+                buffer.AsSpan(length..have).CopyTo(_stage);
+                _start = 0;
+                _end = have - length;
             }
 
             _largest = Math.Max(_largest, length);
