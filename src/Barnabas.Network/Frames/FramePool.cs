@@ -19,11 +19,17 @@ public sealed class FramePool(long maxIdleBytes = 64L << 20)
     /// <summary>Larger buffers are not pooled: they are rare, and keeping them idle would cost more than it saves.</summary>
     private const int MaxPooled = 1 << MaxShift;
 
+    /// <summary>Filling a larger buffer takes so long that a shared lock does not matter.</summary>
+    private const int MaxSmall = 64 * 1024;
+
     private readonly SizeClass[] _classes = MakeClasses();
     private long _idleBytes;
 
     /// <summary>Total size of the idle buffers.</summary>
     public long IdleBytes => Volatile.Read(ref _idleBytes);
+
+    /// <summary>If set, this pool keeps only small buffers, and passes on those for which it has no room.</summary>
+    internal FramePool? Shared { get; init; }
 
     /// <summary>Returns a buffer of at least <paramref name="size"/> bytes with arbitrary content.</summary>
     public byte[] Rent(int size)
@@ -44,7 +50,7 @@ public sealed class FramePool(long maxIdleBytes = 64L << 20)
             }
         }
 
-        return LargeArrays.Allocate(_classes[fitting].Size);
+        return Shared?.Rent(size) ?? LargeArrays.Allocate(_classes[fitting].Size);
     }
 
     /// <summary>Takes a buffer back. Call it once for each buffer, and only when nothing reads or writes the buffer any more.</summary>
@@ -61,9 +67,14 @@ public sealed class FramePool(long maxIdleBytes = 64L << 20)
             throw new ArgumentException("The buffer is not from this pool.", nameof(buffer));
         }
 
-        if (Interlocked.Add(ref _idleBytes, buffer.Length) > maxIdleBytes)
+        if (Shared is not null && buffer.Length > MaxSmall)
+        {
+            Shared.Return(buffer);
+        }
+        else if (Interlocked.Add(ref _idleBytes, buffer.Length) > maxIdleBytes)
         {
             Interlocked.Add(ref _idleBytes, -buffer.Length);
+            Shared?.Return(buffer);
         }
         else
         {

@@ -35,6 +35,7 @@ internal sealed class ServerConnection
     private readonly SocketServer _server;
     private readonly Threads _threads;
     private readonly Transport _transport;
+    private readonly FramePool _pool;
     private readonly FrameReader _reader;
     private readonly CancellationTokenSource _closed = new();
     private readonly Completion _ended;
@@ -67,12 +68,13 @@ internal sealed class ServerConnection
         _ended = new(_threads);
         _transport = transport = listener.SecurityProtocol.HasTls ? new TlsTransport(transport) : transport;
         _logger = logger;
-        _reader = new FrameReader(transport, server.Pool, server.Options.StageBytes, BeforeWait);
+        _pool = server.Pools.For(index);
+        _reader = new FrameReader(transport, _pool, server.Options.StageBytes, BeforeWait);
         _isOverRate = transport.RemoteEndPoint is IPEndPoint peer && !server.Rates.TryAdmit(peer.Address);
         Index = index;
         Context = new ConnectionContext(index, listener, transport.LocalEndPoint, transport.RemoteEndPoint, _closed.Token);
         _memory = server.Options.Memory is { } budget ? new ConnectionMemory(budget, Context) : null;
-        var sender = new FrameSender(transport, server.Pool, server.Options.CopiedRegionBytes)
+        var sender = new FrameSender(transport, _pool, server.Options.CopiedRegionBytes)
         {
             TryReserveBuffers = _memory is null ? null : _memory.TryReserveSendBuffers,
         };
@@ -217,7 +219,7 @@ internal sealed class ServerConnection
     /// <summary>Returns a request's buffer to the pool and its share to the server's budgets.</summary>
     public void ReleaseRequest(byte[] buffer, int length)
     {
-        _server.Pool.Return(buffer);
+        _pool.Return(buffer);
         _server.RequestBytes.Return(length);
         _server.Requests.Return(1);
     }

@@ -14,6 +14,10 @@ public sealed class SocketServer : IAsyncDisposable
 {
     private const int MaxIdleFrameBytes = 64 << 20;
     private const int SweepsPerIdlePeriod = 4;
+
+    /// <summary>Enough for 64 processors. It does not follow the machine, so that a simulation runs the same everywhere.</summary>
+    private const int PoolCount = 16;
+
     private static readonly TimeSpan MaxSweepPeriod = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider _time;
@@ -39,7 +43,8 @@ public sealed class SocketServer : IAsyncDisposable
         _logger = logger;
         _quotas = new ConnectionQuotas(options, time, logger);
         _handshakeThreads = new(() => options.Threads.Pool("tls handshake", static () => Environment.ProcessorCount));
-        Pool = options.Memory is { } memory ? new FramePool(Math.Min(memory.Limit / 8, MaxIdleFrameBytes)) : new FramePool();
+        long maxIdleBytes = options.Memory is { } memory ? Math.Min(memory.Limit / 8, MaxIdleFrameBytes) : MaxIdleFrameBytes;
+        Pools = new FramePools(maxIdleBytes, PoolCount);
         Requests = new RequestBudget(options.QueuedMaxRequests, options.Threads);
         RequestBytes = new RequestBudget(options.QueuedMaxRequestBytes < 0 ? long.MaxValue : options.QueuedMaxRequestBytes, options.Threads);
     }
@@ -60,7 +65,7 @@ public sealed class SocketServer : IAsyncDisposable
 
     internal ConnectionRates Rates => _quotas.Rates;
 
-    internal FramePool Pool { get; }
+    internal FramePools Pools { get; }
 
     internal NetworkMetrics Metrics { get; } = new();
 
@@ -306,7 +311,7 @@ public sealed class SocketServer : IAsyncDisposable
             }
         }
 
-        Pool.Trim();
+        Pools.Trim();
         Rates.Trim();
         long waits = Interlocked.Read(ref _budgetWaits);
         if (waits != _budgetWaitsReported)

@@ -41,7 +41,7 @@ public sealed class LimitTests
         client.CloseSending();
         Assert.Null(await client.ReceiveAsync());
         // The buffer that was taken for the frame went back, and nothing else took any.
-        Assert.InRange(server.Server.Pool.IdleBytes, 1, 64 * 1024);
+        Assert.InRange(server.Server.Pools.IdleBytes, 1, 64 * 1024);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using Barnabas.Broker.Partitions;
 using Barnabas.Memory;
@@ -8,7 +9,7 @@ namespace Barnabas.Broker.Fetching;
 /// <summary>
 /// The fetch sessions of a broker, at most <c>max.incremental.fetch.session.cache.slots</c>. When the cache is full, a new session replaces one that has not been
 /// used for two minutes, or else a smaller, older one; sessions of followers take precedence over those of consumers. Otherwise the fetcher gets no session and
-/// continues with full requests (KIP-227). Thread-safe, with one short lock.
+/// continues with full requests (KIP-227). Thread-safe; finding a session takes no lock.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FetchSessionCache(int slots, TimeProvider time, Random random)
@@ -17,34 +18,22 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
     public const long EvictionMs = 120_000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<int, FetchSession> _sessions = [];
+    private readonly ConcurrentDictionary<int, FetchSession> _sessions = new(concurrencyLevel: 1, capacity: 31);
 
-    public int Count
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _sessions.Count;
-            }
-        }
-    }
+    public int Count => _sessions.Count;
 
     /// <summary>Null outside a node.</summary>
     internal MemoryBudget? Memory { get; init; }
 
     public FetchSession? Find(int id)
     {
-        lock (_lock)
+        if (!_sessions.TryGetValue(id, out var session))
         {
-            if (!_sessions.TryGetValue(id, out var session))
-            {
-                return null;
-            }
-
-            session.LastUsedMs = NowMs();
-            return session;
+            return null;
         }
+
+        session.LastUsedMs = NowMs();
+        return session;
     }
 
     public void Remove(int id)
@@ -52,7 +41,7 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
         FetchSession? removed;
         lock (_lock)
         {
-            _sessions.Remove(id, out removed);
+            _sessions.TryRemove(id, out removed);
         }
 
         removed?.Close();
@@ -120,7 +109,7 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
                 session.Put(partition);
             }
 
-            _sessions.Add(session.Id, session);
+            _sessions[session.Id] = session;
         }
 
         evicted?.Close();
@@ -131,7 +120,7 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
     {
         FetchSession? stalest = null;
         FetchSession? least = null;
-        foreach (var session in _sessions.Values)
+        foreach (var (_, session) in _sessions)
         {
             if (stalest is null || session.LastUsedMs < stalest.LastUsedMs)
             {
@@ -148,7 +137,7 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
         victim = stalest is not null && now - stalest.LastUsedMs > EvictionMs ? stalest
             : least is not null && ((newIsFromFollower && !least.IsFromFollower) || least.Count < newSize) ? least
             : null;
-        return victim is not null && _sessions.Remove(victim.Id);
+        return victim is not null && _sessions.TryRemove(victim.Id, out _);
     }
 
     private int NewId()
