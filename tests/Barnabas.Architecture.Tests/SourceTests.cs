@@ -21,10 +21,11 @@ public sealed partial class SourceTests
     [Fact]
     public void There_are_no_regions() => Assert.Empty(Containing(Region(), "src", "tests", "tools", "benchmarks", "samples"));
 
-    /// <summary>It would stop the whole process, which may be a program that embeds the broker.</summary>
+    /// <summary>It would stop the whole process, which may be a program that embeds the broker. Decision 3 has the exception.</summary>
     [Fact]
-    public void The_product_forces_no_garbage_collection() => Assert.DoesNotContain(
-        Sources.HandWrittenFiles("src"), path => Repository.Read(path).Contains("GC.Collect(", StringComparison.Ordinal));
+    public void Only_the_server_command_forces_a_garbage_collection() => Assert.Equal(
+        ["src/Barnabas.Cli/Server/ServerStartCommand.cs"],
+        Sources.HandWrittenFiles("src").Where(path => Repository.Read(path).Contains("GC.Collect(", StringComparison.Ordinal)));
 
     /// <summary><c>BrokerParts</c> leaves out the parts that a mode lacks, so no part has to ask.</summary>
     [Fact]

@@ -68,7 +68,7 @@ internal static class ServerStartCommand
 
             ServiceManager.TellReady(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"));
             using var trimming = NativeHeap.KeepTrimmed(TimeProvider.System);
-            LargeArrays.ReleaseEarly();
+            LargeArrays.ReleaseWith(static () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true));
             await broker.Failed.WaitAsync(stop.Token).ContinueWith(static _ => { }, TaskScheduler.Default);
             await broker.StopAsync();
             return broker.Failed.IsFaulted ? ExitFailure : 0;

@@ -6,11 +6,16 @@ namespace Barnabas.Memory;
 /// </summary>
 internal static class LargeArrays
 {
+    private static Action? _release;
     private static long _minHugeBytes = long.MaxValue;
     private static long _hugeBytesSinceRelease;
 
-    /// <summary>Releases the regions before they crowd the heap. That stops all threads, so only the executable asks for it.</summary>
-    public static void ReleaseEarly() => _minHugeBytes = Math.Min(MemoryBudget.HeapOfProcess / 64, 32 << 20) + 1;
+    /// <summary>Has the regions released before they crowd the heap. That stops all threads, so only the executable asks for it.</summary>
+    public static void ReleaseWith(Action release)
+    {
+        _release = release;
+        _minHugeBytes = Math.Min(MemoryBudget.HeapOfProcess / 64, 32 << 20) + 1;
+    }
 
     /// <summary>Returns an array with arbitrary content.</summary>
     public static byte[] Allocate(int length) => Allocate(length, static length => GC.AllocateUninitializedArray<byte>(length));
@@ -26,9 +31,9 @@ internal static class LargeArrays
         {
             return allocate(length);
         }
-        catch (OutOfMemoryException)
+        catch (OutOfMemoryException) when (_release is not null)
         {
-            Release();
+            _release();
             return allocate(length);
         }
     }
@@ -38,9 +43,7 @@ internal static class LargeArrays
         if (Interlocked.Add(ref _hugeBytesSinceRelease, length) > MemoryBudget.HeapOfProcess / 4)
         {
             Volatile.Write(ref _hugeBytesSinceRelease, length);
-            Release();
+            _release?.Invoke();
         }
     }
-
-    private static void Release() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 }
