@@ -100,6 +100,39 @@ public sealed class DerivedSchemaTests
         Assert.Equal([0, 0, 0, 0, 1, .. JsonSerializer.SerializeToUtf8Bytes(key)], bytes);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(210)]
+    public async Task Keys_of_a_new_topic_get_the_id_that_an_earlier_release_gave_to_another(int otherSubjects)
+    {
+        await using TestRegistry registry = new();
+        await registry.RegisterAsync("payments-key", Derive(typeof(Point), JsonSerializerOptions.Default).Exported, SchemaType.Json);
+        for (int i = 0; i < otherSubjects; i++)
+        {
+            await registry.RegisterAsync($"a{i}-value", "{}", SchemaType.Json);
+        }
+
+        Assert.Equal(1, await KeyIdAsync(registry));
+    }
+
+    [Fact]
+    public async Task Keys_without_a_past_get_the_wider_schema_and_keep_it()
+    {
+        await using TestRegistry registry = new();
+        DerivedSchema schema = Derive(typeof(Point), JsonSerializerOptions.Default);
+        await registry.RegisterAsync("points-value", schema.Text, SchemaType.Json);
+        Assert.Equal(1, await KeyIdAsync(registry));
+
+        await registry.RegisterAsync("payments-key", schema.Exported, SchemaType.Json);
+        Assert.Equal(1, await KeyIdAsync(registry));
+    }
+
+    private static async Task<int> KeyIdAsync(TestRegistry registry)
+    {
+        var serializer = Serializers.JsonSchema<Point>(registry: registry.Options);
+        return (await TestRegistry.WriteAsync(serializer, new Point(1, ["a"]), part: RecordPart.Key))[4];
+    }
+
     private static DerivedSchema Derive(Type type, JsonSerializerOptions options)
     {
         options.MakeReadOnly();

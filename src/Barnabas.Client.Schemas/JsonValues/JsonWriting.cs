@@ -26,7 +26,10 @@ internal sealed class JsonWriting<T> : LocalSchema<T>, IWritingFormat<T>
 
     public override string RecordName => typeof(T).Name;
 
-    public override bool HasChanged => Derived.Exported != Derived.Text;
+    public override SchemaSource? Earlier =>
+        Derived.Exported == Derived.Text ? null : new SchemaSource(SchemaType.Json, Derived.Exported);
+
+    private string EarlierNormalized => field ??= SchemaLanguages.Parse(SchemaType.Json, Derived.Exported, []).NormalizedText;
 
     private DerivedSchema Derived => field ??= new DerivedSchema(_type);
 
@@ -38,8 +41,7 @@ internal sealed class JsonWriting<T> : LocalSchema<T>, IWritingFormat<T>
         Task.FromResult(new SchemaSource(SchemaType.Json, Derived.Text));
 
     /// <summary>A producer that may not register the wider schema goes on as in the earlier release.</summary>
-    public override bool StandsFor(RemoteSchema registered) =>
-        registered.Parsed.NormalizedText == SchemaLanguages.Parse(SchemaType.Json, Derived.Exported, []).NormalizedText;
+    public override bool StandsFor(RemoteSchema registered) => registered.Parsed.NormalizedText == EarlierNormalized;
 
     /// <summary>Somebody else wrote the latest version, so only validation can tell whether a value fits.</summary>
     public override (byte[] MessageIndexes, PayloadConversion? Convert) AdaptTo(RemoteSchema latest)

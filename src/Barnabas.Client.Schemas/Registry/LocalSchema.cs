@@ -20,11 +20,11 @@ internal abstract class LocalSchema<T>
     /// <summary>The schema to register or look up. What it refers to is registered or looked up first.</summary>
     public abstract Task<SchemaSource> DescribeAsync(RegistryConnection registry, CancellationToken cancellation);
 
-    /// <summary>Whether earlier releases registered another text for the same type.</summary>
-    public virtual bool HasChanged => false;
+    /// <summary>What earlier releases registered for the same type; null if that is the same text.</summary>
+    public virtual SchemaSource? Earlier => null;
 
     /// <summary>Whether <see cref="StandsFor"/> can be true, so that it is worth fetching a subject's versions.</summary>
-    public virtual bool HasOtherTexts => HasChanged;
+    public virtual bool HasOtherTexts => Earlier is not null;
 
     /// <summary>Whether a version with another text was made from the same source as this schema.</summary>
     public virtual bool StandsFor(RemoteSchema registered) => false;

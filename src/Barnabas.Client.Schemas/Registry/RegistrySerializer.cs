@@ -106,7 +106,7 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
         return Registry.FetchAsync(action, async cancellation =>
         {
             // The id is part of a key, so a new one would move every key to another partition.
-            if (part == RecordPart.Key && schema.HasChanged && await SearchAsync(subject, schema, cancellation).ConfigureAwait(false) is { } earlier)
+            if (part == RecordPart.Key && await KeepEarlierAsync(subject, schema, cancellation).ConfigureAwait(false) is { } earlier)
             {
                 return earlier;
             }
@@ -128,6 +128,52 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
                 throw;
             }
         });
+    }
+
+    /// <summary>
+    /// The schema of an earlier release, if any subject has it: topics that are joined need the same id in their keys.
+    /// A subject that has only the present schema keeps that, or its own keys would move.
+    /// </summary>
+    private async Task<Registration?> KeepEarlierAsync(string subject, LocalSchema<T> schema, CancellationToken cancellation)
+    {
+        if (schema.Earlier is not { } earlier)
+        {
+            return null;
+        }
+
+        Registration? found = await SearchAsync(subject, schema, cancellation).ConfigureAwait(false);
+        if (found is not null || !Registry.Options.AutoRegisterSchemas
+            || await HasPresentAsync(subject, schema, cancellation).ConfigureAwait(false)
+            || !await SchemaSearch.MayExistAsync(Registry.Client, subject, earlier.Type, schema.StandsFor, cancellation).ConfigureAwait(false))
+        {
+            return found;
+        }
+
+        try
+        {
+            var ids = await Registry.Client.RegisterAsync(subject, earlier, Registry.Options.NormalizeSchemas, cancellation)
+                .ConfigureAwait(false);
+            return new Registration(subject, Encode(ids.Id, ids.Guid, schema.MessageIndexes), null);
+        }
+        catch (RegistryException e) when (e.IsAboutText)
+        {
+            // The earlier release could not write to this topic either.
+            return null;
+        }
+    }
+
+    private async Task<bool> HasPresentAsync(string subject, LocalSchema<T> schema, CancellationToken cancellation)
+    {
+        SchemaSource source = await schema.DescribeAsync(Registry, cancellation).ConfigureAwait(false);
+        try
+        {
+            await Registry.Client.LookUpAsync(subject, source, Registry.Options.NormalizeSchemas, cancellation).ConfigureAwait(false);
+            return true;
+        }
+        catch (RegistryException e) when (e.IsNotFound)
+        {
+            return false;
+        }
     }
 
     /// <summary>Finds the version that the schema stands for, although the registry sees a difference.</summary>
