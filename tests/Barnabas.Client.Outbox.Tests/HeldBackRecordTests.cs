@@ -130,12 +130,12 @@ public sealed class HeldBackRecordTests : OutboxFixture
     }
 
     [Fact]
-    public async Task Relay_that_may_use_no_other_id_waits_for_its_own()
+    public async Task Relay_that_may_use_no_other_id_waits_for_its_own_and_says_so()
     {
-        TaskCompletionSource refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource reported = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Kafka.Replies.On<InitProducerIdRequest>(request =>
         {
-            if (request.TransactionalId == "shop" && !refused.Task.IsCompleted)
+            if (request.TransactionalId == "shop" && !reported.Task.IsCompleted)
             {
                 return FakeReply.Answer(new InitProducerIdResponse { ErrorCode = ErrorCode.ConcurrentTransactions });
             }
@@ -145,7 +145,6 @@ public sealed class HeldBackRecordTests : OutboxFixture
                 return FakeReply.Default;
             }
 
-            refused.TrySetResult();
             return FakeReply.Answer(new InitProducerIdResponse { ErrorCode = ErrorCode.TransactionalIdAuthorizationFailed });
         });
         await SaveAsync("1", "2");
@@ -153,7 +152,10 @@ public sealed class HeldBackRecordTests : OutboxFixture
         await using Instance instance = await StartAsync(
             Steady with { Producer = static options => options with { TransactionalId = "shop", MaxBlockMs = 1000 } });
 
+        await instance.BecomesAsync(HealthStatus.Degraded, "Grant Write on the transactional.id shop as a prefix");
+        reported.SetResult();
         await RowsLeftAsync(0);
+        await instance.BecomesAsync(HealthStatus.Healthy);
         Assert.Equal(["1", "2"], await ValuesAsync());
         Assert.Equal("shop", await QueryAsync<string>("SELECT transactional_id FROM kafka_outbox_relay"));
     }

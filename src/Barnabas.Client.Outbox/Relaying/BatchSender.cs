@@ -58,6 +58,7 @@ internal sealed class BatchSender(RelayProducer producer, PartitionWatch watch, 
         }
 
         // A transaction takes records only after all earlier ones have ended.
+        producer.OnNotWaiting();
         _joined.Clear();
         Join(topics, view);
         return null;
@@ -108,7 +109,8 @@ internal sealed class BatchSender(RelayProducer producer, PartitionWatch watch, 
     /// <summary>Waits for an abort, unless a partition has failed and the relay can go on with another producer.</summary>
     private async Task LeaveAsync(Task aborting, KafkaException? outage, CancellationToken cancellation)
     {
-        if (outage is { Code: ErrorCode.LeaderNotAvailable } && await producer.TryReplaceAsync(cancellation).ConfigureAwait(false))
+        if (outage is { Code: ErrorCode.LeaderNotAvailable }
+            && await producer.TryReplaceAsync(outage.Message, cancellation).ConfigureAwait(false))
         {
             // The brokers abort the old transaction at its timeout, if they have not yet.
             _joined.Clear();

@@ -1,6 +1,7 @@
 using Barnabas.Client.Errors;
 using Barnabas.Client.Outbox.Tables;
 using Barnabas.Client.Producing;
+using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Outbox.Relaying;
@@ -17,6 +18,11 @@ internal sealed class RelayProducer(OutboxDatabase database, string holder, Prod
 
     private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(2);
 
+    private volatile string? _problem;
+
+    /// <summary>Why the relay has to wait for its id; null if it does not. May be read from any thread.</summary>
+    public string? Problem => _problem;
+
     public KafkaProducer<byte[]?, byte[]?> Current { get; private set; } = new(options);
 
     public static string OriginalOf(string transactionalId) => transactionalId.Split(Separator)[0];
@@ -30,15 +36,18 @@ internal sealed class RelayProducer(OutboxDatabase database, string holder, Prod
         }
         catch (KafkaTimeoutException) when (Current.AwaitsEarlierTransaction)
         {
-            if (!await TryReplaceAsync(cancellation).ConfigureAwait(false))
+            if (!await TryReplaceAsync("One of its partitions takes no writes.", cancellation).ConfigureAwait(false))
             {
                 throw;
             }
         }
     }
 
+    /// <summary>The brokers have taken records, or there are none to send.</summary>
+    public void OnNotWaiting() => _problem = null;
+
     /// <summary>Gives up the open transaction together with its id. Returns false if the brokers grant no other id.</summary>
-    public async Task<bool> TryReplaceAsync(CancellationToken cancellation)
+    public async Task<bool> TryReplaceAsync(string cause, CancellationToken cancellation)
     {
         string id = OriginalOf(options.TransactionalId!) + Separator + Guid.CreateVersion7().ToString("N")[^8..];
         var next = new KafkaProducer<byte[]?, byte[]?>(options with { TransactionalId = id });
@@ -53,12 +62,17 @@ internal sealed class RelayProducer(OutboxDatabase database, string holder, Prod
 
             unused = Current;
             Current = next;
+            _problem = null;
             RelayLog.IdReplaced(logger, id);
             return true;
         }
         catch (KafkaException failure)
         {
             RelayLog.IdRefused(logger, id, failure.Message);
+            string remedy = failure.Code == ErrorCode.TransactionalIdAuthorizationFailed
+                ? $"Grant Write on the transactional.id {OriginalOf(id)} as a prefix, so that the relay can go on with another."
+                : $"The relay gets no other transactional.id: {failure.Message}";
+            _problem = $"All records wait for a transaction that cannot end. {cause} {remedy}";
             return false;
         }
         finally

@@ -1,3 +1,4 @@
+using Barnabas.Client.Errors;
 using Barnabas.Client.Outbox.Tables;
 using Barnabas.Client.Producing;
 using Microsoft.EntityFrameworkCore;
@@ -126,6 +127,11 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
             {
                 RelayLog.LeaseLost(logger);
             }
+        }
+        catch (KafkaException failure) when (!stopping.IsCancellationRequested && _term?.IdProblem is { } cause)
+        {
+            _problem = cause;
+            throw new KafkaException(failure.Code, cause, failure);
         }
         catch (Exception failure) when (!stopping.IsCancellationRequested)
         {

@@ -40,7 +40,11 @@ internal sealed class RelayTerm(
 
     public bool HasStarted => _hasStarted;
 
-    public string? Problem => _waits.Overdue is { } wait ? $"The relay {wait.Description}. {_problem}".TrimEnd() : _problem;
+    public string? Problem =>
+        IdProblem ?? (_waits.Overdue is { } wait ? $"The relay {wait.Description}. {_problem}".TrimEnd() : _problem);
+
+    /// <inheritdoc cref="RelayProducer.Problem"/>
+    public string? IdProblem => _producer.Problem;
 
     private HeldPartitions Held => field ??= new(database, holder, _producer, _watch, _time, logger);
 
@@ -76,6 +80,7 @@ internal sealed class RelayTerm(
                 _hasStarted = true;
                 if (batch.Count == 0)
                 {
+                    _producer.OnNotWaiting();
                     await saved.WaitAsync(options.PollInterval, _time, idle.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
             }
