@@ -69,10 +69,15 @@ public sealed record ConsumerServiceOptions
     /// <summary>
     /// How long one call of a handler may take, for a record or for a batch; no limit by default. Then its token is cancelled,
     /// and the call fails with a <see cref="TimeoutException"/>, even if the handler returns normally. To keep the order, the
-    /// service waits for a handler that ignores its token, and is degraded meanwhile. Without a limit, it is degraded once a
-    /// record has taken 10 seconds, or a batch 20.
+    /// service waits for a handler that ignores its token, and is degraded meanwhile.
     /// </summary>
     public TimeSpan HandlerTimeout { get; init; } = Timeout.InfiniteTimeSpan;
+
+    /// <summary>
+    /// A handler that takes longer makes the service degraded, if other records wait or it has no
+    /// <see cref="HandlerTimeout"/>. It is not cancelled. The default is 10 seconds for a record, and 20 for a batch.
+    /// </summary>
+    public TimeSpan? SlowHandlerThreshold { get; init; }
 
     /// <summary>A readable description of the subscription.</summary>
     internal string Subscription => Pattern is null ? string.Join(", ", Topics) : $"topics like {Pattern}";

@@ -15,7 +15,11 @@ internal static class ConsumerServiceRules
         Refuse(string.IsNullOrEmpty(consumer.GroupId), "group.id is not set. A hosted consumer needs a group to commit its offsets.");
         Refuse(service.RetryPause < TimeSpan.Zero || service.RetryPauseMax < TimeSpan.Zero, "RetryPause and RetryPauseMax must not be negative.");
         CheckHandlerTimeout(service.HandlerTimeout);
+        CheckSlowHandlerThreshold(service.SlowHandlerThreshold);
     }
+
+    public static void CheckSlowHandlerThreshold(TimeSpan? threshold) =>
+        Refuse(threshold <= TimeSpan.Zero, $"SlowHandlerThreshold is {threshold}, but must be above zero.");
 
     public static void CheckHandlerTimeout(TimeSpan timeout) => Refuse(
         timeout != Timeout.InfiniteTimeSpan && timeout.TotalDays is <= 0 or > MaxTimeoutDays,

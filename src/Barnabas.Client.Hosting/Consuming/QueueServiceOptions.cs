@@ -28,6 +28,12 @@ public sealed record QueueServiceOptions
     public TimeSpan HandlerTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
+    /// The service is degraded if all its handlers take longer while the group has other jobs, or if one does and has no
+    /// <see cref="HandlerTimeout"/>. They are not cancelled. The default is 10 seconds.
+    /// </summary>
+    public TimeSpan? SlowHandlerThreshold { get; init; }
+
+    /// <summary>
     /// How long a record whose first delivery has failed is held before it is released. It doubles with every delivery. Meanwhile the record counts against
     /// <see cref="Concurrency"/>, so that a short outage does not use up the deliveries of the whole queue. Set it to zero if the group has a back-off.
     /// </summary>

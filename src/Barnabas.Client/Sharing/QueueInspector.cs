@@ -32,6 +32,24 @@ internal sealed class QueueInspector(ClusterClient cluster, string group)
             && int.TryParse(config.Value, CultureInfo.InvariantCulture, out int limit) ? limit : null;
     }
 
+    /// <summary>The group's unfinished records, including acquired ones; null if the broker does not report them.</summary>
+    public async Task<long?> LagAsync(CancellationToken cancellation)
+    {
+        DescribeShareGroupOffsetsRequest request = new() { Groups = [new() { GroupId = group, Topics = null }] };
+        int broker = await cluster.FindCoordinatorAsync(CoordinatorType.Group, group, cancellation).ConfigureAwait(false);
+        using var answer = await cluster.AskAsync<DescribeShareGroupOffsetsResponse>(
+            broker, ApiKey.DescribeShareGroupOffsets, _ => request, cancellation, isCoordination: true).ConfigureAwait(false);
+        long[] lags =
+        [
+            .. from described in answer.Response.Groups
+               from topic in described.Topics
+               from partition in topic.Partitions
+               where partition is { ErrorCode: ErrorCode.None, Lag: >= 0 }
+               select partition.Lag,
+        ];
+        return lags.Length == 0 ? null : lags.Sum();
+    }
+
     /// <summary>The share partitions with unsettled records; null if the broker is not Barnabas.</summary>
     public async Task<IReadOnlyList<QueueStatus>?> StatusesAsync(CancellationToken cancellation)
     {

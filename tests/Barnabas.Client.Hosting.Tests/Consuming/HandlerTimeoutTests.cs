@@ -54,5 +54,28 @@ public sealed class HandlerTimeoutTests(Cluster cluster)
         Assert.Contains("HandlerTimeout is 00:00:00", refusal.Message);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_handler_that_keeps_records_waiting_is_reported_before_its_timeout(bool inBatches)
+    {
+        string topic = await cluster.NewTopicAsync();
+        await cluster.Kafka.FillAsync(topic, 2);
+        TaskCompletionSource reported = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        ConsumerServiceOptions options = Instance.Reading(topic) with
+        {
+            HandlerTimeout = TimeSpan.FromHours(1),
+            SlowHandlerThreshold = TimeSpan.FromMilliseconds(50),
+        };
+        await using var service = new Instance(cluster.Kafka, cluster.NewName("group"));
+        await (inBatches ? service.StartBatchesAsync(options, HangAsync) : service.StartAsync(options, HangAsync));
+
+        await service.HealthIsAsync(HealthStatus.Degraded, $"s for the handler of {topic}-0@0");
+        reported.SetResult();
+        await service.HealthIsAsync(HealthStatus.Healthy);
+
+        Task HangAsync(object records, CancellationToken cancellation) => reported.Task.WaitAsync(cancellation);
+    }
+
     private static ConsumerServiceOptions Limited(string topic) => Instance.Reading(topic) with { HandlerTimeout = TimeSpan.FromSeconds(1) };
 }

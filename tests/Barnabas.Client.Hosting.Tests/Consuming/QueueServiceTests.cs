@@ -470,12 +470,13 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
     [Theory]
     [InlineData("rejects", "upgrade --feature share.version=2")]
     [InlineData("retries", "its handlers keep failing")]
-    [InlineData("hangs", "has no HandlerTimeout")]
+    [InlineData("hangs", "s for the handler of")]
+    [InlineData("blocks", "raise SlowHandlerThreshold")]
     public async Task A_service_that_finishes_no_job_is_degraded_and_names_the_cause(string handler, string cause)
     {
         TaskCompletionSource proceed = new();
         await using KafkaCluster kafka = await StartQuickClusterAsync();
-        await FillAsync(1);
+        await FillAsync(handler == "blocks" ? 2 : 1);
         await kafka.ConfigureGroupAsync(_group, ("errors.deadletterqueue.topic.name", "dlq.jobs"));
         await StartAsync(
             new QueueServiceOptions
@@ -483,9 +484,9 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
                 RetryIf = _ => handler == "retries",
                 RetryPause = TimeSpan.FromHours(1),
                 RetryPauseMax = TimeSpan.FromHours(1),
-                HandlerTimeout = Timeout.InfiniteTimeSpan,
+                HandlerTimeout = handler == "blocks" ? TimeSpan.FromDays(1) : Timeout.InfiniteTimeSpan,
             },
-            (_, _) => handler == "hangs" ? proceed.Task : throw new IOException("down"),
+            (_, _) => handler is "hangs" or "blocks" ? proceed.Task : throw new IOException("down"),
             options => options with { Time = kafka.Time });
         await AttemptsAsync(1);
 

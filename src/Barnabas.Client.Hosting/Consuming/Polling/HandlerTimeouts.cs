@@ -6,12 +6,13 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 /// <summary>Applies <see cref="ConsumerServiceOptions.HandlerTimeout"/>. Stateless.</summary>
 internal static class HandlerTimeouts
 {
-    /// <summary>Reports a handler that has run for <paramref name="expected"/>, unless the application has said how long it may take.</summary>
-    public static Trouble? IfSlow<TKey, TValue>(HandlingContext context, ConsumerRecord<TKey, TValue> record, long since, TimeSpan expected)
+    /// <summary>Reports a handler that has run for the service's threshold, which defaults to <paramref name="usual"/>.</summary>
+    public static Trouble? IfSlow<TKey, TValue>(HandlingContext context, ConsumerRecord<TKey, TValue> record, long since, TimeSpan usual)
     {
         TimeSpan elapsed = context.Time.GetElapsedTime(since);
-        return context.Service.HasHandlerTimeout || elapsed < expected ? null : new Trouble(
-            $"has waited {(long)elapsed.TotalSeconds} s for the handler of {record.TopicPartition}@{record.Offset}, which has no HandlerTimeout");
+        return elapsed < (context.Service.SlowHandlerThreshold ?? usual) ? null : new Trouble(
+            $"has waited {(long)elapsed.TotalSeconds} s for the handler of {record.TopicPartition}@{record.Offset}. "
+            + "If that is normal, raise SlowHandlerThreshold");
     }
 
     /// <param name="context">The service.</param>

@@ -65,10 +65,7 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
             () => handler.AttemptAsync(original, () => handling.CancelAfter(queue.HandlerTimeout), leaving.Token, handling.Token), CancellationToken.None);
         try
         {
-            using (WatchIfUnlimited(original))
-            {
-                await EndOfAsync(attempt, handling.Token).ConfigureAwait(false);
-            }
+            await watch.WatchHandlerAsync(original, EndOfAsync(attempt, handling.Token)).ConfigureAwait(false);
 
             RecordFailure? failure = handling.IsCancellationRequested && !interrupted.IsCancellationRequested
                 ? new(new TimeoutException($"The handler has not finished within the HandlerTimeout of {queue.HandlerTimeout}."), IsUnreadable: false)
@@ -104,11 +101,6 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
 
     private static async Task EndOfAsync(Task attempt, CancellationToken cancellation) =>
         await attempt.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-    /// <summary>Without a timeout, nothing else would show a handler that hangs.</summary>
-    private Waits.Call? WatchIfUnlimited(ConsumerRecord<byte[]?, byte[]?> record) => queue.HandlerTimeout == Timeout.InfiniteTimeSpan
-        ? context.Waits.Begin($"finish {record.TopicPartition}@{record.Offset}, and has no HandlerTimeout")
-        : null;
 
     /// <summary>A record that kills its process never gets as far as a failure, so its count has to decide.</summary>
     private RecordFailure? FailureOfEarlier(Delivery<byte[]?, byte[]?> delivery)

@@ -24,6 +24,7 @@ internal static class QueueServiceFactory
             RetryPauseMax = queue.RetryPauseMax,
             RetryIf = queue.RetryIf,
             DeadLetters = queue.DeadLetters,
+            SlowHandlerThreshold = queue.SlowHandlerThreshold,
         };
         return new ConsumerService(services, $"{name} of {service.Subscription}", abort =>
         {
@@ -56,7 +57,7 @@ internal static class QueueServiceFactory
                 // RetryPause is zero for a group with a back-off, which does not slow down the service's own calls.
                 ShortestPause = TimeSpan.FromSeconds(1),
             };
-            var watch = new QueueWatch(consumer.Inspector, context);
+            var watch = new QueueWatch(queue, consumer.Inspector, context);
             var processor = new DeliveryProcessor<TKey, TValue>(queue, new(handlers, deserializer, context), topics, watch, context);
             return new QueueLoop<TKey, TValue>(consumer, [.. queue.Topics, .. topics.Read], queue.Concurrency, processor, watch, context);
         });
@@ -80,5 +81,6 @@ internal static class QueueServiceFactory
         }
 
         ConsumerServiceRules.CheckHandlerTimeout(queue.HandlerTimeout);
+        ConsumerServiceRules.CheckSlowHandlerThreshold(queue.SlowHandlerThreshold);
     }
 }

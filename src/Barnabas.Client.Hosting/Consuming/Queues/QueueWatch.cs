@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using Barnabas.Client.Administration.Groups;
+using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Health;
@@ -8,16 +10,18 @@ using Barnabas.Protocol.History;
 namespace Barnabas.Client.Hosting.Consuming.Queues;
 
 /// <summary>
-/// Finds out why a queue service finishes no job although its fetches succeed: every handler fails, or a record holds
-/// the queue up in the broker. Thread-safe.
+/// Finds out why a queue service finishes no job although its fetches succeed: every handler fails or hangs, or a record
+/// holds the queue up in the broker. Thread-safe.
 /// </summary>
-internal sealed class QueueWatch(QueueInspector inspector, HandlingContext context)
+internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector inspector, HandlingContext context)
 {
     private const int DefaultDeliveryLimit = 5;
     private static readonly TimeSpan Interval = Waits.MaxQuietTime / 2;
     private static readonly TimeSpan LimitLifetime = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxFailureGap = TimeSpan.FromMinutes(1);
 
+    private readonly ConcurrentDictionary<Task, (ConsumerRecord<byte[]?, byte[]?> Record, long Since)> _handlers = [];
+    private volatile bool _hasOtherJobs;
     private volatile bool _hasProgressed;
     private volatile Trouble? _heldUp;
     private volatile Failures? _failures;
@@ -26,7 +30,31 @@ internal sealed class QueueWatch(QueueInspector inspector, HandlingContext conte
     public Trouble? Trouble => _failures is { } failures && context.Time.GetElapsedTime(failures.Since) >= Waits.MaxQuietTime
         && context.Time.GetElapsedTime(failures.Last) < failures.Backoff + Waits.MaxQuietTime
         ? new Trouble($"finishes no job, because its handlers keep failing, last at {failures.Record}", failures.Cause)
-        : _heldUp;
+        : _heldUp ?? SlowHandler;
+
+    /// <summary>A handler with a timeout ends by itself, so it counts only if it keeps other jobs waiting.</summary>
+    private Trouble? SlowHandler
+    {
+        get
+        {
+            Trouble[] slow =
+            [
+                .. _handlers.Values.OrderBy(static handler => handler.Since)
+                    .Select(handler => HandlerTimeouts.IfSlow(context, handler.Record, handler.Since, Waits.MaxQuietTime))
+                    .OfType<Trouble>(),
+            ];
+            bool blocks = _hasOtherJobs && slow.Length >= options.Concurrency;
+            return blocks || options.HandlerTimeout == Timeout.InfiniteTimeSpan ? slow.FirstOrDefault() : null;
+        }
+    }
+
+    /// <summary>Counts the record's handler as running until <paramref name="ended"/>, which never fails.</summary>
+    public async Task WatchHandlerAsync(ConsumerRecord<byte[]?, byte[]?> record, Task ended)
+    {
+        _handlers[ended] = (record, context.Time.GetTimestamp());
+        await ended.ConfigureAwait(false);
+        _handlers.TryRemove(ended, out _);
+    }
 
     /// <summary>A job has been handled, moved or rejected.</summary>
     public void OnProgress()
@@ -77,6 +105,8 @@ internal sealed class QueueWatch(QueueInspector inspector, HandlingContext conte
                 return;
             }
 
+            _hasOtherJobs = !_hasProgressed && _handlers.Count >= options.Concurrency
+                && (await AskAsync(inspector.LagAsync, null, stopping).ConfigureAwait(false) ?? long.MaxValue) > options.Concurrency;
             var queues = _hasProgressed ? [] : await AskAsync(inspector.StatusesAsync, [], stopping).ConfigureAwait(false);
             QueueStatus[] blocked = [.. (queues ?? []).Where(IsBlocked)];
             _heldUp = Array.Find(blocked, queue => earlier.Contains(HeadOf(queue))) is { } stuck

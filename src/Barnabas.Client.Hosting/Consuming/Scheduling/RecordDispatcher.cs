@@ -61,7 +61,8 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
         {
             lock (_gate)
             {
-                return _runningSince
+                // A handler with a timeout ends by itself, so it counts only if other records wait.
+                return context.Service.HasHandlerTimeout && !_schedule.HasWaiting ? null : _runningSince
                     .Select(running => HandlerTimeouts.IfSlow(context, running.Key.Record, running.Value, Waits.MaxQuietTime))
                     .FirstOrDefault(static trouble => trouble is not null);
             }
@@ -227,10 +228,16 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
             while (work.Waiting.TryPeek(out var next) && next.Due <= now)
             {
                 ConsumerRecord<byte[]?, byte[]?> record = work.Waiting.Dequeue().Record;
-                _schedule.Add(partition, _isByKey ? record.Key : [], SizeOf(record), new(record, work.Leaving.Token, work.Cancellation.Token));
+                byte[]? orderKey = _isByKey ? record.Key : [];
+                var delivery = new Delivery(record, work.Leaving.Token, work.Cancellation.Token);
+                _schedule.Add(partition, orderKey, SizeOf(record), delivery, OriginOf(record));
             }
         }
     }
+
+    /// <summary>Null if no record can come back from another topic and run beside this one.</summary>
+    private TopicPartition? OriginOf(ConsumerRecord<byte[]?, byte[]?> record) =>
+        context.Service is { DeadLetters: true, Concurrency: > 1 } ? topics.Original(record).TopicPartition : null;
 
     private static int SizeOf(ConsumerRecord<byte[]?, byte[]?> record)
     {
@@ -286,6 +293,7 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
     {
         lock (_gate)
         {
+            _schedule.Unlock(entry);
             if (!_keepsPlaceInBackoff)
             {
                 _schedule.Suspend();

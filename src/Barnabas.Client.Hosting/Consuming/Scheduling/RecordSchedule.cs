@@ -12,6 +12,9 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
 {
     private readonly Dictionary<TopicPartition, Partition> _partitions = [];
     private readonly PriorityQueue<Entry, long> _ready = new();
+
+    /// <summary>The running records that have an origin, each with the records of other partitions that wait for it.</summary>
+    private readonly Dictionary<Entry, List<Entry>?> _locks = new(OriginComparer.Instance);
     private long _added;
 
     public int Running { get; private set; }
@@ -22,19 +25,24 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
     /// <summary>The first unfinished record of each partition.</summary>
     public IEnumerable<T> Heads => _partitions.Keys.Select(FirstUnfinished).OfType<T>();
 
+    /// <summary>Whether a record has not started, or a partition has no room for more.</summary>
+    public bool HasWaiting => _partitions.Values.Any(
+        state => IsFull(state) || state.Window.Count(static entry => entry.Item is not null) > state.Running);
+
     /// <summary>Adds a record after the others of its partition. Whether there is room is the caller's concern.</summary>
     /// <param name="partition">The record's partition.</param>
     /// <param name="orderKey">Null if the record may run in any order.</param>
     /// <param name="size">The record's size in bytes.</param>
     /// <param name="item">The record.</param>
-    public void Add(TopicPartition partition, byte[]? orderKey, int size, T item)
+    /// <param name="origin">Records with the same origin and order key never run together, whatever their partitions.</param>
+    public void Add(TopicPartition partition, byte[]? orderKey, int size, T item, TopicPartition? origin = null)
     {
         if (!_partitions.TryGetValue(partition, out Partition? state))
         {
             _partitions[partition] = state = new();
         }
 
-        var entry = new Entry(state, _added++, size) { Item = item, OrderKey = orderKey };
+        var entry = new Entry(state, _added++, size) { Item = item, OrderKey = orderKey, Origin = origin };
         state.Window.Enqueue(entry);
         Bytes += size;
         if (orderKey is not null && state.LastOfKey.TryGetValue(orderKey, out Entry? before))
@@ -58,7 +66,7 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
         while (Running < concurrency && _ready.TryDequeue(out Entry? entry, out _))
         {
             Partition state = entry.Owner;
-            if (entry.Sequence <= state.LastAllowed)
+            if (entry.Sequence <= state.LastAllowed && TryLock(entry))
             {
                 Running++;
                 state.Running++;
@@ -75,6 +83,7 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
     {
         Partition state = entry.Owner;
         bool wasFull = IsFull(state);
+        Unlock(entry);
         Running--;
         state.Running--;
         Bytes -= entry.Size;
@@ -96,6 +105,15 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
         return wasFull && !IsFull(state);
     }
 
+    /// <summary>A started record's handler has returned, so records with its origin and order key may run.</summary>
+    public void Unlock(Entry entry)
+    {
+        if (entry.NeedsLock && _locks.Remove(entry, out List<Entry>? waiting))
+        {
+            waiting?.ForEach(next => _ready.Enqueue(next, next.Sequence));
+        }
+    }
+
     /// <summary>Frees the place of a started record for another one. It keeps its order key, and its partition is not idle.</summary>
     public void Suspend() => Running--;
 
@@ -109,6 +127,7 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
     /// <summary>Leaves a started record unfinished. Nothing after it can be committed, so its partition starts no more records.</summary>
     public void Abandon(Entry entry)
     {
+        Unlock(entry);
         Running--;
         entry.Owner.Running--;
         entry.Owner.LastAllowed = -1;
@@ -162,6 +181,17 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
         _ready.EnqueueRange(kept);
     }
 
+    private bool TryLock(Entry entry)
+    {
+        if (!entry.NeedsLock || _locks.TryAdd(entry, null))
+        {
+            return true;
+        }
+
+        (_locks[entry] ??= []).Add(entry);
+        return false;
+    }
+
     private bool IsFull(Partition? state) => Bytes >= maxBytes || state?.Window.Count >= window;
 
     /// <summary>A record in the schedule. Only the schedule changes it.</summary>
@@ -179,6 +209,10 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
         public byte[]? OrderKey { get; set; }
 
         public Entry? NextOfKey { get; set; }
+
+        public TopicPartition? Origin { get; init; }
+
+        public bool NeedsLock => Origin is not null && OrderKey is not null;
     }
 
     internal sealed class Partition
@@ -196,6 +230,15 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
 
         /// <summary>Records with a higher sequence number do not start. It never rises.</summary>
         public long LastAllowed { get; set; } = long.MaxValue;
+    }
+
+    private sealed class OriginComparer : IEqualityComparer<Entry>
+    {
+        public static OriginComparer Instance { get; } = new();
+
+        public bool Equals(Entry? x, Entry? y) => x!.Origin == y!.Origin && KeyComparer.Instance.Equals(x.OrderKey, y.OrderKey);
+
+        public int GetHashCode(Entry obj) => HashCode.Combine(obj.Origin, KeyComparer.Instance.GetHashCode(obj.OrderKey!));
     }
 
     private sealed class KeyComparer : IEqualityComparer<byte[]>

@@ -38,6 +38,38 @@ public sealed class RecordScheduleTests
         Assert.Equal("b2", schedule.FirstUnfinished(First));
     }
 
+    [Theory]
+    [InlineData("finishes")]
+    [InlineData("is abandoned")]
+    [InlineData("backs off")]
+    public void A_retried_record_waits_for_the_running_handler_of_its_key(string outcome)
+    {
+        var retries = new TopicPartition("orders.billing.retry-1", 0);
+        var schedule = new RecordSchedule<string>(concurrency: 4, window: 10, maxBytes: 100);
+        schedule.Add(First, [1], 1, "a2", First);
+        schedule.Add(retries, [1], 1, "a1", First);
+        schedule.Add(retries, [2], 1, "b1", First);
+
+        var running = schedule.Start()!;
+        Assert.Equal("b1", schedule.Start()!.Item);
+        Assert.Null(schedule.Start());
+        Assert.True(schedule.HasWaiting);
+        switch (outcome)
+        {
+            case "finishes":
+                schedule.Finish(running);
+                break;
+            case "is abandoned":
+                schedule.Abandon(running);
+                break;
+            default:
+                schedule.Unlock(running);
+                break;
+        }
+
+        Assert.Equal("a1", schedule.Start()!.Item);
+    }
+
     private sealed class Item(TopicPartition partition, byte? key, int size)
     {
         public TopicPartition Partition => partition;
