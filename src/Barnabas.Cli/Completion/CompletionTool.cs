@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Completion;
@@ -32,7 +33,8 @@ internal sealed class CompletionTool : Tool
         }
 
         CommandWords[] commands = [.. CommandWords.Of(CommandCatalog.Root(run.Context))];
-        run.Out.Write(CompletionScript.Text(shell, commands, [.. CommandCatalog.All().Select(static tool => tool.Name).Except(WithoutScript)]));
+        string script = CompletionScript.Text(shell, commands, [.. CommandCatalog.All().Select(static tool => tool.Name).Except(WithoutScript)]);
+        run.Out.WriteDocument(script.TrimEnd('\n'));
         return Task.FromResult(0);
     }
 

@@ -6,6 +6,7 @@ using Barnabas.Cli.Processes;
 using Barnabas.Cli.Server;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.LocalClusters;
@@ -29,7 +30,7 @@ internal sealed class LocalNode
         }
         catch (ConfigurationException e)
         {
-            throw new ToolException($"{file} cannot be used: {e.Message}", e);
+            throw new ToolException(OutputLines.Of($"{file} cannot be used: {e.Message}"), e);
         }
 
         Process = new(Path.Combine(directory, "node.pid"), file);
@@ -100,7 +101,7 @@ internal sealed class LocalNode
         using var daemon = Process.Start(Log);
         var state = await daemon.WaitAsync(ServerKind.Broker, timeout, time, cancellation).ConfigureAwait(false);
         return state == DaemonState.Exited
-            ? throw new ToolException($"Node {Id} did not start: {daemon.Failure}\nIts log is {Log}")
+            ? throw new ToolException([$"Node {Id} did not start: {daemon.Failure}", $"Its log is {Log}"])
             : new(this, state == DaemonState.Ready, After(HttpService.IsAt), After(HttpService.IsOff), After(HttpService.RegistryIsAt));
 
         string? After(string words) => daemon.Lines.FirstOrDefault(line => line.StartsWith(words, StringComparison.Ordinal))?[words.Length..];

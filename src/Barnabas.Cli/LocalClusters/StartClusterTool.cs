@@ -141,7 +141,7 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
         }
 
         string servers = string.Join(',', cluster.Nodes.Select(static node => node.Address));
-        run.Results.Tell($"""
+        run.Results.Tell(OutputLines.Of($"""
 
             Addresses      {servers}
             Data and logs  {cluster.DirectoryPath}
@@ -152,6 +152,6 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
               {Command("status", run)}
               {Command("start 2", run)}
               {Command("stop", run)}
-            """);
+            """));
     }
 }

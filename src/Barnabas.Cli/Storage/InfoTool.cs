@@ -52,7 +52,7 @@ internal sealed class InfoTool : Tool
             WriteList(writer, found.Count == 1 ? "Found log directory:" : "Found log directories:", found);
             if (first is not null)
             {
-                writer.WriteLine($"Found metadata: {Describe(first)}\n");
+                writer.WriteLines($"Found metadata: {Describe(first)}", "");
             }
 
             WriteList(writer, problems.Count == 1 ? "Found problem:" : "Found problems:", problems);
@@ -82,7 +82,7 @@ internal sealed class InfoTool : Tool
     {
         if (lines.Count > 0)
         {
-            writer.WriteLine($"{heading}\n{string.Concat(lines.Select(static line => $"  {line}\n"))}");
+            writer.WriteLines([heading, .. lines.Select(static line => $"  {line}"), ""]);
         }
     }
 

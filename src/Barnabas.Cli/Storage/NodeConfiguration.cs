@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Storage;
@@ -15,7 +16,7 @@ internal static class NodeConfiguration
         }
         catch (Exception e) when (e is ConfigurationException or IOException or UnauthorizedAccessException)
         {
-            throw new ToolException($"--config: {path} cannot be used: {e.Message}", e);
+            throw new ToolException(OutputLines.Of($"--config: {path} cannot be used: {e.Message}"), e);
         }
     }
 

@@ -38,7 +38,8 @@ internal static class ZooKeeperCommand
         var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         using var input = new StreamReader(Console.OpenStandardInput(), utf8);
         await using StreamWriter output = new(Console.OpenStandardOutput(), utf8) { AutoFlush = true }, error = new(Console.OpenStandardError(), utf8) { AutoFlush = true };
-        var shell = new ZooKeeperShell(input, new PrintableWriter(output), new PrintableWriter(error))
+        var shell = new ZooKeeperShell(
+            input, new PrintableWriter(output) { KeepsLineBreaks = true }, new PrintableWriter(error) { KeepsLineBreaks = true })
         {
             IsTerminal = !Console.IsInputRedirected && !Console.IsOutputRedirected,
             JavaOptions = Environment.GetEnvironmentVariable("KAFKA_OPTS") ?? "",

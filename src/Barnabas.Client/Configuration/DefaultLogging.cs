@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Configuration;
@@ -14,6 +15,13 @@ internal sealed class DefaultLogging : ILoggerFactory, ILogger
 
     public static DefaultLogging Instance { get; } = new();
 
+    /// <summary>Both texts may quote other clients, so no further line may begin like an entry.</summary>
+    public static string Format(string message, Exception? exception)
+    {
+        string details = exception is null ? "" : PrintableText.Lines($"\n{exception}").ReplaceLineEndings("\n\t");
+        return $"Barnabas.Client: {PrintableText.Line(message)}{details}";
+    }
+
     public ILogger CreateLogger(string categoryName) => this;
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("The default log takes no providers: set Logging to your own ILoggerFactory.");
@@ -24,7 +32,7 @@ internal sealed class DefaultLogging : ILoggerFactory, ILogger
     {
         if (IsEnabled(logLevel))
         {
-            Console.Error.WriteLine($"Barnabas.Client: {formatter(state, exception)}{(exception is null ? "" : $"\n{exception}")}");
+            Console.Error.WriteLine(Format(formatter(state, exception), exception));
         }
     }
 

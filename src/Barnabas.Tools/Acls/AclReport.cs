@@ -40,13 +40,14 @@ internal static class AclReport
     public static string Entry(AclBinding acl) => $"(principal={acl.Principal}, host={acl.Host}, operation={JavaConstant.Of(acl.Operation)}, permissionType={JavaConstant.Of(acl.Permission)})";
 
     /// <summary>An indented line for each ACL.</summary>
-    public static string Entries(IEnumerable<AclBinding> acls) => string.Concat(acls.Select(static acl => $"\t{Entry(acl)}\n"));
+    public static IEnumerable<string> Entries(IEnumerable<AclBinding> acls, string beforeFirst = "") =>
+        acls.Select((acl, i) => $"{(i == 0 ? beforeFirst : "")}\t{Entry(acl)}");
 
     private static void Write(TextWriter writer, IEnumerable<AclBinding> acls)
     {
         foreach (var resource in acls.GroupBy(AclResource.Of))
         {
-            writer.WriteLine($"Current ACLs for resource `{resource.Key}`:\n{Entries(resource)}");
+            writer.WriteLines([$"Current ACLs for resource `{resource.Key}`:", .. Entries(resource), ""]);
         }
     }
 }

@@ -3,6 +3,7 @@ using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Acls;
@@ -90,7 +91,7 @@ internal sealed class AclsTool : Tool
 
             if (acls.Except(present).ToArray() is [_, ..] missing)
             {
-                run.Results.Tell($"Adding ACLs for resource `{resource}`: \n {AclReport.Entries(missing)}");
+                run.Results.Tell([$"Adding ACLs for resource `{resource}`: ", .. AclReport.Entries(missing, " "), ""]);
                 added.AddRange(missing);
             }
         }
@@ -128,9 +129,9 @@ internal sealed class AclsTool : Tool
 
     private static async Task<bool> IsConfirmedAsync(Invocation run, StreamReader answers, AclResource resource, AclBinding[] acls)
     {
-        run.Out.WriteLine(acls.Length == 0
-            ? $"Are you sure you want to delete all ACLs for resource filter `{resource}`? (y/n)"
-            : $"Are you sure you want to remove ACLs: \n {AclReport.Entries(acls)} from resource filter `{resource}`? (y/n)");
+        run.Out.WriteLines(acls.Length == 0
+            ? [$"Are you sure you want to delete all ACLs for resource filter `{resource}`? (y/n)"]
+            : ["Are you sure you want to remove ACLs: ", .. AclReport.Entries(acls, " "), $" from resource filter `{resource}`? (y/n)"]);
         await run.Out.FlushAsync(run.Cancellation).ConfigureAwait(false);
         // A read from the terminal cannot be cancelled, so Ctrl-C only abandons it.
         string answer = await Task.Run(answers.ReadLine).WaitAsync(run.Cancellation).ConfigureAwait(false)

@@ -89,7 +89,7 @@ internal sealed class BalanceRun : IAsyncDisposable
         await ChangeAsync(new SettingChanges().Erase(command).Erase(last.Cluster.Journal.OfType<ThrottleEntry>())).ConfigureAwait(false);
         if (last.Refusals.Count > 0)
         {
-            throw new ToolException($"Not everything could be done:\n{string.Join('\n', BalanceText.Few(last.Refusals))}");
+            throw new ToolException(["Not everything could be done:", .. BalanceText.Few(last.Refusals)]);
         }
 
         return last;

@@ -53,7 +53,9 @@ internal sealed class BrokerApiVersionsTool : Tool
             foreach (var node in nodes)
             {
                 string name = $"{node.Host}:{node.Port} (id: {node.Id} rack: {node.Rack ?? "null"} isFenced: false)";
-                writer.WriteLine(described[node.Id] is { IsSuccess: true } outcome ? $"{name} -> (\n{string.Join(",\n", Lines(outcome.Value))}\n)" : $"{name} -> ERROR: {described[node.Id].Error!.Message}");
+                writer.WriteLines(described[node.Id] is { IsSuccess: true } outcome
+                    ? [$"{name} -> (", .. OutputLines.Of(string.Join(",\n", Lines(outcome.Value))), ")"]
+                    : [$"{name} -> ERROR: {described[node.Id].Error!.Message}"]);
             }
         });
         return described.AllSucceeded ? 0 : ToolRunner.Failure;

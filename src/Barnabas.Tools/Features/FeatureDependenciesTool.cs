@@ -49,7 +49,7 @@ internal sealed class FeatureDependenciesTool : Tool
             {
                 string named = feature == FeatureName.MetadataVersion ? $"{feature}={level} ({FeatureLevels.Text(feature, level)})" : $"{feature}={level}";
                 short required = SupportedFeatures.RequiredMetadataVersion(feature, level);
-                writer.WriteLine(required == 0
+                writer.WriteDocument(required == 0
                     ? $"{named} has no dependencies."
                     : $"{named} requires:\n    {FeatureName.MetadataVersion}={required} ({FeatureLevels.Text(FeatureName.MetadataVersion, required)})");
             }

@@ -143,7 +143,7 @@ internal abstract class GroupAdminTool : Tool
         }
         else
         {
-            run.Out.WriteLine($"\nError: {sentence}");
+            run.Out.WriteLines("", $"Error: {sentence}");
         }
     }
 

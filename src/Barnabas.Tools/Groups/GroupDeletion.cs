@@ -32,7 +32,7 @@ internal static class GroupDeletion
                 return;
             }
 
-            writer.WriteLine($"\nError: Deletion of some {flags.Kind} groups failed:");
+            writer.WriteLines("", $"Error: Deletion of some {flags.Kind} groups failed:");
             foreach (var (group, error) in outcomes.Failures)
             {
                 writer.WriteLine($"* Group '{group}' could not be deleted due to: {error.Message}");
@@ -40,7 +40,7 @@ internal static class GroupDeletion
 
             if (deleted.Length > 0)
             {
-                writer.WriteLine($"\nThese {flags.Kind} groups were deleted successfully: {deleted}");
+                writer.WriteLines("", $"These {flags.Kind} groups were deleted successfully: {deleted}");
             }
         });
         return outcomes.Failures.All(static failed => IsUnknownGroup(failed.Value)) ? 0 : ToolRunner.Failure;

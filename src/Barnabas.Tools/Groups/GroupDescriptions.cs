@@ -3,6 +3,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Groups;
@@ -35,13 +36,13 @@ internal sealed class GroupDescriptions(GroupAdminTool flags, Invocation run, IA
     {
         string? remark = group.State switch
         {
-            GroupState.Empty => $"\nConsumer group '{group.GroupId}' has no active members.",
-            GroupState.PreparingRebalance or GroupState.CompletingRebalance or GroupState.Assigning or GroupState.Reconciling => $"\nWarning: Consumer group '{group.GroupId}' is rebalancing.",
+            GroupState.Empty => $"Consumer group '{group.GroupId}' has no active members.",
+            GroupState.PreparingRebalance or GroupState.CompletingRebalance or GroupState.Assigning or GroupState.Reconciling => $"Warning: Consumer group '{group.GroupId}' is rebalancing.",
             _ => null,
         };
         if (remark is not null)
         {
-            run.Context.Error.WriteLine(remark);
+            run.Context.Error.WriteLines("", remark);
         }
     }
 

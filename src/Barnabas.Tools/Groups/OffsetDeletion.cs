@@ -42,13 +42,15 @@ internal sealed class OffsetDeletion(GroupAdminTool flags, Invocation run, IAdmi
 
         run.Results.Show(listing, writer =>
         {
-            writer.WriteLine(failure is null ? $"Request succeeded for deleting offsets from group {group}." : $"\nError: {Sentence(failure)}");
+            writer.WriteLines(failure is null
+                ? [$"Request succeeded for deleting offsets from group {group}."]
+                : ["", $"Error: {Sentence(failure)}"]);
             int width = results.Values.Select(static result => result.Topic.Length).Append(NarrowestColumn).Max();
-            writer.Write($"\n{"TOPIC".PadRight(width)} {"PARTITION",-10} {"STATUS",-15}");
+            writer.WriteOnNewLine($"{"TOPIC".PadRight(width)} {"PARTITION",-10} {"STATUS",-15}");
             foreach (var (topic, partition, error) in results.Values)
             {
                 string number = partition?.ToString(CultureInfo.InvariantCulture) ?? "Not Provided";
-                writer.Write($"\n{topic.PadRight(width)} {number,-10} {(error is null ? "Successful" : $"Error: {error.Message}"),-15}");
+                writer.WriteOnNewLine($"{topic.PadRight(width)} {number,-10} {(error is null ? "Successful" : $"Error: {error.Message}"),-15}");
             }
 
             writer.WriteLine();

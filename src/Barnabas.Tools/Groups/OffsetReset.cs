@@ -82,7 +82,7 @@ internal sealed class OffsetReset(GroupAdminTool flags, Invocation run, IAdminCl
 
         if (run.Has(flags.Export) && run.Results.Form != OutputForm.Json)
         {
-            run.Out.WriteLine(ResetPlanCsv.Text(rows, withGroup: run.All(flags.Group).Length != 1));
+            run.Out.WriteDocument(ResetPlanCsv.Text(rows, withGroup: run.All(flags.Group).Length != 1));
             return;
         }
 
@@ -92,12 +92,13 @@ internal sealed class OffsetReset(GroupAdminTool flags, Invocation run, IAdminCl
             int topicWidth = rows.Select(static row => row.Partition.Topic.Length).Append(flags.NarrowestPlanColumn).Max();
             if (plans.Count > 0)
             {
-                writer.Write($"\n{"GROUP".PadRight(groupWidth)} {"TOPIC".PadRight(topicWidth)} {"PARTITION",-10} NEW-OFFSET");
+                writer.WriteOnNewLine($"{"GROUP".PadRight(groupWidth)} {"TOPIC".PadRight(topicWidth)} {"PARTITION",-10} NEW-OFFSET");
             }
 
             foreach (var (group, partition, offset) in rows)
             {
-                writer.Write(string.Create(CultureInfo.InvariantCulture, $"\n{group.PadRight(groupWidth)} {partition.Topic.PadRight(topicWidth)} {partition.Partition,-10} {offset}"));
+                writer.WriteOnNewLine(string.Create(
+                    CultureInfo.InvariantCulture, $"{group.PadRight(groupWidth)} {partition.Topic.PadRight(topicWidth)} {partition.Partition,-10} {offset}"));
             }
 
             writer.WriteLine();
@@ -158,7 +159,7 @@ internal sealed class OffsetReset(GroupAdminTool flags, Invocation run, IAdminCl
     }
 
     private void WarnOfEmpty(TopicPartition partition) =>
-        run.Results.Tell($"\nWarn: Partition {partition.Partition} from topic {partition.Topic} is empty. Falling back to latest known offset.");
+        run.Results.Tell("", $"Warn: Partition {partition.Partition} from topic {partition.Topic} is empty. Falling back to latest known offset.");
 
     private async Task<IReadOnlyDictionary<TopicPartition, long>> WithinRangeAsync(IReadOnlyDictionary<TopicPartition, long> wanted)
     {

@@ -54,8 +54,8 @@ internal sealed class OffsetsReport(Invocation run, bool isVerbose)
 
         writer.WriteLine();
 
-        void Write(string name, string topic, string partition, string epoch, string offset, string end, string lag, string member, string host, string client) => writer.Write(
-            $"\n{name.PadRight(groupWidth)} {topic.PadRight(topicWidth)} {partition,-10} {(isVerbose ? $"{epoch,-15} " : "")}{offset,-15} {end,-15} {lag,-15} {member.PadRight(memberWidth)} {host.PadRight(hostWidth)} {client}");
+        void Write(string name, string topic, string partition, string epoch, string offset, string end, string lag, string member, string host, string client) => writer.WriteOnNewLine(
+            $"{name.PadRight(groupWidth)} {topic.PadRight(topicWidth)} {partition,-10} {(isVerbose ? $"{epoch,-15} " : "")}{offset,-15} {end,-15} {lag,-15} {member.PadRight(memberWidth)} {host.PadRight(hostWidth)} {client}");
     }
 
     private static int Width(PartitionLag[] partitions, Func<PartitionLag, string> text) => Math.Max(NarrowestColumn, partitions.Max(lag => text(lag).Length));

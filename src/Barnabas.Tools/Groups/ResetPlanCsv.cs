@@ -158,5 +158,5 @@ internal static partial class ResetPlanCsv
     /// <summary>Whether the row is the column header, or the line that tells a spreadsheet the delimiter.</summary>
     private static bool IsHeading(string[] fields) => fields[^1].EndsWith("offset", StringComparison.OrdinalIgnoreCase) || fields is ["sep="];
 
-    private static string Quote(string field) => field.AsSpan().IndexOfAny(",\" ") < 0 ? field : $"\"{field.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+    private static string Quote(string field) => field.AsSpan().IndexOfAny(",\" \r\n") < 0 ? field : $"\"{field.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 }

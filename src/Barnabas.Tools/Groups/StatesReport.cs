@@ -41,8 +41,8 @@ internal sealed class StatesReport(Invocation run, bool isVerbose)
         Write(group.GroupId, coordinator, group.Assignor.Length == 0 ? Missing : group.Assignor, $"{group.State}", Text(group.GroupEpoch), Text(group.TargetAssignmentEpoch), Text(group.Members.Length));
         writer.WriteLine();
 
-        void Write(string name, string at, string strategy, string state, string epoch, string target, string members) => writer.Write(
-            $"\n{name.PadRight(groupWidth)} {at.PadRight(coordinatorWidth)} {strategy,-20} {state,-20} {(isVerbose ? $"{epoch,-15} {target,-25} " : "")}{members}");
+        void Write(string name, string at, string strategy, string state, string epoch, string target, string members) => writer.WriteOnNewLine(
+            $"{name.PadRight(groupWidth)} {at.PadRight(coordinatorWidth)} {strategy,-20} {state,-20} {(isVerbose ? $"{epoch,-15} {target,-25} " : "")}{members}");
     }
 
     private static string Text(int? number) => number?.ToString(CultureInfo.InvariantCulture) ?? Missing;

@@ -108,7 +108,7 @@ internal sealed class ProducerPerfRun(Invocation run, ProducePlan plan, Payloads
     {
         if (run.Results.Form != OutputForm.Json)
         {
-            run.Out.WriteLine(line);
+            run.Out.WriteDocument(line);
             run.Out.Flush();
         }
     }

@@ -1,3 +1,5 @@
+using Barnabas.Tools.Presenting;
+
 namespace Barnabas.Tools.MetadataShell;
 
 /// <summary>A command of the shell, with its help and the arguments that it accepts. Immutable.</summary>
@@ -26,7 +28,7 @@ internal sealed record ShellCommand(string Name, string Summary, Action<string[]
         string[] arguments = [.. words.Where((_, index) => index != dashes)];
         if (flags is ["-h" or "--help", ..])
         {
-            output.WriteLine(Manual);
+            output.WriteDocument(Manual);
         }
         else if (flags.Length > 0 || arguments.Length > MaxArguments)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.MetadataShell;
@@ -34,7 +35,7 @@ internal sealed class ShellSession(ShellNode root, ToolContext context, Cancella
     {
         _isInteractive = true;
         using var input = new StreamReader(context.Input, leaveOpen: true);
-        _out.WriteLine("Loading...\nStarting...\n[ Kafka Metadata Shell ]");
+        _out.WriteLines("Loading...", "Starting...", "[ Kafka Metadata Shell ]");
         while (!_hasExited)
         {
             _out.Write(">> ");
@@ -112,9 +113,9 @@ internal sealed class ShellSession(ShellNode root, ToolContext context, Cancella
             _out.WriteLine($"{command.Name + " " + command.Usage,-22} {command.Summary}");
         }
 
-        _out.WriteLine("\nA path may contain *, ? and {one,other}.");
+        _out.WriteLines("", "A path may contain *, ? and {one,other}.");
     }
 
-    private void Manual(string name) => _out.WriteLine(
+    private void Manual(string name) => _out.WriteDocument(
         Array.Find(Commands, command => command.Name == name)?.Manual ?? $"man: unknown command {name}. Type help to get a list of commands.");
 }

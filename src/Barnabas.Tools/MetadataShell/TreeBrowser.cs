@@ -1,3 +1,5 @@
+using Barnabas.Tools.Presenting;
+
 namespace Barnabas.Tools.MetadataShell;
 
 /// <summary>The shell's commands on paths, and its working directory. Owned by one run.</summary>
@@ -29,7 +31,7 @@ internal sealed class TreeBrowser(ShellNode root, TextWriter output, Cancellatio
         {
             foreach (var (_, node) in Resolve("cat", path, CapitalNoSuchFile))
             {
-                output.WriteLine(node.Text ?? $"cat: {path}: Is a directory");
+                output.WriteDocument(node.Text ?? $"cat: {path}: Is a directory");
             }
         }
     }
@@ -62,17 +64,17 @@ internal sealed class TreeBrowser(ShellNode root, TextWriter output, Cancellatio
             .Select(static match => (Name: match.Path.LastOrDefault("/"), match.Node)).ToArray();
         string[] files = [.. found.Where(static match => !match.Node.IsDirectory).Select(static match => match.Name)];
         NameColumns.Write(output, files, width);
-        string gap = files.Length > 0 ? "\n" : "";
+        string[] gap = files.Length > 0 ? [""] : [];
         foreach (var (name, directory) in found.Where(static match => match.Node.IsDirectory))
         {
             string[] children = [.. directory.Children.Select(static child => child.Key)];
             if (found.Length > 1 && children.Length > 0)
             {
-                output.WriteLine($"{gap}{name}:");
+                output.WriteLines([.. gap, $"{name}:"]);
             }
 
             NameColumns.Write(output, children, width);
-            gap = "\n";
+            gap = [""];
         }
     }
 

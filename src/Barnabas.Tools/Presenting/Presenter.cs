@@ -36,16 +36,16 @@ internal sealed class Presenter(ToolContext context, OutputForm form)
     }
 
     /// <summary>Reports that something was done. In JSON, the exit code says so instead.</summary>
-    public void Tell(string sentence)
+    public void Tell(params IEnumerable<string> lines)
     {
         if (Form != OutputForm.Json)
         {
-            context.Out.WriteLine(sentence);
+            context.Out.WriteLines(lines);
         }
     }
 
     // Separate methods, so that plain text loads neither library.
-    private void WriteJson(Listing listing) => context.Out.WriteLine(JsonListing.Text(listing));
+    private void WriteJson(Listing listing) => context.Out.WriteDocument(JsonListing.Text(listing));
 
     private void DrawTable(Listing listing) => TableListing.Draw(ConsoleOf(context), listing);
 }

@@ -1,3 +1,5 @@
+using Barnabas.Protocol.Diagnostics;
+
 namespace Barnabas.Tools.Presenting;
 
 /// <summary>Writes tables like some of Kafka's tools: columns of equal width, each followed by a tab. Stateless.</summary>
@@ -8,7 +10,7 @@ internal static class TabbedTable
         int[] widths = [.. header.Select((name, i) => rows.Select(row => row[i].Length).Append(name.Length).Max())];
         foreach (string[] row in (IEnumerable<string[]>)[header, .. rows])
         {
-            writer.WriteLine(string.Concat(row.Select((cell, i) => cell.PadRight(widths[i]) + "\t")));
+            writer.WriteLine(string.Concat(row.Select((cell, i) => PrintableText.Line(cell).PadRight(widths[i]) + "\t")));
         }
     }
 }

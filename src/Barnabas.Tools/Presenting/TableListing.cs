@@ -70,7 +70,7 @@ internal static class TableListing
         var table = NewTable(title);
         foreach (int i in shown)
         {
-            var column = new TableColumn(HeaderOf(isTight ? listing.Columns[i].Replace(' ', '\n') : listing.Columns[i]));
+            var column = new TableColumn(HeaderOf(listing.Columns[i], isTight ? '\n' : ' '));
             column.NoWrap = WidthOf(rows, i) == LeastWidthOf(rows, i);
             table.AddColumn(rows.All(row => row[i] is int or long or double or null) ? column.RightAligned() : column);
         }
@@ -106,7 +106,8 @@ internal static class TableListing
     private static Table NewTable(string title) =>
         new Table().Border(TableBorder.Rounded).BorderColor(Color.Grey).Title(new TableTitle(Markup.Escape(TextOf(title)), new Style(decoration: Decoration.Bold)));
 
-    private static Markup HeaderOf(string name) => new(Markup.Escape(TextOf(name)), new Style(Color.Aqua));
+    private static Markup HeaderOf(string name, char space = ' ') =>
+        new(Markup.Escape(TextOf(name).Replace(' ', space)), new Style(Color.Aqua));
 
     private static Markup CellOf(object? cell) => new(Markup.Escape(TextOf(cell)), cell is null ? new Style(Color.Grey) : Style.Plain);
 
@@ -119,15 +120,13 @@ internal static class TableListing
     private static int LeastWidthOf(IReadOnlyList<object?[]> rows, int column) =>
         rows.Any(row => row[column] is string or IEnumerable) ? Math.Min(MinWrapWidth, WidthOf(rows, column)) : WidthOf(rows, column);
 
-    private static string TextOf(object? cell) => PrintableText.Lines(RawTextOf(cell));
-
-    private static string RawTextOf(object? cell) => cell switch
+    private static string TextOf(object? cell) => cell switch
     {
         null => "-",
-        string text => text,
+        string text => PrintableText.Line(text),
         bool truth => truth ? "yes" : "no",
-        IReadOnlyDictionary<string, string?> map => string.Join('\n', map.Select(static pair => $"{pair.Key}={pair.Value}")),
-        IEnumerable list => string.Join(",", list.Cast<object?>().Select(RawTextOf)),
-        _ => Convert.ToString(cell, CultureInfo.InvariantCulture) ?? "",
+        IReadOnlyDictionary<string, string?> map => string.Join('\n', map.Select(static pair => TextOf($"{pair.Key}={pair.Value}"))),
+        IEnumerable list => string.Join(",", list.Cast<object?>().Select(TextOf)),
+        _ => TextOf(Convert.ToString(cell, CultureInfo.InvariantCulture) ?? ""),
     };
 }

@@ -98,17 +98,15 @@ internal sealed class DescribeQuorumTool(MetadataQuorumTool quorum) : Tool
         string[] observers = [.. quorum.Observers.Select(replica => Describe(quorum, replica))];
         var listing = new Listing("Metadata quorum", "Cluster Id", "Leader Id", "Leader Epoch", "High Watermark", "Max Follower Lag", "Max Follower Lag Time Ms", "Current Voters", "Current Observers")
             .Add(clusterId, quorum.LeaderId, quorum.LeaderEpoch, quorum.HighWatermark, lag, lagMs, Nodes("Voters", quorum, quorum.Voters), Nodes("Observers", quorum, quorum.Observers));
-        run.Results.Show(listing, writer => writer.WriteLine(
-            $"""
-            ClusterId:              {clusterId}
-            LeaderId:               {quorum.LeaderId}
-            LeaderEpoch:            {quorum.LeaderEpoch}
-            HighWatermark:          {quorum.HighWatermark}
-            MaxFollowerLag:         {lag}
-            MaxFollowerLagTimeMs:   {lagMs}
-            CurrentVoters:          [{string.Join(", ", voters)}]
-            CurrentObservers:       [{string.Join(", ", observers)}]
-            """));
+        run.Results.Show(listing, writer => writer.WriteLines(
+            $"ClusterId:              {clusterId}",
+            $"LeaderId:               {quorum.LeaderId}",
+            $"LeaderEpoch:            {quorum.LeaderEpoch}",
+            $"HighWatermark:          {quorum.HighWatermark}",
+            $"MaxFollowerLag:         {lag}",
+            $"MaxFollowerLagTimeMs:   {lagMs}",
+            $"CurrentVoters:          [{string.Join(", ", voters)}]",
+            $"CurrentObservers:       [{string.Join(", ", observers)}]"));
     }
 
     private static Listing Nodes(string title, QuorumDescription quorum, IEnumerable<QuorumReplica> replicas)

@@ -38,7 +38,7 @@ internal sealed class DirectoryMoves(Invocation run, AdminClient admin)
     public async Task<bool> VerifyAsync(IReadOnlyDictionary<TopicPartitionReplica, string> targets)
     {
         var places = await PlacesAsync(targets.Keys).ConfigureAwait(false);
-        Say(string.Join('\n', InOrder(targets.Keys).Select(replica => Sentence(replica, places[replica], targets[replica]))));
+        Say(InOrder(targets.Keys).Select(replica => Sentence(replica, places[replica], targets[replica])));
         return places.Values.All(static place => place.FuturePath is null);
     }
 
@@ -91,11 +91,11 @@ internal sealed class DirectoryMoves(Invocation run, AdminClient admin)
         return (await admin.DescribeReplicaLogDirsAsync(replicas, null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
     }
 
-    private void Say(string sentence)
+    private void Say(params IEnumerable<string> lines)
     {
         if (run.Results.Form == OutputForm.Plain)
         {
-            run.Out.WriteLine(sentence);
+            run.Out.WriteLines(lines);
         }
     }
 }

@@ -51,8 +51,8 @@ internal sealed class ReassignmentProposal(Invocation run, AdminClient admin)
         var paths = await DirectoryMoves.PathsAsync(admin, present, run.Cancellation).ConfigureAwait(false);
         run.Results.Show(listing, writer =>
         {
-            writer.WriteLine($"Current partition replica assignment\n{ReassignmentJson.Text(present, paths)}\n");
-            writer.WriteLine($"Proposed partition reassignment configuration\n{ReassignmentJson.Text(proposed)}");
+            writer.WriteLines("Current partition replica assignment", ReassignmentJson.Text(present, paths), "");
+            writer.WriteLines("Proposed partition reassignment configuration", ReassignmentJson.Text(proposed));
         });
         return 0;
     }

@@ -39,7 +39,8 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
         }
 
         var paths = await DirectoryMoves.PathsAsync(admin, replicas, run.Cancellation).ConfigureAwait(false);
-        Say($"Current partition replica assignment\n\n{ReassignmentJson.Text(replicas, paths)}\n\nSave this to use as the --reassignment-json-file option during rollback");
+        Say("Current partition replica assignment", "", ReassignmentJson.Text(replicas, paths), "");
+        Say("Save this to use as the --reassignment-json-file option during rollback");
         if (throttle >= 0 || directoryThrottle >= 0)
         {
             Say("Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.");
@@ -63,7 +64,7 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
             run.Cancellation).ConfigureAwait(false);
         if (!outcomes.AllSucceeded)
         {
-            return Refuse($"Error reassigning partition(s):\n{ErrorsOf(outcomes)}");
+            return Refuse(["Error reassigning partition(s):", .. ErrorsOf(outcomes)]);
         }
 
         Show("Moves that have started", plan.Partitions.Keys, $"Successfully started partition reassignment{Plural(plan.Partitions.Count)} for");
@@ -87,7 +88,7 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
                 : $"There is no active reassignment of partition {partition}, but replica set is {string.Join(',', present)} rather than {string.Join(',', target)}.");
         }
 
-        run.Results.Show(listing, writer => writer.WriteLine(string.Join('\n', sentences)));
+        run.Results.Show(listing, writer => writer.WriteLines(sentences));
         bool areDirectoriesDone = await _directories.VerifyAsync(plan.Directories).ConfigureAwait(false);
         if (moving.IsEmpty && areDirectoriesDone && !preservesThrottles)
         {
@@ -110,7 +111,7 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
                 moving.Keys.ToDictionary(static partition => partition, static _ => (ImmutableArray<int>?)null), null, run.Cancellation).ConfigureAwait(false);
             if (!outcomes.AllSucceeded)
             {
-                return Refuse($"Error cancelling partition reassignment{Plural(outcomes.Failures.Count())} for:\n{ErrorsOf(outcomes)}");
+                return Refuse([$"Error cancelling partition reassignment{Plural(outcomes.Failures.Count())} for:", .. ErrorsOf(outcomes)]);
             }
         }
 
@@ -129,21 +130,21 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
     private static TopicPartition[] InOrder(IEnumerable<TopicPartition> partitions) =>
         [.. partitions.OrderBy(static partition => partition.Topic, StringComparer.Ordinal).ThenBy(static partition => partition.Partition)];
 
-    private static string ErrorsOf(Outcomes<TopicPartition, Done> outcomes) =>
-        string.Join('\n', InOrder(outcomes.Failures.Select(static failure => failure.Key)).Select(partition => $"{partition}: {outcomes[partition].Error!.Message}"));
+    private static IEnumerable<string> ErrorsOf(Outcomes<TopicPartition, Done> outcomes) =>
+        InOrder(outcomes.Failures.Select(static failure => failure.Key)).Select(partition => $"{partition}: {outcomes[partition].Error!.Message}");
 
-    private void Say(string sentence)
+    private void Say(params IEnumerable<string> lines)
     {
         if (IsPlain)
         {
-            run.Out.WriteLine(sentence);
+            run.Out.WriteLines(lines);
         }
     }
 
     /// <summary>Kafka's tool prints the reason for a refusal on standard output.</summary>
-    private int Refuse(string sentence)
+    private int Refuse(params IEnumerable<string> lines)
     {
-        (IsPlain ? run.Out : run.Context.Error).WriteLine(sentence);
+        (IsPlain ? run.Out : run.Context.Error).WriteLines(lines);
         return ToolRunner.Failure;
     }
 

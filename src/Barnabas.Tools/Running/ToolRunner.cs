@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Barnabas.Client.Errors;
 using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Presenting;
 
 namespace Barnabas.Tools.Running;
 
@@ -39,8 +40,9 @@ internal static class ToolRunner
     {
         try
         {
+            var help = new PrintableWriter(context.Screen) { KeepsLineBreaks = true };
             return await parsed.InvokeAsync(
-                new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null, Output = context.Out, Error = context.Error },
+                new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null, Output = help, Error = context.Error },
                 cancellation).ConfigureAwait(false);
         }
         catch (UsageException e)
@@ -54,7 +56,7 @@ internal static class ToolRunner
         }
         catch (Exception e) when (e is ToolException or KafkaException or OutputException)
         {
-            context.Error.WriteLine(e.Message);
+            context.Error.WriteLines((e as ToolException)?.Lines ?? [e.Message]);
             return Failure;
         }
     }

@@ -43,14 +43,14 @@ internal sealed class DiffSchemasTool(SchemasTool parent) : SchemasSubtool(paren
         }
         else
         {
-            run.Out.WriteLine($"--- {subject}, version {older.Version}\n+++ {subject}, version {newer.Version}\n{string.Join('\n', lines)}");
+            run.Out.WriteLines([$"--- {subject}, version {older.Version}", $"+++ {subject}, version {newer.Version}", .. lines]);
         }
 
         return 0;
     }
 
     private static string[] LinesOf(SchemaSource source) =>
-        [.. source.References.Select(static item => $"reference {item.Name}={item.Subject}:{item.Version}"), .. SchemaText.Readable(source).Split('\n')];
+        [.. source.References.Select(static item => $"reference {item.Name}={item.Subject}:{item.Version}"), .. OutputLines.Of(SchemaText.Readable(source))];
 
     /// <summary>All lines, marked with a minus, a plus or a space, by their longest common subsequence.</summary>
     private static IEnumerable<string> Compare(string[] older, string[] newer)

@@ -45,7 +45,7 @@ internal sealed class GetSchemaTool(SchemasTool parent) : SchemasSubtool(parent)
 
         if (run.Results.Form != OutputForm.Json)
         {
-            run.Out.WriteLine(SchemaText.Readable(source));
+            run.Out.WriteDocument(SchemaText.Readable(source));
             return 0;
         }
 

@@ -43,7 +43,7 @@ internal sealed class ListSubjectsTool(SchemasTool parent) : SchemasSubtool(pare
             names.ForEach(name => listing.Add(name));
         }
 
-        run.Results.Show(listing, writer => writer.Write(string.Concat(listing.Rows.Select(static row => string.Join('\t', row) + "\n"))));
+        run.Results.Show(listing, writer => listing.Rows.ToList().ForEach(row => writer.WriteLine(string.Join('\t', row))));
         return 0;
     }
 }

@@ -116,7 +116,7 @@ internal sealed class ApplicationReset(StreamsResetTool flags, Invocation run, I
     {
         if (plan.Input.Count > 0)
         {
-            Tell(string.Join('\n', [$"Following input topics offsets will be reset to (for consumer group {application})", .. plan.Remarks]));
+            run.Results.Tell([$"Following input topics offsets will be reset to (for consumer group {application})", .. plan.Remarks]);
             foreach (var partition in Sorted(plan.Input.Keys))
             {
                 Tell($"Topic: {partition.Topic} Partition: {partition.Partition} Offset: {plan.Input[partition]}");
@@ -155,7 +155,7 @@ internal sealed class ApplicationReset(StreamsResetTool flags, Invocation run, I
             var outcomes = await admin.DeleteTopicsAsync(topics, cancellation: run.Cancellation).ConfigureAwait(false);
             if (!outcomes.AllSucceeded)
             {
-                throw new ToolException(string.Join('\n', outcomes.Failures.Select(static pair => $"ERROR: deleting topic {pair.Key}: {pair.Value.Message}")));
+                throw new ToolException([.. outcomes.Failures.Select(static pair => $"ERROR: deleting topic {pair.Key}: {pair.Value.Message}")]);
             }
         }
 

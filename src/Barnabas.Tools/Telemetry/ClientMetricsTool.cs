@@ -82,7 +82,7 @@ internal sealed class ClientMetricsTool : Tool
     {
         string[] names = await NamesAsync(run, admin).ConfigureAwait(false);
         run.Results.Show(
-            names.Aggregate(new Listing("Subscriptions", "Name"), static (all, name) => all.Add(name)), text => text.WriteLine(string.Join('\n', names)));
+            names.Aggregate(new Listing("Subscriptions", "Name"), static (all, name) => all.Add(name)), text => text.WriteLines(names));
     }
 
     private void Check(Invocation run)

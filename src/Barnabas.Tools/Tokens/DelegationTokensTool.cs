@@ -75,7 +75,7 @@ internal sealed class DelegationTokensTool : Tool
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         run.Results.Tell($"Calling create token operation with renewers :{TokenReport.ListOf(options.Renewers)} , max-life-time-period :{run.Get(MaxLifetime) ?? -1}");
         var token = await admin.CreateDelegationTokenAsync(options, run.Cancellation).ConfigureAwait(false);
-        TokenReport.Show(run, $"Created delegation token with tokenId : {token.TokenId}\n", [token]);
+        TokenReport.Show(run, [$"Created delegation token with tokenId : {token.TokenId}", ""], [token]);
     }
 
     private async Task DescribeAsync(Invocation run)
@@ -85,7 +85,7 @@ internal sealed class DelegationTokensTool : Tool
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         run.Results.Tell($"Calling describe token operation for {(owners.Length == 0 ? "current user." : $"owners: {TokenReport.ListOf(owners)}")}");
         var tokens = await admin.DescribeDelegationTokensAsync(owners, null, run.Cancellation).ConfigureAwait(false);
-        TokenReport.Show(run, $"Total number of tokens : {tokens.Length}", tokens);
+        TokenReport.Show(run, [$"Total number of tokens : {tokens.Length}"], tokens);
     }
 
     private async Task ChangeExpiryAsync(Invocation run)

@@ -8,7 +8,7 @@ namespace Barnabas.Tools.Tokens;
 /// <summary>Shows delegation tokens with their secrets, which their users need to log in. Stateless.</summary>
 internal static class TokenReport
 {
-    public static void Show(Invocation run, string heading, IReadOnlyList<DelegationToken> tokens)
+    public static void Show(Invocation run, string[] heading, IReadOnlyList<DelegationToken> tokens)
     {
         var listing = new Listing("Delegation tokens", "Token Id", "Hmac", "Owner", "Requester", "Renewers", "Issue Date", "Expiry Date", "Max Date");
         foreach (var token in tokens)
@@ -30,11 +30,12 @@ internal static class TokenReport
 
         void Write(TextWriter writer)
         {
-            writer.Write(heading);
+            writer.Write(heading[0]);
+            Array.ForEach(heading[1..], writer.WriteOnNewLine);
             foreach (object?[] row in listing.Rows.Prepend(["TOKENID", "HMAC", "OWNER", "REQUESTER", "RENEWERS", "ISSUEDATE", "EXPIRYDATE", "MAXDATE"]))
             {
                 object? renewers = row[4] is IEnumerable<string> principals ? ListOf(principals) : row[4];
-                writer.WriteLine($"\n{row[0],-15} {row[1],-30} {row[2],-15} {row[3],-15} {renewers,-25} {row[5],-15} {row[6],-15} {row[7],-15}");
+                writer.WriteLines("", $"{row[0],-15} {row[1],-30} {row[2],-15} {row[3],-15} {renewers,-25} {row[5],-15} {row[6],-15} {row[7],-15}");
             }
         }
     }

@@ -129,7 +129,7 @@ internal sealed class TopicsTool : Tool
             listing.Add(topic);
         }
 
-        run.Results.Show(listing, writer => writer.WriteLine(string.Join('\n', topics)));
+        run.Results.Show(listing, writer => writer.WriteLines(topics));
     }
 
     private bool ChangesFactor(Invocation run) => run.Has(Alter) && run.Has(ReplicationFactor);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.ZooKeeper.Shell;
@@ -17,7 +18,8 @@ internal static class ShellText
     public static string Of(WatchedEvent fired) =>
         $"\nWATCHER::\n\nWatchedEvent state:{fired.State} type:{fired.Type} path:{(fired.Type == EventType.None ? "null" : fired.Path)}";
 
-    public static string Of(Acl acl) => $"'{acl.Identity.Scheme},'{acl.Identity.Id.Replace("%", "%25").Replace(",", "%2C")}\n"
+    public static string Of(Acl acl) =>
+        $"'{acl.Identity.Scheme},'{PrintableText.Line(acl.Identity.Id).Replace("%", "%25").Replace(",", "%2C")}\n"
         + $": {string.Concat(Letters.Where(known => acl.Permissions.HasFlag(known.Permission)).Select(known => known.Letter))}";
 
     public static string[] Of(Stat stat) =>

@@ -1,3 +1,4 @@
+using Barnabas.Client;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Groups;
 
@@ -30,11 +31,19 @@ public sealed class ResetPlanCsvTests
     [InlineData("orders,1,1200\nsomething else")]
     public void Files_that_could_mean_something_else_are_refused(string text) => Assert.Throws<UsageException>(() => Load(text));
 
-    private static string Load(string text)
+    [Fact]
+    public void A_line_break_in_a_group_does_not_give_its_offsets_to_another()
+    {
+        string text = ResetPlanCsv.Text([("x\ng", new TopicPartition("orders", 0), 5)], withGroup: true);
+
+        Assert.Equal("orders-0 5", Load(text, "x\ng"));
+    }
+
+    private static string Load(string text, string group = "g")
     {
         using var directory = new TemporaryDirectory();
         string path = Path.Combine(directory.Path, "offsets.csv");
         File.WriteAllText(path, text);
-        return string.Join('|', ResetPlanCsv.Load(path, ["g"])["g"].Select(static row => $"{row.Key} {row.Value}"));
+        return string.Join('|', ResetPlanCsv.Load(path, [group])[group].Select(static row => $"{row.Key} {row.Value}"));
     }
 }

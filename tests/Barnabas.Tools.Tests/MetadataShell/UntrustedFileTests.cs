@@ -18,11 +18,14 @@ public sealed class UntrustedFileTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Fact]
-    public async Task Control_characters_are_escaped_but_a_value_keeps_its_lines()
+    public async Task Control_characters_are_escaped_but_a_value_by_itself_keeps_its_lines()
     {
         Write(0, Setting(Group, "a\e[2J\nb", "one\r\n\ttwo\r\u009b"));
 
-        Assert.Equal("GROUP:a\\u001b[2J\\u000ab:\n  key:\n    one\r\n\ttwo\\u000d\\u009b\n", (await RunAsync("tree", "/image/configs")).Succeeded().Out);
+        Assert.Equal(
+            "GROUP:a\\u001b[2J\\u000ab:\n  key:\n    one\\u000d\\u000a\ttwo\\u000d\\u009b\n",
+            (await RunAsync("tree", "/image/configs")).Succeeded().Out);
+        Assert.Equal("one\r\n\ttwo\\u000d\\u009b\n", (await RunAsync("cat", "/image/configs/*/key")).Succeeded().Out);
         Assert.Equal(["key"], (await RunAsync("ls", @"/image/configs/GROUP:a\u001b[2J\u000ab")).Succeeded().Lines);
     }
 

@@ -10,8 +10,8 @@ namespace Barnabas.Tools.Tests.Running;
 
 public sealed class ControlCharacterTests
 {
-    private const string Name = "shop\e]0;T\a\r\u009b\u202eü";
-    private const string Shown = @"shop\u001b]0;T\u0007\u000d\u009b\u202eü";
+    private const string Name = "shop\e]0;T\a\r\u009b\u202eü\nrow";
+    private const string Shown = @"shop\u001b]0;T\u0007\u000d\u009b\u202eü\u000arow";
 
     [Fact]
     public async Task Tools_escape_them_everywhere_but_in_consumed_records()
@@ -26,6 +26,9 @@ public sealed class ControlCharacterTests
         Assert.Equal($"{Shown}\n", (await RunAsync("consumer-groups", "--list")).Out);
         Assert.Contains(Shown, (await RunAsync("consumer-groups", "--list", "--output", "table")).Out);
         Assert.Contains(Shown, (await RunAsync("consumer-groups", $"--{Name}")).Error);
+        var described = await RunAsync("consumer-groups", "--describe", "--all-groups");
+        Assert.Contains($"\n{Shown} orders", described.Out);
+        Assert.Contains($"'{Shown}' has no active members", described.Error);
         var listed = JsonNode.Parse((await RunAsync("consumer-groups", "--list", "--output", "json")).Out)!;
         Assert.Equal(Name, listed[0]!.AsObject().First().Value!.GetValue<string>());
         Assert.Equal($"{Name}\n", (await RunAsync("console-consumer", "--topic", "orders", "--from-beginning", "--max-messages", "1")).Out);

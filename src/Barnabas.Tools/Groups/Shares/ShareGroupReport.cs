@@ -20,7 +20,7 @@ internal sealed class ShareGroupReport(GroupAdminTool flags, Invocation run, IAd
 
         foreach (var group in groups.Where(static group => group.State == GroupState.Empty))
         {
-            run.Context.Error.WriteLine($"\nShare group '{group.GroupId}' has no active members.");
+            run.Context.Error.WriteLines("", $"Share group '{group.GroupId}' has no active members.");
         }
 
         if (run.Has(flags.Members))
@@ -64,7 +64,7 @@ internal sealed class ShareGroupReport(GroupAdminTool flags, Invocation run, IAd
             {
                 if (!rows.Contains(group))
                 {
-                    writer.WriteLine($"\nShare group '{group}' has no offset information.");
+                    writer.WriteLines("", $"Share group '{group}' has no offset information.");
                     continue;
                 }
 
