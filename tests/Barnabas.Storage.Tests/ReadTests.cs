@@ -52,23 +52,6 @@ public sealed class ReadTests
     }
 
     [Fact]
-    public void Offset_of_a_truncated_append_is_found_at_its_new_position()
-    {
-        using var fixture = new LogFixture();
-        fixture.Add(1);
-        fixture.Add(1);
-        fixture.Add(1, prefix: "old");
-        fixture.Log.TruncateTo(1);
-        fixture.Add(1, valueSize: 500);
-        fixture.Add(1, prefix: "new");
-
-        var (offset, value) = Assert.Single(LogFixture.ReadAll(fixture.Log, from: 2));
-
-        Assert.Equal(2, offset);
-        Assert.StartsWith("new", value, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void First_batch_is_whole_only_where_asked()
     {
         using var fixture = new LogFixture();

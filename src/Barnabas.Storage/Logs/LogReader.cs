@@ -69,7 +69,7 @@ internal static class LogReader
             try
             {
                 int end = End(log, segments, i, maxOffset, file);
-                if (TryFind(segment, offset, file, end, maxBytes, out var found))
+                if (segment.TryFind(offset, file, end, out SegmentPosition found))
                 {
                     int limit = minOneMessage ? Math.Max(maxBytes, found.Size) : maxBytes;
                     int length = Math.Min(end - found.Position, limit);
@@ -121,20 +121,6 @@ internal static class LogReader
         }
 
         return aborted;
-    }
-
-    /// <summary>Finds where a read begins, and the size of its first batch, or of all its batches if they fit anyway.</summary>
-    private static bool TryFind(LogSegment segment, long offset, IDiskFile file, int end, int maxBytes, out (int Position, int Size) found)
-    {
-        if (segment.LastAppend.BeganAt(offset, out int position) && position < end && end - position <= maxBytes)
-        {
-            found = (position, end - position);
-            return true;
-        }
-
-        bool exists = segment.TryFind(offset, file, end, out SegmentPosition batch);
-        found = (batch.Position, batch.Size);
-        return exists;
     }
 
     /// <summary>The position in a segment after the last batch below <paramref name="maxOffset"/>.</summary>

@@ -29,7 +29,6 @@ internal sealed class LogSegment
     {
         _files = files;
         BaseOffset = baseOffset;
-        LastAppend = new LastAppend(baseOffset);
         Created = created;
         RollJitterMs = rollJitterMs;
         Log = new SegmentFile(files, LogFileNames.Of(directory, baseOffset, LogFileNames.Log) + suffix);
@@ -48,8 +47,6 @@ internal sealed class LogSegment
     public long RollJitterMs { get; }
 
     public SegmentFile Log { get; }
-
-    public LastAppend LastAppend { get; }
 
     public OffsetIndex OffsetIndex { get; }
 
@@ -137,11 +134,6 @@ internal sealed class LogSegment
             if (position == 0)
             {
                 _firstBatchTimestamp = frame.MaxTimestamp;
-            }
-
-            if (position == _size)
-            {
-                LastAppend.Set(frame.BaseOffset, position);
             }
 
             if (frame.MaxTimestamp > MaxTimestamp.Timestamp)
@@ -256,7 +248,6 @@ internal sealed class LogSegment
     /// <summary>Hides the batches beyond a size from readers. Changes no file: <see cref="TrimTo"/> has to follow before the next append.</summary>
     public void EndAt(int size, long now)
     {
-        LastAppend.Forget();
         _size = size;
         _writtenBehind = Math.Min(_writtenBehind, size);
         _bytesSinceIndexEntry = 0;
@@ -388,7 +379,6 @@ internal sealed class LogSegment
     /// <summary>Clears the index entries and timestamps before recovery rebuilds them.</summary>
     public void BeginRebuild()
     {
-        LastAppend.Forget();
         OffsetIndex.Reset();
         TimeIndex.Reset();
         TransactionIndex.Reset();
