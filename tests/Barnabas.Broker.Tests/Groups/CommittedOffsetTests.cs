@@ -159,14 +159,17 @@ public sealed class CommittedOffsetTests(ITestOutputHelper output)
         for (int commit = 0; commit < Commits; commit++)
         {
             await CommitAsync(broker, "g", "orders", id, [.. Enumerable.Range(0, Partitions).Select(partition => (partition, (long)(commit + partition)))]);
-        }
 
-        long before = await SizeOfOffsetsAsync(broker);
+            // Measured before a segment is full, after which the cleaner may begin.
+            if (commit == Commits / 10)
+            {
+                Assert.InRange(await SizeOfOffsetsAsync(broker), 250_000, 500_000);
+            }
+        }
 
         // The cleaner sleeps on the broker's time, and works on its own.
         await Wait.UntilAsync(async () => await SizeOfOffsetsAsync(broker) <= 1_200_000, () => broker.Time.Advance(TimeSpan.FromSeconds(1)));
 
-        Assert.InRange(before, 2_500_000, 5_000_000);
         await broker.RestartAsync();
         int[] all = [.. Enumerable.Range(0, Partitions)];
         Assert.Equal(all.Select(partition => (partition, (long)(Commits - 1 + partition))), await FetchAsync(broker, "g", id, all));

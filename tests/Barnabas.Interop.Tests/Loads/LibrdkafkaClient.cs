@@ -38,7 +38,8 @@ internal sealed class LibrdkafkaClient : ILoadClient
             _records.Failures.Add($"A record for {report.TopicPartition} is lost: {report.Error}");
         }
 
-        _records.Acknowledge(report.Partition.Value, report.Offset.Value < 0 ? -1 : report.Offset.Value);
+        // When leaders change, librdkafka may report a batch before an earlier one.
+        _records.Acknowledge(report.Partition.Value, report.Offset.Value < 0 ? -1 : report.Offset.Value, value);
     });
 
     public Task FlushAsync() => Task.Run(() => _producer.Flush(CancellationToken.None));

@@ -44,11 +44,13 @@ internal sealed class SentRecords(int partitions)
 
     /// <param name="partition">Whose producer reports.</param>
     /// <param name="offset">-1 if the broker only said that it has the record already.</param>
-    public void Acknowledge(int partition, long offset)
+    /// <param name="value">Identifies the record, for a client whose reports may come out of order.</param>
+    public void Acknowledge(int partition, long offset, long? value = null)
     {
         lock (_lock)
         {
-            long expected = _acknowledged[partition]++;
+            long reported = _acknowledged[partition]++;
+            long expected = value / partitions ?? reported;
             if (offset != expected && offset != -1)
             {
                 Failures.Add($"Record {expected} of partition {partition} was acknowledged at offset {offset}");
