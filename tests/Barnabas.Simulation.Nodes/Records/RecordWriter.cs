@@ -19,6 +19,9 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
     private long _producerId = -1;
     private int _records;
 
+    /// <summary>False once that was refused, as it is while the topic itself is set to LogAppendTime.</summary>
+    private bool _mayClaimAppendTime = true;
+
     /// <summary>Whether a DeleteRecords got no response. It names its topic, so it could rightly hit a successor.</summary>
     private bool _mayBeTrimmedLate;
 
@@ -96,7 +99,7 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
         }
 
         byte[] built = batch.ToArray();
-        if (values[0] % 11 == 3)
+        if (values[0] % 11 == 3 && _mayClaimAppendTime)
         {
             // The leader corrects this claim on another thread.
             RecordBatchStamp.SetLogAppendTime(built, client.NowMs);
@@ -128,6 +131,7 @@ internal sealed class RecordWriter(World world, Client client, TopicPlan topic, 
 
         if (written?.ErrorCode != ErrorCode.None)
         {
+            _mayClaimAppendTime &= written?.ErrorCode != ErrorCode.InvalidTimestamp;
             await _route.RefreshAsync();
             return;
         }
