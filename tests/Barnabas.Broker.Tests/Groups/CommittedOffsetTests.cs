@@ -119,6 +119,7 @@ public sealed class CommittedOffsetTests(ITestOutputHelper output)
     [Fact]
     public async Task Hundred_thousand_offsets_of_one_partition_are_loaded()
     {
+        Tier.RequireAll();
         const int Groups = 1000;
         const int Partitions = 100;
         await using var broker = await EmbeddedBroker.StartAsync();

@@ -55,6 +55,7 @@ public sealed class ReplicationSimulationTests
     [MemberData(nameof(Mistakes))]
     public void A_mistake_is_noticed(string name)
     {
+        Tier.RequireAll();
         var mistake = Enum.Parse<Mistake>(name);
 
         // Few seeds draw all that these mistakes need.

@@ -17,7 +17,11 @@ public sealed class SimulatedNodesTests
     private const Features Alternatives = Features.OldTransactions | Features.MixedGroups | Features.UnflushedRecords | Features.SeparateMetadataDisk;
 
     [Fact]
-    public void Nodes_keep_their_promises_with_all_other_features() => AssertPasses(seed: 1, Features.All & ~Alternatives & ~Features.KillsWithoutFlush);
+    public void Nodes_keep_their_promises_with_all_other_features()
+    {
+        Tier.RequireAll();
+        AssertPasses(seed: 1, Features.All & ~Alternatives & ~Features.KillsWithoutFlush);
+    }
 
     [Fact]
     public void Nodes_keep_their_promises_with_the_alternative_features() =>
@@ -70,25 +74,43 @@ public sealed class SimulatedNodesTests
     }
 
     [Fact]
-    public void Seed_77100039_stops_a_node_that_cannot_sync_a_snapshot() => AssertPassed(SimulatedCluster.Run(77100039));
+    public void Seed_77100039_stops_a_node_that_cannot_sync_a_snapshot()
+    {
+        Tier.RequireAll();
+        AssertPassed(SimulatedCluster.Run(77100039));
+    }
 
     [Fact]
-    public void A_lost_topic_is_noticed() =>
+    public void A_lost_topic_is_noticed()
+    {
+        Tier.RequireAll();
         Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => SimulatedCluster.Run(seed, NodeMistake.ForgetfulDisks).Failure is not null);
+    }
 
     [Fact]
-    public void A_loss_is_noticed_in_zookeeper_mode_too() =>
+    public void A_loss_is_noticed_in_zookeeper_mode_too()
+    {
+        Tier.RequireAll();
         Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => SimulatedCluster.Run(seed, NodeMistake.ForgetfulDisks, home: MetadataHome.ZooKeeper).Failure is not null);
+    }
 
     [Fact]
-    public void A_cancelled_move_that_stops_a_broker_is_noticed() => Assert.Contains(
-        Enumerable.Range(1, SeedsToHitRace),
-        static seed => SimulatedCluster.Run(seed, NodeMistake.AssumesReplicaStays).Failure?.Contains("has no replica of this partition", StringComparison.Ordinal) == true);
+    public void A_cancelled_move_that_stops_a_broker_is_noticed()
+    {
+        Tier.RequireAll();
+        Assert.Contains(
+            Enumerable.Range(1, SeedsToHitRace),
+            static seed => SimulatedCluster.Run(seed, NodeMistake.AssumesReplicaStays).Failure?.Contains("has no replica of this partition", StringComparison.Ordinal) == true);
+    }
 
     [Fact]
-    public void A_stale_answer_of_the_schema_registry_is_noticed() => Assert.Contains(
-        Enumerable.Range(1, SeedsToNotice),
-        static seed => SimulatedCluster.Run(seed, NodeMistake.HastyRegistryLeader).Failure?.Contains("is stale", StringComparison.Ordinal) == true);
+    public void A_stale_answer_of_the_schema_registry_is_noticed()
+    {
+        Tier.RequireAll();
+        Assert.Contains(
+            Enumerable.Range(1, SeedsToNotice),
+            static seed => SimulatedCluster.Run(seed, NodeMistake.HastyRegistryLeader).Failure?.Contains("is stale", StringComparison.Ordinal) == true);
+    }
 
     private static void AssertPasses(int seed, Features features)
     {

@@ -31,7 +31,11 @@ public sealed class SimulatedQueuesTests
     [InlineData(nameof(QueueMistake.RejectsOnRelease), nameof(QueueAnomaly.WrongDeadLetter))]
     [InlineData(nameof(QueueMistake.ForgetsProgress), nameof(QueueAnomaly.StuckLag))]
     [InlineData(nameof(QueueMistake.DropsSilently), nameof(QueueAnomaly.SilentDrop))]
-    public void A_mistake_is_noticed(string mistake, string anomaly) => Assert.Contains(
-        Enumerable.Range(1, SeedsToNotice),
-        seed => QueueRun.Run(seed, Enum.Parse<QueueMistake>(mistake)).Failure?.Contains($"{anomaly}:", StringComparison.Ordinal) == true);
+    public void A_mistake_is_noticed(string mistake, string anomaly)
+    {
+        Tier.RequireAll();
+        Assert.Contains(
+            Enumerable.Range(1, SeedsToNotice),
+            seed => QueueRun.Run(seed, Enum.Parse<QueueMistake>(mistake)).Failure?.Contains($"{anomaly}:", StringComparison.Ordinal) == true);
+    }
 }

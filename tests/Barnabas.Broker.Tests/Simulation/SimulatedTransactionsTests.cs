@@ -30,6 +30,10 @@ public sealed class SimulatedTransactionsTests
     [InlineData(nameof(Mistake.IgnoresEpochOfEnd), nameof(Anomaly.LateEnd))]
     [InlineData(nameof(Mistake.IgnoresRequireStable), nameof(Anomaly.StaleOffset))]
     [InlineData(nameof(Mistake.IgnoresEpochOfMember), nameof(Anomaly.OverwrittenOffset))]
-    public void A_mistake_is_noticed(string mistake, string anomaly) => Assert.Contains(
-        Enumerable.Range(1, SeedsToNotice), seed => TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake)).Failure?.Contains($"{anomaly}:", StringComparison.Ordinal) == true);
+    public void A_mistake_is_noticed(string mistake, string anomaly)
+    {
+        Tier.RequireAll();
+        Assert.Contains(
+            Enumerable.Range(1, SeedsToNotice), seed => TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake)).Failure?.Contains($"{anomaly}:", StringComparison.Ordinal) == true);
+    }
 }

@@ -53,6 +53,7 @@ public sealed class ClientPageTests
     [InlineData(1, "docs/develop/queues.md")]
     public async Task Code_of_the_guide_prints_what_stands_under_it(int fewestOutputs, params string[] pages)
     {
+        Tier.RequireAll();
         await using KafkaCluster cluster = await KafkaCluster.StartAsync();
         CodeBlock[] blocks = [.. pages.SelectMany(CodeBlock.Of)];
         Assert.True(blocks.Count(static block => block.Output is not null) >= fewestOutputs);
