@@ -10,13 +10,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Monitoring;
 
-/// <summary>Answers /metrics, /health/live and /health/ready, from before the node starts until after it has stopped. Thread-safe.</summary>
+/// <summary>Answers /metrics and the health checks, from before the node starts until after it has stopped. Thread-safe.</summary>
 internal sealed class MonitoringPages(ILogger logger) : IDisposable
 {
     private const string Starting = "the node is starting: it is recovering its logs or waiting for the quorum";
 
     private volatile KafkaBroker? _broker;
     private PrometheusText? _metrics;
+
+    /// <summary>On a node of the Helm chart, makes the JSON for the other pods from the reason why it has not caught up.</summary>
+    public Func<string?, string>? PodStatus { get; set; }
 
     private string? Failure => _broker?.Failed.IsFaulted == true ? "the node has failed; its log says why" : null;
 
@@ -32,6 +35,9 @@ internal sealed class MonitoringPages(ILogger logger) : IDisposable
     {
         "/health/live" => Health(Failure),
         "/health/ready" => Health(_broker is { } broker ? Failure ?? broker.Monitor.WhyNotReady : Starting),
+        "/health/caught-up" => Health(WhyNotCaughtUp()),
+        "/health/pod" when PodStatus is { } status =>
+            new MonitoringPage(HttpStatusCode.OK, "application/json", Encoding.UTF8.GetBytes(status(WhyNotCaughtUp()))),
         "/metrics" when _broker is { } broker =>
             Refusal(broker.Monitor.Configuration, authorization) ?? new(HttpStatusCode.OK, PrometheusText.ContentType, await _metrics!.ScrapeAsync().ConfigureAwait(false)),
         "/metrics" => Health(Starting),
@@ -39,6 +45,8 @@ internal sealed class MonitoringPages(ILogger logger) : IDisposable
     };
 
     public void Dispose() => _metrics?.Dispose();
+
+    private string? WhyNotCaughtUp() => _broker is { } broker ? Failure ?? broker.Monitor.WhyNotCaughtUp() : Starting;
 
     private MonitoringPage Health(string? error)
     {

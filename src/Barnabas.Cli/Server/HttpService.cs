@@ -77,6 +77,9 @@ internal sealed class HttpService : IAsyncDisposable
         }
     }
 
+    /// <summary>Waits until the port is open, and serves the status of a pod there.</summary>
+    public async Task PublishAsync(Func<string?, string> status) => Publish(await _opening, status);
+
     public async ValueTask DisposeAsync()
     {
         // A failure to open was reported by AttachAsync, unless the broker's own failure came first.
@@ -96,7 +99,7 @@ internal sealed class HttpService : IAsyncDisposable
         }
     }
 
-    // These two mention types that need ASP.NET Core, so they must not be compiled before it is found.
+    // These mention types that need ASP.NET Core, so they must not be compiled before it is found.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static string Attach(IAsyncDisposable opened, KafkaBroker broker)
     {
@@ -104,6 +107,10 @@ internal sealed class HttpService : IAsyncDisposable
         server.Monitoring.Attach(broker);
         return server.Address.ToString();
     }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static void Publish(IAsyncDisposable opened, Func<string?, string> status) =>
+        ((ConsoleServer)opened).Monitoring.PodStatus = status;
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private async Task<IAsyncDisposable> OpenAsync(HttpAddress address, BrokerConfiguration configuration, ILoggerFactory logging) =>

@@ -31,6 +31,8 @@ internal sealed class ServerArguments
         command.Add(_container);
     }
 
+    public bool HasAny(ParseResult parsed) => File(parsed) is not null || parsed.GetValue(_container) || parsed.GetValue(_overrides) is [_, ..];
+
     public string? File(ParseResult parsed) => parsed.GetValue(_file)?.FullName;
 
     /// <summary>The environment variables of the container; null unless the process was told that it runs in one.</summary>

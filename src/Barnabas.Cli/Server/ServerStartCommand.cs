@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Cli.Kubernetes;
 using Barnabas.Cli.Processes;
 using Barnabas.Memory;
 using Barnabas.Monitoring;
@@ -14,6 +15,7 @@ namespace Barnabas.Cli.Server;
 internal static class ServerStartCommand
 {
     private const int ExitFailure = 1;
+    private const string KubernetesFlag = "--kubernetes";
 
     public static Command Create()
     {
@@ -24,6 +26,7 @@ internal static class ServerStartCommand
             + "  barnabas server start --daemon config/server.properties --override log.dirs=/var/lib/barnabas");
         var options = new StartOptions(ServerKind.Broker);
         arguments.AddTo(command);
+        command.Add(new Option<bool>(KubernetesFlag) { Description = "Runs as a pod of the Helm chart, which supplies the configuration." });
         options.AddTo(command);
         command.SetAction((parsed, cancellation) => options.RunAsync(parsed, arguments.File(parsed), stop => RunAsync(arguments, parsed, stop), cancellation));
         return command;
@@ -32,7 +35,9 @@ internal static class ServerStartCommand
     private static async Task<int> RunAsync(ServerArguments arguments, ParseResult parsed, CancellationToken cancellation)
     {
         var container = arguments.Container(parsed);
-        using var logging = ConsoleLogging.Create(container?.GetValueOrDefault(ContainerEnvironment.RootLogLevel));
+        bool isPod = parsed.GetValue<bool>(KubernetesFlag);
+        using var logging = ConsoleLogging.Create(
+            isPod || container is not null ? Environment.GetEnvironmentVariable(ContainerEnvironment.RootLogLevel) : null);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         using var signals = new StopListener(() =>
         {
@@ -41,7 +46,8 @@ internal static class ServerStartCommand
         });
         try
         {
-            var configuration = Configure(arguments, parsed);
+            PodNode? pod = isPod ? OpenPod(arguments, parsed) : null;
+            var configuration = pod is null ? Configure(arguments, parsed) : BrokerConfiguration.Parse(pod.Properties);
             BrokerOptions options = new()
             {
                 Configuration = configuration,
@@ -51,6 +57,12 @@ internal static class ServerStartCommand
                 HasConfigurationFile = arguments.File(parsed) is not null || (container is not null && ServerProperties.HasMountedFile()),
             };
             await using var http = HttpService.Begin(configuration, logging);
+            if (pod is not null)
+            {
+                await http!.PublishAsync(pod.Status);
+                options = await pod.PrepareAsync(options, stop.Token);
+            }
+
             await using var broker = await KafkaBroker.StartAsync(options, stop.Token);
             await using var otlp = configuration.Monitoring.OtlpEndpoint is "" ? null : PushMetrics(broker, logging);
             if (http is not null)
@@ -90,6 +102,10 @@ internal static class ServerStartCommand
     /// <summary>A separate method, so that the exporter's assemblies are loaded only if it is configured.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static IAsyncDisposable PushMetrics(KafkaBroker broker, ILoggerFactory logging) => new OtlpExport(broker, TimeProvider.System, logging.CreateLogger<OtlpExport>());
+
+    private static PodNode OpenPod(ServerArguments arguments, ParseResult parsed) => arguments.HasAny(parsed)
+        ? throw new ConfigurationException($"{KubernetesFlag} takes no file, --container or --override. Use config in the chart's values.")
+        : PodNode.OfThisProcess();
 
     private static BrokerConfiguration Configure(ServerArguments arguments, ParseResult parsed)
     {

@@ -66,7 +66,7 @@ internal sealed partial class HttpConnections(Func<MemoryBudget> memory, TimePro
         {
             if (_spare.Contains(entry))
             {
-                if (http.Request.Path.Value is not ("/health/live" or "/health/ready"))
+                if (http.Request.Path.Value is not ("/health/live" or "/health/ready" or "/health/caught-up" or "/health/pod"))
                 {
                     return null;
                 }

@@ -28,16 +28,31 @@ internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, Tls
         CertificateChainPolicy = trust.PolicyFor(TlsRole.Server),
     };
 
+    /// <summary>Returns the options of a connection to a host. <paramref name="onRefused"/> gets what is wrong with its certificate.</summary>
+    public SslClientAuthenticationOptions CreateOptions(string host, Action<string> onRefused)
+    {
+        SslClientAuthenticationOptions options = CreateOptions();
+        options.TargetHost = host;
+        options.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+        {
+            string? error = Judge(sender, (X509Certificate2?)certificate, chain, errors, host);
+            if (error is not null)
+            {
+                onRefused(error);
+            }
+
+            return error is null;
+        };
+        return options;
+    }
+
     /// <summary>Performs the TLS handshake. Disposing the transport cancels it.</summary>
     /// <exception cref="AuthenticationException">One end has refused the other, and would do so again.</exception>
     /// <exception cref="IOException">The connection was lost.</exception>
     public async Task ConnectAsync(TlsTransport transport, string host, int port)
     {
         string? error = null;
-        SslClientAuthenticationOptions options = CreateOptions();
-        options.TargetHost = host;
-        options.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
-            (error = Judge(sender, (X509Certificate2?)certificate, chain, errors, host)) is null;
+        SslClientAuthenticationOptions options = CreateOptions(host, reason => error = reason);
         try
         {
             await transport.ConnectAsync(options, cause => Refused($"{host}:{port}", cause)).ConfigureAwait(false);

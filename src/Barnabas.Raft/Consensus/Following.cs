@@ -18,6 +18,9 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     /// <summary>Whether the leader has responded.</summary>
     public bool HasFetched { get; private set; }
 
+    /// <summary>Whether this node has had everything that the leader had committed, at some time in this epoch.</summary>
+    public bool HasCaughtUp { get; private set; }
+
     /// <summary>The next request to the leader.</summary>
     public QuorumRequest NextFetch(ReplicaKey self, int maxWait) => _snapshot is { } snapshot
         ? new FetchSnapshotRequest(leader.Epoch, self, snapshot.Id, snapshot.Position)
@@ -66,6 +69,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
             }
 
             Commit(Math.Min(fetched.HighWatermark, log.EndOffset));
+            HasCaughtUp |= fetched.HighWatermark > 0 && log.EndOffset >= fetched.HighWatermark && log.End.Epoch == leader.Epoch;
         }
     }
 

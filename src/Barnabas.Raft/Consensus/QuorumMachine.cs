@@ -54,6 +54,14 @@ internal sealed class QuorumMachine
     /// <summary>The other nodes' progress and voter changes; null unless this node is the leader.</summary>
     public Leadership? Leadership => _state.Leadership;
 
+    /// <summary>The number of voters; 0 while a change is uncommitted, or if this node's log may be outdated.</summary>
+    public int CommittedVoters =>
+        (Leadership?.KnowsHighWatermark ?? _state.Following?.HasCaughtUp) == true && Voters.LastChange < Log.HighWatermark
+            ? Voters.Current.Voters.Voters.Count
+            : 0;
+
+    public bool IsCurrentVoter => CommittedVoters > 0 && Voters.Current.Voters.Contains(_node.Key);
+
     /// <summary>Returns what has to be done now, in order.</summary>
     public IReadOnlyList<QuorumEffect> TakeEffects()
     {
@@ -98,6 +106,11 @@ internal sealed class QuorumMachine
     /// <summary>Does any work that is due. Every other input does this too.</summary>
     public void Tick(long now)
     {
+        if (_node.JoinsOnce && IsCurrentVoter)
+        {
+            _report.StopJoining();
+        }
+
         if (now >= _state.Until)
         {
             EndRole(now);

@@ -17,4 +17,7 @@ internal sealed record QuorumNode(Voter Self)
 
     /// <summary>controller.quorum.auto.join.enable: this node makes itself a voter.</summary>
     public bool AutoJoins { get; init; }
+
+    /// <summary>Once it has been a voter, it does not join again before a restart, so it can be removed while it runs.</summary>
+    public bool JoinsOnce { get; init; }
 }

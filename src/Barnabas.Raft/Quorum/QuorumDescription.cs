@@ -14,6 +14,12 @@ public sealed record QuorumDescription(
     /// <summary>The level of the feature <c>kraft.version</c>.</summary>
     internal short KRaftVersion { get; init; }
 
+    /// <inheritdoc cref="Consensus.QuorumMachine.CommittedVoters"/>
+    internal int CommittedVoters { get; init; }
+
+    /// <summary>Whether this node is one of those voters.</summary>
+    internal bool IsCurrentVoter { get; init; }
+
     /// <summary>A voter or observer. The directory id is zero if kraft.version is 0; times are in ms, -1 if unknown.</summary>
     public sealed record Replica(int NodeId, Guid DirectoryId, long LogEndOffset, long LastFetchTimestamp, long LastCaughtUpTimestamp)
     {

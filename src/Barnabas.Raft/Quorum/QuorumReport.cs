@@ -13,6 +13,11 @@ internal static class QuorumReport
     public static QuorumDescription Update(QuorumDescription before, QuorumMachine machine, ReplicaKey self, long now, long wallClock)
     {
         VoterState state = machine.Voters.Current;
+        if (before.CommittedVoters != machine.CommittedVoters || before.IsCurrentVoter != machine.IsCurrentVoter)
+        {
+            before = before with { CommittedVoters = machine.CommittedVoters, IsCurrentVoter = machine.IsCurrentVoter };
+        }
+
         if (machine.Leadership is not { } leadership)
         {
             return before with { KRaftVersion = state.KRaftVersion, Voters = [], Observers = [] };

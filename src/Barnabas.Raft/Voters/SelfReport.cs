@@ -12,6 +12,7 @@ internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTim
     private LeaderAndEpoch _leader;
     private bool _isReported;
     private long _nextAt;
+    private bool _joins = node.AutoJoins;
 
     /// <summary>Sends a request if one is due, instead of the next fetch.</summary>
     public bool TrySend(long now, LeaderAndEpoch leader, PendingRequests requests)
@@ -34,6 +35,8 @@ internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTim
     /// <summary>The leader needs no further report.</summary>
     public void OnReported() => _isReported = true;
 
+    public void StopJoining() => _joins = false;
+
     private QuorumRequest? Next(int epoch)
     {
         VoterState current = voters.Current;
@@ -45,7 +48,7 @@ internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTim
             return isDue ? new UpdateVoterRequest(epoch, node.Self) : null;
         }
 
-        return !node.AutoJoins || !current.IsDynamic ? null
+        return !_joins || !current.IsDynamic ? null
             : known is not null ? new RemoveVoterRequest(known.Key)
             : new AddVoterRequest(node.Self, AwaitsCommit: false);
     }

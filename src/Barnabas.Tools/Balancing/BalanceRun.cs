@@ -23,7 +23,7 @@ internal sealed class BalanceRun : IAsyncDisposable
     private readonly long _timeoutMs;
     private readonly long _startedAt;
 
-    private BalanceRun(Invocation run, AdminOptions options)
+    public BalanceRun(Invocation run, AdminOptions options)
     {
         _run = run;
         _timeoutMs = options.DefaultApiTimeoutMs;

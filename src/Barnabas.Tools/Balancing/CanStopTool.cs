@@ -54,7 +54,7 @@ internal sealed class CanStopTool : Tool
     }
 
     /// <summary>A cluster may be without a controller for longer than a request waits, and still recover in time.</summary>
-    private static bool IsTransient(Exception failure) =>
+    internal static bool IsTransient(Exception failure) =>
         failure is KafkaException { IsRetriable: true } or { InnerException: BalancingException { IsRetriable: true } };
 
     private static async Task<StopCheck> CheckAsync(Invocation run, BalanceRun work, int node)

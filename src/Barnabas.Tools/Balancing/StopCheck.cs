@@ -55,14 +55,18 @@ internal sealed record StopCheck(List<Remark> Errors, List<Remark> Warnings)
         }
     }
 
+    public static bool IsCurrent(QuorumDescription quorum, QuorumReplica node) =>
+        quorum.Voters.Max(static voter => voter.LastCaughtUpTimestamp) is { } newest
+            ? newest - node.LastCaughtUpTimestamp <= MaxVoterLagMs
+            : node.LogEndOffset >= quorum.HighWatermark;
+
     /// <summary>A broker that has just died stays in the metadata for some seconds.</summary>
     private static bool IsResponsive(ClusterSnapshot cluster, int id) => cluster.Brokers.GetValueOrDefault(id) is not { Disks: [] };
 
     private void AddQuorum(int node, QuorumDescription quorum, ClusterSnapshot cluster)
     {
         int majority = (quorum.Voters.Length / 2) + 1;
-        long? newest = quorum.Voters.Max(static voter => voter.LastCaughtUpTimestamp);
-        int[] behind = [.. quorum.Voters.Where(voter => voter.Id != node && !IsCurrent(voter)).Select(static voter => voter.Id)];
+        int[] behind = [.. quorum.Voters.Where(voter => voter.Id != node && !Counts(voter)).Select(static voter => voter.Id)];
         if (quorum.Voters.Length <= majority)
         {
             Warnings.Add(new Remark(null, $"A quorum of {BalanceText.Count(quorum.Voters.Length, "voter")} is down during any restart"));
@@ -72,8 +76,6 @@ internal sealed record StopCheck(List<Remark> Errors, List<Remark> Warnings)
             Errors.Add(new Remark(null, $"The quorum would lose its majority, because voter {string.Join(", ", behind)} is down or behind"));
         }
 
-        bool IsCurrent(QuorumReplica voter) => IsResponsive(cluster, voter.Id) && (newest is null
-            ? voter.LogEndOffset >= quorum.HighWatermark
-            : newest - voter.LastCaughtUpTimestamp <= MaxVoterLagMs);
+        bool Counts(QuorumReplica voter) => IsResponsive(cluster, voter.Id) && IsCurrent(quorum, voter);
     }
 }

@@ -21,6 +21,33 @@ public sealed class SelfReportTests
     public void Refused_report_is_repeated_and_does_not_restart_the_download() =>
         Assert.InRange(ReportsDuringDownload(new VoterResponse(ErrorCode.RequestTimedOut, Leader, null)), 2, Parts);
 
+    /// <summary>With the high watermark at 2, the node only replays that it once was a voter.</summary>
+    [Theory]
+    [InlineData(false, 1, true)]
+    [InlineData(true, 1, false)]
+    [InlineData(true, 2, true)]
+    public void Removed_voter_joins_again_unless_it_joins_once_and_has_done_so(bool joinsOnce, long highWatermark, bool joins)
+    {
+        var node = new QuorumNode(new Voter(new ReplicaKey(1, Guid.NewGuid()))) { AutoJoins = true, JoinsOnce = joinsOnce };
+        var others = VoterSet.Of([2, 3]);
+        var machine = new QuorumMachine(node, Times, new Random(1), new LogOutline(default, 0, [], null), new VoterHistory(others));
+        machine.Start(0, new QuorumState(Leader.LeaderId, Leader.Epoch, -1, Guid.Empty, [2, 3]));
+
+        Fetch(Times.FetchTimeout / 2, highWatermark, new VoterChange(1, others.With(node.Self)));
+        Assert.Equal(highWatermark == 1, machine.IsCurrentVoter);
+        Fetch(Times.FetchTimeout, machine.Log.EndOffset + 1, new VoterChange(null, others));
+
+        Assert.False(machine.IsCurrentVoter);
+        Assert.Equal(joins, machine.TakeEffects().OfType<SendRequest>().Single().Request is AddVoterRequest);
+
+        void Fetch(long now, long committed, VoterChange change)
+        {
+            SendRequest send = machine.TakeEffects().OfType<SendRequest>().Single();
+            var batch = new ReplicatedBatch(machine.Log.EndOffset, 1, Leader.Epoch, default) { Voters = change };
+            machine.OnResponse(now, send.NodeId, send.RequestId, new FetchResponse(ErrorCode.None, Leader, committed) { Batches = [batch] });
+        }
+    }
+
     private static int ReportsDuringDownload(QuorumResponse toReport)
     {
         var node = new QuorumNode(new Voter(new ReplicaKey(1, Guid.NewGuid())) { Endpoints = [new("CONTROLLER", new NodeAddress("localhost", 1))] });

@@ -67,6 +67,27 @@ public sealed class BalanceToolsTests
     }
 
     [Fact]
+    public async Task Can_stop_waits_through_the_loss_of_the_controller()
+    {
+        Tier.RequireAll();
+        await using var kafka = await ThreeBrokers.StartAsync("a");
+        using var directory = new TemporaryDirectory();
+        string impatient = Path.Combine(directory.Path, "client.properties");
+        File.WriteAllLines(impatient, ["request.timeout.ms=1000", "default.api.timeout.ms=1000"]);
+        int leader = (await kafka.Admin.DescribeMetadataQuorumAsync()).LeaderId;
+        int[] others = [.. kafka.Nodes.Select(static node => node.Id).Except([leader])];
+        await kafka.Node(others[0]).StopAsync();
+        var waiting = RunAsync(kafka, "can-stop", $"--node {others[1]} --wait 2m --command-config {impatient}");
+
+        await kafka.Node(leader).StopAsync();
+        Assert.Contains("state is unknown", await FailAsync(kafka, "can-stop", $"--node {others[1]} --command-config {impatient}"));
+        Assert.False(waiting.IsCompleted);
+
+        await Task.WhenAll(kafka.Node(leader).StartAgainAsync(), kafka.Node(others[0]).StartAgainAsync());
+        Assert.Contains("can stop.", await waiting);
+    }
+
+    [Fact]
     public async Task Interrupted_command_is_cancelled_and_a_running_one_gets_another_throttle()
     {
         Tier.RequireAll();

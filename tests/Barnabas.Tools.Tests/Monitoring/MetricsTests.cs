@@ -155,6 +155,8 @@ public sealed partial class MetricsTests
         Assert.Equal(0, (await first.ScrapeAsync())["""kafka_topic_partition_leader_is_preferred{topic="orders",partition="2"}"""]);
         Assert.Equal(HttpStatusCode.OK, await first.StatusAsync("/health/ready"));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await third.StatusAsync("/health/ready"));
+        await cluster.UntilAsync(async _ => await first.StatusAsync("/health/caught-up") == HttpStatusCode.OK, "node 1 has caught up");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await third.StatusAsync("/health/caught-up"));
 
         Task UntilAsync(string series, double sum) => cluster.UntilAsync(
             async _ => (await Task.WhenAll(first.ScrapeAsync(), second.ScrapeAsync(), third.ScrapeAsync())).Sum(seen => seen.GetValueOrDefault(series)) == sum, $"{series} is {sum}");

@@ -62,6 +62,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
         {
             Contacts = [.. contacts.Keys.Order()],
             AutoJoins = configuration is { IsController: true, JoinsQuorum: true },
+            JoinsOnce = options.JoinsQuorumOnce,
         };
         _network = new QuorumNetwork(_quorumLinks, self, _reachability);
         Quorum = new ReplicatedQuorum(

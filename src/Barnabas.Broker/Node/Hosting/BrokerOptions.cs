@@ -57,6 +57,12 @@ public sealed record BrokerOptions
     /// <summary>False if the settings come only from flags or variables. A single node then gets all of <see cref="SingleNodeReplicas.Keys"/>.</summary>
     internal bool HasConfigurationFile { get; init; } = true;
 
+    /// <summary>With auto-join, a controller that is removed from the voters stays out until it restarts.</summary>
+    internal bool JoinsQuorumOnce { get; init; }
+
+    /// <summary>The node has not caught up before the quorum has this many voters.</summary>
+    internal int MinVoters { get; init; }
+
     /// <summary>Looks up the host in <c>controller.quorum.bootstrap.servers</c>, to see whether it is this node.</summary>
     internal Func<string, IPAddress[]> LookUpHost { get; init; } = Dns.GetHostAddresses;
 

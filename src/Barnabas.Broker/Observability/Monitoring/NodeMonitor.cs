@@ -15,6 +15,8 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
 {
     private static readonly TimeSpan StallCheckInterval = TimeSpan.FromMilliseconds(500);
 
+    private volatile bool _hasCaughtUp;
+
     /// <summary>The configuration with which the node started.</summary>
     public BrokerConfiguration Configuration => node.Configuration;
 
@@ -36,6 +38,28 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
         : Configuration.IsBroker ? metadata.Image.Cluster.IsActive(node.Id) ? null : "the controller has fenced this broker"
         : metadata.Quorum.Leader.LeaderId < 0 ? "the quorum has no leader"
         : null;
+
+    /// <summary>
+    /// Null if the node is ready, and this or an earlier call has found it caught up. Falling behind later does not count,
+    /// or a burst of writes could take every node out of service.
+    /// </summary>
+    public string? WhyNotCaughtUp()
+    {
+        string? reason = WhyNotReady;
+        if (reason is not null || _hasCaughtUp)
+        {
+            return reason;
+        }
+
+        reason = CatchUp.OfQuorum(metadata.Quorum, Configuration.IsController, node.Options.MinVoters)
+            ?? CatchUp.OfReplicas(metadata.Image.Topics.ById.Values.SelectMany(static topic => topic.Partitions), node.Id);
+        if (reason is null)
+        {
+            _hasCaughtUp = true;
+        }
+
+        return reason;
+    }
 
     /// <summary>Takes new samples of the coordinators. One of them may be stuck in a write, so the last samples have to do while a disk hangs.</summary>
     public async Task RefreshMetricsAsync()

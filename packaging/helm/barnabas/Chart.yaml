@@ -1,0 +1,7 @@
+apiVersion: v2
+name: barnabas
+description: A Kafka cluster with a web console and a schema registry, and without an operator
+type: application
+version: 0.1.0
+appVersion: 0.1.0
+keywords: [kafka]

@@ -1,0 +1,117 @@
+{{/* What the pods of nodes and hooks have in common. */}}
+{{- define "barnabas.podSpec" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+{{- $restricted := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+securityContext: {{ .Values.podSecurityContext | default dict | mergeOverwrite $restricted | toJson }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- range $key, $value := pick .Values "nodeSelector" "tolerations" "priorityClassName" }}
+{{- if $value }}
+{{ $key }}: {{ toJson $value }}
+{{- end }}
+{{- end }}
+volumes:
+  - { name: tmp, emptyDir: {} }
+  - { name: release, configMap: { name: {{ include "barnabas.name" . | quote }}, optional: true } }
+  {{- with .Values.tls.secret }}
+  - { name: tls, secret: { secretName: {{ quote . }} } }
+  {{- end }}
+  {{- with .Values.auth.secret }}
+  - { name: users, secret: { secretName: {{ quote . }} } }
+  {{- end }}
+{{- end }}
+
+{{- define "barnabas.container" -}}
+name: barnabas
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion | toJson | trimAll "\"" }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+volumeMounts:
+  - { name: tmp, mountPath: /tmp }
+  - { name: release, mountPath: /etc/barnabas/release, readOnly: true }
+  {{- if .Values.tls.secret }}
+  - { name: tls, mountPath: /etc/barnabas/tls, readOnly: true }
+  {{- end }}
+  {{- if .Values.auth.secret }}
+  - { name: users, mountPath: /etc/barnabas/users, readOnly: true }
+  {{- end }}
+{{- end }}
+
+{{/* Takes the context, followed by the arguments of "barnabas kubernetes". */}}
+{{- define "barnabas.hookSpec" -}}
+restartPolicy: Never
+{{ include "barnabas.podSpec" (first .) }}
+containers:
+  - command: {{ concat (list "/opt/kafka/libs/barnabas" "kubernetes") (rest .) | toJson }}
+    resources: { requests: { cpu: 100m, memory: 128Mi }, limits: { memory: 1Gi } }
+    {{- include "barnabas.container" (first .) | nindent 4 }}
+{{- end }}
+
+{{- define "barnabas.nodePod" -}}
+{{- $values := .root.Values -}}
+{{- $scheme := empty $values.tls.secret | ternary "HTTP" "HTTPS" -}}
+{{- $labels := include "barnabas.nodeLabels" .root | fromYaml -}}
+{{- $_ := set $labels "barnabas/broker" (or (eq .set "broker") (not $values.dedicated) | toString) -}}
+metadata:
+  labels: {{ merge (dict "barnabas/set" .set) $labels ($values.podLabels | default dict) | toJson }}
+  {{- with $values.podAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
+spec:
+  # Two more minutes are for the controlled shutdown.
+  terminationGracePeriodSeconds: {{ add $values.stopTimeoutSeconds 120 }}
+  {{- with $values.affinity }}
+  affinity: {{ toJson . }}
+  {{- end }}
+  topologySpreadConstraints:
+    {{- range $values.topologySpreadConstraints }}
+    - {{ toJson . }}
+    {{- else }}
+    {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
+    - topologyKey: {{ . }}
+      maxSkew: 1
+      whenUnsatisfiable: ScheduleAnyway
+      labelSelector: { matchLabels: {{ eq $.set "node" | ternary (merge (dict "barnabas/set" "node") $labels) $labels | toJson }} }
+    {{- end }}
+    {{- end }}
+  {{- include "barnabas.podSpec" .root | nindent 2 }}
+    {{- range $values.extraVolumes }}
+    - {{ toJson . }}
+    {{- end }}
+  containers:
+    - command: [/opt/kafka/libs/barnabas, server, start, --kubernetes]
+      {{- include "barnabas.container" .root | nindent 6 }}
+        - { name: data, mountPath: /var/lib/kafka/data }
+        {{- range $values.extraVolumeMounts }}
+        - {{ toJson . }}
+        {{- end }}
+      env:
+        - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+        - { name: POD_ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }
+        - { name: POD_REVISION, value: {{ quote .revision }} }
+        {{- range $values.env }}
+        - {{ toJson . }}
+        {{- end }}
+      ports:
+        - { name: clients, containerPort: 9092 }
+        - { name: web, containerPort: 9080 }
+      resources: {{ toJson $values.resources }}
+      livenessProbe:
+        httpGet: { path: /health/live, port: 9080, scheme: {{ $scheme }} }
+        timeoutSeconds: 5
+        failureThreshold: 9
+        terminationGracePeriodSeconds: 60
+      readinessProbe:
+        httpGet: { path: /health/caught-up, port: 9080, scheme: {{ $scheme }} }
+        periodSeconds: 2
+        timeoutSeconds: 5
+      lifecycle:
+        preStop:
+          exec: { command: [/opt/kafka/libs/barnabas, kubernetes, pre-stop, --wait, {{ $values.stopTimeoutSeconds }}s] }
+{{- end }}

@@ -1,0 +1,145 @@
+using System.Runtime.CompilerServices;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.LogDirs;
+using Barnabas.Cli.Storage;
+using Barnabas.Metadata.Records;
+using Barnabas.Raft;
+using Barnabas.Raft.Formatting;
+using Barnabas.Raft.Log;
+using Barnabas.Raft.Quorum;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+using Barnabas.Tools.Kubernetes;
+using Barnabas.Tools.Running;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Cli.Kubernetes;
+
+/// <summary>What <c>server start --kubernetes</c> adds to a node: its settings, its status, and formatting its volume.</summary>
+internal sealed partial class PodNode
+{
+    private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(1);
+
+    private readonly PodFiles _files;
+    private readonly Release _release;
+    private readonly int _id;
+    private readonly string? _revision;
+    private volatile bool _hasData;
+
+    /// <exception cref="BrokerStartException">This is no pod of the chart, or its files cannot be read.</exception>
+    public PodNode(PodFiles files, Func<string, string?> variable)
+    {
+        _files = files;
+        _revision = variable("POD_REVISION");
+        try
+        {
+            _release = files.ReadRelease();
+            _id = _release.IdOf(variable("POD_NAME") ?? "");
+            Properties = PodProperties.Of(_release, _id, variable("POD_ZONE"), files);
+            _hasData = HoldsData(files.Data);
+
+            // The file outlasts a restart of the container.
+            File.Delete(files.StopClaim);
+        }
+        catch (Exception failure) when (IsOfFiles(failure))
+        {
+            throw new BrokerStartException(failure.Message, failure);
+        }
+    }
+
+    public Dictionary<string, string> Properties { get; }
+
+    /// <summary>A separate method, so that other nodes do not load the tools.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static PodNode OfThisProcess() => new(new PodFiles(), Environment.GetEnvironmentVariable);
+
+    /// <summary>Thread-safe.</summary>
+    public string Status(string? whyNotCaughtUp) => new PodStatus(_id, _release.ClusterId)
+    {
+        HasData = _hasData,
+        Revision = _revision,
+        ClaimsStop = File.Exists(_files.StopClaim),
+        Error = whyNotCaughtUp,
+    }.ToJson();
+
+    /// <summary>Formats an empty volume as soon as <see cref="EmptyVolumeRule"/> allows, and returns the node's options.</summary>
+    public async Task<BrokerOptions> PrepareAsync(BrokerOptions options, CancellationToken cancellation)
+    {
+        options = options with { ClusterId = _release.ClusterId, HasConfigurationFile = true, JoinsQuorumOnce = true };
+        if (_hasData)
+        {
+            return options;
+        }
+
+        try
+        {
+            Format(options, await DecideAsync(options, cancellation));
+        }
+        catch (Exception failure) when (IsOfFiles(failure))
+        {
+            throw new BrokerStartException($"{_files.Data} cannot be formatted: {failure.Message}", failure);
+        }
+
+        // A new cluster gets no clients before its quorum can survive the loss of a volume.
+        _hasData = true;
+        return options with { MinVoters = Math.Min(_release.Controllers, Release.SafeCount) };
+    }
+
+    private static bool IsOfFiles(Exception failure) =>
+        failure is ToolException or IOException or UnauthorizedAccessException or InvalidDataException or RaftStorageException;
+
+    /// <summary>What an interrupted formatting has left does not count.</summary>
+    private static bool HoldsData(string directory) => File.Exists(Path.Combine(directory, MetaProperties.FileName))
+        || DirectoryContents.Read(FileDisk.Instance, directory, null).HasOtherData
+        || QuorumDirectory.Read(FileDisk.Instance, directory) is { HasRecords: true };
+
+    private async Task<FirstStep> DecideAsync(BrokerOptions options, CancellationToken cancellation)
+    {
+        ILogger logger = options.Logging.CreateLogger<PodNode>();
+        string? logged = null;
+        while (true)
+        {
+            // An upgrade may change the number of nodes meanwhile.
+            Release release = _files.ReadRelease();
+            PodStatus[] others = await PodStatus.AskAsync(release, _files, release.NodeIds.Except([_id]), cancellation);
+            var (step, reason) = EmptyVolumeRule.Decide(_id, others);
+            if (reason != logged)
+            {
+                LogEmpty(logger, reason);
+                logged = reason;
+            }
+
+            if (step != FirstStep.Wait)
+            {
+                return step;
+            }
+
+            await Task.Delay(Backoff, options.Time, cancellation);
+        }
+    }
+
+    private void Format(BrokerOptions options, FirstStep step)
+    {
+        // It has no records, but an interrupted formatting may have named this node as the only voter there.
+        if (new DirectoryInfo(MetadataLog.PathIn(_files.Data)) is { Exists: true } unfinished)
+        {
+            unfinished.Delete(recursive: true);
+        }
+
+        var random = new Random(~options.Seed);
+        var features = new InitialFeatures(null, [], isDynamic: true);
+        new StorageFormatter(new StorageContext(options.Time, random), random).Format(new FormatOptions
+        {
+            LogDirectories = [_files.Data],
+            ClusterId = _release.ClusterId,
+            NodeId = _id,
+            BootstrapRecords = [.. features.Records.Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
+            InitialVoters = step == FirstStep.Create ? InitialControllers.Standalone(options.Configuration, random) : null,
+        });
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "This node's volume is empty: {Reason}")]
+    private static partial void LogEmpty(ILogger logger, string reason);
+}

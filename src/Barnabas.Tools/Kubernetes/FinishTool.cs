@@ -1,0 +1,66 @@
+using System.CommandLine;
+using Barnabas.Tools.Balancing;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Kubernetes;
+
+/// <summary>The hook after an installation, an upgrade or a rollback.</summary>
+internal sealed class FinishTool : Tool
+{
+    internal override string Name => "finish";
+
+    internal override string Summary => "Waits for all pods, unregisters removed nodes, and applies topics, users and ACLs.";
+
+    internal override string[] Examples => [""];
+
+    internal override IEnumerable<Option> Options => [];
+
+    internal override async Task<int> RunAsync(Invocation run)
+    {
+        var files = new PodFiles();
+        string text = files.ReadReleaseText();
+        var release = Release.Parse(text);
+        var hook = new HookRun(run) { Check = RequireSameRelease };
+        var ids = release.NodeIds.Union(Enumerable.Range(0, Release.MaxControllers));
+        while (WhyUnfinished(release, await hook.AskAsync(release, ids).ConfigureAwait(false)) is { } reason)
+        {
+            await hook.WaitAsync(reason).ConfigureAwait(false);
+        }
+
+        await using var work = new BalanceRun(run, hook.OptionsOf(release));
+        var resizing = new Resizing(hook, work, release);
+        await hook.RetryAsync(resizing.FinishAsync).ConfigureAwait(false);
+        await hook.RetryAsync(() => new Declarations(run, work.Admin).ApplyAsync(release, files)).ConfigureAwait(false);
+        await hook.RetryAsync(resizing.SpreadAsync).ConfigureAwait(false);
+        hook.Tell("The cluster is as the values describe it.");
+        return 0;
+
+        // The Job goes on after Helm has timed out.
+        void RequireSameRelease()
+        {
+            if (files.ReadReleaseText() != text)
+            {
+                throw new ToolException("Stopped, because a later upgrade has changed the release.");
+            }
+        }
+    }
+
+    private static string? WhyUnfinished(Release release, PodStatus[] pods)
+    {
+        foreach (PodStatus pod in pods.OrderBy(static pod => pod.Error is null))
+        {
+            string? reason = pod switch
+            {
+                _ when !release.NodeIds.Contains(pod.Id) => pod.HasData is null ? null : "it has not stopped yet",
+                _ when pod.Revision != release.Revision => pod.Error ?? "it has not restarted yet",
+                _ => pod.Error,
+            };
+            if (reason is not null)
+            {
+                return $"{release.PodOf(pod.Id)}: {reason}";
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,70 @@
+using Barnabas.Client.Administration;
+using Barnabas.Client.Errors;
+using Barnabas.Protocol.Errors;
+using Barnabas.Tools.Balancing;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Kubernetes;
+
+/// <summary>A hook's connection, log and retries. Hooks wait without a limit, because Helm has one. Owned by one run.</summary>
+internal sealed class HookRun(Invocation run)
+{
+    private const int CallTimeoutMs = 15_000;
+
+    private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(1);
+
+    private string? _lastLine;
+
+    public Invocation Run => run;
+
+    public PodFiles Files { get; } = new();
+
+    /// <summary>Called after every wait. It throws if the hook must not go on.</summary>
+    public Action? Check { get; init; }
+
+    public AdminOptions OptionsOf(Release release) => AdminOptions.FromProperties(Files.ClientProperties(release), run.Context.Logging) with
+    {
+        Time = run.Context.Time,
+        RequestTimeoutMs = CallTimeoutMs,
+        DefaultApiTimeoutMs = CallTimeoutMs,
+    };
+
+    public Task<PodStatus[]> AskAsync(Release release, IEnumerable<int> ids) => PodStatus.AskAsync(release, Files, ids, run.Cancellation);
+
+    public void Tell(string line)
+    {
+        if (line != _lastLine)
+        {
+            _lastLine = line;
+            run.Results.Tell(line);
+            run.Out.Flush();
+        }
+    }
+
+    public async Task WaitAsync(string reason)
+    {
+        Tell($"Waiting: {reason.TrimEnd('.')}.");
+        await Task.Delay(Backoff, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        Check?.Invoke();
+    }
+
+    public async Task RetryAsync(Func<Task> step)
+    {
+        while (true)
+        {
+            try
+            {
+                await step().ConfigureAwait(false);
+                return;
+            }
+            catch (Exception failure) when (CanStopTool.IsTransient(failure) || IsOvertaken(failure))
+            {
+                await WaitAsync(failure.Message).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>A change was made although its response was lost, or a partition is being moved.</summary>
+    private static bool IsOvertaken(Exception failure) =>
+        failure is KafkaException { Code: ErrorCode.VoterNotFound or ErrorCode.DuplicateVoter or ErrorCode.ReassignmentInProgress };
+}

@@ -1,0 +1,22 @@
+using System.CommandLine;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Kubernetes;
+
+/// <summary><c>barnabas kubernetes</c>: the commands that the Helm chart runs in its pods.</summary>
+internal sealed class KubernetesTool : Tool
+{
+    internal override string Name => "kubernetes";
+
+    internal override string Summary => "Runs the hooks of the Helm chart, inside its pods.";
+
+    internal override string[] Examples => ["test"];
+
+    internal override IEnumerable<Option> Options => [];
+
+    internal override IEnumerable<Tool> Subtools => [new PrepareTool(), new FinishTool(), new PreStopTool(), new RoundTripTool()];
+
+    internal override Task<int> RunAsync(Invocation run) =>
+        throw new UsageException("A command is missing: prepare, finish, pre-stop or test.");
+}

@@ -1,0 +1,141 @@
+using System.CommandLine;
+using System.Net;
+using System.Net.Sockets;
+using Barnabas.Metadata.Balancing;
+using Barnabas.Tools.Balancing;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Kubernetes;
+
+/// <summary>A node's <c>preStop</c> hook. Kubernetes stops the node when it exits, whatever its exit code.</summary>
+internal sealed class PreStopTool : Tool
+{
+    /// <summary>Longer than an election, and than a request to a machine that has died.</summary>
+    private const int MaxUnknownMs = 45_000;
+
+    private static readonly TimeSpan LookupInterval = TimeSpan.FromSeconds(1);
+
+    internal override string Name => "pre-stop";
+
+    internal override string Summary => "Waits until all other nodes have caught up, and none of them is stopping.";
+
+    internal override string[] Examples => ["--wait 15m"];
+
+    internal override IEnumerable<Option> Options => [Wait];
+
+    private Option<string?> Wait { get; } = Flags.Text("--wait", "time", "The longest wait, such as 120s or 15m.");
+
+    internal override async Task<int> RunAsync(Invocation run)
+    {
+        run.Require(Wait);
+        var limit = TimeSpan.FromMilliseconds(Quantities.Milliseconds(run, Wait)!.Value);
+        var hook = new HookRun(run);
+        Release release = hook.Files.ReadRelease();
+        int id = release.IdOf(PodFiles.PodName);
+        try
+        {
+            // The wait that loses ends with the process.
+            await Task.WhenAny(AwaitTurnAsync(hook, release, id), AwaitUninstallAsync(run, release, id)).Unwrap()
+                .WaitAsync(limit, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+            return 0;
+        }
+        catch (TimeoutException)
+        {
+            throw new ToolException($"Node {id} stops out of turn, because stopTimeoutSeconds have passed.");
+        }
+    }
+
+    private static async Task AwaitTurnAsync(HookRun hook, Release release, int id)
+    {
+        var options = hook.OptionsOf(release);
+        if (await BrokerProbe.FindErrorAsync(options, hook.Run.Cancellation).ConfigureAwait(false) is { } error)
+        {
+            hook.Tell($"No broker is running ({error}), so there is nothing to wait for.");
+            return;
+        }
+
+        await using var work = new BalanceRun(hook.Run, options);
+        long knownMs = 0;
+        while (true)
+        {
+            string? reason;
+            try
+            {
+                reason = await WhyNotNowAsync(hook, work, release, id).ConfigureAwait(false);
+                knownMs = work.ElapsedMs;
+            }
+            catch (Exception failure) when (CanStopTool.IsTransient(failure) && work.ElapsedMs - knownMs < MaxUnknownMs)
+            {
+                reason = failure.Message;
+            }
+
+            if (reason is null)
+            {
+                return;
+            }
+
+            await hook.WaitAsync(reason).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<string?> WhyNotNowAsync(HookRun hook, BalanceRun work, Release release, int id)
+    {
+        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
+        var quorum = await work.Admin.DescribeMetadataQuorumAsync(null, hook.Run.Cancellation).ConfigureAwait(false);
+
+        // Not the nodes of the release: the mounted ConfigMap may be outdated.
+        int[] needed = [.. cluster.Partitions.Values.SelectMany(static p => p.Replicas).Union(quorum.Voters.Select(static v => v.Id))];
+        if (!needed.Contains(id))
+        {
+            return null;
+        }
+
+        string? harm = StopCheck.Of(id, cluster, quorum).Errors is [var first, ..] ? $"{first}" : null;
+        PodStatus[] pods = await hook.AskAsync(release, needed).ConfigureAwait(false);
+        if (pods.Single(pod => pod.Id == id).Error is not null)
+        {
+            // The others are waiting for this node, so it must not wait for them.
+            return harm;
+        }
+
+        PodStatus[] others = Array.FindAll(pods, pod => pod.Id != id);
+        switch (StopOrder.Next(id, File.Exists(hook.Files.StopClaim), others))
+        {
+            case StopStep.Stop:
+                return harm;
+            case StopStep.Claim:
+                File.WriteAllBytes(hook.Files.StopClaim, []);
+                break;
+            case StopStep.Withdraw:
+                File.Delete(hook.Files.StopClaim);
+                break;
+        }
+
+        return Array.Find(others, static pod => pod.ClaimsStop || pod.Error is not null) is { } other
+            ? $"{release.PodOf(other.Id)}: {other.Error ?? "it stops first"}"
+            : "another node may want to stop too";
+    }
+
+    /// <summary>No pod will return once the headless Service is deleted, and with it the pods' names.</summary>
+    private static async Task AwaitUninstallAsync(Invocation run, Release release, int id)
+    {
+        var hosts = Enumerable.Range(0, release.Controllers).Union([id]).Select(release.HostOf);
+        while ((await Task.WhenAll(hosts.Select(MayExistAsync)).ConfigureAwait(false)).Contains(true))
+        {
+            await Task.Delay(LookupInterval, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        }
+
+        async Task<bool> MayExistAsync(string host)
+        {
+            try
+            {
+                return (await Dns.GetHostAddressesAsync(host, run.Cancellation).ConfigureAwait(false)).Length > 0;
+            }
+            catch (SocketException failure)
+            {
+                return failure.SocketErrorCode is not (SocketError.HostNotFound or SocketError.NoData);
+            }
+        }
+    }
+}

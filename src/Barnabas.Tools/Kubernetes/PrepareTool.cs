@@ -1,0 +1,68 @@
+using System.CommandLine;
+using Barnabas.Client.Errors;
+using Barnabas.Tools.Balancing;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Kubernetes;
+
+/// <summary>The hook before an upgrade or a rollback. The mounted ConfigMap still describes the present release.</summary>
+internal sealed class PrepareTool : Tool
+{
+    internal override string Name => "prepare";
+
+    internal override string Summary => "Checks an upgrade, and takes replicas and votes from the nodes that it removes.";
+
+    internal override string[] Examples => ["--next \"$(cat release.json)\""];
+
+    internal override IEnumerable<Option> Options => [Next];
+
+    private Option<string?> Next { get; } = Flags.Text("--next", "json", "The release after the upgrade.");
+
+    internal override async Task<int> RunAsync(Invocation run)
+    {
+        var next = Release.Parse(run.Require(Next));
+        var hook = new HookRun(run);
+        if (!File.Exists(hook.Files.ReleaseFile))
+        {
+            // Argo CD runs this hook before an installation too.
+            hook.Tell("There is no earlier release.");
+            return 0;
+        }
+
+        Release present = hook.Files.ReadRelease();
+        if (present.FixedValuesChangedBy(next) is [_, ..] values)
+        {
+            throw new ToolException(
+                $"An upgrade cannot change {string.Join(" or ", values)}, so nothing was changed. "
+                + "To turn tls or auth on or off, uninstall the release and install it again: the volumes are kept.");
+        }
+
+        bool shrinks = present.NodeIds.Except(next.NodeIds).Any();
+        if (!shrinks && await FindErrorAsync(hook, present).ConfigureAwait(false) is { } error)
+        {
+            // The upgrade may be the repair.
+            hook.Tell($"No node is removed, so the upgrade goes on although the cluster does not respond: {error}");
+            return 0;
+        }
+
+        await using var work = new BalanceRun(run, hook.OptionsOf(present));
+        await hook.RetryAsync(new Resizing(hook, work, next).PrepareAsync).ConfigureAwait(false);
+        hook.Tell("The cluster is ready for the upgrade.");
+        return 0;
+    }
+
+    private static async Task<string?> FindErrorAsync(HookRun hook, Release present)
+    {
+        try
+        {
+            await using var work = new BalanceRun(hook.Run, hook.OptionsOf(present));
+            await work.Admin.DescribeMetadataQuorumAsync(null, hook.Run.Cancellation).ConfigureAwait(false);
+            return null;
+        }
+        catch (KafkaException failure)
+        {
+            return failure.Message;
+        }
+    }
+}

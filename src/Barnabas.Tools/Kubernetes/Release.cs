@@ -1,0 +1,130 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Kubernetes;
+
+/// <summary>A release of the Helm chart, as its ConfigMap describes it to nodes and hooks. Not changed once read.</summary>
+internal sealed partial record Release
+{
+    public const int FirstBrokerId = 100;
+    public const int MaxControllers = 5;
+    public const int InternalPort = 9091;
+    public const int ClientPort = 9092;
+    public const int ControllerPort = 9093;
+    public const int ExternalPort = 9094;
+    public const int HttpPort = 9080;
+    public const string ControllerListener = "CONTROLLER";
+
+    /// <summary>The fewest voters, and replicas, that survive the loss of one.</summary>
+    public const int SafeCount = 3;
+
+    public required string Name { get; set; }
+
+    public required string Namespace { get; set; }
+
+    public required string ClusterDomain { get; set; }
+
+    public required string ClusterId { get; set; }
+
+    public required int Controllers { get; set; }
+
+    /// <summary>The number of nodes that are only brokers.</summary>
+    public int Brokers { get; set; }
+
+    public bool Dedicated { get; set; }
+
+    public bool Tls { get; set; }
+
+    public bool Auth { get; set; }
+
+    public bool OpenRegistry { get; set; }
+
+    /// <summary>A hash of everything whose change restarts the pods.</summary>
+    public string Revision { get; set; } = "";
+
+    public string[] SuperUsers { get; set; } = [];
+
+    public ExternalAccess? External { get; set; }
+
+    public Dictionary<string, JsonElement> Config { get; set; } = [];
+
+    public DeclaredTopic[] Topics { get; set; } = [];
+
+    public DeclaredAcl[] Acls { get; set; } = [];
+
+    public int[] NodeIds => [.. Enumerable.Range(0, Controllers), .. Enumerable.Range(FirstBrokerId, Brokers)];
+
+    public int[] BrokerIds => Array.FindAll(NodeIds, IsBroker);
+
+    /// <summary>The replication factor, unless <see cref="Config"/> has another.</summary>
+    public int Replicas => Math.Min(BrokerIds.Length, SafeCount);
+
+    public string ServiceHost => $"{Name}.{Namespace}.svc.{ClusterDomain}";
+
+    public string Protocol => (Auth ? "SASL_" : "") + (Tls ? "SSL" : "PLAINTEXT");
+
+    /// <exception cref="ToolException">The text describes no release.</exception>
+    public static Release Parse(string json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(json, Json.Default.Release) ?? throw new JsonException("It is null.");
+        }
+        catch (JsonException failure)
+        {
+            throw new ToolException($"The description of the Helm release is invalid: {failure.Message}", failure);
+        }
+    }
+
+    public static bool IsController(int id) => id < FirstBrokerId;
+
+    /// <summary>YAML has numbers and truth values, but settings are text.</summary>
+    public static Dictionary<string, string> AsText(Dictionary<string, JsonElement> settings) => settings
+        .Where(static pair => pair.Value.ValueKind != JsonValueKind.Null)
+        .ToDictionary(
+            static pair => pair.Key,
+            static pair => pair.Value.ValueKind == JsonValueKind.String ? pair.Value.GetString()! : pair.Value.GetRawText());
+
+    public bool IsBroker(int id) => !Dedicated || !IsController(id);
+
+    public string PodOf(int id) => IsController(id) ? $"{Name}-node-{id}" : $"{Name}-broker-{id - FirstBrokerId}";
+
+    public string HostOf(int id) => $"{PodOf(id)}.{Name}-pods.{Namespace}.svc.{ClusterDomain}";
+
+    /// <exception cref="ToolException">No pod of this release could have the name.</exception>
+    public int IdOf(string pod)
+    {
+        bool hasOrdinal = int.TryParse(pod.Split('-')[^1], CultureInfo.InvariantCulture, out int ordinal);
+        int id = pod == PodOf(ordinal) ? ordinal : ordinal + FirstBrokerId;
+        return hasOrdinal && pod == PodOf(id)
+            ? id
+            : throw new ToolException($"POD_NAME is '{pod}', but the nodes are called {Name}-node-N or {Name}-broker-N.");
+    }
+
+    /// <summary>The values that a running cluster cannot change, because restarted nodes would not reach the others.</summary>
+    public string[] FixedValuesChangedBy(Release next)
+    {
+        (string Value, bool Differs)[] values =
+        [
+            ("dedicated", Dedicated != next.Dedicated),
+            ("clusterId", ClusterId != next.ClusterId),
+            ("clusterDomain", ClusterDomain != next.ClusterDomain),
+            ("tls", Tls != next.Tls),
+            ("auth", Auth != next.Auth),
+        ];
+        return [.. values.Where(static value => value.Differs).Select(static value => value.Value)];
+    }
+
+    [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]
+    [JsonSerializable(typeof(Release))]
+    [JsonSerializable(typeof(PodStatus))]
+    internal sealed partial class Json : JsonSerializerContext;
+}
+
+/// <summary>How clients outside Kubernetes reach each broker. The host may contain <c>{id}</c>.</summary>
+internal sealed record ExternalAccess(string Type, string Host, int Port)
+{
+    public string AddressOf(int id) => $"{Host.Replace("{id}", $"{id}")}:{(Type == "NodePort" ? Port + id : Port)}";
+}

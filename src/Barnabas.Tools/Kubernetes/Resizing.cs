@@ -1,0 +1,208 @@
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Clusters;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Errors;
+using Barnabas.Metadata.Balancing;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Tools.Balancing;
+using Barnabas.Tools.Running;
+using static Barnabas.Metadata.Balancing.SettingChanges;
+
+namespace Barnabas.Tools.Kubernetes;
+
+/// <summary>
+/// Fits voters, brokers and replicas to the size of a release. Every step starts from the cluster's state, so the next hook
+/// continues the work of one that was interrupted. Owned by one run.
+/// </summary>
+internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
+{
+    /// <summary>
+    /// Followed by 1 or 2, a cluster-wide setting which records that topics could not have more replicas. The number is in
+    /// the name, because the values of unknown settings are hidden.
+    /// </summary>
+    private const string SmallMark = "barnabas.kubernetes.replicas.";
+
+    private CancellationToken Cancellation => hook.Run.Cancellation;
+
+    /// <summary>Before the pods change: takes replicas and votes from the nodes that will go.</summary>
+    public async Task PrepareAsync()
+    {
+        await DrainAsync().ConfigureAwait(false);
+        while (VoterSteps.ToAdd(await QuorumAsync().ConfigureAwait(false), release.Controllers) is { } node)
+        {
+            var endpoint = new QuorumEndpoint(Release.ControllerListener, release.HostOf(node.Id), Release.ControllerPort);
+            await work.Admin.AddRaftVoterAsync(node.Id, node.DirectoryId, [endpoint], null, Cancellation).ConfigureAwait(false);
+            hook.Tell($"Node {node.Id} is a voter again.");
+        }
+
+        await RemoveVotersAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>After the pods have changed: unregisters the nodes that are gone, and adds the replicas that now fit.</summary>
+    public async Task FinishAsync()
+    {
+        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
+        while (Array.FindAll(Leaving(cluster), cluster.IsUp) is [int running, ..])
+        {
+            await hook.WaitAsync($"Broker {running} has not stopped yet").ConfigureAwait(false);
+            cluster = await work.ReadAsync().ConfigureAwait(false);
+        }
+
+        // A node that restarted between the two hooks may have a vote or replicas again.
+        await RemoveVotersAsync().ConfigureAwait(false);
+        await DrainAsync().ConfigureAwait(false);
+        foreach (int id in Leaving(cluster))
+        {
+            await UnregisterAsync($"Broker {id}", work.Admin.UnregisterBrokerAsync(id, null, Cancellation)).ConfigureAwait(false);
+        }
+
+        for (int id = release.Controllers; id < Release.MaxControllers; id++)
+        {
+            await UnregisterAsync($"Controller {id}", work.Admin.UnregisterControllerAsync(id, null, Cancellation)).ConfigureAwait(false);
+        }
+
+        await ReplicateAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Asks the brokers to even out now, not in ten minutes. Helm need not wait for the copying.</summary>
+    public async Task SpreadAsync()
+    {
+        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
+        bool isOn = (cluster.Settings.GetValueOrDefault("barnabas.balancer.mode")
+            ?? Release.AsText(release.Config).GetValueOrDefault("barnabas.balancer.mode")) is null or "auto";
+        if (isOn && Planner.Plan(cluster, Goals.Of(cluster)).Moves.Count > 0)
+        {
+            await work.ChangeAsync(new SettingChanges().Record(new RequestEntry())).ConfigureAwait(false);
+            hook.Tell("The brokers spread the replicas in the background. See 'barnabas balance --status'.");
+        }
+    }
+
+    private int[] Leaving(ClusterSnapshot cluster) => [.. cluster.Brokers.Keys.Except(release.BrokerIds).OrderDescending()];
+
+    private Task<QuorumDescription> QuorumAsync() => work.Admin.DescribeMetadataQuorumAsync(null, Cancellation);
+
+    private async Task DrainAsync()
+    {
+        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
+        int[] leaving = Leaving(cluster);
+        int staying = cluster.Brokers.Count - leaving.Length;
+        if (cluster.Partitions.Values.FirstOrDefault(p => (p.Target ?? p.Replicas).Length > staying) is { } wide)
+        {
+            throw new ToolException(
+                $"{wide.Name} has more replicas than the {BalanceText.Count(staying, "broker")} that would stay, so nothing was changed. "
+                + "Add brokers in an upgrade of their own, or lower the factor with 'barnabas topics --alter --replication-factor'.");
+        }
+
+        await CordonAsync(cluster, leaving).ConfigureAwait(false);
+        while (true)
+        {
+            cluster = await work.ReadAsync().ConfigureAwait(false);
+            if (leaving.Intersect(cluster.Partitions.Values.SelectMany(static p => p.Replicas)).ToArray() is not [int id, ..])
+            {
+                return;
+            }
+
+            hook.Tell($"Draining broker {id}.");
+            await MoveAsync(Goals.Of(cluster) with { UpTo = Goal.Factor, DrainedBroker = id }).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Also lifts the others' cordons, which outlast an abandoned upgrade, and a broker whose id is used again.</summary>
+    private async Task CordonAsync(ClusterSnapshot cluster, int[] leaving)
+    {
+        while (cluster.Brokers.Values.FirstOrDefault(b => b.Disks.Any(disk => disk.IsCordoned != leaving.Contains(b.Id))) is { } broker)
+        {
+            bool leaves = leaving.Contains(broker.Id);
+            var change = new SettingChanges().Add(
+                ConfigResource.Broker(broker.Id), "cordoned.log.dirs", leaves ? Operation.Set : Operation.Delete, leaves ? "*" : null);
+            await work.ChangeAsync(change).ConfigureAwait(false);
+            while (!leaves && await IsCordonedAtControllerAsync(broker.Id).ConfigureAwait(false))
+            {
+                await hook.WaitAsync($"The controller still has the cordon of broker {broker.Id}").ConfigureAwait(false);
+            }
+
+            hook.Tell(leaves ? $"Broker {broker.Id} gets no new replicas." : $"Broker {broker.Id} takes replicas again.");
+            cluster = await work.ReadAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The controller learns of a cordon from the broker's next heartbeat, and shows it only by refusing replicas.</summary>
+    private async Task<bool> IsCordonedAtControllerAsync(int id)
+    {
+        var topic = new NewTopic("barnabas-cordon-check") { Assignments = [[id]] };
+        var trial = await work.Admin.CreateTopicsAsync([topic], new AlterationOptions { ValidateOnly = true }, Cancellation).ConfigureAwait(false);
+        return trial[topic.Name].Error?.Code == ErrorCode.InvalidReplicaAssignment;
+    }
+
+    private async Task MoveAsync(Goals goals)
+    {
+        ClusterSnapshot cluster = await work.MeasureAsync().ConfigureAwait(false);
+        PlanReport.Show(hook.Run, cluster, goals);
+        await work.ExecuteAsync(cluster, goals).ConfigureAwait(false);
+    }
+
+    private async Task RemoveVotersAsync()
+    {
+        while (await QuorumAsync().ConfigureAwait(false) is var quorum && quorum.Voters.Any(voter => voter.Id >= release.Controllers))
+        {
+            if (VoterSteps.ToRemove(quorum, release.Controllers) is not { } leaving)
+            {
+                await hook.WaitAsync("Too few of the controllers that stay are running and up to date").ConfigureAwait(false);
+                continue;
+            }
+
+            await work.Admin.RemoveRaftVoterAsync(leaving.Id, leaving.DirectoryId, null, Cancellation).ConfigureAwait(false);
+            hook.Tell($"Node {leaving.Id} is no longer a voter.");
+        }
+    }
+
+    private async Task UnregisterAsync(string node, Task call)
+    {
+        try
+        {
+            await call.ConfigureAwait(false);
+            hook.Tell($"{node} is unregistered.");
+        }
+        catch (KafkaException failure) when (
+            failure.Code is ErrorCode.BrokerIdNotRegistered or ErrorCode.ControllerIdNotRegistered or ErrorCode.UnsupportedVersion)
+        {
+            // It is gone already, or metadata.version is too low to unregister a controller.
+        }
+    }
+
+    private async Task ReplicateAsync()
+    {
+        var rules = new ReplicaRules(release);
+        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
+        int before = Enumerable.Range(1, Release.SafeCount - 1)
+            .FirstOrDefault(count => cluster.Settings.ContainsKey($"{SmallMark}{count}"), Release.SafeCount);
+        while (rules.Raises(cluster, before) is { Count: > 0 } factors)
+        {
+            hook.Tell($"Adding replicas to {BalanceText.Count(factors.Count, "topic")}.");
+            await MoveAsync(Goals.Of(cluster) with { UpTo = Goal.Factor, Factors = factors }).ConfigureAwait(false);
+            cluster = await work.ReadAsync().ConfigureAwait(false);
+        }
+
+        var changes = new SettingChanges();
+        foreach (TopicSnapshot topic in cluster.Partitions.Values.Select(static p => p.Topic).Where(t => rules.MinimumOf(t.Name) > t.MinIsr))
+        {
+            var resource = new ConfigResource(ConfigResourceType.Topic, topic.Name);
+            changes.Add(resource, ReplicaRules.MinIsr, Operation.Set, $"{rules.MinimumOf(topic.Name)}");
+        }
+
+        // A cluster stores the minimum that it was created with, which then overrides the nodes' own.
+        if (before != release.Replicas || release.Config.ContainsKey(ReplicaRules.MinIsr))
+        {
+            changes.Add(ConfigResource.ClusterDefault, ReplicaRules.MinIsr, Operation.Set, $"{rules.ClusterMinimum}");
+            changes.Add(ConfigResource.ClusterDefault, $"{SmallMark}{before}", Operation.Delete);
+        }
+
+        if (release.Replicas < Release.SafeCount)
+        {
+            changes.Add(ConfigResource.ClusterDefault, $"{SmallMark}{release.Replicas}", Operation.Set, "1");
+        }
+
+        await work.ChangeAsync(changes).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,23 @@
+using Barnabas.Client.Administration.Clusters;
+using Barnabas.Tools.Balancing;
+
+namespace Barnabas.Tools.Kubernetes;
+
+/// <summary>Chooses the next change of the voters, towards those with an id below <c>controllers</c>. Pure.</summary>
+internal static class VoterSteps
+{
+    /// <summary>A controller that an abandoned upgrade has removed. It does not join again before it restarts.</summary>
+    public static QuorumReplica? ToAdd(QuorumDescription quorum, int controllers) => quorum.Observers.FirstOrDefault(
+        node => node.Id < controllers && StopCheck.IsCurrent(quorum, node) && quorum.Voters.All(voter => voter.Id != node.Id));
+
+    /// <summary>
+    /// Null if none is left, or while the voters that stay would have no majority. Those that are down go first, which
+    /// keeps a majority at every step, and the leader goes last, which saves elections.
+    /// </summary>
+    public static QuorumReplica? ToRemove(QuorumDescription quorum, int controllers)
+    {
+        int current = quorum.Voters.Count(voter => voter.Id < controllers && StopCheck.IsCurrent(quorum, voter));
+        var leaving = quorum.Voters.Where(voter => voter.Id >= controllers);
+        return current * 2 > controllers ? leaving.MinBy(voter => (StopCheck.IsCurrent(quorum, voter), voter.Id == quorum.LeaderId)) : null;
+    }
+}

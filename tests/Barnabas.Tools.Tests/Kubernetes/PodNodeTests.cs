@@ -1,0 +1,106 @@
+using System.Text.Json;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Monitoring;
+using Barnabas.Cli.Kubernetes;
+using Barnabas.Metadata.Images;
+using Barnabas.Tools.Kubernetes;
+
+namespace Barnabas.Tools.Tests.Kubernetes;
+
+public sealed class PodNodeTests : IDisposable
+{
+    internal static readonly Release Three = Release.Parse("""
+        { "name": "kafka", "namespace": "shop", "clusterDomain": "invalid", "clusterId": "tUhPDcXgTYqq51kyxS8Cjg",
+          "controllers": 3, "config": { "log.retention.bytes": 10737418240, "auto.create.topics.enable": false } }
+        """);
+
+    private readonly TemporaryDirectory _root = new();
+
+    private PodFiles Files => new(_root.Path);
+
+    public void Dispose() => _root.Dispose();
+
+    [Theory]
+    [InlineData("kafka-node-2", false, 2, "CLIENT,INTERNAL,EXTERNAL,CONTROLLER")]
+    [InlineData("kafka-node-2", true, 2, "CONTROLLER")]
+    [InlineData("kafka-broker-1", true, 101, "CLIENT,INTERNAL,EXTERNAL")]
+    public void Pod_name_gives_a_valid_configuration(string pod, bool dedicated, int id, string listeners)
+    {
+        Write($"{_root.Path}/etc/barnabas/users/node", "a\"b\\c\n");
+        var external = new ExternalAccess("NodePort", "k{id}.invalid", 31000);
+        var properties = Open(Three with { Dedicated = dedicated, Brokers = 3, Auth = true, External = external }, pod).Properties;
+        var node = BrokerConfiguration.Parse(properties);
+        Assert.Equal(id, node.NodeId);
+        Assert.Equal(listeners.Split(','), node.Listeners.Select(static listener => listener.Name));
+        Assert.Equal(node.IsBroker, properties["advertised.listeners"].Contains($"EXTERNAL://k{id}.invalid:{31000 + id}"));
+        Assert.Equal("10737418240", properties["log.retention.bytes"]);
+        Assert.Equal("2", properties["min.insync.replicas"]);
+    }
+
+    /// <summary>The chart relies on this when it leaves the pods running.</summary>
+    [Fact]
+    public void Sizes_above_three_change_no_setting() =>
+        Assert.Equal(Open(Three).Properties, Open(Three with { Controllers = 5, Brokers = 7 }).Properties);
+
+    [Fact]
+    public void Wrong_name_and_missing_password_are_explained()
+    {
+        Assert.Contains("kafka-node-N", Assert.Throws<BrokerStartException>(() => Open(Three, "other-0")).Message);
+        Assert.Contains("the key 'node'", Assert.Throws<BrokerStartException>(() => Open(Three with { Auth = true })).Message);
+    }
+
+    [Fact]
+    public async Task Interrupted_formatting_is_repeated_but_data_is_never_formatted()
+    {
+        string meta = $"{Files.Data}/meta.properties";
+        await StartAsync(hasData: false);
+        string first = File.ReadAllText(meta);
+        await StartAsync(hasData: true);
+        Assert.Equal(first, File.ReadAllText(meta));
+
+        File.Delete(meta);
+        await StartAsync(hasData: false);
+        Assert.NotEqual(first, File.ReadAllText(meta));
+
+        File.Delete(meta);
+        Write($"{Files.Data}/__cluster_metadata-0/00000000000000000000.log", "records");
+        await StartAsync(hasData: true);
+        Assert.False(File.Exists(meta));
+
+        async Task StartAsync(bool hasData)
+        {
+            PodNode pod = Open(Three with { Controllers = 1 });
+            Assert.Equal(hasData, pod.Status(null).Contains("\"hasData\":true"));
+            await pod.PrepareAsync(new BrokerOptions { Configuration = BrokerConfiguration.Parse(pod.Properties) }, CancellationToken.None);
+            Assert.Contains("\"hasData\":true", pod.Status(null));
+        }
+    }
+
+    [Fact]
+    public void Broker_is_behind_only_for_an_established_replica_with_a_leader()
+    {
+        PartitionRegistration behind = new() { Replicas = [0, 1], Directories = [], Isr = [0], Leader = 0, LeaderEpoch = 0, PartitionEpoch = 0 };
+        PartitionRegistration[] others =
+        [
+            behind with { Isr = [0, 1] }, behind with { Leader = -1 }, behind with { AddingReplicas = [1] }, behind with { Replicas = [0] },
+        ];
+        Assert.Null(CatchUp.OfReplicas(others, 1));
+        Assert.Contains("1 of its partitions", CatchUp.OfReplicas([.. others, behind], 1));
+    }
+
+    private static void Write(string path, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, text);
+    }
+
+    private PodNode Open(Release release, string pod = "kafka-node-0")
+    {
+        Write(Files.ReleaseFile, JsonSerializer.Serialize(release, Release.Json.Default.Release));
+        Write(Files.StopClaim, "");
+        var node = new PodNode(Files, name => name == "POD_NAME" ? pod : null);
+        Assert.False(File.Exists(Files.StopClaim));
+        return node;
+    }
+}
