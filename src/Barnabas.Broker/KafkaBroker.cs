@@ -9,6 +9,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Broker.Schemas;
 using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Sharing.DeadLetters;
+using Barnabas.Broker.Tls;
 using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
@@ -76,6 +77,8 @@ public sealed class KafkaBroker : IAsyncDisposable
 
     /// <summary>The schema registry for clients over HTTP, who have yet to be authenticated.</summary>
     internal RegistryEndpoint RegistryEndpoint => _parts.RegistryEndpoint.Value;
+
+    internal NodeTls Tls => _parts.Tls;
 
     /// <summary>Whether shutdown has begun or finished.</summary>
     internal bool IsStopping => Volatile.Read(ref _stopped) != 0;

@@ -5,6 +5,7 @@ using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Balancing;
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Credentials;
 using Barnabas.Broker.Discovery;
 using Barnabas.Broker.DynamicConfigs;
@@ -32,6 +33,7 @@ using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Sharing;
 using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Broker.Telemetry;
+using Barnabas.Broker.Tls;
 using Barnabas.Broker.Topics;
 using Barnabas.Broker.Transactions;
 using Barnabas.Broker.ZooKeeperMode;
@@ -56,6 +58,12 @@ internal sealed class BrokerParts
         var (node, tls, links, _, context, _) = setup;
         bool isKRaft = !node.Configuration.ZooKeeper.IsMode;
         bool isBroker = node.Configuration.IsBroker;
+        if (node.Configuration.Get(TlsConfigs.SslReloadIntervalMs) > 0)
+        {
+            // First, because a node may need the renewed certificate to finish its start.
+            parts.Add(new CertificateWatch(node, tls));
+        }
+
         var storage = parts.Add(new StoragePart(node, context));
         var stalls = parts.Add(new StalledDisks(node, context.Watch, storage.Logs));
         if (node.Configuration.ZooKeeper.HasMetadataLog)
@@ -129,6 +137,7 @@ internal sealed class BrokerParts
         Handlers = new(parts.Parts, metadata.Source, handler => node.Options.Decorate(authorization.Guard(Schemas.WithQueries(handler))));
         Node = node;
         List = parts;
+        Tls = tls;
         Metadata = metadata.Source;
         Partitions = replication.Partitions;
         Local = new LocalRequests(Handlers.Broker, context.Threads);
@@ -140,6 +149,8 @@ internal sealed class BrokerParts
     public NodeContext Node { get; }
 
     public PartList List { get; }
+
+    public NodeTls Tls { get; }
 
     public INodeMetadata Metadata { get; }
 

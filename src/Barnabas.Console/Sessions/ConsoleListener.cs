@@ -2,11 +2,13 @@ using System.Net;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Http;
+using Barnabas.Broker.Tls;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Security;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Sasl;
+using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tls;
 using Barnabas.WebConsole.Serving;
@@ -125,8 +127,26 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
     /// <summary>Trusts what the node trusts, but never presents the node's certificate, which would give users the node's permissions.</summary>
     private TlsDialer CreateTlsDialer(TimeProvider time)
     {
-        var settings = HttpsLayer.SettingsOf(Settings);
+        var settings = ListenerTls.SettingsOf(Settings);
         var client = new TlsClient(settings, identity: null, TlsTrust.Load(settings));
-        return new(new SocketDialer(time), () => client, time);
+        return new(new SocketDialer(time), Current, time);
+
+        // A session can outlive an authority.
+        TlsClient Current()
+        {
+            try
+            {
+                if (configuration.Get(SslReloadIntervalMs) > 0)
+                {
+                    client = new TlsClient(settings, identity: null, TlsTrust.Load(settings));
+                }
+            }
+            catch (SettingException)
+            {
+                // The former trust stays, as it does for the listeners, which log the reason.
+            }
+
+            return client;
+        }
     }
 }

@@ -24,7 +24,7 @@ internal sealed partial class TlsSettings(Func<string, string?> textOf, Func<str
     public const string HighestProtocol = "ssl.protocol";
     public const string Ciphers = "ssl.cipher.suites";
 
-    // Keys of librdkafka, which only clients have.
+    // Keys of librdkafka. Nodes have the first two.
     public const string KeyFile = "ssl.key.location";
     public const string ChainFile = "ssl.certificate.location";
     public const string TrustedFile = "ssl.ca.location";

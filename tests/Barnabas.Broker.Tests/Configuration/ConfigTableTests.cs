@@ -69,7 +69,8 @@ public sealed class ConfigTableTests
 
         // Schema validation has Confluent's keys, which users' scripts already set. The back-off has those of KIP-1395, which is not in 4.4.
         static bool IsOurs(ConfigDefinition key) =>
-            key.Name.Split('.')[0] is "barnabas" or "confluent" || key.Name.StartsWith("share.release.backoff.", StringComparison.Ordinal);
+            key.Name is "ssl.key.location" or "ssl.certificate.location"
+            || key.Name.Split('.')[0] is "barnabas" or "confluent" || key.Name.StartsWith("share.release.backoff.", StringComparison.Ordinal);
     }
 
     [Theory]

@@ -25,7 +25,7 @@ internal sealed class ListenerTls
     {
         _configuration = configuration;
         _listener = configuration.OfListener(name);
-        _settings = new(key => ConfigTable.Broker.TryFind(key, out _) ? _listener.Text(key) : null, key => _listener.NameOf(key), properties);
+        _settings = SettingsOf(_listener, properties);
         if (_settings[SslEngineFactoryClass.Name] is { } engine
             && !engine.EndsWith(".DefaultSslEngineFactory", StringComparison.Ordinal))
         {
@@ -79,6 +79,17 @@ internal sealed class ListenerTls
     private bool IgnoresClientAuth =>
         _listener.Protocol.HasSasl && _listener.NameOf(SslClientAuth.Name) == SslClientAuth.Name;
 
+    /// <summary>A key store wins over librdkafka's two files, which Apache Kafka ignores in the same configuration.</summary>
+    public static TlsSettings SettingsOf(ListenerSettings listener, SystemProperties? properties = null)
+    {
+        string[] ofStore = [TlsSettings.KeyStore, TlsSettings.KeyPem, TlsSettings.ChainPem];
+        return new TlsSettings(key => Applies(key) ? listener.Text(key) : null, key => listener.NameOf(key), properties);
+
+        bool Applies(string key) => key is TlsSettings.KeyFile or TlsSettings.ChainFile
+            ? ofStore.All(other => string.IsNullOrEmpty(listener.Text(other)))
+            : ConfigTable.Broker.TryFind(key, out _);
+    }
+
     /// <summary>
     /// Whether a dynamic change requires a reload: a value has changed, or the listener has dynamic TLS keys and one of its files has changed.
     /// </summary>
@@ -100,30 +111,48 @@ internal sealed class ListenerTls
         return error is null ? null : $"Nodes would refuse each other on listener {_listener.Name}, because the certificate {Identity} {error}.";
     }
 
-    /// <summary>Why these stores cannot replace the ones in use; null if they can.</summary>
-    public string? ErrorAfter(ListenerTls previous)
+    /// <summary>Why a certificate cannot replace the one in use; null if it can.</summary>
+    public static string? ErrorOfRenewal(TlsIdentity? present, TlsIdentity? next, ListenerSettings listener)
     {
-        if (previous.Identity?.Certificate is { } before && Identity?.Certificate is { } after && !before.Equals(after))
+        if (present?.Certificate is { } before && next?.Certificate is { } after && !before.Equals(after))
         {
             if (after.FaultOfDates() is { } error)
             {
-                return $"The certificate {Identity} {error}.";
+                return $"The certificate {next} {error}.";
             }
 
             if (DistinguishedName.Format(before.SubjectName) != DistinguishedName.Format(after.SubjectName)
-                && _listener.Get(SslAllowDnChanges) is false)
+                && listener.Get(SslAllowDnChanges) is false)
             {
-                return $"The certificate {Identity} has a different subject from the one in use, {before.Label}: keep the subject, or restart with ssl.allow.dn.changes=true.";
+                return $"The certificate {next} has a different subject from the one in use, {before.Label}: keep the subject, or restart with ssl.allow.dn.changes=true.";
             }
 
             if (before.Hosts.Except(after.Hosts, StringComparer.OrdinalIgnoreCase).ToArray() is [_, ..] lost
-                && _listener.Get(SslAllowSanChanges) is false)
+                && listener.Get(SslAllowSanChanges) is false)
             {
-                return $"The certificate {Identity} lacks names of the one in use ({string.Join(", ", lost)}): keep them, or restart with ssl.allow.san.changes=true.";
+                return $"The certificate {next} lacks names of the one in use ({string.Join(", ", lost)}): keep them, or restart with ssl.allow.san.changes=true.";
             }
         }
 
-        return previous.ErrorBefore(previous) is null ? ErrorBefore(this) : null;
+        return null;
+    }
+
+    /// <summary>Why these stores cannot replace the ones in use; null if they can.</summary>
+    public string? ErrorAfter(ListenerTls previous) =>
+        ErrorOfRenewal(previous.Identity, Identity, _listener) ?? (previous.ErrorBefore(previous) is null ? ErrorBefore(this) : null);
+
+    /// <summary>Nodes change one at a time, so old and new stores must accept each other, unless the old ones are already unusable.</summary>
+    public string? ErrorBeside(ListenerTls previous) =>
+        previous.ErrorBefore(previous) is null ? ErrorBefore(previous) ?? previous.ErrorBefore(this) : null;
+
+    /// <summary>The versions of the files if they differ from the loaded ones, or else null. Empty if a file is missing.</summary>
+    public string? ChangedFiles() => _settings.FileVersions() is var versions && versions != _fileVersions ? versions ?? "" : null;
+
+    /// <exception cref="SettingException">The files cannot replace the stores in use.</exception>
+    public ListenerTls ReadAgain()
+    {
+        var next = new ListenerTls(_configuration, _listener.Name, Properties);
+        return (next.ErrorAfter(this) ?? next.ErrorBeside(this)) is { } error ? throw new SettingException(error) : next;
     }
 
     /// <summary>Settings that are probably mistakes, but may work for some clients.</summary>
@@ -140,6 +169,11 @@ internal sealed class ListenerTls
             && Identity?.Certificate.MatchesHostname(host) == false)
         {
             yield return $"The certificate {Identity} is not for {host}, so clients that check host names will refuse it: have it issued for {host}, or correct advertised.listeners.";
+        }
+
+        if (_listener.Get(SslCertificateLocation) is { Length: > 0 } && _settings[TlsSettings.ChainFile] is null)
+        {
+            yield return $"{_listener.NameOf(TlsSettings.ChainFile)} has no effect here, because the listener has a key store.";
         }
 
         if (IgnoresClientAuth && _settings[SslClientAuth.Name] != "none")

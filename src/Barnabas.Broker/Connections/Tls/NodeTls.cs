@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Tls;
 
 /// <summary>
-/// The TLS of all listeners of a node, reloaded when their dynamic configuration changes. Open connections keep the stores that they started with. A listener's
+/// The TLS of all listeners of a node, reloaded when their settings or watched files change. Open connections keep the stores that they started with. A listener's
 /// stores are first read when it is bound, because by then the metadata may name other stores than the file does. Thread-safe.
 /// </summary>
 internal sealed partial class NodeTls
@@ -17,6 +17,9 @@ internal sealed partial class NodeTls
     private readonly CurrentConfiguration _current;
     private readonly ILogger _logger;
     private readonly SystemProperties? _properties;
+
+    /// <summary>The changed files that the last check saw, and whether their refusal has been logged.</summary>
+    private Dictionary<string, bool> _changes = [];
 
     public NodeTls(CurrentConfiguration current, ILogger logger, SystemProperties? properties = null)
     {
@@ -38,6 +41,33 @@ internal sealed partial class NodeTls
         lock (_loading)
         {
             return _listeners.GetOrAdd(name, Load);
+        }
+    }
+
+    /// <summary>Null if the listener is not open, or has no TLS.</summary>
+    public ListenerTls? Find(string name) => _listeners.GetValueOrDefault(name);
+
+    /// <summary>
+    /// Loads changed files once two calls in a row have found them the same, because half of a PEM file can be valid. Refused
+    /// files are tried at every call, since the clock or their permissions may have been the reason.
+    /// </summary>
+    public void ReloadChangedFiles()
+    {
+        Dictionary<string, bool> earlier = _changes;
+        _changes = [];
+        foreach (var listeners in _listeners.GroupBy(static listener => listener.Value.ChangedFiles()))
+        {
+            if (listeners.Key is not { } versions)
+            {
+                continue;
+            }
+
+            bool isSettled = earlier.TryGetValue(versions, out bool isLogged);
+            _changes[versions] = isSettled;
+            if (isSettled)
+            {
+                Renew([.. listeners], isLogged);
+            }
         }
     }
 
@@ -85,6 +115,33 @@ internal sealed partial class NodeTls
         }
     }
 
+    /// <summary>Listeners with the same files change together, so that clients never see a certificate that the nodes refuse.</summary>
+    private void Renew(KeyValuePair<string, ListenerTls>[] listeners, bool isRefusalLogged)
+    {
+        try
+        {
+            // Outside the lock, or a slow disk would hold up the metadata loop.
+            ListenerTls[] renewed = Array.ConvertAll(listeners, static listener => listener.Value.ReadAgain());
+            lock (_loading)
+            {
+                foreach (((string name, ListenerTls present), ListenerTls next) in listeners.Zip(renewed))
+                {
+                    if (_listeners.TryUpdate(name, next, present))
+                    {
+                        Announce(name, next);
+                    }
+                }
+            }
+        }
+        catch (SettingException e)
+        {
+            if (!isRefusalLogged)
+            {
+                Array.ForEach(listeners, listener => LogKept(listener.Key, e.Message));
+            }
+        }
+    }
+
     private ListenerTls Load(string name)
     {
         try
@@ -101,8 +158,7 @@ internal sealed partial class NodeTls
     private string? ErrorOf(BrokerConfiguration changed) => _listeners
         .Select(listener => Successor(listener.Key, listener.Value, changed) switch
         {
-            // Nodes change one at a time, so old and new stores must accept each other, unless the old ones are already unusable.
-            ({ } next, _) when listener.Value is var present && present.ErrorBefore(present) is null => next.ErrorBefore(present) ?? present.ErrorBefore(next),
+            ({ } next, _) => next.ErrorBeside(listener.Value),
             (_, var fault) => fault,
         })
         .FirstOrDefault(static fault => fault is not null);

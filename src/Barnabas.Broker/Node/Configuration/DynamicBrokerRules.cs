@@ -17,6 +17,8 @@ public static class DynamicBrokerRules
         SslKeystorePassword.Name,
         SslKeystoreKey.Name,
         SslKeystoreCertificateChain.Name,
+        SslKeyLocation.Name,
+        SslCertificateLocation.Name,
         SslKeyPassword.Name,
         SslTruststoreType.Name,
         SslTruststoreLocation.Name,

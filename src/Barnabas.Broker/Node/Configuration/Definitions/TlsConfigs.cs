@@ -49,6 +49,18 @@ internal static class TlsConfigs
         Theme.Password("ssl.keystore.certificate.chain", Medium, PerBroker).ActedOn()
             .Doc("Certificates as PEM text, instead of in a file.");
 
+    public static readonly ConfigKey<string?> SslKeyLocation =
+        Theme.String("ssl.key.location", Medium, PerBroker).Internal().ActedOn()
+            .Doc("PEM file with the private key, for a listener without a key store. Barnabas only.");
+
+    public static readonly ConfigKey<string?> SslCertificateLocation =
+        Theme.String("ssl.certificate.location", Medium, PerBroker).Internal().ActedOn()
+            .Doc("PEM file with the certificates, for a listener without a key store. Barnabas only.");
+
+    public static readonly ConfigKey<int> SslReloadIntervalMs =
+        Theme.Int("barnabas.ssl.reload.interval.ms", Medium).Default(0).AtLeast(0).Internal().ActedOn()
+            .Doc("How often to look for changed key stores and trust stores; 0 reloads them only on request.");
+
     public static readonly ConfigKey<string?> SslKeyPassword =
         Theme.Password("ssl.key.password", Medium, PerBroker).ActedOn()
             .Doc("Password of the private key.");
