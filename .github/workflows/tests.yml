@@ -70,6 +70,11 @@ jobs:
               "https://archive.apache.org/dist/kafka/$version/kafka_2.13-$version.tgz"
             tar -xzf /tmp/kafka.tgz -C "$BARNABAS_REFERENCE"
           done
+      # For Helm and the servers of Kubernetes.
+      - uses: mamba-org/setup-micromamba@v2
+        if: env.TIER != 'quick'
+        with:
+          init-shell: none
       - name: Test
         run: |
           case $TIER in

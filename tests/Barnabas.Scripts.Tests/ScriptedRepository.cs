@@ -18,9 +18,10 @@ internal sealed class ScriptedRepository : IDisposable
 
         // A package that no machine has.
         File.AppendAllText(Path.Combine(_root, "tests", "runner", "system-packages.sh"), "system_packages=(absent)\n");
+        File.AppendAllText(Path.Combine(_root, "tests", "runner", "conda-packages.sh"), "conda_packages=(\"${conda_packages[@]/#/absent-}\")\n");
         Script(Path.Combine(_root, "tests", "runner", "precompile.sh"), "exit 0");
         Script(Path.Combine(_root, "commands", "sudo"), "exec \"$@\"");
-        foreach (string command in (string[])["dotnet", "apt-get", "dpkg"])
+        foreach (string command in (string[])["dotnet", "apt-get", "dpkg", "micromamba"])
         {
             Script(Path.Combine(_root, "commands", command), $"echo \"{command} $*\" >>'{_root}/commands.log'");
         }

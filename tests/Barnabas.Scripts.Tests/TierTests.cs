@@ -68,6 +68,18 @@ public sealed class TierTests : IDisposable
         Assert.Contains(_repository.Commands, static command => command.EndsWith("install absent", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("--storm", "")]
+    [InlineData("--all --install", "kubernetes-helm")]
+    [InlineData("--storm --install", "kubernetes-helm kubernetes-server etcd")]
+    public void Only_the_storm_installs_the_servers_of_Kubernetes(string arguments, string packages)
+    {
+        Assert.Contains("NOT INSTALLED: absent-helm", _repository.Test(arguments).Output);
+
+        var installed = _repository.Commands.Where(static command => command.StartsWith("micromamba", StringComparison.Ordinal));
+        Assert.Equal(packages, string.Join(' ', installed.Select(static command => command.Split(' ', '=')[^2])));
+    }
+
     [Fact]
     public void A_name_that_no_project_has_fails_the_run()
     {

@@ -5,6 +5,7 @@ system_packages=(
     chromium npm prometheus zsh fish krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
     postgresql wine wine64 zip qemu-user-static libstdc++6-arm64-cross
 )
+if [ $tier = storm ]; then system_packages+=(bubblewrap buildah debootstrap procps); fi
 
 # Whether what a package brings is there, from wherever.
 is_there() {
@@ -18,6 +19,8 @@ is_there() {
         # Without -q: grep would stop reading, and ldconfig fail for it.
         liblz4-1) PATH=$PATH:/sbin ldconfig -p | grep 'liblz4\.so\.1' ;;
         libzstd1) PATH=$PATH:/sbin ldconfig -p | grep 'libzstd\.so\.1' ;;
+        bubblewrap) command -v bwrap ;;
+        procps) command -v pgrep ;;
         iproute2) command -v ip || [ -x /usr/sbin/ip ] ;;
         postgresql) compgen -G "/usr/lib/postgresql/*/bin/initdb" || command -v initdb ;;
         krb5-kdc) [ -x /usr/sbin/krb5kdc ] ;;
