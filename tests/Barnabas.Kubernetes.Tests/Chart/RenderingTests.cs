@@ -1,0 +1,36 @@
+using Barnabas.Kubernetes.Tests.Rig;
+
+namespace Barnabas.Kubernetes.Tests.Chart;
+
+/// <summary>What Helm alone can say about the chart.</summary>
+public sealed class RenderingTests
+{
+    private const string External = "external.type=NodePort,external.host=kafka.test";
+
+    [Theory]
+    [InlineData("controllers=1")]
+    [InlineData("controllers=5,dedicated=true,brokers=3")]
+    [InlineData($"{External},external.allowPlaintext=true")]
+    [InlineData($"{External},tls.secret=tls,auth.secret=users,topics[0].name=orders")]
+    public async Task Chart_passes_the_linter_and_renders_the_same_twice(string values)
+    {
+        (await HelmAsync(values, "lint", "--strict")).Succeeded();
+        string manifests = (await HelmAsync(values, "template")).Succeeded().Out;
+
+        Assert.Contains("kind: StatefulSet", manifests);
+        Assert.Equal(manifests, (await HelmAsync(values, "template")).Out);
+    }
+
+    [Theory]
+    [InlineData("controlers=3", "controlers")]
+    [InlineData("tls.secrets=tls", "secrets")]
+    [InlineData("controllers=2", "controllers")]
+    [InlineData("dedicated=true", "set brokers")]
+    [InlineData(External, "allowPlaintext")]
+    [InlineData($"{External},auth.secret=users", "allowPlaintext")]
+    public async Task Mistake_is_refused(string values, string words) =>
+        Assert.Contains(words, (await HelmAsync(values, "template")).Failed().Error);
+
+    private static Task<ToolResult> HelmAsync(string values, params string[] command) => Programs.RunAsync(
+        [Programs.PathOf("helm"), .. command, TestCluster.Chart, "--kubeconfig=/dev/null", $"--set=image.repository=barnabas,{values}"]);
+}
