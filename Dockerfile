@@ -1,13 +1,16 @@
 # An image that takes the place of Apache Kafka's: the same variables, directories and scripts (docs/operate/containers.md).
 #   docker build -t barnabas . && docker run -p 9092:9092 barnabas
 
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
+# ASP.NET Core is needed only for barnabas.http.listener; without that key, dotnet/runtime will do.
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
+
+FROM $SDK_IMAGE AS build
 WORKDIR /source
 COPY . .
 RUN packaging/install.sh /opt/kafka
 
-# ASP.NET Core is needed only for barnabas.http.listener; without that key, dotnet/runtime will do.
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM $RUNTIME_IMAGE
 # With the system's codecs lz4 and zstd cost less.
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends liblz4-1 libzstd1 \
