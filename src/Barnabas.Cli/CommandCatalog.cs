@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Barnabas.Broker.Configuration;
 using Barnabas.Cli.Completion;
+using Barnabas.Cli.Kubernetes;
 using Barnabas.Cli.LocalClusters;
 using Barnabas.Cli.Processes;
 using Barnabas.Cli.Server;
@@ -9,6 +10,7 @@ using Barnabas.Cli.ZooKeeper;
 using Barnabas.Tools;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.Dumping;
+using Barnabas.Tools.Kubernetes;
 using Barnabas.Tools.MetadataShell;
 using Barnabas.Tools.Running;
 
@@ -17,12 +19,13 @@ namespace Barnabas.Cli;
 /// <summary>The executable's commands by name, apart from running a broker. Stateless.</summary>
 internal static class CommandCatalog
 {
-    private static readonly string[] Own = ["console", "storage", "completion"];
+    private static readonly string[] Own = ["console", "storage", "kubernetes", "completion"];
 
     public static Tool? Find(string name) => name switch
     {
         "console" => new ConsoleTool(),
         "storage" => new StorageTool(),
+        "kubernetes" => new KubernetesTool(PodProperties.FindError),
         // Kafka's tool, plus the commands for local clusters.
         "cluster" => new ClusterTool(LocalClusterTool.All),
         "completion" => new CompletionTool(),

@@ -8,7 +8,6 @@ using Barnabas.Tools.Explaining;
 using Barnabas.Tools.Features;
 using Barnabas.Tools.Groups;
 using Barnabas.Tools.Groups.Shares;
-using Barnabas.Tools.Kubernetes;
 using Barnabas.Tools.LogDirs;
 using Barnabas.Tools.Measuring;
 using Barnabas.Tools.MetadataShell;
@@ -75,7 +74,6 @@ public static class ToolCatalog
         "can-stop",
         "redrive",
         "schemas",
-        "kubernetes",
     ];
 
     /// <summary>The tool with this name, or null if there is none.</summary>
@@ -121,7 +119,6 @@ public static class ToolCatalog
         "can-stop" => new CanStopTool(),
         "redrive" => new RedriveTool(),
         "schemas" => new SchemasTool(),
-        "kubernetes" => new KubernetesTool(),
         _ => null,
     };
 }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration;
 using Barnabas.Network.Sasl.Jaas;
 using Barnabas.Tools.Kubernetes;
 
@@ -59,6 +60,24 @@ internal static class PodProperties
         }
 
         return properties;
+    }
+
+    /// <summary>Why a node would refuse its settings, or null. Only a node has the variables and files of config providers.</summary>
+    public static string? FindError(Release release, PodFiles files)
+    {
+        try
+        {
+            foreach (int id in release.Config.ContainsKey("config.providers") ? [] : release.NodeIds.DistinctBy(Release.IsController))
+            {
+                BrokerConfiguration.Parse(Of(release, id, zone: null, files));
+            }
+
+            return null;
+        }
+        catch (ConfigurationException failure)
+        {
+            return failure.Message;
+        }
     }
 
     private static void AddListeners(Dictionary<string, string> properties, Release release, int id)

@@ -5,7 +5,8 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Kubernetes;
 
 /// <summary><c>barnabas kubernetes</c>: the commands that the Helm chart runs in its pods.</summary>
-internal sealed class KubernetesTool : Tool
+/// <param name="findError">Says why the nodes of a release would refuse their settings, or returns null.</param>
+internal sealed class KubernetesTool(Func<Release, PodFiles, string?> findError) : Tool
 {
     internal override string Name => "kubernetes";
 
@@ -15,7 +16,7 @@ internal sealed class KubernetesTool : Tool
 
     internal override IEnumerable<Option> Options => [];
 
-    internal override IEnumerable<Tool> Subtools => [new PrepareTool(), new FinishTool(), new PreStopTool(), new RoundTripTool()];
+    internal override IEnumerable<Tool> Subtools => [new PrepareTool(findError), new FinishTool(), new PreStopTool(), new RoundTripTool()];
 
     internal override Task<int> RunAsync(Invocation run) =>
         throw new UsageException("A command is missing: prepare, finish, pre-stop or test.");

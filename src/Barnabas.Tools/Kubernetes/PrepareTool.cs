@@ -7,7 +7,7 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Kubernetes;
 
 /// <summary>The hook before an upgrade or a rollback. The mounted ConfigMap still describes the present release.</summary>
-internal sealed class PrepareTool : Tool
+internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : Tool
 {
     internal override string Name => "prepare";
 
@@ -38,8 +38,13 @@ internal sealed class PrepareTool : Tool
                 + "To turn tls or auth on or off, uninstall the release and install it again: the volumes are kept.");
         }
 
+        if (findError(next, hook.Files) is { } invalid)
+        {
+            throw new ToolException($"The nodes would not start, so nothing was changed: {invalid}");
+        }
+
         bool shrinks = present.NodeIds.Except(next.NodeIds).Any();
-        if (!shrinks && await FindErrorAsync(hook, present).ConfigureAwait(false) is { } error)
+        if (!shrinks && await WhySilentAsync(hook, present).ConfigureAwait(false) is { } error)
         {
             // The upgrade may be the repair.
             hook.Tell($"No node is removed, so the upgrade goes on although the cluster does not respond: {error}");
@@ -52,7 +57,7 @@ internal sealed class PrepareTool : Tool
         return 0;
     }
 
-    private static async Task<string?> FindErrorAsync(HookRun hook, Release present)
+    private static async Task<string?> WhySilentAsync(HookRun hook, Release present)
     {
         try
         {

@@ -1,5 +1,5 @@
 {{- /* The ConfigMap changes only after "prepare", which therefore gets the next release as an argument. */ -}}
-{{- $next := omit (include "barnabas.release" . | fromYaml) "config" "topics" "acls" | toJson }}
+{{- $next := omit (include "barnabas.release" . | fromYaml) "topics" "acls" | toJson }}
 {{- $hooks := dict "pre-upgrade,pre-rollback" (list "prepare" "--next" $next) "post-install,post-upgrade,post-rollback" (list "finish") }}
 {{- range $events, $arguments := $hooks }}
 ---
