@@ -102,6 +102,10 @@ internal sealed class PreStopTool : Tool
         PodStatus[] others = Array.FindAll(pods, pod => pod.Id != id);
         switch (StopOrder.Next(id, File.Exists(hook.Files.StopClaim), others))
         {
+            case StopStep.Stop when harm is null && quorum.Voters is [{ Id: 0 }, var second] && second.Id == id:
+                // Two voters cannot spare one, and this pod may be going for good. If it returns, it joins again.
+                await work.Admin.RemoveRaftVoterAsync(id, second.DirectoryId, null, hook.Run.Cancellation).ConfigureAwait(false);
+                return null;
             case StopStep.Stop:
                 return harm;
             case StopStep.Claim:

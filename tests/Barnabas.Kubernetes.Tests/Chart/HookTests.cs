@@ -1,0 +1,121 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Barnabas.Kubernetes.Tests.Rig;
+
+namespace Barnabas.Kubernetes.Tests.Chart;
+
+/// <summary>What the hooks make of changed values, including mistakes and the way back.</summary>
+public sealed class HookTests : IAsyncLifetime
+{
+    private TestCluster? _cluster;
+
+    private TestCluster Cluster => _cluster!;
+
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
+
+    public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    [Fact]
+    public async Task One_node_grows_to_three_is_installed_again_and_shrinks_only_with_consent()
+    {
+        _cluster = await TestCluster.StartAsync("growing");
+        (await UpgradeAsync(@"controllers=1,topics[0].name=orders,topics[1].name=dropped,topics[0].config.retention\.ms=86400000")).Succeeded();
+        await WriteAsync();
+        await ReadAsync();
+
+        (await UpgradeAsync(@"topics[0].name=orders,topics[0].partitions=4,topics[0].config.retention\.ms=172800000")).Succeeded();
+        string[] topics = [.. (await ToolAsync("topics --describe")).Split('\n').Where(static line => line.Contains("PartitionCount"))];
+        Assert.Equal(4, topics.Length);
+        Assert.All(topics, static topic => Assert.Matches(@"ReplicationFactor: 3\s.*min.insync.replicas=2", topic));
+        Assert.Contains(topics, static topic => Regex.IsMatch(topic, @"orders.*PartitionCount: 4\s.*retention.ms=172800000"));
+
+        await RefusedAsync("controllers=1", "more replicas than the 1 broker");
+        await RefusedAsync("dedicated=true,brokers=3", "cannot change dedicated");
+        await RefusedAsync(@"config.log\.retention\.hours=long", "log.retention.hours");
+
+        (await Cluster.HelmAsync("uninstall", "kafka")).Succeeded();
+        await Poll.UntilAsync("all nodes have stopped", TestCluster.Bound, () => Cluster.Kubelet.Nodes is []);
+        await Cluster.DestroyAsync("persistentvolumeclaims/data-kafka-node-0");
+        (await UpgradeAsync("controllers=3")).Succeeded();
+        await ToolAsync("topics --alter --topic .* --replication-factor 1 --min-insync-replicas 1");
+        (await UpgradeAsync("controllers=1")).Succeeded();
+
+        // Like a removed controller that restarts, and so joins again, just before its pod goes.
+        await ScaleAsync(2);
+        await ScaleAsync(1);
+        await ReadAsync();
+        (await Cluster.HelmAsync("test", "kafka")).Succeeded();
+
+        (await Cluster.HelmAsync("rollback", "kafka", "--force-conflicts")).Succeeded();
+        Assert.All(
+            (await ToolAsync("topics --describe")).Split('\n').Where(static line => line.Contains("PartitionCount")),
+            static topic => Assert.Contains("ReplicationFactor: 3", topic));
+        Assert.All(Cluster.Kubelet.Incidents, static incident => Assert.StartsWith("kafka-prepare", incident));
+    }
+
+    [Fact]
+    public async Task Rollbacks_refill_a_removed_broker_and_repair_a_failed_upgrade()
+    {
+        const string Values = "controllers=1,dedicated=true,topics[0].name=orders,topics[0].partitions=12,"
+            + $"external.type=LoadBalancer,external.host=kafka-external-{{id}}.{TestCluster.Domain},external.allowPlaintext=true";
+        _cluster = await TestCluster.StartAsync("rollbacks");
+        (await UpgradeAsync($"{Values},brokers=4")).Succeeded();
+        await WriteAsync();
+
+        (await UpgradeAsync($"{Values},brokers=3")).Succeeded();
+        Assert.DoesNotContain("kafka-broker-3", await ToolAsync("cluster list-endpoints --include-fenced-brokers"));
+        (await Cluster.HelmAsync("rollback", "kafka")).Succeeded();
+        await Poll.UntilAsync("broker 103 has replicas again", TestCluster.Bound, IsRefilledAsync, 3000);
+
+        // The settings are valid, but no node can start with them.
+        int stops = Cluster.Kubelet.Stops.Count;
+        (await UpgradeAsync($"{Values},brokers=4,env[0].name=KAFKA_OPTS,env[0].value=@/missing", "--timeout=30s")).Failed();
+        Assert.Equal(stops + 1, Cluster.Kubelet.Stops.Count);
+        (await Cluster.HelmAsync("rollback", "kafka")).Succeeded();
+
+        const string External = $"kafka-external-100.{TestCluster.Domain}:9094";
+        Assert.Contains("kafka-external-103", await ToolAsync("cluster list-endpoints", External));
+        await ReadAsync(External);
+
+        async Task<bool> IsRefilledAsync() => Regex.IsMatch(await ToolAsync("topics --describe --topic orders"), @"Isr: [\d,]*103");
+    }
+
+    private Task<ToolResult> UpgradeAsync(string values, params string[] flags) =>
+        Cluster.HelmAsync(["upgrade", "--install", "kafka", TestCluster.Chart, $"--set=image.repository=barnabas,{values}", .. flags]);
+
+    private async Task ScaleAsync(int replicas)
+    {
+        const string Set = $"/apis/apps/v1/namespaces/{TestCluster.Namespace}/statefulsets/kafka-node/scale";
+        Assert.NotNull(await Cluster.Api.SendAsync(HttpMethod.Patch, Set, new { spec = new { replicas } }));
+        await Poll.UntilAsync(
+            $"there are {replicas} nodes, all ready",
+            TestCluster.Bound,
+            () => Cluster.Kubelet.Nodes is var nodes && nodes.Length == replicas && nodes.All(static pod => pod.IsReady));
+    }
+
+    private async Task RefusedAsync(string values, string words)
+    {
+        HashSet<Pod> before = [.. Cluster.Kubelet.Nodes];
+        (await UpgradeAsync(values)).Failed();
+        Assert.Contains(words, await File.ReadAllTextAsync(Directory.GetFiles(Cluster.Kubelet.Logs, "*-prepare-*").Max()!));
+        Assert.True(before.SetEquals(Cluster.Kubelet.Nodes));
+    }
+
+    /// <summary>In a transaction, and read by a group, so that both internal topics exist.</summary>
+    private Task<string> WriteAsync() =>
+        ToolAsync("producer-perf-test --topic orders --num-records 100 --record-size 10 --throughput -1 --transactional-id writer");
+
+    private async Task ReadAsync(string? server = null)
+    {
+        string records = await ToolAsync("console-consumer --topic orders --from-beginning --max-messages 100 --timeout-ms 60000", server);
+        Assert.Equal(100, records.Count(static letter => letter == '\n'));
+    }
+
+    private async Task<string> ToolAsync(string command, string? server = null)
+    {
+        var pod = JsonNode.Parse("""{ "metadata": { "name": "tool", "uid": "tool" }, "spec": { "securityContext": {}, "containers": [{}] } }""")!;
+        Container container = await PodContainer.CreateAsync(Cluster.Kubelet, pod, Cluster.Network, new PodVolumes(Cluster.Kubelet, pod));
+        string[] words = ["/opt/kafka/libs/barnabas", .. command.Split(' '), "--bootstrap-server", server ?? $"kafka.{TestCluster.Domain}:9092"];
+        return (await Programs.RunAsync(container.Enter(words))).Succeeded().Out;
+    }
+}
