@@ -37,6 +37,7 @@ resources:
   limits: { memory: 2Gi }
 podSecurityContext: { runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654 }
 stopTimeoutSeconds: 900   # how long a pod waits for its turn to stop
+restartGapSeconds: 60     # from the start of one node to the stop of the next, so that DNS caches expire
 podLabels: {}
 podAnnotations: {}
 nodeSelector: {}

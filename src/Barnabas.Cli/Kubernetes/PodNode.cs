@@ -26,12 +26,16 @@ internal sealed partial class PodNode
     private readonly Release _release;
     private readonly int _id;
     private readonly string? _revision;
+    private readonly TimeProvider _time;
+    private readonly long _startedAt;
     private volatile bool _hasData;
 
     /// <exception cref="BrokerStartException">This is no pod of the chart, or its files cannot be read.</exception>
-    public PodNode(PodFiles files, Func<string, string?> variable)
+    public PodNode(PodFiles files, Func<string, string?> variable, TimeProvider time)
     {
         _files = files;
+        _time = time;
+        _startedAt = time.GetTimestamp();
         _revision = variable("POD_REVISION");
         try
         {
@@ -53,13 +57,14 @@ internal sealed partial class PodNode
 
     /// <summary>A separate method, so that other nodes do not load the tools.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static PodNode OfThisProcess() => new(new PodFiles(), Environment.GetEnvironmentVariable);
+    public static PodNode OfThisProcess() => new(new PodFiles(), Environment.GetEnvironmentVariable, TimeProvider.System);
 
     /// <summary>Thread-safe.</summary>
     public string Status(string? whyNotCaughtUp) => new PodStatus(_id, _release.ClusterId)
     {
         HasData = _hasData,
         Revision = _revision,
+        UptimeMs = (long)_time.GetElapsedTime(_startedAt).TotalMilliseconds,
         ClaimsStop = File.Exists(_files.StopClaim),
         Error = whyNotCaughtUp,
     }.ToJson();

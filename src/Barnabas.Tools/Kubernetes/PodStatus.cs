@@ -17,6 +17,8 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
 
     public string? Revision { get; init; }
 
+    public long UptimeMs { get; init; }
+
     public bool ClaimsStop { get; init; }
 
     /// <summary>Why the pod has not responded or not caught up; null if it has.</summary>

@@ -100,7 +100,8 @@ internal sealed class PreStopTool : Tool
         }
 
         PodStatus[] others = Array.FindAll(pods, pod => pod.Id != id);
-        switch (StopOrder.Next(id, File.Exists(hook.Files.StopClaim), others))
+        long gapMs = release.RestartGapSeconds * 1000L;
+        switch (StopOrder.Next(id, File.Exists(hook.Files.StopClaim), others, gapMs))
         {
             case StopStep.Stop when harm is null && quorum.Voters is [{ Id: 0 }, var second] && second.Id == id:
                 // Two voters cannot spare one, and this pod may be going for good. If it returns, it joins again.
@@ -116,8 +117,8 @@ internal sealed class PreStopTool : Tool
                 break;
         }
 
-        return Array.Find(others, static pod => pod.ClaimsStop || pod.Error is not null) is { } other
-            ? $"{release.PodOf(other.Id)}: {other.Error ?? "it stops first"}"
+        return Array.Find(others, pod => StopOrder.WhyAwaited(pod, gapMs) is not null) is { } other
+            ? $"{release.PodOf(other.Id)}: {StopOrder.WhyAwaited(other, gapMs)}"
             : "another node may want to stop too";
     }
 

@@ -33,6 +33,8 @@ internal sealed partial record Release
     /// <summary>The number of nodes that are only brokers.</summary>
     public int Brokers { get; set; }
 
+    public int RestartGapSeconds { get; set; }
+
     public bool Dedicated { get; set; }
 
     public bool Tls { get; set; }

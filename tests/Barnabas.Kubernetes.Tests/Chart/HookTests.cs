@@ -80,8 +80,8 @@ public sealed class HookTests : IAsyncLifetime
         async Task<bool> IsRefilledAsync() => Regex.IsMatch(await ToolAsync("topics --describe --topic orders"), @"Isr: [\d,]*103");
     }
 
-    private Task<ToolResult> UpgradeAsync(string values, params string[] flags) =>
-        Cluster.HelmAsync(["upgrade", "--install", "kafka", TestCluster.Chart, $"--set=image.repository=barnabas,{values}", .. flags]);
+    private Task<ToolResult> UpgradeAsync(string values, params string[] flags) => Cluster.HelmAsync(
+        ["upgrade", "--install", "kafka", TestCluster.Chart, $"--set=image.repository=barnabas,restartGapSeconds=5,{values}", .. flags]);
 
     private async Task ScaleAsync(int replicas)
     {

@@ -99,7 +99,7 @@ public sealed class PodNodeTests : IDisposable
     {
         Write(Files.ReleaseFile, JsonSerializer.Serialize(release, Release.Json.Default.Release));
         Write(Files.StopClaim, "");
-        var node = new PodNode(Files, name => name == "POD_NAME" ? pod : null);
+        var node = new PodNode(Files, name => name == "POD_NAME" ? pod : null, TimeProvider.System);
         Assert.False(File.Exists(Files.StopClaim));
         return node;
     }

@@ -26,6 +26,14 @@ public sealed class StopOrderTests
         }
     }
 
+    [Fact]
+    public void Pod_that_has_just_started_is_given_time()
+    {
+        PodStatus[] others = [new(1) { UptimeMs = 1000 }];
+        Assert.Equal(StopStep.Claim, StopOrder.Next(0, hasClaimed: true, others, gapMs: 1001));
+        Assert.Equal(StopStep.Stop, StopOrder.Next(0, hasClaimed: true, others, gapMs: 1000));
+    }
+
     private static IEnumerable<(string Pods, string Seen)> Steps((string Pods, string Seen) state)
     {
         var (pods, seen) = state;
@@ -49,7 +57,7 @@ public sealed class StopOrderTests
             {
                 PodStatus[] answers = Array.ConvertAll(others, other =>
                     new PodStatus(other) { ClaimsStop = seen[row + other] == Claiming, Error = seen[row + other] == Down ? "down" : null });
-                char next = StopOrder.Next(id, pods[id] == Claiming, answers) switch
+                char next = StopOrder.Next(id, pods[id] == Claiming, answers, gapMs: 0) switch
                 {
                     StopStep.Stop => Stopping,
                     StopStep.Claim => Claiming,

@@ -58,6 +58,7 @@ external: { type: {{ . }}, host: {{ quote $.Values.external.host }}, port: {{ in
 revision: {{ include "barnabas.revision" . | quote }}
 controllers: {{ .Values.controllers }}
 brokers: {{ .Values.brokers }}
+restartGapSeconds: {{ .Values.restartGapSeconds }}
 topics: {{ .Values.topics | default list | toJson }}
 acls: {{ .Values.acls | default list | toJson }}
 {{- end }}
