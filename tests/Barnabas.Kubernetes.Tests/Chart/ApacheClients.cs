@@ -23,8 +23,7 @@ internal sealed class ApacheClients
 
     public async Task<string[]> CommandAsync(string tool, string arguments) => _cluster.Network.Enter(
     [
-        // Java would remember a pod's former address for 30 s, which would hide how long the cluster itself takes.
-        "java", $"-Djdk.net.hosts.file={_cluster.Kubelet.HostsFile}", "-Dsun.net.inetaddr.ttl=1", "-Dsun.net.inetaddr.negative.ttl=1",
+        "java", $"-Djdk.net.hosts.file={_cluster.Kubelet.HostsFile}",
         .. await JavaCommand.DescribeAsync(Version, "128m", Tool.MainClass(tool, Version)),
         "--bootstrap-server", $"kafka.{TestCluster.Domain}:9092", "--command-config", _settings, .. arguments.Split(' '),
     ]);

@@ -87,7 +87,7 @@ public sealed class LifecycleTests : IAsyncLifetime
         Pod[] before = Kubelet.Nodes;
         await Task.WhenAll(Enumerable.Range(0, 3).Select(LoseVolumeAsync));
         await Poll.UntilAsync("the new controllers say why they wait", TestCluster.Bound, () => Kubelet.Nodes.Except(before)
-            .Count(static pod => File.Exists(pod.LogFile) && File.ReadAllText(pod.LogFile).Contains("REFUSAL")) == 3);
+            .Count(static pod => File.Exists(pod.LogFile) && File.ReadAllText(pod.LogFile).Contains("no controller has data")) == 3);
         Assert.DoesNotContain(Kubelet.Nodes.Except(before), static pod => pod.IsReady);
     }
 

@@ -85,6 +85,9 @@ internal sealed class TestCluster : IAsyncDisposable
     private async Task PrepareAsync()
     {
         await Network.RunAsync("ip link set lo up; echo 1 > /proc/sys/net/ipv4/ip_forward");
+        // As in most clusters, packets to a pod's former address vanish: these end at a link that has no address.
+        await Network.RunAsync("ip link add void type veth peer name end; ip link set end up; ip link set void arp off up; "
+            + "ip addr add 10.77.0.1/16 dev void");
         await Api.StartAsync();
         var labels = new Dictionary<string, string> { ["pod-security.kubernetes.io/enforce"] = "restricted" };
         await Api.SendAsync(HttpMethod.Post, "/api/v1/namespaces", new { metadata = new { name = Namespace, labels } });
