@@ -12,6 +12,7 @@ internal sealed class MoveWatch
 
     private readonly SortedDictionary<string, Watched> _moves = new(StringComparer.Ordinal);
     private readonly Dictionary<PartitionName, (long AtMs, string? Error)> _lastEnds = [];
+    private HashSet<int> _openBrokers = [];
 
     public bool IsResting(PartitionName partition) => _lastEnds.ContainsKey(partition);
 
@@ -47,14 +48,28 @@ internal sealed class MoveWatch
             _moves.TryAdd(key, new Watched(move, round.NowMs));
         }
 
-        foreach (var (name, _) in _lastEnds.Where(pair => round.NowMs - pair.Value.AtMs >= RestMs).ToArray())
-        {
-            _lastEnds.Remove(name);
-        }
-
+        EndRests(round);
         foreach (Watched watched in _moves.Values)
         {
             (HasEnded(round, watched) ? round.Ended : round.Running).Add(watched.Move);
+        }
+    }
+
+    /// <summary>A broker that is new, or no longer cordoned, would stay empty for hours if the partitions kept resting.</summary>
+    private void EndRests(Round round)
+    {
+        var open = round.Cluster.Brokers.Values
+            .Where(static broker => broker.Disks is [] || broker.Disks.Any(static disk => !disk.IsCordoned))
+            .Select(static broker => broker.Id)
+            .ToHashSet();
+        bool hasGrown = !open.IsSubsetOf(_openBrokers);
+        _openBrokers = open;
+        foreach (var (name, end) in _lastEnds.ToArray())
+        {
+            if (round.NowMs - end.AtMs >= RestMs || (hasGrown && end.Error is null))
+            {
+                _lastEnds.Remove(name);
+            }
         }
     }
 

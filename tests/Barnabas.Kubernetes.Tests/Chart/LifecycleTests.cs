@@ -97,7 +97,7 @@ public sealed class LifecycleTests : IAsyncLifetime
     public async Task Other_sizes_serve_the_console_and_the_registry_and_change_to_three_controllers(string values, int controllers)
     {
         await StartAsync($"controllers-{controllers}");
-        await InstallAsync($"{values},registry.open=true,{Orders}");
+        await InstallAsync($"{values},registry.open=true,restartGapSeconds=0,{Orders}");
         var clients = new ApacheClients(Cluster);
         Assert.Equal(controllers, (await clients.VotersAsync()).Count);
         string broker = Kubelet.Nodes.MinBy(static pod => pod.Name)!.Address;
@@ -137,7 +137,7 @@ public sealed class LifecycleTests : IAsyncLifetime
     private async Task UpgradeAsync(string values)
     {
         _values.Add($"--set={values}");
-        (await Cluster.HelmAsync(["upgrade", "--install", "kafka", TestCluster.Chart, .. _values])).Succeeded();
+        (await Cluster.HelmAsync(["upgrade", "--install", "kafka", TestCluster.Chart, "--timeout=10m", .. _values])).Succeeded();
     }
 
     /// <summary>Expects every node to be stopped once, while all others are ready.</summary>

@@ -105,6 +105,23 @@ public sealed class ExecutorTests
     }
 
     [Fact]
+    public void Moved_partition_rests_until_a_broker_is_added()
+    {
+        MoveEntry move = Assert.Single(_executor.Decide(OnTwo(1).Snapshot(), Drain, 0).Starts);
+        Assert.True(RestsAmong(new Sketch(3)));
+        _executor.Moves.OnCleanedUp(move);
+        Assert.True(RestsAmong(new Sketch(3) { Down = { 2 } }));
+        Assert.True(RestsAmong(new Sketch(3)));
+        Assert.False(RestsAmong(new Sketch(4)));
+
+        bool RestsAmong(Sketch brokers)
+        {
+            _executor.Decide(brokers.Add("a", 0, 1000, 0, 2).Snapshot(), new Goals(), 1);
+            return _executor.Moves.IsResting(move.Partition);
+        }
+    }
+
+    [Fact]
     public void Unevenness_must_last_before_the_loop_acts()
     {
         ClusterSnapshot cluster = OnTwo(9).Snapshot();
