@@ -73,6 +73,9 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
             ?? Release.AsText(release.Config).GetValueOrDefault("barnabas.balancer.mode")) is null or "auto";
         if (isOn && Planner.Plan(cluster, Goals.Of(cluster)).Moves.Count > 0)
         {
+            // Clients may still have the old address of a pod that would get leaders.
+            PodStatus[] pods = await hook.AskAsync(release, release.BrokerIds).ConfigureAwait(false);
+            await work.DelayAsync(Math.Max(0, (release.RestartGapSeconds * 1000L) - pods.Min(static pod => pod.UptimeMs))).ConfigureAwait(false);
             await work.ChangeAsync(new SettingChanges().Record(new RequestEntry())).ConfigureAwait(false);
             hook.Tell("The brokers spread the replicas in the background. See 'barnabas balance --status'.");
         }
