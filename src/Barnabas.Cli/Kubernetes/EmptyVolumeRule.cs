@@ -33,7 +33,7 @@ internal static class EmptyVolumeRule
         if (used is not null)
         {
             return (FirstStep.Wait, $"no controller has data, but broker {used.Id} has, which a new cluster would discard. "
-                + "Restore the controllers' volumes, or delete the brokers' claims to start anew");
+                + "Restore the controllers' volumes, or uninstall the release and delete all claims to start anew");
         }
 
         return id == 0

@@ -65,8 +65,13 @@ internal sealed class PreStopTool : Tool
                 reason = await WhyNotNowAsync(hook, work, release, id).ConfigureAwait(false);
                 knownMs = work.ElapsedMs;
             }
-            catch (Exception failure) when (CanStopTool.IsTransient(failure) && work.ElapsedMs - knownMs < MaxUnknownMs)
+            catch (Exception failure) when (CanStopTool.IsTransient(failure))
             {
+                if (work.ElapsedMs - knownMs >= MaxUnknownMs && await MayBeTheCauseAsync(hook, release, id).ConfigureAwait(false))
+                {
+                    throw;
+                }
+
                 reason = failure.Message;
             }
 
@@ -78,6 +83,10 @@ internal sealed class PreStopTool : Tool
             await hook.WaitAsync(reason).ConfigureAwait(false);
         }
     }
+
+    /// <summary>A healthy broker serves its partitions even without a quorum, and its restart would repair nothing.</summary>
+    private static async Task<bool> MayBeTheCauseAsync(HookRun hook, Release release, int id) =>
+        Release.IsController(id) || await hook.AskAsync(release, [id]).ConfigureAwait(false) is [{ Error: not null }];
 
     private static async Task<string?> WhyNotNowAsync(HookRun hook, BalanceRun work, Release release, int id)
     {

@@ -7,6 +7,8 @@ namespace Barnabas.Kubernetes.Tests.Chart;
 /// <summary>What the hooks make of changed values, including mistakes and the way back.</summary>
 public sealed class HookTests : IAsyncLifetime
 {
+    private const string Sets = $"/apis/apps/v1/namespaces/{TestCluster.Namespace}/statefulsets";
+
     private TestCluster? _cluster;
 
     private TestCluster Cluster => _cluster!;
@@ -69,7 +71,8 @@ public sealed class HookTests : IAsyncLifetime
 
         // The settings are valid, but no node can start with them.
         int stops = Cluster.Kubelet.Stops.Count;
-        (await UpgradeAsync($"{Values},brokers=4,env[0].name=KAFKA_OPTS,env[0].value=@/missing", "--timeout=30s")).Failed();
+        (await UpgradeAsync($"{Values},brokers=4,env[0].name=DOTNET_STARTUP_HOOKS,env[0].value=/missing", "--timeout=90s")).Failed();
+        Assert.NotEmpty(Cluster.Kubelet.Incidents);
         Assert.Equal(stops + 1, Cluster.Kubelet.Stops.Count);
         (await Cluster.HelmAsync("rollback", "kafka")).Succeeded();
 
@@ -80,13 +83,42 @@ public sealed class HookTests : IAsyncLifetime
         async Task<bool> IsRefilledAsync() => Regex.IsMatch(await ToolAsync("topics --describe --topic orders"), @"Isr: [\d,]*103");
     }
 
+    [Fact]
+    public async Task Removed_voter_returns_and_the_manuals_steps_enlarge_volumes_and_turn_logins_on()
+    {
+        const string Status = "metadata-quorum describe --status";
+        _cluster = await TestCluster.StartAsync("manual");
+        (await UpgradeAsync("controllers=3")).Succeeded();
+        HashSet<Pod> before = [.. Cluster.Kubelet.Nodes];
+
+        // As an abandoned upgrade leaves it.
+        string directory = Regex.Match(await ToolAsync(Status), "\"id\": 2, \"directoryId\": \"(.{22})").Groups[1].Value;
+        await ToolAsync($"metadata-quorum remove-controller --controller-id 2 --controller-directory-id {directory}");
+        foreach (string set in (string[])["kafka-node", "kafka-broker"])
+        {
+            await Cluster.Api.SendAsync(HttpMethod.Delete, $"{Sets}/{set}", new { propagationPolicy = "Orphan" });
+        }
+
+        await Poll.UntilAsync("the sets are gone", TestCluster.Bound, async () => await Cluster.Api.ListAsync(Sets) is [], 500);
+        Assert.DoesNotMatch($"CurrentVoters:.*{directory}", await ToolAsync(Status));
+        (await UpgradeAsync("storage.size=200Gi")).Succeeded();
+        Assert.Matches($"CurrentVoters:.*{directory}", await ToolAsync(Status));
+        Assert.True(before.SetEquals(Cluster.Kubelet.Nodes));
+
+        await Cluster.SetSecretAsync("users", new() { ["node"] = "quote\" and \\ ä\n" });
+        await RefusedAsync("storage.size=200Gi,auth.secret=users", "cannot change auth");
+        (await Cluster.HelmAsync("uninstall", "kafka")).Succeeded();
+        await Poll.UntilAsync("all nodes have stopped", TestCluster.Bound, () => Cluster.Kubelet.Nodes is []);
+        (await UpgradeAsync("storage.size=200Gi,auth.secret=users", "--wait")).Succeeded();
+        (await Cluster.HelmAsync("test", "kafka")).Succeeded();
+    }
+
     private Task<ToolResult> UpgradeAsync(string values, params string[] flags) => Cluster.HelmAsync(
         ["upgrade", "--install", "kafka", TestCluster.Chart, $"--set=image.repository=barnabas,restartGapSeconds=5,{values}", .. flags]);
 
     private async Task ScaleAsync(int replicas)
     {
-        const string Set = $"/apis/apps/v1/namespaces/{TestCluster.Namespace}/statefulsets/kafka-node/scale";
-        Assert.NotNull(await Cluster.Api.SendAsync(HttpMethod.Patch, Set, new { spec = new { replicas } }));
+        Assert.NotNull(await Cluster.Api.SendAsync(HttpMethod.Patch, $"{Sets}/kafka-node/scale", new { spec = new { replicas } }));
         await Poll.UntilAsync(
             $"there are {replicas} nodes, all ready",
             TestCluster.Bound,
