@@ -72,7 +72,7 @@ internal sealed partial class PodNode
     /// <summary>Formats an empty volume as soon as <see cref="EmptyVolumeRule"/> allows, and returns the node's options.</summary>
     public async Task<BrokerOptions> PrepareAsync(BrokerOptions options, CancellationToken cancellation)
     {
-        options = options with { ClusterId = _release.ClusterId, HasConfigurationFile = true, JoinsQuorumOnce = true };
+        options = options with { ClusterId = _release.ClusterId, HasConfigurationFile = true, HasManagedQuorum = true };
         if (_hasData)
         {
             return options;

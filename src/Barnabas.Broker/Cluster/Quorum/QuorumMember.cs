@@ -62,7 +62,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
         {
             Contacts = [.. contacts.Keys.Order()],
             AutoJoins = configuration is { IsController: true, JoinsQuorum: true },
-            JoinsOnce = options.JoinsQuorumOnce,
+            JoinsOnce = options.HasManagedQuorum,
         };
         _network = new QuorumNetwork(_quorumLinks, self, _reachability);
         Quorum = new ReplicatedQuorum(
@@ -76,7 +76,9 @@ internal sealed partial class QuorumMember : IAsyncDisposable
                 Threads = options.Threads,
                 Random = new Random(random.Next()),
                 Times = configuration.QuorumTimes,
-                OnSeveralVoters = configuration is { IsBroker: true, QuorumVoters.Count: 0 } ? () => _threads.Post(() => WarnIfAlone(configuration, logger)) : null,
+                OnSeveralVoters = configuration is { IsBroker: true, QuorumVoters.Count: 0 } && !options.HasManagedQuorum
+                    ? () => _threads.Post(() => WarnIfAlone(configuration, logger))
+                    : null,
             },
             MetadataLog.Open(log),
             log,

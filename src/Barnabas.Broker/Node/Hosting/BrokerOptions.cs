@@ -57,8 +57,11 @@ public sealed record BrokerOptions
     /// <summary>False if the settings come only from flags or variables. A single node then gets all of <see cref="SingleNodeReplicas.Keys"/>.</summary>
     internal bool HasConfigurationFile { get; init; } = true;
 
-    /// <summary>With auto-join, a controller that is removed from the voters stays out until it restarts.</summary>
-    internal bool JoinsQuorumOnce { get; init; }
+    /// <summary>
+    /// Whether the Helm chart decides who creates the cluster and who votes. A controller that is removed from the voters
+    /// then stays out until it restarts, in spite of auto-join.
+    /// </summary>
+    internal bool HasManagedQuorum { get; init; }
 
     /// <summary>The node has not caught up before the quorum has this many voters.</summary>
     internal int MinVoters { get; init; }
