@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Cli.Storage;
@@ -44,7 +43,8 @@ internal sealed partial class PodNode
             Properties = PodProperties.Of(_release, _id, variable("POD_ZONE"), files);
             _hasData = HoldsData(files.Data);
 
-            // The file outlasts a restart of the container.
+            // These files outlast a restart of the container.
+            File.Delete(files.StopRequest);
             File.Delete(files.StopClaim);
         }
         catch (Exception failure) when (IsOfFiles(failure))
@@ -65,6 +65,7 @@ internal sealed partial class PodNode
         HasData = _hasData,
         Revision = _revision,
         UptimeMs = (long)_time.GetElapsedTime(_startedAt).TotalMilliseconds,
+        IsTerminating = File.Exists(_files.StopRequest),
         ClaimsStop = File.Exists(_files.StopClaim),
         Error = whyNotCaughtUp,
     }.ToJson();

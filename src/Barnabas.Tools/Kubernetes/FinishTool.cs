@@ -52,7 +52,7 @@ internal sealed class FinishTool : Tool
             string? reason = pod switch
             {
                 _ when !release.NodeIds.Contains(pod.Id) => pod.HasData is null ? null : "it has not stopped yet",
-                _ when pod.Revision != release.Revision => pod.Error ?? "it has not restarted yet",
+                _ when pod.IsTerminating || pod.Revision != release.Revision => pod.Error ?? "it has not restarted yet",
                 _ => pod.Error,
             };
             if (reason is not null)

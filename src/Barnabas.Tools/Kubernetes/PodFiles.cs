@@ -22,6 +22,9 @@ internal sealed class PodFiles(string root = "")
     /// <summary>Below the volume's root, whose lost+found Apache Kafka would refuse.</summary>
     public string Data => $"{root}/var/lib/kafka/data/logs";
 
+    /// <summary>Exists once Kubernetes has asked this pod to stop.</summary>
+    public string StopRequest => $"{root}/tmp/barnabas-stop-request";
+
     /// <summary>Exists while this pod claims the next turn to stop.</summary>
     public string StopClaim => $"{root}/tmp/barnabas-stop-claim";
 

@@ -19,6 +19,8 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
 
     public long UptimeMs { get; init; }
 
+    public bool IsTerminating { get; init; }
+
     public bool ClaimsStop { get; init; }
 
     /// <summary>Why the pod has not responded or not caught up; null if it has.</summary>

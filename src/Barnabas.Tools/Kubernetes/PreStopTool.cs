@@ -33,6 +33,7 @@ internal sealed class PreStopTool : Tool
         var hook = new HookRun(run);
         Release release = hook.Files.ReadRelease();
         int id = release.IdOf(PodFiles.PodName);
+        File.WriteAllBytes(hook.Files.StopRequest, []);
         try
         {
             // The wait that loses ends with the process.
