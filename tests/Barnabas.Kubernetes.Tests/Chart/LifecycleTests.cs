@@ -57,9 +57,10 @@ public sealed class LifecycleTests : IAsyncLifetime
 
         await LoseFirstVolumeAsync(admin);
         await admin.UntilSpreadOverAsync(0, 1, 2);
+        await load.CheckAsync("lost volume", VerifiedLoad.Failover);
+
         // So that the final read gets some partitions from the new volume.
         await admin.RunAsync("leader-election", "--election-type preferred --all-topic-partitions");
-        await load.CheckAsync("lost volume", VerifiedLoad.Failover);
         await load.VerifyAsync();
 
         async Task ResizeAsync(string values, int[] voters, int[] brokers)
