@@ -101,10 +101,11 @@ public sealed class LifecycleTests : IAsyncLifetime
         await InstallAsync($"{values},registry.open=true,restartGapSeconds=0,{Orders}");
         var clients = new ApacheClients(Cluster);
         Assert.Equal(controllers, (await clients.VotersAsync()).Count);
-        string broker = Kubelet.Nodes.MinBy(static pod => pod.Name)!.Address;
-        Assert.Equal("[]", await Kubelet.Http.GetStringAsync($"http://{broker}:9080/subjects"));
-        Assert.Contains("<title>", await Kubelet.Http.GetStringAsync($"http://{broker}:9080/"));
-        using HttpResponseMessage withoutLogin = await Kubelet.Http.GetAsync($"http://{broker}:9080/api/topics");
+        Pod broker = Kubelet.Nodes.MinBy(static pod => pod.Name)!;
+        Assert.Equal("[]", await Kubelet.Http.GetStringAsync($"http://{broker.Address}:9080/subjects"));
+        using HttpClient forwarded = ControlPlane.HttpIn(broker.Network!);
+        Assert.Contains("orders", await forwarded.GetStringAsync("http://127.0.0.1:9080/api/topics"));
+        using HttpResponseMessage withoutLogin = await Kubelet.Http.GetAsync($"http://{broker.Address}:9080/api/topics");
         Assert.Equal(HttpStatusCode.Forbidden, withoutLogin.StatusCode);
 
         await UpgradeAsync("controllers=3");

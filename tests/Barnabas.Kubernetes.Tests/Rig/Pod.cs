@@ -35,6 +35,9 @@ internal sealed class Pod
 
     public string LogFile => Path.Combine(_kubelet.Logs, $"{_number:000}-{Name}.log");
 
+    /// <summary>Set while the pod runs. <c>kubectl port-forward</c> connects to its loopback.</summary>
+    public NetworkNamespace? Network { get; private set; }
+
     public bool Restarts { get; }
 
     public bool IsReady { get; private set; }
@@ -62,6 +65,7 @@ internal sealed class Pod
         int exitCode = Killed;
         using (NetworkNamespace network = await NetworkNamespace.CreateAsync())
         {
+            Network = network;
             await _kubelet.ConnectAsync(network, _number);
             Container container = await PodContainer.CreateAsync(_kubelet, _manifest, network, _volumes);
             await Poll.UntilAsync($"{Name} has its volumes", TestCluster.Bound, async () => IsDeleted || await _volumes.RefreshAsync(), 500);
