@@ -36,7 +36,7 @@ resources:
   requests: { cpu: 500m, memory: 2Gi }
   limits: { memory: 2Gi }
 podSecurityContext: { runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654 }
-stopTimeoutSeconds: 900   # how long a pod waits for its turn to stop
+stopTimeoutSeconds: 604800   # how long a pod waits for its turn to stop: a week
 restartGapSeconds: 60     # from the start of one node to the stop of the next, so that DNS caches expire
 podLabels: {}
 podAnnotations: {}

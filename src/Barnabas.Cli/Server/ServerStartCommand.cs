@@ -39,6 +39,7 @@ internal static class ServerStartCommand
         using var logging = ConsoleLogging.Create(
             isPod || container is not null ? Environment.GetEnvironmentVariable(ContainerEnvironment.RootLogLevel) : null);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var limit = isPod ? new ShutdownLimit(TimeProvider.System, ShutdownLimit.ExitProcess, stop.Token) : null;
         using var signals = new StopListener(() =>
         {
             stop.Cancel();

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
+using Barnabas.Client.Errors;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Tools.Balancing;
 using Barnabas.Tools.CommandLine;
@@ -66,8 +67,9 @@ internal sealed class PreStopTool : Tool
                 reason = await WhyNotNowAsync(hook, work, release, id).ConfigureAwait(false);
                 knownMs = work.ElapsedMs;
             }
-            catch (Exception failure) when (CanStopTool.IsTransient(failure))
+            catch (Exception failure) when (failure is KafkaException or ToolException)
             {
+                // Not only those that will pass: any exit stops the node.
                 if (work.ElapsedMs - knownMs >= MaxUnknownMs && await MayBeTheCauseAsync(hook, release, id).ConfigureAwait(false))
                 {
                     throw;
@@ -102,18 +104,26 @@ internal sealed class PreStopTool : Tool
         }
 
         string? harm = StopCheck.Of(id, cluster, quorum).Errors is [var first, ..] ? $"{first}" : null;
-        PodStatus[] pods = await hook.AskAsync(release, needed).ConfigureAwait(false);
+        PodStatus[] pods = await hook.AskAsync(release, needed.Union(Enumerable.Range(0, release.Controllers))).ConfigureAwait(false);
         if (pods.Single(pod => pod.Id == id).Error is not null)
         {
             // The others are waiting for this node, so it must not wait for them.
             return harm;
         }
 
-        PodStatus[] others = Array.FindAll(pods, pod => pod.Id != id);
+        // A controller that replaces its lost volume has no vote for a moment, but counts all the same.
+        PodStatus[] others = Array.FindAll(pods, pod => pod.Id != id && (needed.Contains(pod.Id) || pod.HasData is not null));
+        var second = quorum.Voters.OrderBy(static voter => voter.Id).ToArray() is [{ Id: 0 }, var last] ? last : null;
+        if (id == 0 && others.Any(pod => pod.Id == second?.Id && pod.IsTerminating))
+        {
+            File.Delete(hook.Files.StopClaim);
+            return "the only other voter needs this one to give up its vote";
+        }
+
         long gapMs = release.RestartGapSeconds * 1000L;
         switch (StopOrder.Next(id, File.Exists(hook.Files.StopClaim), others, gapMs))
         {
-            case StopStep.Stop when harm is null && quorum.Voters is [{ Id: 0 }, var second] && second.Id == id:
+            case StopStep.Stop when harm is null && second?.Id == id:
                 // Two voters cannot spare one, and this pod may be going for good. If it returns, it joins again.
                 await work.Admin.RemoveRaftVoterAsync(id, second.DirectoryId, null, hook.Run.Cancellation).ConfigureAwait(false);
                 return null;

@@ -4,6 +4,7 @@ using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Monitoring;
 using Barnabas.Cli.Kubernetes;
 using Barnabas.Metadata.Images;
+using Barnabas.Testing.Time;
 using Barnabas.Tools.Kubernetes;
 
 namespace Barnabas.Tools.Tests.Kubernetes;
@@ -87,6 +88,20 @@ public sealed class PodNodeTests : IDisposable
         ];
         Assert.Null(CatchUp.OfReplicas(others, 1));
         Assert.Contains("1 of its partitions", CatchUp.OfReplicas([.. others, behind], 1));
+    }
+
+    [Fact]
+    public void Limit_of_the_shutdown_counts_from_the_signal()
+    {
+        var time = new ManualTime();
+        int exits = 0;
+        using var stop = new CancellationTokenSource();
+        using var limit = new ShutdownLimit(time, () => exits++, stop.Token);
+        time.Advance(ShutdownLimit.Limit);
+        stop.Cancel();
+        Assert.Equal(0, exits);
+        time.Advance(ShutdownLimit.Limit);
+        Assert.Equal(1, exits);
     }
 
     private static void Write(string path, string text)

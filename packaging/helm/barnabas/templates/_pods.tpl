@@ -64,8 +64,8 @@ metadata:
   annotations: {{ toJson . }}
   {{- end }}
 spec:
-  # Two more minutes are for the controlled shutdown.
-  terminationGracePeriodSeconds: {{ add $values.stopTimeoutSeconds 120 }}
+  # Ten more minutes are for the controlled shutdown.
+  terminationGracePeriodSeconds: {{ add $values.stopTimeoutSeconds 600 }}
   {{- with $values.affinity }}
   affinity: {{ toJson . }}
   {{- end }}
@@ -113,5 +113,5 @@ spec:
         timeoutSeconds: 5
       lifecycle:
         preStop:
-          exec: { command: [/opt/kafka/libs/barnabas, kubernetes, pre-stop, --wait, {{ $values.stopTimeoutSeconds }}s] }
+          exec: { command: [/opt/kafka/libs/barnabas, kubernetes, pre-stop, --wait, {{ int $values.stopTimeoutSeconds }}s] }
 {{- end }}
