@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Barnabas.Client.Errors;
 using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Running;
 
@@ -21,11 +22,7 @@ internal sealed class FinishTool : Tool
         string text = files.ReadReleaseText();
         var release = Release.Parse(text);
         var hook = new HookRun(run) { Check = RequireSameRelease };
-        var ids = release.NodeIds.Union(Enumerable.Range(0, Release.MaxControllers));
-        while (WhyUnfinished(release, await hook.AskAsync(release, ids).ConfigureAwait(false)) is { } reason)
-        {
-            await hook.WaitAsync(reason).ConfigureAwait(false);
-        }
+        await AwaitPodsAsync(hook, release).ConfigureAwait(false);
 
         await using var work = new BalanceRun(run, hook.OptionsOf(release));
         var resizing = new Resizing(hook, work, release);
@@ -42,6 +39,35 @@ internal sealed class FinishTool : Tool
             {
                 throw new ToolException("Stopped, because a later upgrade has changed the release.");
             }
+        }
+    }
+
+    private static async Task AwaitPodsAsync(HookRun hook, Release release)
+    {
+        var ids = release.NodeIds.Union(Enumerable.Range(0, Release.MaxControllers));
+        while (true)
+        {
+            PodStatus[] pods = await hook.AskAsync(release, ids).ConfigureAwait(false);
+            if (WhyUnfinished(release, pods) is not { } reason)
+            {
+                return;
+            }
+
+            bool areAllUp = pods.All(pod => pod.Error is null || !release.NodeIds.Contains(pod.Id));
+            if (areAllUp && pods.Any(static pod => pod.ClaimsStop))
+            {
+                try
+                {
+                    await using var work = new BalanceRun(hook.Run, hook.OptionsOf(release));
+                    await new Resizing(hook, work, release).ReplaceDepartedAsync(pods).ConfigureAwait(false);
+                }
+                catch (Exception failure) when (failure is KafkaException or ToolException)
+                {
+                    reason = failure.Message;
+                }
+            }
+
+            await hook.WaitAsync(reason).ConfigureAwait(false);
         }
     }
 

@@ -39,6 +39,24 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
         await RemoveVotersAsync().ConfigureAwait(false);
     }
 
+    /// <summary>
+    /// While the pods change: a removed node that restarted after the first hook may have left with a vote or replicas, and
+    /// the pods that are to stop would wait for its return.
+    /// </summary>
+    public async Task ReplaceDepartedAsync(PodStatus[] pods)
+    {
+        if (VoterSteps.Departed(await QuorumAsync().ConfigureAwait(false), release.Controllers, pods) is { } voter)
+        {
+            await RemoveAsync(voter).ConfigureAwait(false);
+        }
+
+        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
+        if (!Undrained(cluster).All(cluster.IsUp))
+        {
+            await DrainAsync().ConfigureAwait(false);
+        }
+    }
+
     /// <summary>After the pods have changed: unregisters the nodes that are gone, and adds the replicas that now fit.</summary>
     public async Task FinishAsync()
     {
@@ -83,6 +101,9 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
 
     private int[] Leaving(ClusterSnapshot cluster) => [.. cluster.Brokers.Keys.Except(release.BrokerIds).OrderDescending()];
 
+    private int[] Undrained(ClusterSnapshot cluster) =>
+        [.. Leaving(cluster).Intersect(cluster.Partitions.Values.SelectMany(static p => p.Replicas))];
+
     private Task<QuorumDescription> QuorumAsync() => work.Admin.DescribeMetadataQuorumAsync(null, Cancellation);
 
     private async Task DrainAsync()
@@ -97,17 +118,19 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
                 + "Add brokers in an upgrade of their own, or lower the factor with 'barnabas topics --alter --replication-factor'.");
         }
 
-        await CordonAsync(cluster, leaving).ConfigureAwait(false);
         while (true)
         {
+            // In every round, because a broker that was down may have returned.
+            await CordonAsync(cluster, leaving).ConfigureAwait(false);
             cluster = await work.ReadAsync().ConfigureAwait(false);
-            if (leaving.Intersect(cluster.Partitions.Values.SelectMany(static p => p.Replicas)).ToArray() is not [int id, ..])
+            if (Undrained(cluster).Intersect(leaving).ToArray() is not [int id, ..])
             {
                 return;
             }
 
             hook.Tell($"Draining broker {id}.");
             await MoveAsync(Goals.Of(cluster) with { UpTo = Goal.Factor, DrainedBroker = id }).ConfigureAwait(false);
+            cluster = await work.ReadAsync().ConfigureAwait(false);
         }
     }
 
@@ -155,9 +178,14 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
                 continue;
             }
 
-            await work.Admin.RemoveRaftVoterAsync(leaving.Id, leaving.DirectoryId, null, Cancellation).ConfigureAwait(false);
-            hook.Tell($"Node {leaving.Id} is no longer a voter.");
+            await RemoveAsync(leaving).ConfigureAwait(false);
         }
+    }
+
+    private async Task RemoveAsync(QuorumReplica voter)
+    {
+        await work.Admin.RemoveRaftVoterAsync(voter.Id, voter.DirectoryId, null, Cancellation).ConfigureAwait(false);
+        hook.Tell($"Node {voter.Id} is no longer a voter.");
     }
 
     private async Task UnregisterAsync(string node, Task call)

@@ -10,6 +10,12 @@ internal static class VoterSteps
     public static QuorumReplica? ToAdd(QuorumDescription quorum, int controllers) => quorum.Observers.FirstOrDefault(
         node => node.Id < controllers && StopCheck.IsCurrent(quorum, node) && quorum.Voters.All(voter => voter.Id != node.Id));
 
+    /// <summary>A removed controller whose pod has gone with its vote. Taking that away never costs the majority.</summary>
+    public static QuorumReplica? Departed(QuorumDescription quorum, int controllers, PodStatus[] pods) => quorum.Voters.FirstOrDefault(
+        voter => voter.Id >= controllers
+            && !StopCheck.IsCurrent(quorum, voter)
+            && pods.Any(pod => pod.Id == voter.Id && pod.HasData is null));
+
     /// <summary>
     /// Null if none is left, or while the voters that stay would have no majority. Those that are down go first, which
     /// keeps a majority at every step, and the leader goes last, which saves elections.

@@ -31,6 +31,17 @@ public sealed class ResizingRulesTests
         });
     }
 
+    [Theory]
+    [InlineData(1, false, null, true)]
+    [InlineData(3, false, null, false)]
+    [InlineData(1, true, null, false)]
+    [InlineData(1, false, true, false)]
+    public void Voter_has_departed_if_it_is_removed_behind_and_silent(int controllers, bool isCurrent, bool? hasData, bool departed)
+    {
+        var quorum = new QuorumDescription(0, 1, 0, [Node(0), Node(1, isCurrent), Node(2)], [], []);
+        Assert.Equal(departed, VoterSteps.Departed(quorum, controllers, [new PodStatus(1) { HasData = hasData }]) is { Id: 1 });
+    }
+
     [Fact]
     public void Only_a_running_controller_without_a_vote_is_added_again()
     {
