@@ -65,6 +65,12 @@ internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : 
             await work.Admin.DescribeMetadataQuorumAsync(null, hook.Run.Cancellation).ConfigureAwait(false);
             return null;
         }
+        catch (KafkaAuthenticationException failure) when (present.NodeIds.Length > 1)
+        {
+            throw new ToolException(
+                $"A restarted node could not reach the others with these Secrets, so nothing was changed: {failure.Message} "
+                + $"Restore the authority and the password of '{PodFiles.NodeUser}', or uninstall and install again: the volumes are kept.");
+        }
         catch (KafkaException failure)
         {
             return failure.Message;

@@ -13,6 +13,8 @@ metadata: {{- include "barnabas.metadata" (list $ (print "-" (first $arguments))
 spec:
   # The command itself retries what may pass.
   backoffLimit: 0
+  podFailurePolicy:
+    rules: [{ action: Ignore, onPodConditions: [{ type: DisruptionTarget, status: "True" }] }]
   ttlSecondsAfterFinished: 86400
   template:
     metadata:
