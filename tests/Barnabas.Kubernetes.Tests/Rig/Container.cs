@@ -10,12 +10,14 @@ internal sealed class Container(NetworkNamespace network, string hostName, long 
 
     public Dictionary<string, string> Variables { get; } = [];
 
-    /// <summary>Sends SIGTERM to process 1, because bubblewrap forwards no signals.</summary>
-    public static async Task TerminateAsync(Daemon running)
+    public static Task TerminateAsync(Daemon running) => SignalAsync(running, Signal.SendTerminate);
+
+    /// <summary>Signals process 1, because bubblewrap forwards no signals.</summary>
+    public static async Task SignalAsync(Daemon running, Action<int> send)
     {
         foreach (string child in (await Programs.RunAsync("pgrep", "--parent", $"{running.Id}")).Lines)
         {
-            Signal.SendTerminate(int.Parse(child, CultureInfo.InvariantCulture));
+            send(int.Parse(child, CultureInfo.InvariantCulture));
         }
     }
 

@@ -15,6 +15,7 @@ internal sealed class Pod
     private readonly PodVolumes _volumes;
     private readonly int _number;
     private int _restarts;
+    private Daemon? _process;
 
     public Pod(Kubelet kubelet, JsonNode manifest, int number)
     {
@@ -50,6 +51,8 @@ internal sealed class Pod
     private bool IsDeleted => Latest is not { } latest || latest["metadata"]!["deletionTimestamp"] is not null;
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
+
+    public Task SignalAsync(Action<int> send) => Container.SignalAsync(_process!, send);
 
     private static async Task WaitAsync(Func<bool> reached)
     {
@@ -95,6 +98,7 @@ internal sealed class Pod
     private async Task<int> RunContainerAsync(Container container)
     {
         await using var process = new Daemon(LogFile, container.Enter([.. _spec["command"].Words(), .. _spec["args"].Words()]));
+        _process = process;
         Log($"started at {Address}");
         var state = new { running = new { startedAt = Now } };
         await ReportAsync("Running", state);

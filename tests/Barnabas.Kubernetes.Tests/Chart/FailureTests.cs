@@ -1,0 +1,121 @@
+using Barnabas.Kubernetes.Tests.Rig;
+
+namespace Barnabas.Kubernetes.Tests.Chart;
+
+/// <summary>Failures in the middle of a change.</summary>
+public sealed class FailureTests : IAsyncLifetime
+{
+    private static readonly string Orders = $"topics[0].name=orders,topics[0].partitions={VerifiedLoad.Partitions}";
+
+    private TestCluster? _cluster;
+
+    private TestCluster Cluster => _cluster!;
+
+    private Kubelet Kubelet => Cluster.Kubelet;
+
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
+
+    public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    [Fact]
+    public async Task Records_survive_a_disturbed_drain_and_a_lost_volume_beside_a_frozen_node()
+    {
+        ApacheClients clients = await InstallAsync("disturbed", $"{Orders},topics[1].name=wide,topics[1].partitions=60,brokers=1");
+        await using var load = await VerifiedLoad.StartAsync(Cluster, clients);
+
+        Task<ToolResult> shrinking = UpgradeAsync(Orders);
+        await Cluster.DestroyAsync($"pods/{await HookThatLogsAsync("prepare", "moves from")}");
+        (await shrinking).Failed();
+        await PodOf("broker-0").SignalAsync(Signal.SendStop);
+        (await UpgradeAsync(Orders)).Succeeded();
+        await Cluster.DestroyAsync("pods/kafka-broker-0");
+        await clients.UntilSpreadOverAsync(0, 1, 2);
+
+        Pod lost = PodOf("node-0");
+        await PodOf("node-1").SignalAsync(Signal.SendStop);
+        await Cluster.DestroyAsync("persistentvolumeclaims/data-kafka-node-0");
+        await Cluster.DestroyAsync("pods/kafka-node-0");
+        await lost.Running.WaitAsync(TestCluster.Bound);
+        await Poll.UntilAsync("node 0 joins", TestCluster.Bound, () => Kubelet.Nodes.Any(
+            static pod => pod.Name == "kafka-node-0" && File.Exists(pod.LogFile) && File.ReadAllText(pod.LogFile).Contains("it joins")));
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => EvictAsync("kafka-node-2"));
+        Assert.Contains("disruption budget", refusal.Message);
+        await PodOf("node-1").SignalAsync(Signal.SendContinue);
+        await UntilReadyAsync(3);
+        await clients.UntilSpreadOverAsync(0, 1, 2);
+
+        Pod evicted = PodOf("node-2");
+        await EvictAsync(evicted.Name);
+        await evicted.Running.WaitAsync(TestCluster.Bound);
+        Assert.Equal((evicted.Name, 2), Kubelet.Stops.Last());
+        await load.VerifyAsync();
+    }
+
+    [Fact]
+    public async Task Nodes_that_leave_with_votes_and_replicas_neither_halt_the_rollout_nor_take_the_quorum()
+    {
+        string values = $@"{Orders},config.default\.replication\.factor=2,config.offsets\.topic\.replication\.factor=2";
+        ApacheClients clients = await InstallAsync("departed", $"{values},brokers=1");
+
+        // Without the first hook, the cluster is as if the removed nodes had restarted after it.
+        string chart = $"{Cluster.Root}/chart";
+        (await Programs.RunAsync("cp", "--recursive", TestCluster.Chart, chart)).Succeeded();
+        (await Programs.RunAsync("sed", "--in-place", "s/pre-upgrade,//", $"{chart}/templates/hooks.yaml")).Succeeded();
+        (await UpgradeAsync($"{values},brokers=1,controllers=1", chart)).Succeeded();
+
+        Assert.Equal([0], (await clients.VotersAsync()).Keys);
+        await clients.UntilSpreadOverAsync(0, 100);
+        Assert.Empty(Kubelet.Incidents);
+    }
+
+    [Fact]
+    public async Task Many_topics_survive_an_evicted_hook_and_a_changed_password_stops_no_node()
+    {
+        const int Count = 500;
+        string topics = string.Join(',', Enumerable.Range(0, Count).Select(static i => $"topics[{i}].name=t{i},topics[{i}].replicas=1"));
+        string values = $"controllers=1,brokers=1,auth.secret=users,{topics}";
+        _cluster = await TestCluster.StartAsync("declared");
+        await Cluster.SetSecretAsync("users", new() { ["node"] = "first" });
+        Task<ToolResult> installing = UpgradeAsync(values);
+        await EvictAsync(await HookThatLogsAsync("finish", "Waiting"));
+        (await installing).Succeeded();
+        await HookThatLogsAsync("finish", $"Created the topic t{Count - 1}.");
+
+        await Cluster.SetSecretAsync("users", new() { ["node"] = "second" });
+        (await UpgradeAsync($"{values},image.tag=next")).Failed();
+        await HookThatLogsAsync("prepare", "with these Secrets");
+        Assert.Empty(Kubelet.Stops);
+    }
+
+    private async Task<ApacheClients> InstallAsync(string name, string values)
+    {
+        Storm.Require();
+        ApacheKafka.Require(ApacheClients.Version);
+        _cluster = await TestCluster.StartAsync(name);
+        (await UpgradeAsync(values)).Succeeded();
+        return new ApacheClients(Cluster);
+    }
+
+    private Task<ToolResult> UpgradeAsync(string values, string? chart = null) => Cluster.HelmAsync(
+        "upgrade", "--install", "kafka", chart ?? TestCluster.Chart, $"--set=image.repository=barnabas,restartGapSeconds=5,{values}");
+
+    private Pod PodOf(string suffix) => Kubelet.Nodes.Single(pod => pod.Name == $"kafka-{suffix}");
+
+    private Task UntilReadyAsync(int count) =>
+        Poll.UntilAsync($"{count} nodes are ready", TestCluster.Bound, () => Kubelet.Nodes.Count(static pod => pod.IsReady) == count);
+
+    private async Task EvictAsync(string name)
+    {
+        var eviction = new { apiVersion = "policy/v1", kind = "Eviction", metadata = new { name } };
+        Assert.NotNull(await Cluster.Api.SendAsync(HttpMethod.Post, ControlPlane.PathOf($"pods/{name}/eviction"), eviction));
+    }
+
+    /// <summary>Waits for the words, and returns the name of the pod.</summary>
+    private async Task<string> HookThatLogsAsync(string hook, string words)
+    {
+        await Poll.UntilAsync($"{hook} logs '{words}'", TestCluster.Bound, () => Find() is not null);
+        return Path.GetFileNameWithoutExtension(Find()!).Split('-', 2)[1];
+
+        string? Find() => Array.Find(Directory.GetFiles(Kubelet.Logs, $"*-{hook}-*"), log => File.ReadAllText(log).Contains(words));
+    }
+}
