@@ -40,6 +40,11 @@ public sealed class FramePool(long maxIdleBytes = 64L << 20)
             return LargeArrays.Allocate(size);
         }
 
+        if (Shared is not null && size > MaxSmall)
+        {
+            return Shared.Rent(size);
+        }
+
         int fitting = ClassOf(size);
         for (int i = fitting; i <= fitting + Steps && i < _classes.Length; i++)
         {
