@@ -215,6 +215,54 @@ public sealed class LeaderStateTests
         Assert.Null(Propose(100));
     }
 
+    [Fact]
+    public void Replica_that_a_complete_reassignment_removes_stays_out_of_the_ISR()
+    {
+        var leader = LeadWhileRemovingBroker3(isr: [1, 2]);
+        Assert.Null(leader.Propose(100, _now, MaxLag, ActiveEpochOf, selfEpoch: 10));
+
+        // The controller does not look at the ISR again before it deletes the replica.
+        leader.Apply(Partition([1], epoch: 2) with { RemovingReplicas = [3] }, _now);
+        Assert.Null(leader.Propose(100, _now, MaxLag, ActiveEpochOf, selfEpoch: 10));
+    }
+
+    [Fact]
+    public void Old_replica_joins_the_ISR_while_the_reassignment_waits()
+    {
+        var proposal = LeadWhileRemovingBroker3(isr: [1]).Propose(100, _now, MaxLag, ActiveEpochOf, selfEpoch: 10);
+        Assert.Equal([1, 3], proposal!.Isr.Select(static member => member.BrokerId));
+    }
+
+    [Fact]
+    public void Member_without_a_replica_counts_until_it_has_left_the_ISR()
+    {
+        Fetch(3, 100);
+        _leader.Apply(Partition([1, 2, 3], epoch: 1) with { Replicas = [1, 2] }, _now);
+        _leader.OnAppended(110);
+        Fetch(2, 110);
+        Assert.Equal(100, Committed);
+
+        _leader.OnAnswer(Propose(100)!, ErrorCode.None, [1, 2], partitionEpoch: 2);
+        Assert.Equal(110, Committed);
+    }
+
+    [Fact]
+    public void Member_without_a_replica_leaves_the_ISR_before_another_joins()
+    {
+        _leader.Apply(Partition([1, 3], epoch: 2) with { Replicas = [1, 2] }, _now);
+        Fetch(2, 100);
+        Assert.Equal([1], Propose(100)!.Isr.Select(static member => member.BrokerId));
+    }
+
+    private LeaderState LeadWhileRemovingBroker3(ImmutableArray<int> isr)
+    {
+        var leader = new LeaderState(Self, Epoch, epochStart: 100);
+        leader.OnAppended(100);
+        leader.Apply(Partition(isr, epoch: 1) with { RemovingReplicas = [3] }, _now);
+        Assert.True(leader.OnFetch(new FollowerFetch(3, _active[3], 100, 0), 100, _now));
+        return leader;
+    }
+
     private long? ActiveEpochOf(int brokerId) => _active.TryGetValue(brokerId, out long epoch) ? epoch : null;
 
     private void Fetch(int brokerId, long offset) => Assert.True(_leader.OnFetch(new(brokerId, brokerId * 10, offset, 0), _leader.End, _now));

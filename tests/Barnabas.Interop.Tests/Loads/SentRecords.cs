@@ -53,7 +53,9 @@ internal sealed class SentRecords(int partitions)
             long expected = value / partitions ?? reported;
             if (offset != expected && offset != -1)
             {
-                Failures.Add($"Record {expected} of partition {partition} was acknowledged at offset {offset}");
+                // No second run excuses a loss. A higher offset may be a duplicate of librdkafka's own making.
+                string verdict = offset < expected ? "An invariant was broken: records are lost. " : "";
+                Failures.Add($"{verdict}Record {expected} of partition {partition} was acknowledged at offset {offset}");
             }
         }
     }

@@ -29,7 +29,10 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
     /// <summary>The broker epoch of its last fetch; <see cref="Unknown"/> if that version of Fetch has none.</summary>
     public long BrokerEpoch { get; private set; } = Unknown;
 
-    /// <summary>Whether its broker has withdrawn the replica: it may fetch, but it can neither join the ISR nor be waited for.</summary>
+    /// <summary>Whether the partition's replicas include it. In ZooKeeper mode, the ISR can name others for a moment.</summary>
+    public bool IsAssigned { get; set; }
+
+    /// <summary>Whether its broker or the controller has withdrawn the replica, so that it cannot join the ISR.</summary>
     public bool IsWithdrawn { get; set; }
 
     /// <summary>When the follower last had everything that the leader had at that time.</summary>

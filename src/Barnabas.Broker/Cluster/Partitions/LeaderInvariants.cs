@@ -6,7 +6,7 @@ namespace Barnabas.Broker.Partitions;
 /// The rules that a <see cref="Leadership"/> keeps. It remembers the state after the previous event, and is guarded by
 /// the same lock. Exists only if <see cref="Invariants.AreChecked"/>.
 /// </summary>
-internal sealed class LeaderInvariants(Partition partition)
+internal sealed class LeaderInvariants(Partition partition, int brokerId)
 {
     private IsrChange? _proposal;
 
@@ -68,7 +68,7 @@ internal sealed class LeaderInvariants(Partition partition)
         }
 
         void RequireCommitted(int member) => Invariants.Require(
-            leading.Find(member) is not { } follower || follower.End >= committed,
+            member == brokerId || leading.Find(member)?.End >= committed,
             $"{partition.Id} committed offset {committed} without broker {member}, which may be elected.");
     }
 

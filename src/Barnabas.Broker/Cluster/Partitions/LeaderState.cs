@@ -18,6 +18,9 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <summary>Members of the proposed ISR, which the controller may have accepted already.</summary>
     private ImmutableArray<int> _proposedIsr = [];
 
+    /// <summary>Replicas that a complete reassignment removes. See <see cref="DismissedBy"/>.</summary>
+    private ImmutableArray<int> _dismissed = [];
+
     private IsrChange? _pending;
     private int _partitionEpoch = -1;
 
@@ -74,21 +77,30 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             return;
         }
 
+        if (_partitionEpoch < 0)
+        {
+            _dismissed = DismissedBy(partition);
+        }
+
         if (partition.PartitionEpoch > _partitionEpoch)
         {
             _partitionEpoch = partition.PartitionEpoch;
             Confirm(partition.Isr);
         }
 
-        // ZooKeeper keeps the replicas in a separate znode, so they can change within an epoch.
+        // ZooKeeper keeps the replicas in a separate znode, so they can change within an epoch. A broker that
+        // has lost its replica could get it back and be elected, so it counts for as long as it is in the ISR.
         _followers =
         [
-            .. partition.Replicas.Where(replica => replica != brokerId).Select(
+            .. partition.Replicas.Union(_isr).Union(_proposedIsr).Where(replica => replica != brokerId).Select(
                 replica => Find(replica) ?? new Follower(replica, _isr.Contains(replica) ? nowMs : Follower.Never)),
         ];
         foreach (var follower in _followers)
         {
-            follower.IsWithdrawn = partition.DirectoryOf(follower.BrokerId) == KafkaUuid.LostDirectory;
+            follower.IsAssigned = partition.Replicas.Contains(follower.BrokerId);
+            follower.IsWithdrawn = !follower.IsAssigned
+                || _dismissed.Contains(follower.BrokerId)
+                || partition.DirectoryOf(follower.BrokerId) == KafkaUuid.LostDirectory;
         }
 
         CheckInvariants();
@@ -99,7 +111,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <summary>Returns false if the fetch comes from a broker that has no replica, or from an earlier incarnation of one.</summary>
     public bool OnFetch(FollowerFetch fetch, long leaderEnd, long nowMs)
     {
-        if (Find(fetch.BrokerId) is not { } follower
+        if (Find(fetch.BrokerId) is not { IsAssigned: true } follower
             || (fetch.BrokerEpoch != Follower.Unknown && fetch.BrokerEpoch < follower.BrokerEpoch && !BrokerEpochsMayFall))
         {
             return false;
@@ -242,7 +254,21 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             return null;
         }
 
+        // A controller may refuse any ISR with a member that has no replica, so those go first.
         var next = _isr;
+        foreach (int member in _isr)
+        {
+            if (member != brokerId && Find(member) is not { IsAssigned: true })
+            {
+                next = next.Remove(member);
+            }
+        }
+
+        if (next.Length < _isr.Length)
+        {
+            return next;
+        }
+
         foreach (var follower in _followers)
         {
             if (!_isr.Contains(follower.BrokerId) && follower.End >= Math.Max(highWatermark, epochStart) && IsEligible(follower, activeEpochOf))
@@ -256,11 +282,11 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             return next;
         }
 
-        foreach (int member in _isr)
+        foreach (var follower in _followers)
         {
-            if (member != brokerId && (Find(member) is not { } follower || (mayShrink && !follower.IsCaughtUp(End, nowMs, maxLagMs))))
+            if (mayShrink && !follower.IsCaughtUp(End, nowMs, maxLagMs))
             {
-                next = next.Remove(member);
+                next = next.Remove(follower.BrokerId);
             }
         }
 
@@ -304,6 +330,17 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         Invariants.Require(
             _pending is null || _proposedIsr.Contains(brokerId) || !_isr.Contains(brokerId),
             $"The leader {brokerId} proposes an ISR without itself.");
+    }
+
+    /// <summary>
+    /// In ZooKeeper mode, Apache Kafka's controller ends a reassignment in steps: it takes the old replicas out of the
+    /// ISR in a new leader epoch, has them deleted, and only then writes the assignment. It would accept an ISR with
+    /// them again. So they stay out of every leader epoch that begins with all remaining replicas in sync.
+    /// </summary>
+    private static ImmutableArray<int> DismissedBy(PartitionRegistration partition)
+    {
+        var removing = partition.RemovingReplicas;
+        return removing.IsEmpty || partition.Replicas.Except(removing).All(partition.Isr.Contains) ? removing : [];
     }
 
     /// <summary>A broker that has registered again since its last fetch may have lost records.</summary>

@@ -17,7 +17,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     private readonly Lock _gate = new();
     private readonly UncommittedRecords _uncommitted = new();
     private readonly PriorityQueue<ReplicationWait, long> _deletions = new();
-    private readonly LeaderInvariants? _invariants = Invariants.AreChecked ? new(partition) : null;
+    private readonly LeaderInvariants? _invariants = Invariants.AreChecked ? new(partition, context.BrokerId) : null;
     private volatile PartitionRole _role = PartitionRole.None;
     private volatile bool _hasEnoughInSync;
     private volatile bool _isAtMinInSync;

@@ -30,11 +30,15 @@ internal sealed partial class RetainedLogs(int brokerId, LogManager logs, ILogge
         {
             logs.Delete(id);
         }
-        else if (partition.RemovingReplicas.Contains(brokerId) || partition.AddingReplicas.Contains(brokerId))
+        else if (partition.RemovingReplicas.Contains(brokerId))
         {
             _ordered.Add(id);
         }
     }
+
+    /// <summary>Drops the orders for replicas that are to stay after all, or have been assigned again.</summary>
+    public void ForgetOutdatedOrders(TopicsImage topics) =>
+        _ordered.RemoveWhere(id => topics.Partition(id.Topic, id.Partition)?.RemovingReplicas.Contains(brokerId) == false);
 
     /// <summary>Whether to delete a replica that has just left the metadata: if that was ordered already, or the metadata comes from a KRaft quorum.</summary>
     public bool TakeOrder(TopicPartition id, MetadataImage image) => _ordered.Remove(id) || image.Features.Migration == MigrationState.DualWrite;

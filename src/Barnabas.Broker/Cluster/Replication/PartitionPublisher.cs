@@ -60,6 +60,7 @@ internal sealed partial class PartitionPublisher(
         if (change.Delta.Topics is { } topics)
         {
             Apply(topics.LocalChanges(context.BrokerId), change.Image);
+            retained?.ForgetOutdatedOrders(change.Image.Topics);
         }
 
         if (change.Delta.Configurations is { } configurations)
