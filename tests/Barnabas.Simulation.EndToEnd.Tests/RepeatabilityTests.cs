@@ -14,7 +14,7 @@ public sealed class RepeatabilityTests
     [InlineData("Barnabas.Simulation.Nodes", "balancer", 1)]
     public async Task A_seed_runs_the_same_way_in_every_process(string simulator, string mode, int seedsInStorm)
     {
-        Storm.Require(when: mode is "migration" or "queues" or "balancer");
+        Storm.Require(when: mode is not ("" or "kraft"));
         int seeds = Storm.IsOn ? seedsInStorm : 1;
         string[] command = ["exec", Path.Combine(AppContext.BaseDirectory, $"{simulator}.dll"), .. mode.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--seeds", $"{seeds}"];
 

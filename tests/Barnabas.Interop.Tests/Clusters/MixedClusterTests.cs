@@ -15,7 +15,7 @@ public sealed class MixedClusterTests
     public async Task Topics_are_created_while_each_controller_is_killed(BrokerKind first, BrokerKind second, BrokerKind third)
     {
         ApacheKafka.Require();
-        Storm.Require(when: second == BrokerKind.Apache);
+        Storm.Require();
         await using Cluster cluster = await Cluster.StartAsync(first, second, third);
         foreach (BrokerProcess killed in cluster.Nodes)
         {

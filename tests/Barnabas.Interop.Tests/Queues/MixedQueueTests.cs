@@ -23,6 +23,7 @@ public sealed class MixedQueueTests
     [Fact]
     public async Task Each_side_continues_the_half_settled_queue_of_the_other()
     {
+        Storm.Require();
         await JavaProgram.RequireAsync("4.4");
         (string Key, string Value)[] settings = [.. JavaQueue.Settings, ("auto.leader.rebalance.enable", "false")];
         await using Cluster cluster = await Cluster.StartAsync(

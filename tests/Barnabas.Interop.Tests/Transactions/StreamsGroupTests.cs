@@ -19,6 +19,7 @@ public sealed class StreamsGroupTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task The_standby_takes_over_from_a_killed_instance_and_counts_each_word_once()
     {
+        Storm.Require();
         await using CrashingCluster cluster = new(
             1,
             output,

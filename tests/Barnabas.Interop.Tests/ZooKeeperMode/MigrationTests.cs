@@ -12,7 +12,7 @@ public sealed class MigrationTests(ITestOutputHelper output)
     [InlineData(BrokerKind.Apache39)]
     public async Task A_cluster_moves_to_kraft(BrokerKind kindOfController)
     {
-        Storm.Require(when: kindOfController != BrokerKind.Barnabas);
+        Storm.Require();
         await using var zooKeeper = await TestZooKeeper.StartAsync(isOriginal: false);
         await using var controller = await StartControllerAsync(kindOfController, zooKeeper);
         await using var cluster = await MigrateAsync(zooKeeper, controller);

@@ -34,7 +34,7 @@ public sealed class SharedSettingsTests
     [InlineData(BrokerKind.Apache39, BrokerKind.Barnabas)]
     public async Task A_broker_finds_what_its_predecessor_of_the_other_kind_has_stored(BrokerKind writer, BrokerKind reader)
     {
-        Storm.Require(when: writer == BrokerKind.Barnabas);
+        Storm.Require();
         await using var zooKeeper = await TestZooKeeper.StartAsync(isOriginal: false);
         await using BrokerProcess node = Describe(writer, zooKeeper, 1);
         await node.StartAsync();
