@@ -15,6 +15,9 @@ internal sealed class PreStopTool : Tool
     /// <summary>Longer than an election, and than a request to a machine that has died.</summary>
     private const int MaxUnknownMs = 45_000;
 
+    /// <summary>Look-ups in a row that find no pod. A single one may come from a DNS server that has just started.</summary>
+    private const int DenialsOfUninstall = 10;
+
     private static readonly TimeSpan LookupInterval = TimeSpan.FromSeconds(1);
 
     internal override string Name => "pre-stop";
@@ -146,8 +149,11 @@ internal sealed class PreStopTool : Tool
     private static async Task AwaitUninstallAsync(Invocation run, Release release, int id)
     {
         var hosts = Enumerable.Range(0, release.Controllers).Union([id]).Select(release.HostOf);
-        while ((await Task.WhenAll(hosts.Select(MayExistAsync)).ConfigureAwait(false)).Contains(true))
+        int denials = 0;
+        while (denials < DenialsOfUninstall)
         {
+            bool[] mayExist = await Task.WhenAll(hosts.Select(MayExistAsync)).ConfigureAwait(false);
+            denials = mayExist.Contains(true) ? 0 : denials + 1;
             await Task.Delay(LookupInterval, run.Context.Time, run.Cancellation).ConfigureAwait(false);
         }
 
