@@ -39,6 +39,9 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <inheritdoc cref="ReplicationContext.BrokerEpochsMayFall"/>
     public bool BrokerEpochsMayFall { get; init; }
 
+    /// <inheritdoc cref="ReplicationContext.ReassignmentsEndInSteps"/>
+    public bool ReassignmentsEndInSteps { get; init; }
+
     public bool HasEnoughInSync => _isr.Length >= MinInSync;
 
     public IEnumerable<int> Followers => _followers.Select(static follower => follower.BrokerId);
@@ -77,7 +80,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             return;
         }
 
-        if (_partitionEpoch < 0)
+        if (_partitionEpoch < 0 && ReassignmentsEndInSteps)
         {
             _dismissed = DismissedBy(partition);
         }
@@ -339,6 +342,12 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// </summary>
     private static ImmutableArray<int> DismissedBy(PartitionRegistration partition)
     {
+        if (partition.LeaderRecoveryState == PartitionRegistration.Recovering)
+        {
+            // After an unclean election, only the next proposal makes the controller end the reassignment.
+            return [];
+        }
+
         var removing = partition.RemovingReplicas;
         return removing.IsEmpty || partition.Replicas.Except(removing).All(partition.Isr.Contains) ? removing : [];
     }

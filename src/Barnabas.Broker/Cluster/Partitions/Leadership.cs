@@ -70,7 +70,11 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             {
                 var log = partition.Log;
                 long start = log.Epochs.Entries is [.., var last] && last.Epoch == registration.LeaderEpoch ? last.StartOffset : log.LogEndOffset;
-                _leading = new(context.BrokerId, registration.LeaderEpoch, start) { BrokerEpochsMayFall = context.BrokerEpochsMayFall };
+                _leading = new(context.BrokerId, registration.LeaderEpoch, start)
+                {
+                    BrokerEpochsMayFall = context.BrokerEpochsMayFall,
+                    ReassignmentsEndInSteps = context.ReassignmentsEndInSteps,
+                };
                 _leading.OnAppended(Durability.EndOf(partition));
                 _inheritedEnd = log.LogEndOffset;
                 _role = new(context.BrokerId, registration.LeaderEpoch, IsLeader: true) { EpochStart = start };

@@ -28,6 +28,9 @@ internal sealed record ReplicationContext
     /// <summary>True during a migration, in which ZooKeeper and the KRaft quorum assign broker epochs independently.</summary>
     public bool BrokerEpochsMayFall { get; init; }
 
+    /// <summary>True in ZooKeeper mode, in which the ISR and the replicas of a partition may be written separately.</summary>
+    public bool ReassignmentsEndInSteps { get; init; }
+
     /// <summary>Throttles the bytes sent to followers.</summary>
     public required ReplicationThrottle Throttle { get; init; }
 
