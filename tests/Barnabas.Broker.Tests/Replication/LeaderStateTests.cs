@@ -254,22 +254,19 @@ public sealed class LeaderStateTests
         Assert.Equal([1], Propose(100)!.Isr.Select(static member => member.BrokerId));
     }
 
-    [Theory]
-    [InlineData(false, PartitionRegistration.Recovered)]
-    [InlineData(true, PartitionRegistration.Recovering)]
-    public void Old_replica_is_proposed_if_an_election_has_left_the_reassignment_open(bool endsInSteps, sbyte recovery)
+    [Fact]
+    public void Old_replica_is_proposed_if_a_KRaft_election_has_left_the_reassignment_open()
     {
-        var leader = LeadWhileRemovingBroker3(isr: [1, 2], endsInSteps, recovery);
+        var leader = LeadWhileRemovingBroker3(isr: [1, 2], endsInSteps: false);
         var proposal = leader.Propose(100, _now, MaxLag, ActiveEpochOf, selfEpoch: 10);
         Assert.Equal([1, 2, 3], proposal!.Isr.Select(static member => member.BrokerId));
     }
 
-    private LeaderState LeadWhileRemovingBroker3(
-        ImmutableArray<int> isr, bool endsInSteps = true, sbyte recovery = PartitionRegistration.Recovered)
+    private LeaderState LeadWhileRemovingBroker3(ImmutableArray<int> isr, bool endsInSteps = true)
     {
         var leader = new LeaderState(Self, Epoch, epochStart: 100) { ReassignmentsEndInSteps = endsInSteps };
         leader.OnAppended(100);
-        leader.Apply(Partition(isr, epoch: 1) with { RemovingReplicas = [3], LeaderRecoveryState = recovery }, _now);
+        leader.Apply(Partition(isr, epoch: 1) with { RemovingReplicas = [3] }, _now);
         Assert.True(leader.OnFetch(new FollowerFetch(3, _active[3], 100, 0), 100, _now));
         return leader;
     }

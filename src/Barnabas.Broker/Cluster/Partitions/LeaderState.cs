@@ -342,12 +342,6 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// </summary>
     private static ImmutableArray<int> DismissedBy(PartitionRegistration partition)
     {
-        if (partition.LeaderRecoveryState == PartitionRegistration.Recovering)
-        {
-            // After an unclean election, only the next proposal makes the controller end the reassignment.
-            return [];
-        }
-
         var removing = partition.RemovingReplicas;
         return removing.IsEmpty || partition.Replicas.Except(removing).All(partition.Isr.Contains) ? removing : [];
     }

@@ -21,6 +21,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     private volatile PartitionRole _role = PartitionRole.None;
     private volatile bool _hasEnoughInSync;
     private volatile bool _isAtMinInSync;
+    private volatile bool _hasFollowers;
     private int _replicas;
     private int _minInSync = 1;
     private long _highWatermark;
@@ -44,6 +45,9 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     public bool HasEnoughInSync => _hasEnoughInSync;
 
     public bool IsAtMinInSync => _isAtMinInSync;
+
+    /// <summary>Includes members of the ISR that have no replica any more.</summary>
+    public bool HasFollowers => _hasFollowers;
 
     /// <summary>Starts from the high watermark at the broker's last shutdown.</summary>
     public void Begin(long highWatermark)
@@ -362,6 +366,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         RequestCheckIfUnsettled(leading);
         leading.MinInSync = Math.Min(_minInSync, _replicas);
         _hasEnoughInSync = leading.HasEnoughInSync;
+        _hasFollowers = leading.IsReplicated;
         _isAtMinInSync = leading.Isr.Length == leading.MinInSync;
         Commit(leading, nowMs, ref effects);
         while (_deletions.TryPeek(out _, out long offset) && LowWatermarkOf(leading) >= offset)

@@ -76,7 +76,7 @@ public sealed partial class Partition
     internal bool HasSuccessor => _leadership.HasSuccessor();
 
     /// <summary>Whether a record is committed only when other brokers have fetched it.</summary>
-    internal bool IsReplicated => Volatile.Read(ref _replicas) > 1;
+    internal bool IsReplicated => Volatile.Read(ref _replicas) > 1 || _leadership.HasFollowers;
 
     /// <summary>Null unless produced records must name a registered schema. Set by the metadata publisher only.</summary>
     internal SchemaRules? SchemaRules { get; set; }

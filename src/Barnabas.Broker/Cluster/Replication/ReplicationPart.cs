@@ -163,7 +163,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         MaxLagMs = _node.Configuration.ReplicaLagTimeMaxMs,
         ActiveEpochOf = ActiveEpochOf,
         BrokerEpochsMayFall = _node.Configuration.ZooKeeper.IsMigrating,
-        ReassignmentsEndInSteps = _node.Configuration.ZooKeeper.IsMode,
+        ReassignmentsEndInSteps = _node.Configuration.ZooKeeper.ReassignmentsEndInSteps,
         Propose = _proposals.Add,
         Traffic = Traffic,
         History = _node.History,

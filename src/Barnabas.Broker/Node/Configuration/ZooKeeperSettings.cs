@@ -18,6 +18,9 @@ internal readonly struct ZooKeeperSettings(ConfigLayers layers)
     /// <summary>Whether the node takes part in a migration, as a broker in ZooKeeper mode or as a KRaft controller.</summary>
     public bool IsMigrating => layers.Get(ZooKeeperMetadataMigrationEnable) && Roles is not ["broker"];
 
+    /// <summary>Whether a controller may write the ISR and the replicas of a partition separately.</summary>
+    public bool ReassignmentsEndInSteps => IsMode;
+
     public bool HasMetadataLog => !IsMode || IsMigrating;
 
     public bool SetsAcls => layers.Get(ZooKeeperSetAcl);
