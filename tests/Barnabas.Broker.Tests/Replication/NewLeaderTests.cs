@@ -100,13 +100,26 @@ public sealed class NewLeaderTests : IDisposable
     }
 
     [Fact]
-    public void Member_of_the_isr_without_a_replica_holds_nothing_up_and_is_removed()
+    public void Member_of_the_isr_without_a_replica_holds_commits_up_only_until_it_is_removed()
     {
         _partition.Lead(State(leader: 1, Epoch, [1, 2, 9]) with { PartitionEpoch = Epoch + 1 });
         Fetch(2, 10);
-
-        Assert.Equal(10, _partition.HighWatermark);
+        Assert.Equal(5, _partition.HighWatermark);
         Assert.Equal([1, 2], Assert.Single(_proposals).Isr.Select(static member => member.BrokerId));
+
+        _partition.OnIsrAnswer(_proposals[0], ErrorCode.None, [1, 2], Epoch + 2);
+        Assert.Equal(10, _partition.HighWatermark);
+    }
+
+    [Fact]
+    public void Last_replica_counts_as_replicated_while_the_isr_has_another_member()
+    {
+        var alone = State(leader: 1, Epoch, [1, 2]) with { Replicas = [1], Directories = [Guid.Empty] };
+        _partition.Lead(alone);
+        Assert.True(_partition.IsReplicated);
+
+        _partition.Lead(alone with { Isr = [1], PartitionEpoch = Epoch + 1 });
+        Assert.False(_partition.IsReplicated);
     }
 
     [Fact]
