@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Storage.Configuration;
 
 namespace Barnabas.Storage;
 
@@ -94,6 +95,9 @@ public sealed record LogConfig
 
     /// <summary><c>min.cleanable.dirty.ratio</c></summary>
     public double MinCleanableDirtyRatio { get; init; } = 0.5;
+
+    /// <summary>Null unless <c>remote.storage.enable</c> is set. Retention then counts both tiers.</summary>
+    internal TieringConfig? Tiering { get; init; }
 
     public bool IsCompacted => (CleanupPolicy & CleanupPolicy.Compact) != 0;
 

@@ -4,6 +4,7 @@ using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
+using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.WriteBehind;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -84,6 +85,9 @@ public sealed record StorageContext
 
     /// <summary>Called when a log gets work that is due at a certain time: a file to delete, a <c>flush.ms</c>, a void note, or a failed flush.</summary>
     internal Action OnTimedWork { get; init; } = static () => { };
+
+    /// <summary>Null if the broker has no remote store.</summary>
+    internal RemoteCatalog? RemoteCatalog { get; init; }
 
     internal BatchOpener Batches { get; init; } = new();
 

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 using static Barnabas.Broker.Configuration.Definitions.LogsConfigs;
 
 namespace Barnabas.Broker.Configuration;
@@ -39,7 +40,7 @@ public sealed class TopicConfiguration
     /// <summary>Null unless produced records must name a registered schema.</summary>
     internal SchemaRules? SchemaRules { get; }
 
-    /// <summary>Whether Apache Kafka keeps older records of the topic in a remote store (KIP-405).</summary>
+    /// <summary>Whether older records of the topic are kept in a remote store (KIP-405).</summary>
     internal bool IsTiered => Get(TopicConfigs.RemoteStorageEnable);
 
     /// <summary>Returns every key that is set or not internal, in the form that DescribeConfigs reports for this topic.</summary>
@@ -96,7 +97,23 @@ public sealed class TopicConfiguration
         MinCompactionLagMs = Get(TopicConfigs.MinCompactionLagMs),
         MaxCompactionLagMs = Get(TopicConfigs.MaxCompactionLagMs),
         MinCleanableDirtyRatio = Get(TopicConfigs.MinCleanableDirtyRatio),
+        Tiering = IsTiered ? ReadTieringConfig() : null,
     };
+
+    private TieringConfig ReadTieringConfig()
+    {
+        const long FollowsTotal = -2;
+        long localMs = Get(TopicConfigs.LocalRetentionMs);
+        long localBytes = Get(TopicConfigs.LocalRetentionBytes);
+        return new TieringConfig
+        {
+            LocalRetentionMs = localMs == FollowsTotal ? Get(TopicConfigs.RetentionMs) : localMs,
+            LocalRetentionBytes = localBytes == FollowsTotal ? Get(TopicConfigs.RetentionBytes) : localBytes,
+            IsCopyDisabled = Get(TopicConfigs.RemoteLogCopyDisable),
+            CopyLagMs = Get(TopicConfigs.RemoteCopyLagMs),
+            CopyLagBytes = Get(TopicConfigs.RemoteCopyLagBytes),
+        };
+    }
 
     private ConfigEntry Describe(ConfigDefinition definition)
     {

@@ -1,0 +1,23 @@
+using System.Collections.Concurrent;
+
+namespace Barnabas.Storage.Tiering.Catalog;
+
+/// <summary>
+/// What this broker knows about the remote segments of all partitions. It may lag behind the leader that uploads them. Logs
+/// look themselves up, so nothing has to be handed to a log when its segments or its history change. Thread-safe.
+/// </summary>
+internal sealed class RemoteCatalog
+{
+    private readonly ConcurrentDictionary<(Guid TopicId, int Partition), RemoteLog> _logs = new();
+
+    /// <summary>Tells whether all segments that a partition had when the broker started are known.</summary>
+    public Func<Guid, int, bool> IsLoaded { get; set; } = static (_, _) => true;
+
+    /// <summary>Returns null until the partition's segments are loaded, because unknown is not the same as none.</summary>
+    public RemoteLog? Find(Guid topicId, int partition) =>
+        IsLoaded(topicId, partition) ? _logs.GetValueOrDefault((topicId, partition), RemoteLog.Empty) : null;
+
+    public void Set(Guid topicId, int partition, RemoteLog log) => _logs[(topicId, partition)] = log;
+
+    public void Remove(Guid topicId, int partition) => _logs.TryRemove((topicId, partition), out _);
+}

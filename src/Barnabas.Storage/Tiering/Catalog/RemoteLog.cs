@@ -1,0 +1,174 @@
+using System.Collections.Immutable;
+
+namespace Barnabas.Storage.Tiering.Catalog;
+
+/// <summary>
+/// The remote segments of a partition. Replicas roll at different offsets, so segments overlap, and after an unclean election
+/// some hold records that the log no longer has. So every search takes the replica's <see cref="EpochHistory"/>. Immutable.
+/// </summary>
+internal sealed record RemoteLog
+{
+    private static readonly ImmutableSortedSet<RemoteSegment> None =
+        ImmutableSortedSet.Create(Comparer<RemoteSegment>.Create(static (left, right) =>
+            left.EndOffset != right.EndOffset ? left.EndOffset.CompareTo(right.EndOffset) : left.Id.CompareTo(right.Id)));
+
+    public static RemoteLog Empty { get; } = new();
+
+    /// <summary>The segments that can be read, by their end offsets.</summary>
+    public ImmutableSortedSet<RemoteSegment> Finished { get; private init; } = None;
+
+    /// <summary>The segments whose upload or deletion has started and not finished.</summary>
+    public ImmutableSortedSet<RemoteSegment> Unfinished { get; private init; } = None;
+
+    /// <summary>The bytes of <see cref="Finished"/>.</summary>
+    public long Size { get; private init; }
+
+    public bool IsEmpty => Finished.IsEmpty && Unfinished.IsEmpty;
+
+    /// <summary>For each leader epoch, the end of the last segment that ended in it, could be read, and has been deleted.</summary>
+    private ImmutableDictionary<int, long> Deleted { get; init; } = ImmutableDictionary<int, long>.Empty;
+
+    /// <summary>No segment has more offsets. This ends a search among segments that overlap.</summary>
+    private long MaxSpan { get; init; }
+
+    /// <summary>Returns the log after a segment has changed from <paramref name="before"/>, which is null for a new one.</summary>
+    public RemoteLog With(RemoteSegment? before, RemoteSegment after)
+    {
+        RemoteLog log = before is null ? this : Without(before);
+        if (before is { State: RemoteSegmentState.CopyFinished, Epochs: [.., var last] } && after.State > before.State)
+        {
+            long end = Math.Max(before.EndOffset + 1, Deleted.GetValueOrDefault(last.Epoch));
+            log = log with { Deleted = Deleted.SetItem(last.Epoch, end) };
+        }
+
+        return after.State switch
+        {
+            RemoteSegmentState.DeleteFinished => log,
+            RemoteSegmentState.CopyFinished => log with
+            {
+                Finished = log.Finished.Add(after),
+                Size = log.Size + after.SizeInBytes,
+                MaxSpan = Math.Max(MaxSpan, after.EndOffset - after.StartOffset),
+            },
+            _ => log with { Unfinished = log.Unfinished.Add(after) },
+        };
+    }
+
+    /// <summary>Returns a segment with the history's record at an offset, a whole one if there is any. Null if there is none.</summary>
+    public RemoteRange? Find(long offset, EpochHistory history)
+    {
+        if (offset < history.Start)
+        {
+            return null;
+        }
+
+        RemoteRange? part = null;
+        foreach (RemoteSegment segment in Containing(offset))
+        {
+            var range = new RemoteRange(segment, history.AgreedEnd(segment));
+            if (range.IsWhole)
+            {
+                return range;
+            }
+
+            if (range.End > (part?.End ?? offset))
+            {
+                part = range;
+            }
+        }
+
+        return part;
+    }
+
+    /// <summary>Returns the segments with the history's records from an offset on, up to the first gap.</summary>
+    public IEnumerable<RemoteRange> From(long offset, EpochHistory history)
+    {
+        while (Find(offset, history) is { } range)
+        {
+            yield return range;
+            offset = range.End;
+        }
+    }
+
+    /// <summary>Returns the first offset, from <paramref name="offset"/> on, that is in no whole segment of the history.</summary>
+    public long UploadedEnd(long offset, EpochHistory history)
+    {
+        while (Find(offset, history) is { IsWhole: true } range)
+        {
+            offset = range.End;
+        }
+
+        return offset;
+    }
+
+    /// <summary>Returns the last offset in a whole segment of the history, or -1 if there is none.</summary>
+    public long HighestOffset(EpochHistory history)
+    {
+        foreach (RemoteSegment segment in Finished.Reverse())
+        {
+            if (segment.EndOffset < history.Start)
+            {
+                break;
+            }
+
+            if (history.AgreedEnd(segment) > segment.EndOffset)
+            {
+                return segment.EndOffset;
+            }
+        }
+
+        return -1;
+    }
+
+    /// <summary>Returns the end of the history's records that some leader has deleted from the store, or 0.</summary>
+    public long DeletedEnd(EpochHistory history)
+    {
+        long deleted = 0;
+        foreach ((int epoch, long end) in Deleted)
+        {
+            (long epochStart, long epochEnd) = history.RangeOf(epoch);
+            if (epochStart < end && end <= epochEnd)
+            {
+                deleted = Math.Max(deleted, end);
+            }
+        }
+
+        return deleted;
+    }
+
+    /// <summary>Returns the finished segments of any history that have an offset.</summary>
+    public IEnumerable<RemoteSegment> Containing(long offset)
+    {
+        for (int i = FirstEndingAtOrAfter(offset); i < Finished.Count && Finished[i].EndOffset - MaxSpan <= offset; i++)
+        {
+            if (Finished[i].StartOffset <= offset)
+            {
+                yield return Finished[i];
+            }
+        }
+    }
+
+    private int FirstEndingAtOrAfter(long offset)
+    {
+        int low = 0;
+        int high = Finished.Count;
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            if (Finished[middle].EndOffset < offset)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
+        }
+
+        return low;
+    }
+
+    private RemoteLog Without(RemoteSegment segment) => segment.State == RemoteSegmentState.CopyFinished
+        ? this with { Finished = Finished.Remove(segment), Size = Size - segment.SizeInBytes }
+        : this with { Unfinished = Unfinished.Remove(segment) };
+}
