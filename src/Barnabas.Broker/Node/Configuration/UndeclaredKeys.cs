@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Security;
 
 namespace Barnabas.Broker.Configuration;
@@ -5,7 +6,17 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>The keys of a broker's file that no table declares. Immutable.</summary>
 internal readonly struct UndeclaredKeys(IReadOnlyDictionary<string, string> file)
 {
-    public IEnumerable<string> All => file.Keys.Where(IsUndeclared);
+    /// <summary>Without the keys of tiered storage's plug-ins, which no table can declare.</summary>
+    public IEnumerable<string> All
+    {
+        get
+        {
+            string storage = PrefixIn(TieredStorageConfigs.RemoteLogStorageManagerImplPrefix);
+            string metadata = PrefixIn(TieredStorageConfigs.RemoteLogMetadataManagerImplPrefix);
+            return file.Keys.Where(name =>
+                IsUndeclared(name) && !name.StartsWith(storage, StringComparison.Ordinal) && !name.StartsWith(metadata, StringComparison.Ordinal));
+        }
+    }
 
     public IEnumerable<string> PossibleSecrets =>
         file.Where(static pair => IsUndeclared(pair.Key) && !UnknownKeys.MayShow(pair.Key, pair.Value, Declared)).Select(static pair => pair.Key);
@@ -13,6 +24,14 @@ internal readonly struct UndeclaredKeys(IReadOnlyDictionary<string, string> file
     private static IEnumerable<string> Declared => ConfigTable.Broker.Definitions.Select(static definition => definition.Name);
 
     public string ForLog() => UnknownKeys.List(file, All, Declared);
+
+    /// <summary>The keys that begin with a prefix, without it. Their values may be secrets.</summary>
+    public Dictionary<string, string> Below(string prefix) => file
+        .Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
+        .ToDictionary(pair => pair.Key[prefix.Length..], static pair => pair.Value, StringComparer.Ordinal);
+
+    private string PrefixIn(ConfigKey<string> key) =>
+        file.GetValueOrDefault(key.Name)?.Trim() is { Length: > 0 } prefix ? prefix : ConfigTable.Broker[key.Name].DefaultText!;
 
     private static bool IsUndeclared(string name) => !ConfigProviders.Owns(name) && !ConfigTable.Broker.TryFindWithListenerPrefix(name, out _);
 }

@@ -9,6 +9,10 @@ internal static class TieredStorageConfigs
 {
     public static readonly ThemeBuilder Theme = new("Tiered storage");
 
+    public static readonly ConfigKey<string> RemoteStorageUrl =
+        Theme.String("barnabas.remote.storage.url", Medium).Default("").Must(new StoreUrlConstraint()).Internal().ActedOn()
+            .Doc("Turns tiered storage on, with this store: file:///directory, s3://bucket/prefix or azure://container/prefix?account=name.");
+
     public static readonly ConfigKey<bool> RemoteLogStorageSystemEnable =
         Theme.Boolean("remote.log.storage.system.enable", Medium).Default(false)
             .Doc("Enable tiered storage on this broker.");

@@ -1,0 +1,63 @@
+using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Network.Security;
+using Barnabas.Storage.Tiering.Stores;
+
+namespace Barnabas.Broker.Configuration;
+
+/// <summary>
+/// The store that a broker's file names: none, an address, or one that Barnabas cannot use. The last does not stop the start,
+/// because such files started before Barnabas had tiered storage. Immutable.
+/// </summary>
+/// <param name="Address">Null unless there is a store that can be used.</param>
+/// <param name="Unsupported">Why the configured store cannot be used: a clause without a full stop and without secrets.</param>
+internal sealed record RemoteStoreSettings(StoreAddress? Address, string? Unsupported)
+{
+    public static RemoteStoreSettings None { get; } = new(null, null);
+
+    public static RemoteStoreSettings Read(BrokerConfiguration configuration)
+    {
+        string url = configuration.Get(TieredStorageConfigs.RemoteStorageUrl);
+        if (url.Length == 0 && !configuration.Get(TieredStorageConfigs.RemoteLogStorageSystemEnable))
+        {
+            return None;
+        }
+
+        if (ErrorOfClasses(configuration, hasUrl: url.Length > 0) is { } error)
+        {
+            return new RemoteStoreSettings(null, SecretText.Redact(error));
+        }
+
+        string prefix = configuration.Get(TieredStorageConfigs.RemoteLogStorageManagerImplPrefix);
+        Dictionary<string, string> pluginKeys = configuration.Unknown.Below(prefix);
+        try
+        {
+            StoreAddress address = url.Length > 0 ? StoreAddress.Parse(url, pluginKeys) : StoreAddress.FromPluginKeys(pluginKeys);
+            return ObjectStoreFactory.ErrorOf(address) is { } missing ? new RemoteStoreSettings(null, missing) : new RemoteStoreSettings(address, null);
+        }
+        catch (FormatException failure)
+        {
+            return new RemoteStoreSettings(null, $"in the keys {prefix}*, {failure.Message}");
+        }
+    }
+
+    private static string? ErrorOfClasses(BrokerConfiguration configuration, bool hasUrl)
+    {
+        ConfigKey<string> metadataKey = TieredStorageConfigs.RemoteLogMetadataManagerClassName;
+        string metadataClass = configuration.Get(metadataKey);
+        if (metadataClass != ConfigTable.Broker[metadataKey.Name].DefaultText)
+        {
+            return $"{metadataKey.Name} is {metadataClass}, and Barnabas keeps the metadata of remote segments only in __remote_log_metadata";
+        }
+
+        ConfigKey<string?> storageKey = TieredStorageConfigs.RemoteLogStorageManagerClassName;
+        string? storageClass = configuration.Get(storageKey);
+        if (hasUrl || storageClass == AivenKeys.PluginClass)
+        {
+            return null;
+        }
+
+        return storageClass is null
+            ? $"{TieredStorageConfigs.RemoteLogStorageSystemEnable.Name} is true, but {TieredStorageConfigs.RemoteStorageUrl.Name} names no store"
+            : $"{storageKey.Name} is {storageClass}; Barnabas loads no Java classes, and knows only the objects of {AivenKeys.PluginClass}";
+    }
+}
