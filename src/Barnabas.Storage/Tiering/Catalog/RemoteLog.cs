@@ -9,7 +9,7 @@ namespace Barnabas.Storage.Tiering.Catalog;
 internal sealed record RemoteLog
 {
     private static readonly ImmutableSortedSet<RemoteSegment> None =
-        ImmutableSortedSet.Create(Comparer<RemoteSegment>.Create(static (left, right) =>
+        ImmutableSortedSet.Create<RemoteSegment>(Comparer<RemoteSegment>.Create(static (left, right) =>
             left.EndOffset != right.EndOffset ? left.EndOffset.CompareTo(right.EndOffset) : left.Id.CompareTo(right.Id)));
 
     public static RemoteLog Empty { get; } = new();
