@@ -47,7 +47,7 @@ internal static class LogComparison
     public static (ErrorCode Error, bool IsHidden) IsHiddenByGap(PartitionLog log, long end, int lastEpoch)
     {
         long start = log.LogStartOffset;
-        if (end <= start || log.Epochs.Entries is not [var first, ..] || first.Epoch <= lastEpoch || first.StartOffset <= start)
+        if (end <= start || start < log.LocalLogStartOffset || log.Epochs.Entries is not [var first, ..] || first.Epoch <= lastEpoch || first.StartOffset <= start)
         {
             return (ErrorCode.None, false);
         }

@@ -103,6 +103,10 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogRetenti
         }
     }
 
+    /// <summary>Returns what a copy needs to begin at the local start, or null if that is changing.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public RestartPoint? StateAtLocalStart() => SegmentLeases.AtLocalStart(state);
+
     /// <summary>Gives a copy the state that its records do not carry: the role, the start, the epochs, and how far the log is committed and compacted.</summary>
     public void PassStateTo(LogRelocation copy)
     {
@@ -141,7 +145,7 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogRetenti
         lock (state.AppendLock)
         {
             state.Epochs.Replace(original.Epochs.Entries);
-            state.Config = original.Config;
+            retention.Configure(original.Config);
             state.Role = original.Role;
             state.CleanedUpTo = original.CleanedUpTo;
             state.HighWatermark = original.HighWatermark;

@@ -11,6 +11,8 @@ using Barnabas.Storage.Loading;
 using Barnabas.Storage.Logs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
+using Barnabas.Storage.Tiering;
+using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage;
 
@@ -30,6 +32,7 @@ public sealed class PartitionLog
     private readonly LogCompaction _compaction;
     private readonly LogClosing _closing;
     private readonly LogRetention _retention;
+    private readonly RemoteHistory _history;
 
     private PartitionLog(PartitionLogOptions options, LoadedLog loaded)
     {
@@ -37,7 +40,8 @@ public sealed class PartitionLog
         _flusher = new LogFlusher(_state, loaded.IsAsClosed);
         _writer = new LogWriter(_state, _flusher);
         _truncation = new LogTruncation(_state, _flusher);
-        _retention = new LogRetention(_state, _writer, _flusher, _truncation);
+        _history = new RemoteHistory(_state, _flusher);
+        _retention = new LogRetention(_state, _writer, _flusher, _truncation, _history);
         _appends = new LogAppends(_state, _writer, _flusher, _truncation);
         _compaction = new LogCompaction(_state, _flusher);
         _closing = new LogClosing(_state, _flusher, _compaction);
@@ -56,8 +60,24 @@ public sealed class PartitionLog
 
     public LogConfig Config => _state.Config;
 
-    /// <summary>The first offset that can be read.</summary>
+    /// <summary>The first offset that can be read, from this disk or from the remote store.</summary>
     public long LogStartOffset => _state.LogStartOffset;
+
+    /// <summary>The first offset on this disk. Above <see cref="LogStartOffset"/> only if the log is tiered, or its settings are not known yet.</summary>
+    internal long LocalLogStartOffset => _state.LocalStart;
+
+    /// <summary>The leader epochs from the log start on, which tell which remote segments belong to this replica.</summary>
+    internal EpochHistory History
+    {
+        get
+        {
+            _history.Regain();
+            return _history.Known;
+        }
+    }
+
+    /// <summary>The remote segments of the partition. Null if the log is not tiered, or they are not known.</summary>
+    internal RemoteLog? Remote => _history.Remote;
 
     /// <summary>The offset that the next record gets.</summary>
     public long LogEndOffset => _state.LogEndOffset;
@@ -80,7 +100,7 @@ public sealed class PartitionLog
     /// <summary>For tests of the rule that nothing syncs under this lock.</summary>
     internal bool IsLockedByThisThread => _state.AppendLock.IsHeldByCurrentThread;
 
-    /// <summary>The high watermark that <see cref="UpdateHighWatermark"/> last set; before the first call, the log start offset.</summary>
+    /// <summary>The high watermark that <see cref="UpdateHighWatermark"/> last set; before the first call, the local start.</summary>
     public long HighWatermark => _state.HighWatermark;
 
     /// <summary>
@@ -99,7 +119,7 @@ public sealed class PartitionLog
     public long FirstSegmentBaseOffset => _state.Segments.First.BaseOffset;
 
     /// <summary>The start for the checkpoint, or null for none. The first segment does not make it redundant, because a power loss may bring back earlier ones.</summary>
-    internal long? StartToCheckpoint => _state.Extent.Start is > 0 and long start ? start : null;
+    internal long? StartToCheckpoint => LogStartOffset is > 0 and long start ? start : null;
 
     public long ActiveSegmentBaseOffset => _state.Segments.Active.BaseOffset;
 
@@ -207,7 +227,8 @@ public sealed class PartitionLog
 
     /// <summary>
     /// Returns the batches below <paramref name="maxOffsetExclusive"/>, starting with the one that contains <paramref name="offset"/>, as a range of a segment
-    /// file of about <paramref name="maxBytes"/>. With <paramref name="minOneMessage"/>, at least the first batch is complete.
+    /// file of about <paramref name="maxBytes"/>. With <paramref name="minOneMessage"/>, at least the first batch is complete. Returns
+    /// OffsetMovedToTieredStorage for an offset between the log start and the local start.
     /// </summary>
     public LogReadResult Read(long offset, int maxBytes, bool minOneMessage, long maxOffsetExclusive) =>
         LogReader.Read(_state, offset, maxBytes, minOneMessage, maxOffsetExclusive);
@@ -258,9 +279,40 @@ public sealed class PartitionLog
 
     /// <summary>
     /// Serves ListOffsets: finds the first record with at least this timestamp, or a special position (<see cref="ListOffsetsTimestamp"/>). The latest position
-    /// is the log end offset.
+    /// is the log end offset. Records are searched in the local segments only.
     /// </summary>
-    public TimestampOffset FetchOffsetByTimestamp(long timestamp) => OffsetSearch.Answer(_state, timestamp);
+    public TimestampOffset FetchOffsetByTimestamp(long timestamp)
+    {
+        _history.Regain();
+        return OffsetSearch.Answer(_state, _history, timestamp);
+    }
+
+    /// <summary>Continues a search by time that has covered the remote records below an offset. Returns OffsetMovedToTieredStorage if that leaves a gap.</summary>
+    internal TimestampOffset FindLocalTimestamp(long timestamp, long searchedUpTo)
+    {
+        TimestampOffset found = FetchOffsetByTimestamp(timestamp);
+        bool hasGap = LocalLogStartOffset > Math.Max(searchedUpTo, LogStartOffset);
+        return hasGap ? TimestampOffset.None with { ErrorCode = ErrorCode.OffsetMovedToTieredStorage } : found;
+    }
+
+    /// <summary>
+    /// Continues a search for the aborted transactions that affect [fetchOffset, upperBound), which has covered the remote markers below
+    /// <paramref name="searchedUpTo"/>. Returns OffsetMovedToTieredStorage if the local segments begin after that.
+    /// </summary>
+    internal ErrorCode CollectAbortedTransactions(long fetchOffset, long upperBound, long searchedUpTo, List<AbortedTransaction> aborted) =>
+        LogReader.CollectAborted(_state, fetchOffset, upperBound, searchedUpTo, aborted);
+
+    /// <summary>Lists the segments on this disk. The last one is the active segment. May wait for the disk.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    internal IReadOnlyList<LocalSegment> LocalSegments() => SegmentLeases.List(_state);
+
+    /// <summary>Prepares the upload of a closed segment, on the disk's threads. Returns null if no closed segment begins at the offset.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    internal Task<SegmentLease?> LeaseAsync(long baseOffset) => _state.Context.Threads.Run(() =>
+    {
+        _history.Regain();
+        return SegmentLeases.Take(_state, baseOffset);
+    });
 
     /// <summary>
     /// Serves ListOffsets v0: up to <paramref name="max"/> base offsets of segments that were last written at or before a timestamp, newest first.
@@ -308,7 +360,8 @@ public sealed class PartitionLog
         }
     }
 
-    public void UpdateConfig(LogConfig config) => _state.Config = config;
+    /// <summary>Applies new settings. If they say that the log is not tiered, its start rises to the local start.</summary>
+    public void UpdateConfig(LogConfig config) => _retention.Configure(config);
 
     /// <inheritdoc cref="LogFlusher.OnCheckpointsLowered"/>
     internal void OnCheckpointsLowered(TimeSpan timeout) => _flusher.OnCheckpointsLowered(timeout);
@@ -365,6 +418,17 @@ public sealed class PartitionLog
 
     /// <summary>Like <see cref="TruncateFullyAndStartAt(long)"/>, but only while the log follows the leader of that epoch. Waits for no sync.</summary>
     internal ErrorCode TruncateFullyAndStartAt(long offset, int leaderEpoch) => _truncation.Reset(offset, leaderEpoch);
+
+    /// <summary>
+    /// Drops all records, and continues after a remote segment, with the epochs and producers at its end. With a leader epoch, only while the log follows that
+    /// leader, and without waiting for a sync.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The end state is damaged. Nothing has changed.</exception>
+    internal ErrorCode RestartAfter(RemoteSegment segment, SegmentEndState endState, long logStart, int? leaderEpoch) =>
+        _truncation.Restart(RestartPoint.After(segment, endState, logStart), leaderEpoch);
+
+    /// <summary>Like <see cref="RestartAfter"/>, for the copy of a log that is moved.</summary>
+    internal ErrorCode Restart(RestartPoint point) => _truncation.Restart(point, leaderEpoch: null);
 
     /// <summary>Closes the active segment and starts a new one at the log end offset. Does nothing if the active segment is empty.</summary>
     public ErrorCode Roll()

@@ -27,7 +27,7 @@ public static class CheckpointFile
         var offsets = new Dictionary<TopicPartition, long>();
         if (disk.FileExists(path))
         {
-            foreach (string[] fields in Read(disk, path, 3))
+            foreach (string[] fields in Parse(disk.ReadText(path), path, 3))
             {
                 offsets[new TopicPartition(fields[0], Number<int>(fields[1], path))] = Number<long>(fields[2], path);
             }
@@ -62,8 +62,11 @@ public static class CheckpointFile
     }
 
     /// <summary>Returns no entries for an empty file, which Apache Kafka leaves for a follower of an empty partition.</summary>
-    internal static List<EpochEntry> ReadEpochs(IDisk disk, string path) =>
-        [.. Read(disk, path, 2).Select(fields => new EpochEntry(Number<int>(fields[0], path), Number<long>(fields[1], path)))];
+    internal static List<EpochEntry> ReadEpochs(IDisk disk, string path) => ParseEpochs(disk.ReadFile(path), path);
+
+    /// <exception cref="InvalidDataException">The bytes do not have this format.</exception>
+    internal static List<EpochEntry> ParseEpochs(ReadOnlySpan<byte> bytes, string path) =>
+        [.. Parse(Encoding.UTF8.GetString(bytes), path, 2).Select(fields => new EpochEntry(Number<int>(fields[0], path), Number<long>(fields[1], path)))];
 
     internal static byte[] FormatEpochs(EpochEntry[] entries)
     {
@@ -78,9 +81,9 @@ public static class CheckpointFile
 
     private static StringBuilder Header(int count) => new StringBuilder().Append(CultureInfo.InvariantCulture, $"{Version}\n{count}\n");
 
-    private static IEnumerable<string[]> Read(IDisk disk, string path, int width)
+    private static IEnumerable<string[]> Parse(string text, string path, int width)
     {
-        string[] lines = disk.ReadText(path).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        string[] lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         if (lines.Length == 0)
         {
             yield break;

@@ -37,7 +37,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
             try
             {
                 DirtyRange dirty = default;
-                ErrorCode error = state.Guarded(() => dirty = DirtyRange.Of(state.Segments, config, state.CleanedUpTo, state.LogStartOffset, state.LastStableOffset, now));
+                ErrorCode error = state.Guarded(() => dirty = DirtyRange.Of(state.Segments, config, state.CleanedUpTo, state.LocalStart, state.LastStableOffset, now));
                 return error == ErrorCode.None && dirty.IsWorthwhile(config) ? dirty with { Truncations = state.Truncations } : null;
             }
             catch (Exception failure)

@@ -26,6 +26,22 @@ internal static class LogEvent
         public override string Text => $"deleted {Segments} segments ({Reason}); the log starts at {LogStartOffset}";
     }
 
+    public sealed record DeletedLocalSegments(TopicPartition Partition, int Segments, string Reason, long LocalStart)
+        : PartitionEvent(Partition, LogLevel.Information)
+    {
+        public override string Text => $"deleted the local copies of {Segments} uploaded segments ({Reason}); the local log starts at {LocalStart}";
+    }
+
+    public sealed record ContinuesAfterRemote(TopicPartition Partition, long LocalStart, long LogStartOffset) : PartitionEvent(Partition, LogLevel.Information)
+    {
+        public override string Text => $"starts over at offset {LocalStart}; the records from offset {LogStartOffset} up to there are in the remote store";
+    }
+
+    public sealed record RegainedEpochs(TopicPartition Partition, long From, long To) : PartitionEvent(Partition, LogLevel.Warning)
+    {
+        public override string Text => $"had lost the leader epochs of the offsets {From} to {To - 1}, and took them from the metadata of its remote segments";
+    }
+
     public sealed record TruncatedTo(TopicPartition Partition, long Offset) : PartitionEvent(Partition, LogLevel.Information)
     {
         public override string Text => $"truncated to offset {Offset}";

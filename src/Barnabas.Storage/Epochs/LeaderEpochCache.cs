@@ -24,9 +24,6 @@ public sealed class LeaderEpochCache
     /// <summary>The entries in the file.</summary>
     private EpochEntry[] _saved = [];
 
-    /// <summary>Entries of the file that begin below the log, and where the log began when they were loaded. See <see cref="BeginAt"/>.</summary>
-    private (EpochEntry[] Entries, long LogStart) _history = ([], 0);
-
     internal LeaderEpochCache(IDisk disk, string directory)
     {
         _disk = disk;
@@ -107,22 +104,10 @@ public sealed class LeaderEpochCache
     internal void TruncateFromEnd(long endOffset) => _entries = Below(endOffset).ToArray();
 
     /// <summary>
-    /// Like <see cref="TruncateFromStart"/>, for a log that is being loaded. The file keeps the dropped epochs until the start of the log moves, because the log may
-    /// be the local end of a tiered one: Apache Kafka deletes the remote segments whose epochs it does not find there.
-    /// </summary>
-    internal void BeginAt(long startOffset)
-    {
-        EpochEntry[] below = Below(startOffset).ToArray();
-        TruncateFromStart(startOffset);
-        _history = (below, startOffset);
-    }
-
-    /// <summary>
     /// Drops the epochs that end at or below <paramref name="startOffset"/>, the new start of the log. The file changes only with a flush.
     /// </summary>
     internal void TruncateFromStart(long startOffset)
     {
-        _history = startOffset > _history.LogStart ? ([], 0) : _history;
         EpochEntry[] entries = _entries;
         int first = entries.Length - 1;
         while (first >= 0 && entries[first].StartOffset > startOffset)
@@ -138,7 +123,25 @@ public sealed class LeaderEpochCache
 
     internal void Replace(IEnumerable<EpochEntry> entries) => _entries = [.. entries];
 
-    internal void Clear() => (_entries, _history) = ([], ([], 0));
+    /// <summary>Puts the epochs of earlier offsets in front. Returns false, with nothing changed, if they contradict the known ones.</summary>
+    internal bool TryPrepend(ReadOnlySpan<EpochEntry> earlier)
+    {
+        ReadOnlySpan<EpochEntry> entries = _entries;
+        if (earlier is [.., var last] && entries is [var first, ..])
+        {
+            if (last.Epoch > first.Epoch || last.StartOffset >= first.StartOffset)
+            {
+                return false;
+            }
+
+            entries = last.Epoch == first.Epoch ? entries[1..] : entries;
+        }
+
+        _entries = [.. earlier, .. entries];
+        return true;
+    }
+
+    internal void Clear() => _entries = [];
 
     /// <summary>Clears the epochs, and deletes the file.</summary>
     internal void Delete()
@@ -149,7 +152,7 @@ public sealed class LeaderEpochCache
     }
 
     /// <summary>Returns the epochs of the records below <paramref name="endOffset"/>, or null if the file already has them.</summary>
-    internal EpochEntry[]? Unsaved(long endOffset) => WithHistory(Below(endOffset)) is var entries && entries.SequenceEqual(_saved) ? null : entries.ToArray();
+    internal EpochEntry[]? Unsaved(long endOffset) => Below(endOffset) is var entries && entries.SequenceEqual(_saved) ? null : entries.ToArray();
 
     /// <summary>Writes and syncs the next file, which needs no lock. Returns the step that puts it in place; a sync of the directory makes that durable.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
@@ -196,18 +199,8 @@ public sealed class LeaderEpochCache
 
     internal void RelocateTo(string directory) => _path = Path.Combine(directory, FileName);
 
-    private ReadOnlySpan<EpochEntry> WithHistory(ReadOnlySpan<EpochEntry> entries)
-    {
-        if (_history.Entries is not [.., var last] || (entries is [var earlier, ..] && earlier.Epoch < last.Epoch))
-        {
-            return entries;
-        }
-
-        EpochEntry[] all = [.. _history.Entries, .. entries is [var first, ..] && first.Epoch == last.Epoch ? entries[1..] : entries];
-        return all;
-    }
-
-    private ReadOnlySpan<EpochEntry> Below(long endOffset)
+    /// <summary>Returns the epochs that start below an offset.</summary>
+    internal ReadOnlySpan<EpochEntry> Below(long endOffset)
     {
         ReadOnlySpan<EpochEntry> entries = _entries;
         while (entries is [.., var last] && last.StartOffset >= endOffset)

@@ -26,15 +26,24 @@ internal static class EpochLoading
     /// </summary>
     /// <returns>Whether the epochs were repaired, and so should be saved.</returns>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static bool FitToLog(LeaderEpochCache epochs, PartitionLogOptions options, SegmentSet segments, long start, long end)
+    public static bool FitToLog(LeaderEpochCache epochs, PartitionLogOptions options, SegmentSet segments, long start, long localStart, long end)
     {
         epochs.TruncateFromEnd(end);
-        epochs.BeginAt(start);
-        if (start >= end || (options.CheckedEpochs is { } known && known == epochs.Fingerprint(end)))
+        epochs.TruncateFromStart(start);
+        if (localStart >= end || (options.CheckedEpochs is { } known && known == epochs.Fingerprint(end)))
         {
             return false;
         }
 
+        // No batch here can confirm the epochs of remote segments. Apache Kafka deletes those segments if it does not find their epochs.
+        ReadOnlySpan<EpochEntry> remote = epochs.Below(localStart);
+        epochs.TruncateFromStart(localStart);
+        bool isRepaired = FitToBatches(epochs, options, segments, localStart, end);
+        return !epochs.TryPrepend(remote) || isRepaired;
+    }
+
+    private static bool FitToBatches(LeaderEpochCache epochs, PartitionLogOptions options, SegmentSet segments, long start, long end)
+    {
         IReadOnlyList<EpochEntry> claimed = epochs.Entries;
         List<EpochEntry> correct = new EpochCheck(segments, start).Correct(claimed, end);
         foreach (LogSegment segment in segments.All[..^1])

@@ -73,15 +73,16 @@ internal sealed class LogLoader
         OpenFiles();
         int firstUnsealed = Recover();
         long end = FindEnd();
-        long start = Math.Max(_options.LogStartOffset, _segments[0].BaseOffset);
+        long localStart = Math.Max(_options.LogStartOffset, _segments[0].BaseOffset);
+        long start = _options.Config.MayBeTiered ? _options.LogStartOffset : localStart;
         var segments = new SegmentSet([.. _segments]);
-        if (EpochLoading.FitToLog(_epochs, _options, segments, start, end))
+        if (EpochLoading.FitToLog(_epochs, _options, segments, start, localStart, end))
         {
             _options.UnlessDiskFull(() => _epochs.Save(end, _syncer));
         }
 
         LoadProducers(segments, start, end);
-        UpdateNotes(start, end);
+        UpdateNotes(start, localStart, end);
         bool isAsClosed = _options.HadCleanShutdown && !_recovery.HasScanned;
         firstUnsealed = Math.Min(firstUnsealed, segments.Count - 1);
         long unsealedEnd = firstUnsealed + 1 < segments.Count ? segments[firstUnsealed + 1].BaseOffset : end;
@@ -89,8 +90,8 @@ internal sealed class LogLoader
         {
             Segments = segments,
             Extent = new(
-                _options.LogStartOffset,
                 start,
+                localStart,
                 Sealed: segments[firstUnsealed].BaseOffset,
                 Flushed: isAsClosed ? end : Math.Min(_options.RecoveryPoint, unsealedEnd),
                 end,
@@ -159,17 +160,29 @@ internal sealed class LogLoader
         bool hasUnsealed = _notes.Find(static note => note.Kind == NoteKind.After) is not null;
         if (_notes.VoidAbove is not { } limit)
         {
-            return hasUnsealed ? options with { HadCleanShutdown = false } : options;
+            return options with { LogStartOffset = StartOf(options), HadCleanShutdown = options.HadCleanShutdown && !hasUnsealed };
         }
 
         return options with
         {
             RecoveryPoint = Math.Min(options.RecoveryPoint, limit),
-            LogStartOffset = _notes.Announcement is { Kind: NoteKind.Reset } reset ? reset.Offset : Math.Min(options.LogStartOffset, limit),
+            LogStartOffset = StartOf(options),
             CleanedUpTo = options.CleanedUpTo > limit ? 0 : options.CleanedUpTo,
             HadCleanShutdown = _isNew && options.HadCleanShutdown,
             CheckedEpochs = null,
         };
+    }
+
+    private long StartOf(PartitionLogOptions options)
+    {
+        if (_notes.Announcement is { Kind: NoteKind.Reset } reset)
+        {
+            return reset.Offset;
+        }
+
+        long checkpointed = Math.Min(options.LogStartOffset, _notes.VoidAbove ?? long.MaxValue);
+        long noted = Math.Min(_notes.Start?.Offset ?? 0, _notes.Announcement?.Offset ?? long.MaxValue);
+        return Math.Max(checkpointed, noted);
     }
 
     private IEnumerable<long> SegmentOffsets() =>
@@ -180,7 +193,10 @@ internal sealed class LogLoader
         if (_names.Contains(LeaderEpochCache.FileName))
         {
             EpochLoading.Read(_epochs, _options);
-            _epochs.TruncateFromEnd(_notes.VoidAbove ?? long.MaxValue);
+
+            // A tiered log drops a segment only when its epochs are saved, and no scan could find those again.
+            long saved = _notes.Start is null ? 0 : SegmentOffsets().FirstOrDefault();
+            _epochs.TruncateFromEnd(Math.Max(_notes.VoidAbove ?? long.MaxValue, saved));
         }
 
         _snapshots.Scan(_names);
@@ -300,7 +316,7 @@ internal sealed class LogLoader
     }
 
     /// <summary>Leaves the notes that keep the next start from misreading the records that come now.</summary>
-    private void UpdateNotes(long start, long end)
+    private void UpdateNotes(long start, long localStart, long end)
     {
         if (_isNew)
         {
@@ -308,6 +324,11 @@ internal sealed class LogLoader
         }
 
         _notes.Remove(note => note.Kind == NoteKind.Flushed && note.Offset > end);
+        if (_notes.Start is not null)
+        {
+            _notes.TryNoteStart(start);
+        }
+
         if (_notes.Announcement is { } change)
         {
             _options.UnlessDiskFull(() =>
@@ -324,7 +345,7 @@ internal sealed class LogLoader
             _notes.Owe(new LogNote(NoteKind.Void, Math.Min(offset, _notes.VoidAbove ?? offset)));
             _options.UnlessDiskFull(() => _notes.WriteOwed(_syncer));
         }
-        else if (!_options.HadCleanShutdown && start > _options.LogStartOffset)
+        else if (!_options.HadCleanShutdown && localStart > _options.LogStartOffset)
         {
             // The checkpoint will not have this start, so the segments that a killed process has deleted must not come back.
             _syncer.SyncDirectory(_directory);

@@ -23,6 +23,9 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// <summary>Guarded by the append lock. True at first, because a killed process may have left changes unsynced.</summary>
     private bool _haveNamesChanged = true;
 
+    /// <summary>Guarded by the append lock.</summary>
+    private bool _hasRegainedEpochs;
+
     /// <summary>The offset of a flush that has failed, 0 if only other work is left over, or <see cref="Nothing"/>.</summary>
     private long _owed = state.Sealed < state.Segments.Active.BaseOffset || state.Notes.BlockAppends ? 0 : Nothing;
 
@@ -61,6 +64,9 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         _closedEnd = Nothing;
         _haveNamesChanged = true;
     }
+
+    /// <summary>Called under the append lock when epochs of flushed records have changed.</summary>
+    public void OnEpochsRegained() => _hasRegainedEpochs = true;
 
     /// <summary>Called when the log is closed and all of it is on the disk.</summary>
     public void OnClosed() => _closedEnd = state.LogEndOffset;
@@ -235,7 +241,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
             }
 
             LogSegment active = state.Segments.Active;
-            if (!TryUnlessTruncated(truncations, () => active.TrimTo(state.LogEndOffset)))
+            if (!TrySaveRestart(note, truncations) || !TryUnlessTruncated(truncations, () => active.TrimTo(state.LogEndOffset)))
             {
                 continue;
             }
@@ -246,6 +252,30 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
                 _truncations.Finished = truncations;
             }
         }
+    }
+
+    /// <summary>Saves the producers and epochs of a log that continues after remote records. Its segment comes last, for software that reads no notes.</summary>
+    private bool TrySaveRestart(LogNote announcement, int truncations)
+    {
+        long end = state.LogEndOffset;
+        if (announcement.Kind != NoteKind.Reset || announcement.Offset == end)
+        {
+            return true;
+        }
+
+        EpochEntry[]? epochs = null;
+        bool isTaken = TryUnlessTruncated(truncations, () =>
+        {
+            state.Snapshots.Take(state.Producers);
+            epochs = state.Epochs.Unsaved(end);
+        });
+        if (!isTaken)
+        {
+            return false;
+        }
+
+        state.Snapshots.Sync(state.Syncer, end);
+        return TrySave(epochs, truncations) && TryUnlessTruncated(truncations, () => state.Segments.Active.Create(0));
     }
 
     private void Conclude(LogNote announcement)
@@ -271,11 +301,12 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
             segments = state.Segments;
             offset = Math.Min(Math.Max(offset, state.Sealed < segments.Active.BaseOffset ? segments.Active.BaseOffset : 0), state.LogEndOffset);
             if (offset <= state.RecoveryPoint && state.Sealed >= segments.Active.BaseOffset && _truncations.Saved == truncations
-                && state.Notes.Find(IsObsoleteVoid) is null)
+                && !_hasRegainedEpochs && state.Notes.Find(IsObsoleteVoid) is null)
             {
                 return true;
             }
 
+            _hasRegainedEpochs = false;
             epochs = state.Epochs.Unsaved(state.LogEndOffset);
         }
 

@@ -18,9 +18,16 @@ internal static class LogReader
         }
 
         long end = log.LogEndOffset;
-        if (offset > end || offset < log.LogStartOffset)
+        if (offset > end)
         {
             return Nothing(log, ErrorCode.OffsetOutOfRange);
+        }
+
+        // Take the segments first. Retention moves the start before it replaces them, so the offset cannot be below the first one.
+        SegmentSet segments = log.Segments;
+        if (offset < log.LocalStart)
+        {
+            return BelowLocalStart(log, offset);
         }
 
         if (offset == end || offset >= maxOffsetExclusive || (maxBytes <= 0 && !minOneMessage))
@@ -30,7 +37,7 @@ internal static class LogReader
 
         try
         {
-            return Read(log, log.Segments, offset, maxBytes, minOneMessage, maxOffsetExclusive);
+            return Read(log, segments, offset, maxBytes, minOneMessage, maxOffsetExclusive);
         }
         catch (IOException exception)
         {
@@ -60,8 +67,9 @@ internal static class LogReader
             if (!segment.Log.TryAcquire(out IDiskFile file))
             {
                 // The segment was deleted after the set was read: by retention, by a truncation that the caller will notice, or by compaction, which replaced it.
-                return offset < log.LogStartOffset ? Nothing(log, ErrorCode.OffsetOutOfRange)
-                    : log.Segments is var now && now != segments ? Read(log, now, offset, maxBytes, minOneMessage, maxOffset)
+                SegmentSet now = log.Segments;
+                return offset < log.LocalStart ? BelowLocalStart(log, offset)
+                    : now != segments ? Read(log, now, offset, maxBytes, minOneMessage, maxOffset)
                     : Nothing(log, ErrorCode.None);
             }
 
@@ -122,6 +130,43 @@ internal static class LogReader
 
         return aborted;
     }
+
+    /// <inheritdoc cref="PartitionLog.CollectAbortedTransactions"/>
+    public static ErrorCode CollectAborted(LogState log, long fetchOffset, long upperBound, long searchedUpTo, List<AbortedTransaction> aborted)
+    {
+        var found = new List<AbortedTransaction>();
+        SegmentSet segments;
+        do
+        {
+            found.Clear();
+            segments = log.Segments;
+            if (Math.Max(searchedUpTo, log.LogStartOffset) < log.LocalStart)
+            {
+                return ErrorCode.OffsetMovedToTieredStorage;
+            }
+
+            ErrorCode error = log.Guarded(() =>
+            {
+                int first = Math.Max(segments.Floor(searchedUpTo), 0);
+                for (int i = first; i < segments.Count && !segments[i].TransactionIndex.Collect(Math.Max(fetchOffset, searchedUpTo), upperBound, found); i++)
+                {
+                }
+            });
+
+            // The index of a segment that was closed or deleted in the meantime looks empty.
+            if (error != ErrorCode.None || log.IsClosed)
+            {
+                return error != ErrorCode.None ? error : ErrorCode.NotLeaderOrFollower;
+            }
+        }
+        while (log.Segments != segments);
+
+        aborted.AddRange(found);
+        return ErrorCode.None;
+    }
+
+    private static LogReadResult BelowLocalStart(LogState log, long offset) =>
+        Nothing(log, offset < log.LogStartOffset ? ErrorCode.OffsetOutOfRange : ErrorCode.OffsetMovedToTieredStorage);
 
     /// <summary>The position in a segment after the last batch below <paramref name="maxOffset"/>.</summary>
     private static int End(LogState log, SegmentSet segments, int index, long maxOffset, IDiskFile file)

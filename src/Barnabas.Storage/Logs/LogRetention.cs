@@ -5,8 +5,29 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Logs;
 
 /// <summary>Removes records from the start of a log, for retention and DeleteRecords. Never syncs, and frees space without needing any.</summary>
-internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher flusher, LogTruncation truncation)
+internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher flusher, LogTruncation truncation, RemoteHistory history)
 {
+    /// <summary>Applies new settings. A log that is known not to be tiered gives up what lies below its first segment.</summary>
+    public void Configure(LogConfig config)
+    {
+        LogConfig before = state.Config;
+        if (before.IsProvisional == config.IsProvisional && before.MayBeTiered == config.MayBeTiered)
+        {
+            state.Config = config;
+            return;
+        }
+
+        lock (state.AppendLock)
+        {
+            state.Config = config;
+            state.Change(() =>
+            {
+                AdvanceLogStart(config.MayBeTiered ? 0 : state.LocalStart);
+                state.NoteStart();
+            });
+        }
+    }
+
     /// <summary>Called under the append lock.</summary>
     public void AdvanceLogStart(long offset)
     {
@@ -15,16 +36,18 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
             return;
         }
 
-        state.MoveStartTo(offset);
+        state.MoveStartsTo(offset, Math.Max(offset, state.LocalStart));
         state.Epochs.TruncateFromStart(offset);
         state.Producers.OnLogStartOffset(offset);
         state.PublishFirstUnstableOffset();
+        state.NoteStart();
     }
 
     /// <inheritdoc cref="PartitionLog.DeleteOldSegments"/>
     public int DeleteOldSegments(long now)
     {
-        int deleted = DeleteUnderLock(now);
+        history.Regain();
+        int deleted = DeleteUnderLock(now) + DeleteUploaded(now);
         writer.PostWork();
         return deleted;
     }
@@ -61,6 +84,42 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         }
     }
 
+    /// <summary>Applies the local retention. The log start, the epochs and the producers stay.</summary>
+    private int DeleteUploaded(long now)
+    {
+        lock (state.AppendLock)
+        {
+            if (!state.IsWritable || state.Config is not { Tiering: { IsCopyDisabled: false } tiering, IsProvisional: false })
+            {
+                return 0;
+            }
+
+            int deleted = 0;
+            state.Change(() =>
+            {
+                state.NoteStart();
+
+                // The epochs and the producer snapshot at the new local start are durable once the segment before it is sealed.
+                long uploadedEnd = history.Remote?.UploadedEnd(state.LocalStart, history.Known) ?? state.LocalStart;
+                long limit = Math.Min(uploadedEnd, Math.Min(state.Sealed, state.HighWatermark));
+                bool isAllCommitted = state.HighWatermark >= state.LogEndOffset;
+                (int count, string reason, bool mustRoll) = SegmentRetention.DeletableLocally(state.Segments, tiering, now, limit, isAllCommitted);
+                if (count > 0)
+                {
+                    state.MoveStartsTo(state.LogStartOffset, Math.Max(state.Segments[count].BaseOffset, state.LocalStart));
+                    deleted = Remove(count);
+                    state.Context.Report(new LogEvent.DeletedLocalSegments(state.TopicPartition, deleted, reason, state.LocalStart));
+                }
+
+                if (mustRoll)
+                {
+                    state.WithReserve(() => writer.RollAt(state.LogEndOffset));
+                }
+            });
+            return deleted;
+        }
+    }
+
     private void RemoveActive()
     {
         try
@@ -85,8 +144,13 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
             return 0;
         }
 
+        AdvanceLogStart(state.Segments[count].BaseOffset);
+        return Remove(count);
+    }
+
+    private int Remove(int count)
+    {
         SegmentSet segments = state.Segments;
-        AdvanceLogStart(segments[count].BaseOffset);
         state.Segments = segments.WithoutFirst(count);
         long due = state.Context.UptimeAfter(state.Config.FileDeleteDelayMs);
 

@@ -23,7 +23,7 @@ internal sealed class LogState
     private volatile bool _failed;
     private volatile bool _closed;
     private volatile bool _isMoving;
-    private long _start;
+    private long _localStart;
     private long _sealed;
     private long _logStartOffset;
     private long _logEndOffset;
@@ -52,8 +52,8 @@ internal sealed class LogState
         _config = options.Config;
         _directory = options.Directory;
         _segments = loaded.Segments;
-        (_start, _logStartOffset, _sealed, _recoveryPoint, _logEndOffset, _cleanedUpTo) = loaded.Extent;
-        _highWatermark = _logStartOffset;
+        (_logStartOffset, _localStart, _sealed, _recoveryPoint, _logEndOffset, _cleanedUpTo) = loaded.Extent;
+        _highWatermark = _localStart;
         _firstUnstableOffset = Producers.FirstUnstableOffset;
     }
 
@@ -116,10 +116,13 @@ internal sealed class LogState
     }
 
     /// <inheritdoc cref="LogExtent"/>
-    public LogExtent Extent => new(Volatile.Read(ref _start), LogStartOffset, Sealed, RecoveryPoint, LogEndOffset, CleanedUpTo);
+    public LogExtent Extent => new(LogStartOffset, LocalStart, Sealed, RecoveryPoint, LogEndOffset, CleanedUpTo);
 
-    /// <summary>The local start: the first offset that can be read.</summary>
+    /// <summary>The first offset that can be read, in either tier.</summary>
     public long LogStartOffset => Volatile.Read(ref _logStartOffset);
+
+    /// <summary>The first offset that can be read from this disk. If it is above the log start, a segment begins there.</summary>
+    public long LocalStart => Volatile.Read(ref _localStart);
 
     /// <summary>The base offset of the first segment that is not sealed, or a lower one.</summary>
     public long Sealed
@@ -207,12 +210,26 @@ internal sealed class LogState
     /// <summary>Whether segments may be rolled, compacted and deleted.</summary>
     public bool IsWritable => Phase is LogPhase.Open or LogPhase.Full;
 
-    /// <summary>Moves both starts, which differ only until then. Called under the append lock.</summary>
-    public void MoveStartTo(long offset)
+    /// <summary>Called under the append lock, and followed by <see cref="NoteStart"/>.</summary>
+    public void MoveStartsTo(long start, long localStart)
     {
-        Volatile.Write(ref _start, offset);
-        Volatile.Write(ref _logStartOffset, offset);
+        // In this order, a reader that takes the local start first never finds two starts in a log that has one.
+        Volatile.Write(ref _localStart, Math.Min(localStart, _localStart));
+        Volatile.Write(ref _logStartOffset, start);
+        Volatile.Write(ref _localStart, localStart);
         OnStartMovedOrFailed?.Invoke();
+    }
+
+    /// <summary>
+    /// Notes the start of a tiered log. After a crash, an outdated checkpoint would otherwise announce offsets that are in neither tier. If the disk is full,
+    /// the next retention check tries again. Called under the append lock.
+    /// </summary>
+    public void NoteStart()
+    {
+        if (Notes.Start is { } noted ? noted.Offset != LogStartOffset : Config.Tiering is not null)
+        {
+            Notes.TryNoteStart(LogStartOffset);
+        }
     }
 
     /// <summary>Makes a small write that a full disk must not prevent. If the disk is full, releases the directory's reserve and tries once more.</summary>

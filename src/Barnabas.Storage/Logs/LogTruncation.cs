@@ -34,6 +34,24 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
     /// <summary>Drops all records, and begins at an offset.</summary>
     public ErrorCode Reset(long offset, int? leaderEpoch) => Run(leaderEpoch, () => ResetTo(offset));
 
+    /// <summary>Drops all records, and continues after remote ones. Until the flusher has finished that, a crash leaves an empty log at its start.</summary>
+    public ErrorCode Restart(RestartPoint point, int? leaderEpoch) => Run(leaderEpoch, () =>
+    {
+        // The topic may have ceased to be tiered since the caller looked.
+        long start = state.Config.MayBeTiered ? point.LogStart : point.Offset;
+        Announced(new LogNote(NoteKind.Reset, start), () =>
+        {
+            DropAll(start, point.Offset);
+            state.HighWatermark = point.Offset;
+            state.Epochs.Replace(point.Epochs);
+            state.Epochs.TruncateFromEnd(point.Offset);
+            state.Epochs.TruncateFromStart(start);
+            state.Producers.Load(point.Producers, point.Offset, state.Context.Now, state.Context.ProducerIdExpirationMs());
+            state.PublishFirstUnstableOffset();
+        });
+        state.Context.Report(new LogEvent.ContinuesAfterRemote(state.TopicPartition, point.Offset, start));
+    });
+
     /// <summary>
     /// Removes the segments of a follower that has only deleted records and no epoch, before it appends. Nothing has compared those records with the leader's,
     /// so after an unclean election they may be of another history. A crash would bring them back, because the log start offset is saved only now and then.
@@ -132,10 +150,10 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
     private void CutAt(long offset)
     {
         SegmentSet segments = state.Segments;
-        if (offset != segments.First.BaseOffset && offset <= state.LogStartOffset)
+        if (offset != segments.First.BaseOffset && offset <= state.LocalStart)
         {
-            // Only deleted records would be left. See DropDeletedRecords.
-            ResetTo(offset);
+            // Only deleted records would be left, see DropDeletedRecords, or remote ones, whose producers are not known here. The leader supplies those again.
+            ResetTo(Math.Min(offset, state.LogStartOffset));
             return;
         }
 
@@ -145,7 +163,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
         {
             state.Segments = segments.Take(last + 1);
             segments[last].EndAt(size, state.Context.Now);
-            Lower(offset, Math.Min(state.LogStartOffset, offset));
+            Lower(offset, Math.Min(state.LogStartOffset, offset), Math.Min(state.LocalStart, offset));
             DeleteFrom(segments, last + 1);
             state.Notes.Remove(note => note.Kind == NoteKind.After && note.Offset > offset);
             if (state.Notes.Find(note => note.Kind == NoteKind.Flushed && note.Offset > offset) is { } flushed)
@@ -168,15 +186,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
     private void Empty(long offset, Action settleProducers)
     {
         var note = new LogNote(NoteKind.Reset, offset);
-        Announced(note, () =>
-        {
-            DeleteFrom(state.Segments, 0);
-            state.Notes.Remove(static other => other.Kind is NoteKind.After or NoteKind.Flushed);
-            state.Snapshots.DeleteAll();
-            state.Epochs.Delete();
-            state.Segments = SegmentSet.Empty.With(state.NewSegment(offset));
-            Lower(offset, offset);
-        });
+        Announced(note, () => DropAll(offset, offset));
 
         // If the disk is still full, the note stays, and the flusher tries again.
         try
@@ -190,6 +200,16 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
 
         state.Segments.Active.Create(state.Config.Preallocate ? state.Config.SegmentBytes : 0);
         state.Notes.Replace(note, note with { Kind = NoteKind.Void });
+    }
+
+    private void DropAll(long start, long end)
+    {
+        DeleteFrom(state.Segments, 0);
+        state.Notes.Remove(static other => other.Kind is NoteKind.After or NoteKind.Flushed);
+        state.Snapshots.DeleteAll();
+        state.Epochs.Delete();
+        state.Segments = SegmentSet.Empty.With(state.NewSegment(end));
+        Lower(end, start, end);
     }
 
     private void Announced(LogNote note, Action change)
@@ -218,15 +238,16 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
         }
     }
 
-    private void Lower(long end, long start)
+    private void Lower(long end, long start, long localStart)
     {
         state.LogEndOffset = end;
-        state.MoveStartTo(start);
+        state.MoveStartsTo(start, localStart);
         state.Sealed = Math.Min(state.Sealed, state.Segments.Active.BaseOffset);
         state.RecoveryPoint = Math.Min(state.RecoveryPoint, end);
         state.HighWatermark = Math.Min(state.HighWatermark, end);
         state.CleanedUpTo = Math.Min(state.CleanedUpTo, end);
         state.Epochs.TruncateFromEnd(end);
+        state.NoteStart();
     }
 
     private long StartOfBatchAt(long offset)
@@ -249,7 +270,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
         // Neither snapshots nor batches say which markers are replicated: a replay would make all its transactions unstable again, and a snapshot none.
         (long Marker, long First)[] unreplicated = state.Producers.UnreplicatedBelow(end);
         state.Snapshots.DeleteOutside(state.LogStartOffset, end);
-        ProducerRestoration.Restore(state.Producers, state.Snapshots, state.Segments.All, state.LogStartOffset, end, state.Context);
+        ProducerRestoration.Restore(state.Producers, state.Snapshots, state.Segments.All, state.LocalStart, end, state.Context);
         state.Producers.SetUnreplicated(unreplicated);
         state.Producers.OnHighWatermark(state.HighWatermark);
         state.PublishFirstUnstableOffset();

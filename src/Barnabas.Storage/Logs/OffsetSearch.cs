@@ -18,18 +18,20 @@ internal static class OffsetSearch
     private const int HeaderBuffer = 4096;
 
     /// <inheritdoc cref="PartitionLog.FetchOffsetByTimestamp"/>
-    public static TimestampOffset Answer(LogState log, long timestamp)
+    public static TimestampOffset Answer(LogState log, RemoteHistory history, long timestamp)
     {
         try
         {
             switch (timestamp)
             {
-                case ListOffsetsTimestamp.Earliest or ListOffsetsTimestamp.EarliestLocal:
-                    return new TimestampOffset(ErrorCode.None, log.LogStartOffset, -1, log.Epochs.EpochOf(log.LogStartOffset));
+                case ListOffsetsTimestamp.Earliest:
+                    return At(log, log.LogStartOffset);
+                case ListOffsetsTimestamp.EarliestLocal:
+                    return At(log, log.LocalStart);
                 case ListOffsetsTimestamp.Latest:
                     return new TimestampOffset(ErrorCode.None, log.LogEndOffset, -1, log.Epochs.LatestEpoch);
                 case ListOffsetsTimestamp.LatestTiered or ListOffsetsTimestamp.EarliestPendingUpload:
-                    return TimestampOffset.None;
+                    return log.Config.Tiering is null ? TimestampOffset.None : EndOfUploads(log, history, timestamp);
                 default:
                     return Find(log, timestamp);
             }
@@ -45,6 +47,26 @@ internal static class OffsetSearch
         }
     }
 
+    private static TimestampOffset At(LogState log, long offset) => new(ErrorCode.None, offset, -1, log.Epochs.EpochOf(offset));
+
+    private static TimestampOffset EndOfUploads(LogState log, RemoteHistory history, long timestamp)
+    {
+        if (history.Remote is not { } remote)
+        {
+            return TimestampOffset.None with { ErrorCode = ErrorCode.ReplicaNotAvailable };
+        }
+
+        long highest = remote.HighestOffset(history.Known);
+        if (timestamp == ListOffsetsTimestamp.LatestTiered)
+        {
+            return At(log, highest);
+        }
+
+        long localStart = log.LocalStart;
+        long start = log.LogStartOffset;
+        return highest >= 0 || start >= localStart ? At(log, Math.Max(highest + 1, start)) : TimestampOffset.None;
+    }
+
     /// <summary>Finds the first record with at least this timestamp, or, for <see cref="ListOffsetsTimestamp.MaxTimestamp"/>, the first with the largest one.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="InvalidRecordsException">A batch that the search has to look at cannot be read.</exception>
@@ -55,7 +77,7 @@ internal static class OffsetSearch
             SegmentSet segments = log.Segments;
             var found = timestamp == ListOffsetsTimestamp.MaxTimestamp
                 ? Latest(log, segments)
-                : FirstAtOrAfter(segments, timestamp, log.LogStartOffset, log.LogEndOffset);
+                : FirstAtOrAfter(segments, timestamp, log.LocalStart, log.LogEndOffset);
             if (log.Segments != segments)
             {
                 // Search again, because the search skips segments that have been compacted or deleted in the meantime.
@@ -83,7 +105,7 @@ internal static class OffsetSearch
 
     private static (long Offset, long Timestamp)? Latest(LogState log, SegmentSet segments)
     {
-        long start = log.LogStartOffset;
+        long start = log.LocalStart;
         var candidates = new List<(LogSegment Segment, long Timestamp)>();
 
         // Take the lock, because an append publishes its timestamp before its records.

@@ -10,7 +10,8 @@ internal static class SegmentBoundaries
         var boundaries = new List<(long Offset, long Modified)>();
         foreach (LogSegment segment in segments.All)
         {
-            boundaries.Add((Math.Max(segment.BaseOffset, logStartOffset), context.Disk.LastModified(segment.Log.Path)));
+            long offset = boundaries.Count == 0 ? logStartOffset : Math.Max(segment.BaseOffset, logStartOffset);
+            boundaries.Add((offset, context.Disk.LastModified(segment.Log.Path)));
         }
 
         if (segments.Active.Size > 0)

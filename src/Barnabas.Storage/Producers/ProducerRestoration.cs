@@ -18,6 +18,12 @@ internal static class ProducerRestoration
         ScanBuffer? buffer = null)
     {
         snapshots.LoadLatest(producers, start, end, context.Now, context.ProducerIdExpirationMs());
+        Replay(producers, segments, end, buffer);
+    }
+
+    /// <summary>Applies the batches from the end offset of the state up to <paramref name="end"/>.</summary>
+    public static void Replay(ProducerStateManager producers, ReadOnlySpan<LogSegment> segments, long end, ScanBuffer? buffer = null)
+    {
         int first = segments.Length - 1;
         while (first > 0 && segments[first].BaseOffset > producers.MapEndOffset)
         {

@@ -73,6 +73,20 @@ internal sealed class ProducerSnapshots
         }
     }
 
+    /// <summary>Returns the entries of the snapshot at an offset, or null if it is missing or damaged. Changes nothing, and needs no lock.</summary>
+    public List<ProducerStateEntry>? Read(long offset)
+    {
+        try
+        {
+            var entries = new List<ProducerStateEntry>();
+            return ProducerSnapshotFile.TryRead(_disk.ReadFile(PathOf(offset)), entries, out _) ? entries : null;
+        }
+        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Loads the latest valid snapshot at or below an offset. Without one, the state starts empty at <paramref name="logStartOffset"/>.</summary>
     public void LoadLatest(ProducerStateManager producers, long logStartOffset, long maxOffset, long now, long expirationMs)
     {

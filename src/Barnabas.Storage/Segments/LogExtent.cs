@@ -1,7 +1,7 @@
 namespace Barnabas.Storage.Segments;
 
 /// <summary>The offsets of a log at one moment.</summary>
-/// <param name="Start">Where the partition begins, as the checkpoint says. Below <paramref name="LocalStart"/> if the earlier segments are not here.</param>
+/// <param name="Start">The log start offset. Below <paramref name="LocalStart"/> if the earlier segments are only in the remote store.</param>
 /// <param name="LocalStart">The first offset that can be read from this log.</param>
 /// <param name="Sealed">The segments that begin below this offset are durable, with their indexes, producer snapshots and epochs.</param>
 /// <param name="Flushed">The records below this offset are durable.</param>

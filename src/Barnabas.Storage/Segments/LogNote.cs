@@ -18,6 +18,7 @@ internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes =
         NoteKind.Cut => LogFileNames.Of(Offset, ".cut"),
         NoteKind.Reset => LogFileNames.Of(Offset, ".reset"),
         NoteKind.Void => LogFileNames.Of(Offset, ".void"),
+        NoteKind.Start => LogFileNames.Of(Offset, ".start"),
         _ => LogFileNames.Of(Offset, ".flushed"),
     } + LogFileNames.Deleted;
 
@@ -59,6 +60,7 @@ internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes =
             "reset" => new LogNote(NoteKind.Reset, offset),
             "void" => new LogNote(NoteKind.Void, offset),
             "flushed" => new LogNote(NoteKind.Flushed, offset),
+            "start" => new LogNote(NoteKind.Start, offset),
             _ => null,
         };
     }

@@ -16,6 +16,9 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
     /// <summary>The cut or reset that is not finished. There is at most one.</summary>
     public LogNote? Announcement => Find(static note => note.IsAnnouncement);
 
+    /// <summary>The note of the log start. A log gets it when it becomes tiered, and keeps it true from then on.</summary>
+    public LogNote? Start => Find(static note => note.Kind == NoteKind.Start);
+
     /// <summary>Whether the log must take no records yet, because a start would misread them.</summary>
     public bool BlockAppends => !_owed.IsEmpty || Announcement is not null;
 
@@ -83,6 +86,22 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
             disk.MoveFile(PathOf(replaced), PathOf(note));
             Remember(note);
             Forget(replaced);
+        }
+    }
+
+    /// <summary>Moves the note of the log start. Returns false if the disk has no room for it; the note is then missing or too low.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public bool TryNoteStart(long offset)
+    {
+        try
+        {
+            Replace(Start, new LogNote(NoteKind.Start, offset));
+            return true;
+        }
+        catch (IOException failure) when (failure.IsTransient())
+        {
+            Remove(note => note.Kind == NoteKind.Start && note.Offset > offset);
+            return false;
         }
     }
 

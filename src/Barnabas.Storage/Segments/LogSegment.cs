@@ -14,7 +14,6 @@ internal sealed class LogSegment
     /// <summary>One lock for all segments, because it is taken about once per segment and never held while the disk is read.</summary>
     private static readonly Lock LoadingMaxTimestamp = new();
 
-    private readonly OpenFiles _files;
     private volatile int _size;
     private long _maxTimestamp;
     private long _offsetOfMaxTimestamp;
@@ -27,7 +26,6 @@ internal sealed class LogSegment
 
     public LogSegment(OpenFiles files, string directory, long baseOffset, long created, long rollJitterMs, string suffix = "")
     {
-        _files = files;
         BaseOffset = baseOffset;
         Created = created;
         RollJitterMs = rollJitterMs;
@@ -83,8 +81,9 @@ internal sealed class LogSegment
     }
 
     /// <summary>The timestamp that retention uses: the largest one of the records or, if they have none, the time when the file was last written.</summary>
-    public long LargestTimestamp => MaxTimestamp.Timestamp is >= 0 and long timestamp ? timestamp
-        : _files.Disk.FileExists(Log.Path) ? _files.Disk.LastModified(Log.Path) : Created;
+    public long LargestTimestamp => MaxTimestamp.Timestamp is >= 0 and long timestamp ? timestamp : LastModified;
+
+    public long LastModified => Log.LastModified ?? Created;
 
     public bool CanHold(long offset) => OffsetIndex.IsRelative(offset, BaseOffset);
 

@@ -20,4 +20,7 @@ internal enum NoteKind
 
     /// <summary><c>N.flushed.deleted</c>: the records below N are durable. For a log that has no checkpoint.</summary>
     Flushed,
+
+    /// <summary><c>N.start.deleted</c>: the log starts at N or later. For a tiered log, whose first segment does not tell.</summary>
+    Start,
 }

@@ -46,6 +46,18 @@ internal sealed class SegmentFile
         }
     }
 
+    /// <summary>When the file was last written, in milliseconds since the epoch; null if there is no file.</summary>
+    public long? LastModified
+    {
+        get
+        {
+            lock (_changing)
+            {
+                return _files.Disk.FileExists(_path) ? _files.Disk.LastModified(_path) : null;
+            }
+        }
+    }
+
     /// <summary>This file's node in the list of open files. Belongs to <see cref="OpenFiles"/>.</summary>
     internal LinkedListNode<SegmentFile> Node { get; }
 

@@ -1,3 +1,5 @@
+using Barnabas.Storage.Configuration;
+
 namespace Barnabas.Storage.Segments;
 
 /// <summary>
@@ -10,7 +12,8 @@ internal static class SegmentRetention
     /// </summary>
     public static (int Count, string Reason) Deletable(SegmentSet segments, LogConfig config, long now, long logStartOffset, long logEndOffset, long highWatermark)
     {
-        bool delete = (config.CleanupPolicy & CleanupPolicy.Delete) != 0;
+        // While a log is uploaded, its leader decides about the retention of both tiers.
+        bool delete = (config.CleanupPolicy & CleanupPolicy.Delete) != 0 && !config.IsProvisional && config.Tiering is not { IsCopyDisabled: false };
         long excess = TotalSize(segments) - config.RetentionBytes;
         int count = 0;
         string reason = "";
@@ -39,6 +42,35 @@ internal static class SegmentRetention
         return (count, reason);
     }
 
+    /// <summary>
+    /// Returns how many closed segments, from the first on, exceed the local retention and end at or below <paramref name="uploadedEnd"/>, and for which
+    /// reason. Also tells whether the active segment is the next to exceed it, so that it has to be closed and uploaded.
+    /// </summary>
+    public static (int Count, string Reason, bool MustRoll) DeletableLocally(
+        SegmentSet segments, TieringConfig config, long now, long uploadedEnd, bool isAllCommitted)
+    {
+        long excess = TotalSize(segments) - config.LocalRetentionBytes;
+        string reason = "";
+        for (int count = 0; ; count++)
+        {
+            LogSegment segment = segments[count];
+            bool tooMuch = config.LocalRetentionBytes >= 0 && excess >= segment.Size;
+            bool tooOld = config.LocalRetentionMs >= 0 && AgeOf(segment, now) > config.LocalRetentionMs;
+            if (count + 1 == segments.Count)
+            {
+                return (count, reason, (tooMuch || tooOld) && segment.Size > 0 && isAllCommitted);
+            }
+
+            if (!(tooMuch || tooOld) || segments[count + 1].BaseOffset > uploadedEnd)
+            {
+                return (count, reason, false);
+            }
+
+            reason = tooOld ? "local.retention.ms" : "local.retention.bytes";
+            excess -= segment.Size;
+        }
+    }
+
     public static long TotalSize(SegmentSet segments)
     {
         long size = 0;
@@ -49,4 +81,8 @@ internal static class SegmentRetention
 
         return size;
     }
+
+    /// <summary>A timestamp in the future must not keep a segment on the disk.</summary>
+    private static long AgeOf(LogSegment segment, long now) =>
+        segment.LargestTimestamp is var largest && largest <= now ? now - largest : now - segment.LastModified;
 }

@@ -95,6 +95,19 @@ internal abstract class SparseIndex
         _written = count;
     }
 
+    /// <summary>Returns all entries as the sealed file has them. For an index that takes no more entries.</summary>
+    public byte[] ToBytes()
+    {
+        byte[] bytes = new byte[Count * _entrySize];
+        if (_resident is { } resident)
+        {
+            resident.AsSpan(0, Math.Min(bytes.Length, resident.Length)).CopyTo(bytes);
+            return bytes;
+        }
+
+        return ReadFile(bytes, 0) ? bytes : throw new IOException($"Index {_file.Path} ends before entry {Count}.");
+    }
+
     /// <summary>Removes all entries, so that recovery can rebuild them in memory.</summary>
     public void Reset()
     {

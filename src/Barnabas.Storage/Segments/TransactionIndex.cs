@@ -92,7 +92,7 @@ internal sealed class TransactionIndex(SegmentFile file)
 
     public AbortedTransaction[] ReadAll()
     {
-        byte[] bytes = ReadBytes();
+        byte[] bytes = ToBytes();
         var transactions = new AbortedTransaction[bytes.Length / EntrySize];
         for (int i = 0; i < transactions.Length; i++)
         {
@@ -142,7 +142,8 @@ internal sealed class TransactionIndex(SegmentFile file)
 
     public void Close() => file.Close();
 
-    private byte[] ReadBytes()
+    /// <summary>Returns all entries as the sealed file has them.</summary>
+    public byte[] ToBytes()
     {
         lock (_pending)
         {

@@ -87,7 +87,7 @@ internal sealed class StoragePart : NodePart
 
     private LogManager OpenLogs(BrokerConfiguration configuration, StorageContext storage)
     {
-        var config = configuration.TopicDefaults.Log;
+        var config = configuration.TopicDefaults.Log with { IsProvisional = true };
         LogManager? logs = null;
         logs = LogManager.Open(new()
         {

@@ -301,7 +301,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             Volatile.Write(ref _highWatermark, Math.Min(_highWatermark, partition.Log.LogEndOffset));
 
             // A log that has started over may begin above it, and this replica may have to lead before it fetches again.
-            TryAdvance(partition.Log.LogStartOffset);
+            TryAdvance(partition.Log.LocalLogStartOffset);
             _invariants?.HighWatermark = _highWatermark;
         }
     }

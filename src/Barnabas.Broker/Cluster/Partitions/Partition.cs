@@ -37,7 +37,7 @@ public sealed partial class Partition
         log.OnFlushRepeated = CommitFlushed;
         _context = context;
         _leadership = new(this, context);
-        _leadership.Begin(Math.Clamp(highWatermark, log.LogStartOffset, log.LogEndOffset));
+        _leadership.Begin(Math.Clamp(highWatermark, log.LocalLogStartOffset, log.LogEndOffset));
     }
 
     /// <summary>Raised after each move of the high watermark, on the thread that moved it, with no lock held.</summary>

@@ -14,7 +14,8 @@ internal sealed partial class RetainedLogs(int brokerId, LogManager logs, ILogge
     private readonly HashSet<TopicPartition> _ordered = [];
 
     /// <summary>Exempts a log from retention and compaction.</summary>
-    public static void Freeze(PartitionLog log) => log.UpdateConfig(log.Config with { CleanupPolicy = CleanupPolicy.Delete, RetentionMs = -1, RetentionBytes = -1 });
+    public static void Freeze(PartitionLog log) =>
+        log.UpdateConfig(log.Config with { CleanupPolicy = CleanupPolicy.Delete, RetentionMs = -1, RetentionBytes = -1, IsProvisional = true });
 
     /// <summary>Keeps a log that was found at startup. Its settings are unknown, so neither retention nor compaction may touch it.</summary>
     public void Keep(PartitionLog log)

@@ -25,6 +25,12 @@ internal static class LogCopy
         }
 
         (error, IMemoryOwner<byte>? memory, int length) = from.ReadToMemory(to.LogEndOffset, maxBytes, minOneMessage: true, long.MaxValue);
+        if (error == ErrorCode.OffsetMovedToTieredStorage)
+        {
+            error = SkipRemoteRecords(from, to);
+            return error == ErrorCode.None ? Next(from, to, maxBytes) : (error, 0);
+        }
+
         using (memory)
         {
             // After a truncation, these batches may not continue those of the copy. The next call aligns it again.
@@ -38,6 +44,19 @@ internal static class LogCopy
             AppendResult appended = error == ErrorCode.None ? to.AppendAsFollower(batches) : AppendResult.Failed(error, "");
             return (appended.ErrorCode, appended.SizeInBytes);
         }
+    }
+
+    /// <summary>Makes the copy begin where the original's segments do. The original has the epochs and producers up to there, so no store is needed.</summary>
+    private static ErrorCode SkipRemoteRecords(PartitionLog from, PartitionLog to)
+    {
+        if (from.Relocation.StateAtLocalStart() is not { } point)
+        {
+            // A cut or a restart of the original has to be finished first.
+            return from.IsFlushDue ? from.Flush() : ErrorCode.None;
+        }
+
+        to.UpdateConfig(from.Config);
+        return to.Restart(point);
     }
 
     /// <summary>Takes one step. The original may have been truncated and grown again: its newer records then have a later epoch (KIP-101).</summary>
@@ -91,7 +110,7 @@ internal static class LogCopy
     private static ErrorCode CompareLastBatch(PartitionLog from, PartitionLog to)
     {
         long last = to.LogEndOffset - 1;
-        if (last < to.LogStartOffset)
+        if (last < to.LocalLogStartOffset)
         {
             return ErrorCode.None;
         }
@@ -105,7 +124,8 @@ internal static class LogCopy
             }
 
             (error, int shared, _) = LogComparison.SharedWith(from, last, length == 0 ? [] : memory!.Memory.Span[..length]);
-            return error == ErrorCode.OffsetOutOfRange || (error == ErrorCode.None && shared == 0) ? to.TruncateFullyAndStartAt(from.LogStartOffset) : error;
+            bool isGone = error is ErrorCode.OffsetOutOfRange or ErrorCode.OffsetMovedToTieredStorage;
+            return isGone || (error == ErrorCode.None && shared == 0) ? to.TruncateFullyAndStartAt(from.LogStartOffset) : error;
         }
     }
 }

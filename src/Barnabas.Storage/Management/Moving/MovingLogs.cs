@@ -321,7 +321,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
     private void WriteCheckpoints(PartitionLog copy, LogDirectory target)
     {
         manager.CheckpointHighWatermarks(target);
-        if (copy.LogStartOffset > copy.FirstSegmentBaseOffset)
+        if (copy.LogStartOffset != copy.FirstSegmentBaseOffset)
         {
             manager.Checkpoints.Write(target, LogDirectory.LogStartOffsetFile);
         }
