@@ -12,6 +12,7 @@ internal enum MemoryUse
     Metrics,
     Console,
     DeadLetters,
+    RemoteReads,
     ZooKeeper,
 
     FetchSessions,

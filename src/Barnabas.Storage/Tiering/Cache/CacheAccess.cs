@@ -1,0 +1,26 @@
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Storage.Tiering.Cache;
+
+/// <summary>
+/// One read or search on its way through the cache. If it may not wait, every step either completes at once or throws a
+/// <see cref="DiskWaitException"/>. So the same code serves a network thread's first try and the read that waits.
+/// </summary>
+internal sealed class CacheAccess(bool mayWait, CancellationToken cancellation)
+{
+    public bool MayWait => mayWait;
+
+    public CancellationToken Cancellation => cancellation;
+
+    /// <summary>Whether it has waited for a download.</summary>
+    public bool HasMissed { get; set; }
+
+    /// <summary>Called before anything that waits.</summary>
+    public void AnnounceWait()
+    {
+        if (!mayWait)
+        {
+            throw new DiskWaitException();
+        }
+    }
+}

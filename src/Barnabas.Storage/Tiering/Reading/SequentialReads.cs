@@ -1,0 +1,75 @@
+using Barnabas.Storage.Tiering.Cache;
+using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Stores;
+
+namespace Barnabas.Storage.Tiering.Reading;
+
+/// <summary>Remembers where recent reads have ended, so that the next ones need no index, and reads ahead of them. Thread-safe.</summary>
+internal sealed class SequentialReads(ReadContext context)
+{
+    private const int Slots = 4096;
+    private const int MaxSegmentsAhead = 16;
+
+    /// <summary>A read that has the same slot as another one replaces it, which costs the other reader a lookup.</summary>
+    private readonly ReadEnd?[] _ends = new ReadEnd?[Slots];
+
+    /// <summary>Returns the end of a recent read whose next offset is this one.</summary>
+    public ReadEnd? Find(RemotePartition partition, long offset) =>
+        _ends[SlotOf(partition, offset)] is { } end && end.Place.PreviousOffset + 1 == offset && end.Segment.Partition == partition
+            ? end
+            : null;
+
+    public void Remember(ReadEnd end) => _ends[SlotOf(end.Segment.Partition, end.Place.PreviousOffset + 1)] = end;
+
+    /// <summary>Requests the chunks after a position, and then those of the following segments below an offset.</summary>
+    public void ReadAhead(RemoteLog log, EpochHistory history, RemoteRange range, CachedObject bytes, long position, long maxOffset)
+    {
+        long remaining = context.Options.ReadAheadBytes;
+        Request(bytes, position, remaining);
+        remaining -= bytes.Length - position;
+        long offset = range.End;
+        for (int i = 0; i < MaxSegmentsAhead && remaining > 0 && offset < maxOffset && log.Find(offset, history) is { } next; i++)
+        {
+            // If the manifest is not there yet, a later read requests the chunks.
+            if (ManifestOf(next.Segment) is { } manifest && context.Reader.Cache.ReadAhead(manifest) is SegmentObjects objects)
+            {
+                // In a segment that overlaps this one, only the index can tell where the reader will go on.
+                Request(next.Segment.StartOffset == offset ? objects.Log : objects.OffsetIndex, 0, remaining);
+            }
+
+            remaining -= next.Segment.SizeInBytes;
+            offset = next.End;
+        }
+    }
+
+    /// <summary>The same in every process, so that a simulation can be repeated.</summary>
+    private static int SlotOf(RemotePartition partition, long offset)
+    {
+        ulong mixed = unchecked((ulong)(offset + ((long)(partition.TopicId.GetHashCode() + partition.Partition) << 20)));
+        return (int)((unchecked(mixed * 0x9E3779B97F4A7C15) >> 40) % Slots);
+    }
+
+    private void Request(CachedObject bytes, long position, long length)
+    {
+        foreach (CacheSource chunk in bytes.Chunks(position, length))
+        {
+            context.Reader.Cache.ReadAhead(chunk);
+        }
+    }
+
+    private CacheSource? ManifestOf(RemoteSegment segment)
+    {
+        try
+        {
+            return context.ManifestOf(segment);
+        }
+        catch (ObjectStoreException)
+        {
+            // The segment has no usable key. The reader gets this error when it arrives there.
+            return null;
+        }
+    }
+}
+
+/// <summary>The place after the last batch of a read.</summary>
+internal sealed record ReadEnd(RemoteSegment Segment, BatchPlace Place);
