@@ -55,8 +55,8 @@ internal sealed class MonitoringPages(ILogger logger) : IDisposable
             return MonitoringPage.Line(HttpStatusCode.ServiceUnavailable, error);
         }
 
-        // Neither a restart nor less traffic would help a disk that hangs, and both would harm the partitions on the others.
-        return MonitoringPage.Line(HttpStatusCode.OK, _broker?.Monitor.DiskError is { } stalled ? $"ok, but {stalled}" : "ok");
+        // Neither a restart nor less traffic would help a disk or a store that hangs, and both would harm the other partitions.
+        return MonitoringPage.Line(HttpStatusCode.OK, _broker?.Monitor.Impairment is { } impairment ? $"ok, but {impairment}" : "ok");
     }
 
     /// <summary>Metrics name every topic and group, so they are public only if the node already reveals those without authentication.</summary>

@@ -26,6 +26,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Producing;
 using Barnabas.Broker.Quotas;
+using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Schemas;
@@ -33,6 +34,7 @@ using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Sharing;
 using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Broker.Telemetry;
+using Barnabas.Broker.Tiering;
 using Barnabas.Broker.Tls;
 using Barnabas.Broker.Topics;
 using Barnabas.Broker.Transactions;
@@ -40,6 +42,7 @@ using Barnabas.Broker.ZooKeeperMode;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Wire;
 using Barnabas.Raft;
+using Barnabas.Storage.Tiering.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Lifecycle;
@@ -78,7 +81,9 @@ internal sealed class BrokerParts
         parts.Add(new CredentialsPart(node, metadata.Image));
         var quotas = parts.Add(new QuotasPart(node, metadata.Image));
         var topics = parts.Add(new TopicsPart(node, metadata));
-        var replication = parts.Add(new ReplicationPart(node, links, storage, metadata));
+        RemoteTierPart? remote = context.RemoteCatalog is { } catalog ? parts.Add(new RemoteTierPart(node, catalog, metadata.Image)) : null;
+        RemoteTier? tier = remote?.Tier;
+        var replication = parts.Add(new ReplicationPart(node, links, storage, metadata, tier));
         var cluster = parts.Add(new DiscoveryPart(node, links, metadata));
         var requests = new RequestMetrics(node.Instruments, replication.Traffic, node.Time);
         _controllers = parts.Add(new ListenersPart(node, isOfController: true, tls, authentication.Sasl, () => Dispatcher(Handlers!.Controller, null)));
@@ -113,6 +118,13 @@ internal sealed class BrokerParts
         parts.Add(new MembershipPart(node, metadata, following, storage, replication, _clients));
         ModeChecks checks = isKRaft ? ChecksOfKRaft(setup, storage, metadata, replication) : ModeChecks.None;
         parts.Add(new MaintenancePart(node, checks, storage, metadata, replication));
+        TieringPart? tiering = null;
+        if (remote is not null && metadata.Source is QuorumMetadata quorum)
+        {
+            Func<Task> createTopic = () => topics.Creation.CreateAsync([RemoteMetadataRecords.Topic]);
+            tiering = parts.Add(new TieringPart(node, links, remote, quorum, replication.Partitions, context.Threads, createTopic));
+        }
+
         if (node.Configuration.ZooKeeper.Endpoint is { } address)
         {
             parts.Add(new ZnodeEndpoint(node.Options, address, node.Identity, node.Memory));
@@ -131,7 +143,7 @@ internal sealed class BrokerParts
 
         parts.Add(new MemoryReport(
             node, producing.Memory.RefreshAsync, groups.Coordinator.Memory!.RefreshAsync, transactions.Coordinator.Memory!.RefreshAsync));
-        Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, pushed.Instances, _clients, _controllers));
+        Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, pushed.Instances, _clients, _controllers) { Tiering = tiering?.Report });
 
         metadata.Subscribe(parts.Parts);
         Handlers = new(parts.Parts, metadata.Source, handler => node.Options.Decorate(authorization.Guard(Schemas.WithQueries(handler))));

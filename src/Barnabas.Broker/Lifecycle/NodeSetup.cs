@@ -15,6 +15,8 @@ using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.Records;
+using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Storage.WriteBehind;
 using Microsoft.Extensions.Logging;
 
@@ -56,6 +58,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
             Watch = watch,
             Logger = options.Logging.CreateLogger<LogManager>(),
             OnEvent = history.Add,
+            RemoteCatalog = HasRemoteStore(configuration, logger) ? new RemoteCatalog() : null,
             ProducerIdExpirationMs = () => current.Value.ProducerIdExpirationMs,
             CachedBytes = configuration.LogCacheBytes >= 0 ? configuration.LogCacheBytes : WriteBehindQueue.Unlimited,
             FollowerCachedBytes = RackAwareSelection.IsNamed(configuration.ReplicaSelectorClass) ? -1 : configuration.LogFollowerCacheBytes,
@@ -68,6 +71,36 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         prepared ??= await new LogDirectoryPreparation(options, storage, new Random(random.Next()), logger).PrepareAsync(cancellation).ConfigureAwait(false);
         var node = new NodeContext(options, current, prepared.Identity, history, random) { DiskThreads = diskThreads, Memory = memory };
         return new(node, tls, links, disk, storage, prepared);
+    }
+
+    /// <summary>A store that cannot be used does not stop the start: only the replicas of tiered topics stay offline.</summary>
+    private static bool HasRemoteStore(BrokerConfiguration configuration, ILogger logger)
+    {
+        (StoreAddress? address, string? unsupported) = RemoteStoreSettings.Read(configuration);
+        if (address is not null && configuration.ZooKeeper.IsMode)
+        {
+            unsupported = "it needs KRaft mode";
+        }
+
+        if (unsupported is not null && configuration.IsBroker)
+        {
+            BrokerLog.NoTieredStorage(logger, unsupported);
+        }
+
+        if (address is null || unsupported is not null || !configuration.IsBroker)
+        {
+            return false;
+        }
+
+        try
+        {
+            _ = RemoteMetadataSettings.Of(configuration);
+            return true;
+        }
+        catch (FormatException failure)
+        {
+            throw new BrokerStartException(failure.Message, failure);
+        }
     }
 
     private static void Check(BrokerOptions options, ILogger logger)

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Tiering.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Topics;
@@ -49,6 +51,7 @@ internal sealed partial class CreationWarnings(ILogger logger)
             ("Transactional producers", TransactionsConfigs.TransactionStateLogReplicationFactor.Name),
         TopicName.ShareGroupState => ("Share groups", SharingConfigs.ShareCoordinatorStateTopicReplicationFactor.Name),
         InternalTopicSettings.Schemas => (null, GroupCoordinatorConfigs.OffsetsTopicReplicationFactor.Name),
+        RemoteMetadataRecords.Topic => ("Tiered topics", $"rlmm.config.{RemoteMetadataSettings.ReplicationFactorKey}"),
         _ => (null, ServerConfigs.DefaultReplicationFactor.Name),
     };
 

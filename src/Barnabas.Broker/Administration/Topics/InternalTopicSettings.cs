@@ -2,6 +2,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Messages;
+using Barnabas.Storage.Tiering.Catalog;
 using static Barnabas.Broker.Configuration.Definitions.SharingConfigs;
 
 namespace Barnabas.Broker.Topics;
@@ -56,6 +57,8 @@ internal static class InternalTopicSettings
             ],
         },
         Schemas when configuration.SchemaRegistryEnable => OfSchemas(configuration),
+        RemoteMetadataRecords.Topic when RemoteStoreSettings.Read(configuration).Address is not null =>
+            OfRemoteMetadata(RemoteMetadataSettings.Of(configuration)),
         _ => null,
     };
 
@@ -74,6 +77,24 @@ internal static class InternalTopicSettings
             Config(TopicConfigs.FlushMessages, "1"),
             Config(TopicConfigs.MaxMessageBytes, "10485760"),
             Config(TopicConfigs.SegmentBytes, "104857600"),
+        ],
+    };
+
+    /// <summary>Local segments are deleted on the word of its records, so these are flushed, and no replica that is behind may lead.</summary>
+    private static CreateTopicsRequest.CreatableTopic OfRemoteMetadata(RemoteMetadataSettings settings) => new()
+    {
+        Name = RemoteMetadataRecords.Topic,
+        NumPartitions = settings.Partitions,
+        ReplicationFactor = settings.ReplicationFactor,
+        Configs =
+        [
+            Config(TopicConfigs.CleanupPolicy, "delete"),
+            Config(TopicConfigs.RetentionMs, ConfigValue.Format(settings.RetentionMs)),
+            Config(TopicConfigs.RetentionBytes, "-1"),
+            Config(TopicConfigs.RemoteStorageEnable, "false"),
+            Config(TopicConfigs.UncleanLeaderElectionEnable, "false"),
+            Copied(TopicConfigs.MinInSyncReplicas, settings.MinInSync),
+            Config(TopicConfigs.FlushMessages, "1"),
         ],
     };
 

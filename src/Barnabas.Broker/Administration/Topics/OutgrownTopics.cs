@@ -2,6 +2,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
+using Barnabas.Storage.Tiering.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Topics;
@@ -13,7 +14,7 @@ namespace Barnabas.Broker.Topics;
 internal sealed partial class OutgrownTopics(CurrentConfiguration configuration, ILogger logger) : IMetadataPublisher
 {
     private readonly List<string> _unreported =
-        [TopicName.ConsumerOffsets, TopicName.TransactionState, TopicName.ShareGroupState, InternalTopicSettings.Schemas];
+        [TopicName.ConsumerOffsets, TopicName.TransactionState, TopicName.ShareGroupState, InternalTopicSettings.Schemas, RemoteMetadataRecords.Topic];
 
     public void OnMetadataChange(MetadataChange change) => _unreported.RemoveAll(topic => TryReport(topic, change.Image));
 

@@ -25,6 +25,15 @@ internal sealed class Throttle(Func<double> bytesPerSecond, Threads threads, Tim
         }
     }
 
+    /// <summary>Like <see cref="Add"/>, without holding a thread.</summary>
+    public async ValueTask AddAsync(long bytes, CancellationToken cancellation)
+    {
+        for (double ahead = SecondsAhead(bytes); ahead > MinSeconds; ahead = SecondsAhead(0))
+        {
+            await threads.Delay(TimeSpan.FromSeconds(Math.Min(ahead, MaxSeconds)), time, cancellation).ConfigureAwait(false);
+        }
+    }
+
     private double SecondsAhead(long bytes)
     {
         double rate = bytesPerSecond();

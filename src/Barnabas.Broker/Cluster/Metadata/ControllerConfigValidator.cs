@@ -66,7 +66,14 @@ public sealed class ControllerConfigValidator(BrokerConfiguration configuration)
             return new ApiError(ErrorCode.InvalidTopicException, problem);
         }
 
-        if (TopicConfigurationRules.Validate(values.ToDictionary(v => v.Key, v => (string?)v.Value)) is { } error)
+        bool allowsTiering = TieredTopicRules.AllowsTiering(configuration);
+        string? error = TopicConfigurationRules.Validate(values.ToDictionary(v => v.Key, v => (string?)v.Value), allowsTiering);
+        if (error is null && allowsTiering)
+        {
+            error = TieredTopicRules.Validate(name, configuration.ForTopic(values), configuration.ForTopic(before).IsTiered);
+        }
+
+        if (error is not null)
         {
             return new ApiError(ErrorCode.InvalidConfig, error);
         }

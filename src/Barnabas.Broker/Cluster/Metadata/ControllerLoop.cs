@@ -40,6 +40,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     /// <summary>Null unless this node is the active controller.</summary>
     private ControllerTerm? _term;
     private long _committedOffset;
+    private long _appliedEnd;
 
     /// <summary>The last other node that was the active controller.</summary>
     private int _predecessor = -1;
@@ -60,6 +61,9 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     public MetadataImage Image => _metadata.Image;
 
     public QuorumDescription Quorum => _quorum.Describe();
+
+    /// <summary>The <see cref="Image"/> reflects everything below this offset. Unlike its provenance, this counts control records too.</summary>
+    internal long AppliedEnd => Volatile.Read(ref _appliedEnd);
 
     /// <summary>
     /// Completes when the loop stops: normally after disposal, or with an exception if the metadata log failed. In that case the node must stop.
@@ -145,6 +149,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     {
         _committedOffset = offset;
         _term?.Complete(offset);
+        Volatile.Write(ref _appliedEnd, offset);
         if (_term is null && _quorum.Leader.LeaderId >= 0)
         {
             StartPublishing();

@@ -134,6 +134,9 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     public QuorumDescription Quorum => Loop.Quorum;
 
+    /// <inheritdoc cref="ControllerLoop.AppliedEnd"/>
+    public long AppliedEnd => Loop.AppliedEnd;
+
     /// <summary>Null unless this controller takes part in a migration from ZooKeeper.</summary>
     private MigrationDriver? Migration { get; }
 

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Background;
 using Barnabas.Broker.History;
+using Barnabas.Broker.RemoteLogs;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
 
@@ -30,6 +31,9 @@ internal sealed record ReplicationContext
 
     /// <summary>True in ZooKeeper mode, in which the ISR and the replicas of a partition may be written separately.</summary>
     public bool ReassignmentsEndInSteps { get; init; }
+
+    /// <summary>Null if this broker has no remote store.</summary>
+    public RemoteTier? Tier { get; init; }
 
     /// <summary>Throttles the bytes sent to followers.</summary>
     public required ReplicationThrottle Throttle { get; init; }

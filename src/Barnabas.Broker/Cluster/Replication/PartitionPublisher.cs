@@ -29,7 +29,7 @@ internal sealed partial class PartitionPublisher(
     RetainedLogs? retained,
     ILogger logger) : IMetadataPublisher
 {
-    /// <summary>The ids of the tiered topics that have replicas on this broker, all of them offline.</summary>
+    /// <summary>The ids of the tiered topics whose replicas are offline, because this broker has no store.</summary>
     private readonly HashSet<Guid> _tiered = [];
 
     private readonly StrayLogs _strays = new(context, logs, disk, retained);
@@ -113,6 +113,8 @@ internal sealed partial class PartitionPublisher(
         }
     }
 
+    private bool LacksStoreFor(TopicConfiguration topic) => topic.IsTiered && context.Tier is null;
+
     private static bool IsOfAnotherTopic(PartitionLog? log, Guid topicId) => log is not null && log.TopicId != Guid.Empty && log.TopicId != topicId;
 
     private void Unhost(Guid topicId, int[] indexes, bool isDeleted)
@@ -129,7 +131,7 @@ internal sealed partial class PartitionPublisher(
     {
         var (name, topicId) = (replicas[0].Topic, replicas[0].TopicId);
         var topic = configuration.Value.ForTopic(image.Configurations.OfTopic(name));
-        if (topic.IsTiered)
+        if (LacksStoreFor(topic))
         {
             Refuse(name, topicId, replicas);
             return;
@@ -192,7 +194,7 @@ internal sealed partial class PartitionPublisher(
 
     /// <summary>
     /// Keeps replicas of a tiered topic offline, and their logs as they are. A local log lacks the older records. As a leader, this broker would announce a
-    /// later log start offset, and the next leader that runs Apache Kafka would delete the remote segments below it.
+    /// later log start offset, and the next leader that has the store would delete the remote segments below it.
     /// </summary>
     private void Refuse(string topic, Guid topicId, LocalReplicaChanges.ChangedReplica[] replicas)
     {
@@ -385,7 +387,7 @@ internal sealed partial class PartitionPublisher(
             }
 
             var settings = configuration.Value.ForTopic(image.Configurations.OfTopic(topic.Name));
-            if (settings.IsTiered != _tiered.Contains(topic.Id))
+            if (LacksStoreFor(settings) != _tiered.Contains(topic.Id))
             {
                 _tiered.Remove(topic.Id);
                 var partitions = Enumerable.Range(0, image.Topics.Find(topic.Id)!.Partitions.Length).Select(index => (topic.Id, index));
@@ -408,9 +410,9 @@ internal sealed partial class PartitionPublisher(
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "Topic {Topic} uses tiered storage (remote.storage.enable=true), which Barnabas does not support, so its replicas on this broker are offline and their "
-            + "files are left as they are. Keep the topic on brokers of Apache Kafka, or give up its remote records with remote.storage.enable=false and "
-            + "remote.log.delete.on.disable=true")]
+        Message = "Topic {Topic} uses tiered storage (remote.storage.enable=true), but this broker has no store, so its replicas here are offline and their "
+            + "files are left as they are. Set barnabas.remote.storage.url and restart, or give up the topic's remote records with "
+            + "remote.storage.enable=false and remote.log.delete.on.disable=true")]
     private partial void LogTiered(string topic);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The log of {Partition} cannot be opened: the partition is offline, and the broker retries every second")]

@@ -5,6 +5,7 @@ using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
+using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
@@ -31,10 +32,11 @@ internal sealed partial class ReplicationPart : BackgroundPart
     private readonly ReplicaMetrics _metrics;
     private readonly ILogger _logger;
 
-    public ReplicationPart(NodeContext node, NodeLinks links, StoragePart storage, MetadataPart metadata)
+    public ReplicationPart(NodeContext node, NodeLinks links, StoragePart storage, MetadataPart metadata, RemoteTier? tier)
         : base(node.NewTasks(node.Logging.CreateLogger<ReplicationPart>()))
     {
         (_node, _metadata, _storage) = (node, metadata, storage);
+        Tier = tier;
         _logger = node.Logging.CreateLogger<ReplicationPart>();
         if (node.Configuration.ReplicaSelectorClass is { Length: > 0 } selector && !RackAwareSelection.IsNamed(selector))
         {
@@ -70,6 +72,9 @@ internal sealed partial class ReplicationPart : BackgroundPart
     }
 
     public PartitionTable Partitions { get; } = new();
+
+    /// <summary>Null if this broker has no remote store.</summary>
+    public RemoteTier? Tier { get; }
 
     public TrafficMetrics Traffic { get; }
 
@@ -165,6 +170,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         BrokerEpochsMayFall = _node.Configuration.ZooKeeper.IsMigrating,
         ReassignmentsEndInSteps = _node.Configuration.ZooKeeper.ReassignmentsEndInSteps,
         Propose = _proposals.Add,
+        Tier = Tier,
         Traffic = Traffic,
         History = _node.History,
         Report = Report,

@@ -345,7 +345,7 @@ public sealed class BrokerConfiguration
         new(new(_layers.File, clusterWide, perBroker));
 
     /// <summary>
-    /// Returns the configuration of a topic with these overrides. Invalid overrides are ignored; <see cref="TopicConfigurationRules.Validate"/> rejects them
+    /// Returns the configuration of a topic with these overrides. Invalid overrides are ignored; <see cref="TopicConfigurationRules.Validate(IReadOnlyDictionary{string, string})"/> rejects them
     /// beforehand.
     /// </summary>
     public TopicConfiguration ForTopic(IReadOnlyDictionary<string, string> overrides) =>

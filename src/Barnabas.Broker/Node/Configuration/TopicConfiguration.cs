@@ -91,14 +91,21 @@ public sealed class TopicConfiguration
         CompressionGzipLevel = Get(TopicConfigs.CompressionGzipLevel),
         CompressionLz4Level = Get(TopicConfigs.CompressionLz4Level),
         CompressionZstdLevel = Get(TopicConfigs.CompressionZstdLevel),
-        CleanupPolicy = Get(TopicConfigs.CleanupPolicy).Aggregate(
-            CleanupPolicy.None, (policies, policy) => policies | Enum.Parse<CleanupPolicy>(policy, ignoreCase: true)),
+        CleanupPolicy = ReadCleanupPolicy(),
         DeleteRetentionMs = Get(TopicConfigs.DeleteRetentionMs),
         MinCompactionLagMs = Get(TopicConfigs.MinCompactionLagMs),
         MaxCompactionLagMs = Get(TopicConfigs.MaxCompactionLagMs),
         MinCleanableDirtyRatio = Get(TopicConfigs.MinCleanableDirtyRatio),
         Tiering = IsTiered ? ReadTieringConfig() : null,
     };
+
+    /// <summary>A tiered topic is never compacted, even if the default that it inherits has changed to that.</summary>
+    private CleanupPolicy ReadCleanupPolicy()
+    {
+        CleanupPolicy named = Get(TopicConfigs.CleanupPolicy).Aggregate(
+            CleanupPolicy.None, (policies, policy) => policies | Enum.Parse<CleanupPolicy>(policy, ignoreCase: true));
+        return IsTiered ? named & ~CleanupPolicy.Compact : named;
+    }
 
     private TieringConfig ReadTieringConfig()
     {

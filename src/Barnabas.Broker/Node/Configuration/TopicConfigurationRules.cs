@@ -8,7 +8,10 @@ namespace Barnabas.Broker.Configuration;
 public static class TopicConfigurationRules
 {
     /// <summary>Checks the complete overrides of a topic. Returns null if they are valid, otherwise the first error.</summary>
-    public static string? Validate(IReadOnlyDictionary<string, string?> overrides)
+    public static string? Validate(IReadOnlyDictionary<string, string?> overrides) => Validate(overrides, allowsTiering: false);
+
+    /// <summary>Like the other overload, for a controller that may allow tiering. It has to check <see cref="TieredTopicRules"/> too.</summary>
+    internal static string? Validate(IReadOnlyDictionary<string, string?> overrides, bool allowsTiering)
     {
         string[] missing = [.. overrides.Where(pair => pair.Value is null).Select(pair => pair.Key).Order(StringComparer.Ordinal)];
         if (missing.Length > 0)
@@ -40,7 +43,7 @@ public static class TopicConfigurationRules
             values.Add(definition.Name, value);
         }
 
-        return CheckCompactionLag(values) ?? CheckTieredStorage(values);
+        return CheckCompactionLag(values) ?? (allowsTiering ? null : CheckTieredStorage(values));
     }
 
     private static string? CheckCompactionLag(Dictionary<string, object?> values)
@@ -53,7 +56,5 @@ public static class TopicConfigurationRules
     }
 
     private static string? CheckTieredStorage(Dictionary<string, object?> values) =>
-        values.GetValueOrDefault(TopicConfigs.RemoteStorageEnable.Name) is true
-        ? "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage."
-        : null;
+        values.GetValueOrDefault(TopicConfigs.RemoteStorageEnable.Name) is true ? TieredTopicRules.NoStore : null;
 }

@@ -29,6 +29,9 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>Describes the stalls of the disks that hold a topic's replicas. Set before the node starts.</summary>
     public Func<HistoryQuery, IEnumerable<HistoryEvent>>? DiskStatus { get; set; }
 
+    /// <summary>Describes the two tiers of a topic's partitions. Null without a remote store.</summary>
+    public Func<HistoryQuery, IEnumerable<HistoryEvent>>? TieringStatus { get; set; }
+
     /// <summary>Describes the memory budget for one owner or, if the name is empty, for all.</summary>
     public Func<string, Task<List<string>>>? MemoryStatus { get; set; }
 
@@ -59,7 +62,7 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
         HistoryKind.Group when GroupStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
         HistoryKind.Memory when MemoryStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
         HistoryKind.Balancer when BalancerStatus is { } status => status().Select(Now),
-        HistoryKind.Topic when DiskStatus is { } status => status(query),
+        HistoryKind.Topic => (DiskStatus?.Invoke(query) ?? []).Concat(TieringStatus?.Invoke(query) ?? []),
         _ => [],
     };
 

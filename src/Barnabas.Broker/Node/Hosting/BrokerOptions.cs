@@ -8,6 +8,7 @@ using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Transports;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -47,6 +48,9 @@ public sealed record BrokerOptions
 
     /// <summary>The disk that holds the log directories.</summary>
     public IDisk Disk { get; init; } = FileDisk.Instance;
+
+    /// <summary>Stands in for the store that the configuration names. The broker does not dispose of it.</summary>
+    internal IObjectStore? ObjectStore { get; init; }
 
     /// <summary>The cluster id for formatting empty log directories; null generates one. Directories of another cluster are refused.</summary>
     internal string? ClusterId { get; init; }

@@ -5,6 +5,7 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Telemetry;
+using Barnabas.Broker.Tiering;
 using Barnabas.Memory;
 
 namespace Barnabas.Broker.Monitoring;
@@ -31,6 +32,12 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
 
     /// <summary>Names the disks that do not answer, or null. The node stays ready as long as it has another.</summary>
     public string? DiskError => disks.Description;
+
+    /// <summary>Null without a remote store.</summary>
+    public TieringReport? Tiering { get; init; }
+
+    /// <summary>What fails although the node is healthy, because neither a restart nor less traffic would help. Null if nothing does.</summary>
+    public string? Impairment => string.Join("; ", new[] { DiskError, Tiering?.Problem }.OfType<string>()) is { Length: > 0 } text ? text : null;
 
     /// <summary>Why the node should get no traffic now, or null if it is ready. A broker keeps serving without a controller, so it stays ready.</summary>
     public string? WhyNotReady => !node.IsRunning ? "the node is stopping"

@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Broker.Background;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;

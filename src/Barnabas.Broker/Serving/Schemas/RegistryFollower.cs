@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;

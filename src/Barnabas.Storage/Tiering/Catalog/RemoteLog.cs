@@ -139,33 +139,43 @@ internal sealed record RemoteLog
     /// <summary>Returns the finished segments of any history that have an offset.</summary>
     public IEnumerable<RemoteSegment> Containing(long offset)
     {
-        for (int i = FirstEndingAtOrAfter(offset); i < Finished.Count && Finished[i].EndOffset - MaxSpan <= offset; i++)
+        for (int i = FirstEndingAtOrAfter(offset); i < Finished.Count; i++)
         {
-            if (Finished[i].StartOffset <= offset)
+            RemoteSegment segment = Finished[i];
+            if (segment.EndOffset - MaxSpan > offset)
             {
-                yield return Finished[i];
+                yield break;
+            }
+
+            if (segment.StartOffset <= offset)
+            {
+                yield return segment;
             }
         }
     }
 
-    private int FirstEndingAtOrAfter(long offset)
+    /// <summary>Returns the first offset, from <paramref name="offset"/> on, that a segment of the history has. Null if there is none.</summary>
+    public long? NextAvailable(long offset, EpochHistory history)
     {
-        int low = 0;
-        int high = Finished.Count;
-        while (low < high)
+        offset = Math.Max(offset, history.Start);
+        long? next = null;
+        for (int i = FirstEndingAtOrAfter(offset); i < Finished.Count && !(Finished[i].EndOffset - MaxSpan >= next); i++)
         {
-            int middle = (low + high) / 2;
-            if (Finished[middle].EndOffset < offset)
+            long first = Math.Max(Finished[i].StartOffset, offset);
+            if (history.AgreedEnd(Finished[i]) > first)
             {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
+                next = Math.Min(first, next ?? first);
             }
         }
 
-        return low;
+        return next;
+    }
+
+    private int FirstEndingAtOrAfter(long offset)
+    {
+        // No id sorts before the empty one.
+        int index = Finished.IsEmpty ? 0 : Finished.IndexOf(Finished.Min! with { EndOffset = offset, Id = Guid.Empty });
+        return index < 0 ? ~index : index;
     }
 
     private RemoteLog Without(RemoteSegment segment) => segment.State == RemoteSegmentState.CopyFinished

@@ -13,13 +13,21 @@ internal static class TieredStorageConfigs
         Theme.String("barnabas.remote.storage.url", Medium).Default("").Must(new StoreUrlConstraint()).Internal().ActedOn()
             .Doc("Turns tiered storage on, with this store: file:///directory, s3://bucket/prefix or azure://container/prefix?account=name.");
 
+    public static readonly ConfigKey<long> RemoteStorageCacheBytes =
+        Theme.Long("barnabas.remote.storage.cache.bytes", Low).Default(1_073_741_824).AtLeast(0).Internal().ActedOn()
+            .Doc("Disk space for cached remote records, in the first log directory; 0 keeps them only in memory.");
+
+    public static readonly ConfigKey<long> RemoteStorageSweepIntervalMs =
+        Theme.Long("barnabas.remote.storage.sweep.interval.ms", Low).Default(86_400_000).AtLeast(1).Internal().ActedOn()
+            .Doc("Interval between listings of the whole remote store, which delete what abandoned uploads have left.");
+
     public static readonly ConfigKey<bool> RemoteLogStorageSystemEnable =
-        Theme.Boolean("remote.log.storage.system.enable", Medium).Default(false)
+        Theme.Boolean("remote.log.storage.system.enable", Medium).Default(false).ActedOn()
             .Doc("Enable tiered storage on this broker.");
 
     public static readonly ConfigKey<string?> RemoteLogStorageManagerClassName =
         Theme.String("remote.log.storage.manager.class.name", Medium)
-            .Must(new TextConstraint(EmptyAllowed: false, NullAllowed: true))
+            .Must(new TextConstraint(EmptyAllowed: false, NullAllowed: true)).ActedOn()
             .Doc("Class that stores segments in remote storage.");
 
     public static readonly ConfigKey<string?> RemoteLogStorageManagerClassPath =
@@ -28,13 +36,13 @@ internal static class TieredStorageConfigs
 
     public static readonly ConfigKey<string> RemoteLogStorageManagerImplPrefix =
         Theme.String("remote.log.storage.manager.impl.prefix", Medium).Default("rsm.config.")
-            .Must(new TextConstraint(EmptyAllowed: false, NullAllowed: true))
+            .Must(new TextConstraint(EmptyAllowed: false, NullAllowed: true)).ActedOn()
             .Doc("Prefix of the keys that are passed to the remote storage class.");
 
     public static readonly ConfigKey<string> RemoteLogMetadataManagerClassName =
         Theme.String("remote.log.metadata.manager.class.name", Medium)
             .Default("org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager")
-            .Must(new TextConstraint(EmptyAllowed: false, NullAllowed: true))
+            .Must(new TextConstraint(EmptyAllowed: false, NullAllowed: true)).ActedOn()
             .Doc("Class that stores the metadata of remote segments.");
 
     public static readonly ConfigKey<string?> RemoteLogMetadataManagerClassPath =
@@ -43,7 +51,7 @@ internal static class TieredStorageConfigs
 
     public static readonly ConfigKey<string> RemoteLogMetadataManagerImplPrefix =
         Theme.String("remote.log.metadata.manager.impl.prefix", Medium).Default("rlmm.config.")
-            .Must(new TextConstraint(EmptyAllowed: false, NullAllowed: true))
+            .Must(new TextConstraint(EmptyAllowed: false, NullAllowed: true)).ActedOn()
             .Doc("Prefix of the keys that are passed to the remote metadata class.");
 
     public static readonly ConfigKey<string?> RemoteLogMetadataManagerListenerName =
@@ -68,19 +76,19 @@ internal static class TieredStorageConfigs
             .Doc("Threads of the remote log manager.");
 
     public static readonly ConfigKey<int> RemoteLogManagerCopierThreadPoolSize =
-        Theme.Int("remote.log.manager.copier.thread.pool.size", Medium, ClusterWide).Default(10).AtLeast(1)
-            .Doc("Threads that copy segments to remote storage.");
+        Theme.Int("remote.log.manager.copier.thread.pool.size", Medium, ClusterWide).Default(10).AtLeast(1).ActedOn()
+            .Doc("Most segments that are uploaded at a time.");
 
     public static readonly ConfigKey<int> RemoteLogManagerExpirationThreadPoolSize =
-        Theme.Int("remote.log.manager.expiration.thread.pool.size", Medium, ClusterWide).Default(10).AtLeast(1)
-            .Doc("Threads that delete expired remote segments.");
+        Theme.Int("remote.log.manager.expiration.thread.pool.size", Medium, ClusterWide).Default(10).AtLeast(1).ActedOn()
+            .Doc("Most partitions whose remote segments are deleted at a time.");
 
     public static readonly ConfigKey<int> RemoteLogManagerFollowerThreadPoolSize =
         Theme.Int("remote.log.manager.follower.thread.pool.size", Medium, ClusterWide).Default(2).AtLeast(1)
             .Doc("Threads for the remote tasks of follower partitions.");
 
     public static readonly ConfigKey<long> RemoteLogManagerTaskIntervalMs =
-        Theme.Long("remote.log.manager.task.interval.ms", Low).Default(30_000).AtLeast(1)
+        Theme.Long("remote.log.manager.task.interval.ms", Low).Default(30_000).AtLeast(1).ActedOn()
             .Doc("Interval between runs of a partition's remote tasks.");
 
     public static readonly ConfigKey<long> RemoteLogManagerTaskRetryBackoffMs =
@@ -97,7 +105,7 @@ internal static class TieredStorageConfigs
 
     public static readonly ConfigKey<long> RemoteLogManagerCopyMaxBytesPerSecond =
         Theme.Long("remote.log.manager.copy.max.bytes.per.second", Medium, ClusterWide).Default(long.MaxValue)
-            .AtLeast(1)
+            .AtLeast(1).ActedOn()
             .Doc("Most bytes copied to remote storage in a second.");
 
     public static readonly ConfigKey<int> RemoteLogManagerCopyQuotaWindowNum =
@@ -122,8 +130,8 @@ internal static class TieredStorageConfigs
             .Doc("Length of a sample for the limit on reading.");
 
     public static readonly ConfigKey<int> RemoteLogReaderThreads =
-        Theme.Int("remote.log.reader.threads", Medium, ClusterWide).Default(10).AtLeast(1)
-            .Doc("Threads that read remote segments.");
+        Theme.Int("remote.log.reader.threads", Medium, ClusterWide).Default(10).AtLeast(1).ActedOn()
+            .Doc("Most downloads from remote storage at a time. A change takes effect at the next start.");
 
     public static readonly ConfigKey<int> RemoteLogReaderMaxPendingTasks =
         Theme.Int("remote.log.reader.max.pending.tasks", Medium).Default(100).AtLeast(1)
@@ -138,11 +146,11 @@ internal static class TieredStorageConfigs
             .Doc("Longest time that ListOffsets waits for a remote look-up.");
 
     public static readonly ConfigKey<long> LogLocalRetentionMs =
-        Theme.Long("log.local.retention.ms", Medium, ClusterWide).Default(-2).AtLeast(-2)
+        Theme.Long("log.local.retention.ms", Medium, ClusterWide).Default(-2).AtLeast(-2).ActedOn()
             .Doc("Age at which a segment that is in remote storage is deleted from the local disk; -2 follows log.retention.ms.");
 
     public static readonly ConfigKey<long> LogLocalRetentionBytes =
-        Theme.Long("log.local.retention.bytes", Medium, ClusterWide).Default(-2).AtLeast(-2)
+        Theme.Long("log.local.retention.bytes", Medium, ClusterWide).Default(-2).AtLeast(-2).ActedOn()
             .Doc("Size above which segments that are in remote storage are deleted from the local disk; -2 follows log.retention.bytes.");
 
     public static readonly ConfigKey<bool> FollowerFetchLastTieredOffsetEnable =
@@ -150,10 +158,10 @@ internal static class TieredStorageConfigs
             .Doc("Let a new follower start at the last offset in remote storage.");
 
     public static readonly ConfigKey<long> LogRemoteCopyLagBytes =
-        Theme.Long("log.remote.copy.lag.bytes", Medium, ClusterWide).Default(-1).AtLeast(-1)
+        Theme.Long("log.remote.copy.lag.bytes", Medium, ClusterWide).Default(-1).AtLeast(-1).ActedOn()
             .Doc("How many bytes must follow a segment before it is copied to remote storage.");
 
     public static readonly ConfigKey<long> LogRemoteCopyLagMs =
-        Theme.Long("log.remote.copy.lag.ms", Medium, ClusterWide).Default(0).AtLeast(-1)
+        Theme.Long("log.remote.copy.lag.ms", Medium, ClusterWide).Default(0).AtLeast(-1).ActedOn()
             .Doc("How old a segment must be before it is copied to remote storage.");
 }

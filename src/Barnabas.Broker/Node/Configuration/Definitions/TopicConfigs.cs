@@ -98,12 +98,12 @@ internal static class TopicConfigs
 
     public static readonly ConfigKey<long> LocalRetentionBytes =
         Theme.Long("local.retention.bytes", Medium, ClusterWide).Default(-2).AtLeast(-2)
-            .From(TieredStorageConfigs.LogLocalRetentionBytes)
+            .From(TieredStorageConfigs.LogLocalRetentionBytes).ActedOn()
             .Doc("Size above which segments that are in remote storage are deleted from the local disk; -2 follows retention.bytes.");
 
     public static readonly ConfigKey<long> LocalRetentionMs =
         Theme.Long("local.retention.ms", Medium, ClusterWide).Default(-2).AtLeast(-2)
-            .From(TieredStorageConfigs.LogLocalRetentionMs)
+            .From(TieredStorageConfigs.LogLocalRetentionMs).ActedOn()
             .Doc("Age at which a segment that is in remote storage is deleted from the local disk; -2 follows retention.ms.");
 
     public static readonly ConfigKey<long> MaxCompactionLagMs =
@@ -176,25 +176,25 @@ internal static class TopicConfigs
 
     public static readonly ConfigKey<long> RemoteCopyLagBytes =
         Theme.Long("remote.copy.lag.bytes", Medium, ClusterWide).Default(-1).AtLeast(-1)
-            .From(TieredStorageConfigs.LogRemoteCopyLagBytes)
+            .From(TieredStorageConfigs.LogRemoteCopyLagBytes).ActedOn()
             .Doc("How many bytes must follow a segment before it is copied to remote storage.");
 
     public static readonly ConfigKey<long> RemoteCopyLagMs =
         Theme.Long("remote.copy.lag.ms", Medium, ClusterWide).Default(0).AtLeast(-1)
-            .From(TieredStorageConfigs.LogRemoteCopyLagMs)
+            .From(TieredStorageConfigs.LogRemoteCopyLagMs).ActedOn()
             .Doc("How old a segment must be before it is copied to remote storage.");
 
     public static readonly ConfigKey<bool> RemoteLogCopyDisable =
-        Theme.Boolean("remote.log.copy.disable", Medium, ClusterWide).Default(false)
+        Theme.Boolean("remote.log.copy.disable", Medium, ClusterWide).Default(false).ActedOn()
             .Doc("Stop copying segments to remote storage.");
 
     public static readonly ConfigKey<bool> RemoteLogDeleteOnDisable =
-        Theme.Boolean("remote.log.delete.on.disable", Medium, ClusterWide).Default(false)
-            .Doc("Delete the remote segments when tiered storage is disabled for the topic.");
+        Theme.Boolean("remote.log.delete.on.disable", Medium, ClusterWide).Default(false).ActedOn()
+            .Doc("Allow switching remote.storage.enable off, which gives up the records that are only in the store.");
 
     public static readonly ConfigKey<bool> RemoteStorageEnable =
-        Theme.Boolean("remote.storage.enable", Medium, ClusterWide).Default(false)
-            .Doc("Tiered storage. True is refused, and a topic that has it from Apache Kafka stays offline here.");
+        Theme.Boolean("remote.storage.enable", Medium, ClusterWide).Default(false).ActedOn()
+            .Doc("Upload closed segments to the remote store, so that the brokers need to keep only the newest.");
 
     public static readonly ConfigKey<long> RetentionBytes =
         Theme.Long("retention.bytes", Medium, ClusterWide).Default(-1).From(LogsConfigs.LogRetentionBytes).ActedOn()

@@ -1,7 +1,6 @@
-using Barnabas.Broker.Background;
 using Barnabas.Threading;
 
-namespace Barnabas.Broker.Schemas;
+namespace Barnabas.Broker.Background;
 
 /// <summary>
 /// Runs one round of some work at a time. A caller gets the result of a round that began after its call, so the result is never older than the call, and all

@@ -1,0 +1,257 @@
+using Barnabas.Broker.Background;
+using Barnabas.Broker.Configuration;
+using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Stores;
+using Barnabas.Threading;
+
+namespace Barnabas.Broker.RemoteLogs;
+
+/// <summary>
+/// Follows one partition of <c>__remote_log_metadata</c>, and appends to it. Its state changes only by reading committed
+/// records, also after its own appends, so every broker sees a prefix of the same history. Thread-safe.
+/// </summary>
+internal sealed class RemoteMetadataPartition
+{
+    private const int MaxBatchBytes = 16 << 20;
+    private const int MaxAttempts = 8;
+
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(5);
+
+    private readonly RemoteMetadata _owner;
+    private readonly RemoteCatalog _catalog;
+    private readonly TieringProblems _problems;
+    private readonly NodeTasks _tasks;
+    private readonly SharedRounds<long> _rounds;
+    private readonly Lock _gate = new();
+    private RemoteMetadataState _state = new();
+    private Guid _topicId;
+    private long _next;
+    private volatile bool _isLoaded;
+
+    public RemoteMetadataPartition(RemoteMetadata owner, int index, RemoteCatalog catalog, TieringProblems problems, NodeTasks tasks)
+    {
+        _owner = owner;
+        Index = index;
+        _catalog = catalog;
+        _problems = problems;
+        _tasks = tasks;
+        _rounds = new SharedRounds<long>("reading the metadata of remote segments", tasks, ReadToEndAsync);
+    }
+
+    public int Index { get; }
+
+    public bool IsLoaded => _isLoaded;
+
+    public bool IsLedHere => _owner.Image?.Partition(Index)?.Leader == _owner.BrokerId;
+
+    private IRemoteMetadataTopic Topic => _owner.Topic ?? throw new InvalidOperationException("The node has no part that reads the topic.");
+
+    /// <summary>Looks at the state, which does not change meanwhile.</summary>
+    public T Inspect<T>(Func<RemoteMetadataState, T> look)
+    {
+        lock (_gate)
+        {
+            return look(_state);
+        }
+    }
+
+    /// <summary>Reads what was committed before this call. Returns the next offset.</summary>
+    /// <exception cref="ObjectStoreException">The partition cannot be read now.</exception>
+    public async Task<long> RefreshAsync(CancellationToken cancellation)
+    {
+        Task<long> round = _rounds.NextAsync();
+        try
+        {
+            return await round.WaitAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            _tasks.Start("ending a refresh of remote segments", async () => await ((Task)round).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing));
+            throw;
+        }
+    }
+
+    /// <summary>Records the state of segments, and returns when the catalog shows the outcome.</summary>
+    /// <exception cref="ObjectStoreException">It did not succeed in time. The records may be committed all the same.</exception>
+    public async Task RecordAsync(IEnumerable<RemoteSegment> segments, RemoteSegmentState state, CancellationToken cancellation)
+    {
+        byte[] batch = BatchOf(segments, state, out int count);
+        long? end = null;
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                end ??= await Topic.AppendAsync(Index, batch).ConfigureAwait(false) + count;
+                if (await RefreshAsync(cancellation).ConfigureAwait(false) >= end)
+                {
+                    return;
+                }
+
+                throw new ObjectStoreException(StoreFault.Unavailable, $"The leader of {this} does not show the latest records yet.");
+            }
+            catch (ObjectStoreException) when (attempt < MaxAttempts)
+            {
+                TimeSpan backoff = ExponentialBackoff.After(attempt, FirstBackoff, MaxBackoff);
+                await _tasks.Threads.Delay(backoff, _tasks.Time, cancellation).ConfigureAwait(false);
+            }
+        }
+    }
+
+    public override string ToString() => $"{RemoteMetadataRecords.Topic}-{Index}";
+
+    private byte[] BatchOf(IEnumerable<RemoteSegment> segments, RemoteSegmentState state, out int count)
+    {
+        long now = _tasks.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        using var builder = new RecordBatchBuilder();
+        foreach (RemoteSegment segment in segments)
+        {
+            RemoteSegment changed = segment with { State = state, BrokerId = _owner.BrokerId, EventTimestampMs = now };
+            builder.Append(now, key: null, state == RemoteSegmentState.CopyStarted ? RemoteMetadataRecords.Added(changed) : RemoteMetadataRecords.Updated(changed));
+        }
+
+        count = builder.Count;
+        return builder.ToArray();
+    }
+
+    private async Task<long> ReadToEndAsync()
+    {
+        // The caller may hold a lock, or serve connections.
+        await _tasks.Threads.Yield().ConfigureAwait(false);
+        var topic = _owner.Image;
+        if ((topic?.Id ?? Guid.Empty) != _topicId)
+        {
+            _topicId = topic?.Id ?? Guid.Empty;
+            StartOver(0);
+        }
+
+        if (topic is not null && topic.Partitions.Length < _owner.Partitions.Count)
+        {
+            throw WrongPartitionCount($"It has {topic.Partitions.Length} partitions");
+        }
+
+        long? end = topic is null ? 0 : null;
+        while (!(_next >= end))
+        {
+            _tasks.Stopping.ThrowIfCancellationRequested();
+            if (await Topic.ReadAsync(Index, _next).ConfigureAwait(false) is not var (batches, highWatermark))
+            {
+                await ContinueAtStartAsync().ConfigureAwait(false);
+                end = null;
+                continue;
+            }
+
+            long before = _next;
+            end ??= highWatermark;
+            await _tasks.Threads.Yield().ConfigureAwait(false);
+            Replay(batches);
+            if (_next == before && _next < end)
+            {
+                throw new ObjectStoreException(StoreFault.Unavailable, $"The leader of {this} sends no records at offset {_next}.");
+            }
+        }
+
+        _isLoaded = true;
+        return _next;
+    }
+
+    private async Task ContinueAtStartAsync()
+    {
+        long start = await Topic.LogStartAsync(Index).ConfigureAwait(false);
+        if (start == _next)
+        {
+            throw new ObjectStoreException(StoreFault.Unavailable, $"The leader of {this} does not have offset {_next}.");
+        }
+
+        if (start < _next)
+        {
+            // An unclean election has taken records back.
+            StartOver(start);
+        }
+
+        _next = start;
+    }
+
+    private void StartOver(long offset)
+    {
+        _isLoaded = false;
+        _next = offset;
+        lock (_gate)
+        {
+            foreach ((RemotePartition partition, _) in _state.Logs)
+            {
+                _catalog.Remove(partition.TopicId, partition.Partition);
+            }
+
+            _state = new RemoteMetadataState();
+        }
+    }
+
+    private void Replay(byte[] batches)
+    {
+        var enumerator = new RecordBatchEnumerator(batches);
+        while (enumerator.MoveNext())
+        {
+            long next = enumerator.Current.LastOffset + 1;
+            if (next > _next && !enumerator.Current.Attributes.IsControl)
+            {
+                ReplayBatch(batches.AsMemory(enumerator.Position, enumerator.CurrentBytes.Length));
+            }
+
+            _next = Math.Max(next, _next);
+        }
+    }
+
+    private void ReplayBatch(ReadOnlyMemory<byte> batch)
+    {
+        try
+        {
+            using var records = BatchRecords.Open(batch, MaxBatchBytes);
+            foreach (Record record in records)
+            {
+                if (record.Value is { } value && record.Offset >= _next)
+                {
+                    ReplayRecord(record.Offset, value);
+                }
+            }
+        }
+        catch (InvalidRecordsException failure)
+        {
+            _problems.OnSkipped(ToString(), _next, failure);
+        }
+    }
+
+    /// <summary>Not knowing a record is like lagging behind it, which deletes nothing. Stopping there would stop tiering for good.</summary>
+    private void ReplayRecord(long offset, ReadOnlyMemory<byte> value)
+    {
+        try
+        {
+            lock (_gate)
+            {
+                if (_state.Replay(value) is not { } changed)
+                {
+                    return;
+                }
+
+                if (_owner.Of(changed) != this)
+                {
+                    StartOver(0);
+                    throw WrongPartitionCount($"Its partition {Index} has segments of {changed}");
+                }
+
+                _catalog.Set(changed.TopicId, changed.Partition, _state.LogOf(changed));
+            }
+        }
+        catch (Exception failure) when (failure is ProtocolException or InvalidDataException)
+        {
+            _problems.OnSkipped(ToString(), offset, failure);
+        }
+    }
+
+    private ObjectStoreException WrongPartitionCount(string evidence) => new(
+        StoreFault.Unreadable,
+        $"{RemoteMetadataRecords.Topic} was not created with {_owner.Partitions.Count} partitions. {evidence}. "
+        + $"Set rlmm.config.{RemoteMetadataSettings.PartitionsKey} to the number that it was created with.");
+}

@@ -1,0 +1,213 @@
+using Barnabas.Broker.Background;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.RemoteLogs;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Planning;
+using Barnabas.Storage.Tiering.Stores;
+
+namespace Barnabas.Broker.Tiering;
+
+/// <summary>What the <see cref="TieredLeader"/>s of a broker share.</summary>
+internal sealed record TieringContext(RemoteTier Tier, SegmentTransfers Transfers, DiskThreads Disk, NodeTasks Tasks, Action<PartitionEvent> Report);
+
+/// <summary>
+/// Expires, deletes and uploads the segments of a partition that this broker leads. Every step is planned anew from the log and
+/// the catalog, so a failure, a restart or a new leader needs no repair. One pass runs at a time. Thread-safe.
+/// </summary>
+internal sealed class TieredLeader(Partition replica, TieringContext context)
+{
+    /// <summary>Each failed upload adds records to the metadata topic, so it is retried after ever more passes, up to this many.</summary>
+    private const int MaxSkippedPasses = 10;
+
+    private readonly HashSet<Guid> _failed = [];
+    private int _isRunning;
+    private int _uploadFailures;
+    private int _passesToSkip;
+    private bool _hasLookedForGaps;
+    private volatile string? _gap;
+
+    public Partition Replica => replica;
+
+    public RemotePartition Id { get; } = new(replica.Id.Topic, replica.TopicId, replica.Id.Partition);
+
+    /// <summary>Describes the offsets that neither tier has, or null.</summary>
+    public string? Gap => _gap;
+
+    public bool IsRunning => Volatile.Read(ref _isRunning) != 0;
+
+    private long Now => context.Tasks.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Starts a pass, unless the last one is still running.</summary>
+    public void Start()
+    {
+        if (Interlocked.Exchange(ref _isRunning, 1) == 0)
+        {
+            context.Tasks.Start("tiering a partition", RunAsync);
+        }
+    }
+
+    /// <summary>Returns null if this broker does not lead, or does not know the remote segments yet. Does not wait for the disk.</summary>
+    public TieredLog? Observe()
+    {
+        // The role is read around the rest, which is of no use if the log was truncated in between.
+        PartitionRole role = replica.Role;
+        PartitionLog log = replica.Log;
+        if (!role.IsLeader || log.IsFailed || context.Tier.Catalog.Find(Id.TopicId, Id.Partition) is not { } remote)
+        {
+            return null;
+        }
+
+        long highWatermark = replica.HighWatermark;
+        var observed = new TieredLog
+        {
+            Config = log.Config,
+            Remote = remote,
+            History = log.History,
+            Local = log.LocalSegments(),
+            LogStart = log.LogStartOffset,
+            LocalStart = log.LocalLogStartOffset,
+            StableEnd = Math.Min(log.LastStableOffset, highWatermark),
+            HighWatermark = highWatermark,
+            LeaderEpoch = role.LeaderEpoch,
+        };
+        return replica.Role == role ? observed : null;
+    }
+
+    private async Task RunAsync()
+    {
+        try
+        {
+            bool mayDelete = true;
+            bool mayUpload = _passesToSkip-- <= 0;
+            bool hasProgressed;
+            do
+            {
+                await context.Disk.Run(Expire).ConfigureAwait(false);
+                await context.Tasks.Threads.Yield().ConfigureAwait(false);
+
+                // One kind of work goes on if the other fails: credentials may allow only one.
+                mayDelete = mayDelete && await TryAsync(TieringWork.Deletion, DeleteSomeAsync).ConfigureAwait(false) is not null;
+                bool? hasUploaded = mayUpload ? await TryAsync(TieringWork.Upload, UploadOneAsync).ConfigureAwait(false) : null;
+                mayUpload = hasUploaded is not null;
+                hasProgressed = hasUploaded == true || (mayDelete && Deletable().Any());
+            }
+            while (hasProgressed && !context.Tasks.IsStopping);
+        }
+        finally
+        {
+            Volatile.Write(ref _isRunning, 0);
+        }
+    }
+
+    /// <summary>Returns null after a failure, which is reported.</summary>
+    private async Task<bool?> TryAsync(TieringWork work, Func<Task<bool>> step)
+    {
+        try
+        {
+            bool result = await step().ConfigureAwait(false);
+            context.Tier.Problems.OnSucceeded(work, Id);
+            return result;
+        }
+        catch (Exception failure) when (!context.Tasks.IsStopping)
+        {
+            if (replica.Role.IsLeader)
+            {
+                context.Tier.Problems.OnFailed(work, Id, failure);
+            }
+
+            return null;
+        }
+        catch (Exception) when (context.Tasks.IsStopping)
+        {
+            // The next leader takes the work over.
+            return null;
+        }
+    }
+
+    /// <summary>Needs no store, so retention holds while the store is down.</summary>
+    private bool Expire()
+    {
+        if (Observe() is not { } log)
+        {
+            return false;
+        }
+
+        long start = ExpiryPlan.NewLogStart(log, Now);
+        if (start > log.LogStart && replica.LeaderEpoch == log.LeaderEpoch)
+        {
+            var error = ErrorCode.None;
+            replica.ChangeLog(changed => error = changed.DeleteRecords(start));
+            if (error == ErrorCode.None)
+            {
+                context.Report(new TieringEvent.Expired(replica.Id, start));
+            }
+        }
+
+        // It looks at every segment, and a gap does not open under a leader.
+        if ((!_hasLookedForGaps || _gap is not null) && Observe() is { } expired)
+        {
+            ReportGap(ExpiryPlan.FirstGap(expired));
+        }
+
+        return true;
+    }
+
+    private void ReportGap((long From, long To)? gap)
+    {
+        var happened = gap is var (from, to) ? new TieringEvent.Gap(replica.Id, from, to) : null;
+        if (happened is not null && happened.Text != _gap)
+        {
+            context.Report(happened);
+        }
+
+        _gap = happened?.Text;
+        _hasLookedForGaps = true;
+    }
+
+    private IEnumerable<RemoteSegment> Deletable() => Observe() is { } log ? ExpiryPlan.Deletable(log, _failed) : [];
+
+    private async Task<bool> DeleteSomeAsync()
+    {
+        RemoteSegment[] segments = [.. Deletable().Take(SegmentTransfers.MaxDeletionsAtOnce)];
+        if (segments.Length == 0)
+        {
+            _failed.Clear();
+            return false;
+        }
+
+        await context.Transfers.DeleteAsync(segments).ConfigureAwait(false);
+        return true;
+    }
+
+    private async Task<bool> UploadOneAsync()
+    {
+        if (Observe() is not { } known || UploadPlan.Next(known, Now) is null)
+        {
+            return false;
+        }
+
+        // An earlier leader may have uploaded it.
+        await context.Tier.RefreshAsync(Id, context.Tasks.Stopping).ConfigureAwait(false);
+        await context.Tier.Claim.RequireAsync(context.Tasks.Stopping).ConfigureAwait(false);
+        if (Observe() is not { } log || UploadPlan.Next(log, Now) is not { } segment)
+        {
+            return false;
+        }
+
+        _passesToSkip = Math.Min(_uploadFailures++, MaxSkippedPasses);
+        await context.Transfers.UploadAsync(replica, Id, segment.BaseOffset, _failed).ConfigureAwait(false);
+        if (Observe() is { } after && UploadPlan.Next(after, Now)?.BaseOffset == segment.BaseOffset)
+        {
+            throw new ObjectStoreException(StoreFault.Unavailable, $"The upload of the segment at offset {segment.BaseOffset} did not take effect.");
+        }
+
+        _uploadFailures = 0;
+        _passesToSkip = 0;
+        context.Report(new TieringEvent.Uploaded(replica.Id, segment.BaseOffset, segment.NextOffset - 1));
+        return true;
+    }
+}

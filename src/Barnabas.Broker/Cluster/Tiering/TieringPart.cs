@@ -1,0 +1,173 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Broker.Metrics;
+using Barnabas.Broker.Modes;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Peers;
+using Barnabas.Broker.RemoteLogs;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Stores;
+using Barnabas.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Tiering;
+
+/// <summary>
+/// The background work of tiered storage. Each loop runs once in <c>remote.log.manager.task.interval.ms</c>, and none waits for
+/// another, so a store that hangs stops neither retention nor the catalog.
+/// </summary>
+internal sealed class TieringPart : BackgroundPart
+{
+    /// <summary>A step that is needed for the first reads is retried sooner than the interval.</summary>
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>A broker that restarts every day must get to its first sweep too.</summary>
+    private static readonly TimeSpan MaxWaitForFirstSweep = TimeSpan.FromHours(1);
+
+    /// <summary>Other brokers may still be starting, or a leader changing, so a single failure is no news.</summary>
+    private const int QuietFailures = 3;
+
+    private readonly NodeContext _node;
+    private readonly RemoteTier _tier;
+    private readonly TimeSpan _interval;
+    private readonly PartitionTable _partitions;
+    private readonly RemoteMetadataTopic _topic;
+    private readonly Func<Task> _createTopic;
+    private readonly TieringContext _context;
+    private readonly StoreSweeper _sweeper;
+    private volatile Dictionary<Partition, TieredLeader> _leaders = [];
+
+    public TieringPart(
+        NodeContext node, NodeLinks links, RemoteTierPart remote, QuorumMetadata cluster, PartitionTable partitions, DiskThreads disk, Func<Task> createTopic)
+        : base(node.NewTasks(node.Logging.CreateLogger<RemoteTier>()))
+    {
+        _node = node;
+        _tier = remote.Tier;
+        _interval = remote.Interval;
+        _partitions = partitions;
+        _createTopic = createTopic;
+        _topic = new RemoteMetadataTopic(node, links, partitions, () => cluster.Image, disk, Tasks);
+        _tier.Metadata.Topic = _topic;
+        ILogger logger = node.Logging.CreateLogger<RemoteTier>();
+        var transfers = new SegmentTransfers(node, _tier, Tasks);
+        _context = new TieringContext(_tier, transfers, disk, Tasks, happened => happened.Report(logger, node.History.Add));
+        _sweeper = new StoreSweeper(node, _tier, transfers, new MetadataBarrier(cluster, Tasks), Tasks);
+        Report = new TieringReport(node, _tier, transfers, () => _leaders.Values);
+        node.History.TieringStatus = Report.EventsOf;
+    }
+
+    public TieringReport Report { get; }
+
+    public override Task StartAsync(CancellationToken cancellation)
+    {
+        Tasks.StartLoop("checking the remote store", () => RepeatAsync(TieringWork.Setup, CheckStoreAsync));
+        Tasks.StartLoop("following the metadata of remote segments", () => RepeatAsync(TieringWork.Metadata, RefreshAllAsync));
+        Tasks.StartLoop("tiering the partitions", TierAsync);
+        Tasks.StartLoop("sweeping the remote store", SweepAsync);
+        return Task.CompletedTask;
+    }
+
+    public override void DeclareMetrics(Instruments instruments) => Report.Declare(instruments);
+
+    public override ValueTask DisposeAsync() => _topic.DisposeAsync();
+
+    private async Task RepeatAsync(TieringWork work, Func<Task> step)
+    {
+        int failures = 0;
+        while (true)
+        {
+            try
+            {
+                await step().ConfigureAwait(false);
+                _tier.Problems.OnSucceeded(work, partition: null);
+                failures = 0;
+            }
+            catch (ObjectStoreException failure) when (!Tasks.IsStopping)
+            {
+                if (++failures > QuietFailures || failure.Fault != StoreFault.Unavailable)
+                {
+                    _tier.Problems.OnFailed(work, partition: null, failure);
+                }
+            }
+            catch (ObjectStoreException)
+            {
+                // The stop has closed its connections.
+                return;
+            }
+
+            TimeSpan backoff = failures == 0 ? _interval : ExponentialBackoff.After(failures, FirstBackoff, _interval + FirstBackoff);
+            await Tasks.DelayAsync(backoff < _interval ? backoff : _interval).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Finds wrong credentials at the start, and not when the first segment is full.</summary>
+    private async Task CheckStoreAsync()
+    {
+        if (_tier.Metadata.Image is null)
+        {
+            await _createTopic().WaitAsync(Tasks.Stopping).ConfigureAwait(false);
+        }
+
+        await _tier.Claim.RequireAsync(Tasks.Stopping).ConfigureAwait(false);
+    }
+
+    private Task RefreshAllAsync() => Task.WhenAll(_tier.Metadata.Partitions.Select(partition => partition.RefreshAsync(Tasks.Stopping)));
+
+    private async Task TierAsync()
+    {
+        while (true)
+        {
+            await Tasks.DelayAsync(_interval).ConfigureAwait(false);
+            Dictionary<Partition, TieredLeader> before = _leaders;
+            Dictionary<Partition, TieredLeader> now = [];
+            foreach (Partition replica in _partitions.Topics.Where(HasRemoteWork).SelectMany(static topic => topic.Hosted))
+            {
+                if (replica.Role.IsLeader)
+                {
+                    now[replica] = before.GetValueOrDefault(replica) ?? new TieredLeader(replica, _context);
+                }
+            }
+
+            foreach (TieredLeader former in before.Values.Where(leader => !now.ContainsKey(leader.Replica)))
+            {
+                _tier.Problems.Forget(former.Id);
+
+                // It must not run twice if this broker leads again.
+                if (former.IsRunning)
+                {
+                    now[former.Replica] = former;
+                }
+            }
+
+            _leaders = now;
+            foreach (TieredLeader leader in now.Values)
+            {
+                leader.Start();
+            }
+        }
+    }
+
+    /// <summary>A topic that is no longer tiered still has segments to delete.</summary>
+    private bool HasRemoteWork(HostedTopic topic) =>
+        !TieredTopicRules.MustStayLocal(topic.Name)
+        && (topic.Hosted.FirstOrDefault()?.Log.Config.Tiering is not null || _tier.Catalog.HasSegmentsOf(topic.Id));
+
+    private Task SweepAsync()
+    {
+        var period = TimeSpan.FromMilliseconds(Math.Min(_node.Configuration.Get(TieredStorageConfigs.RemoteStorageSweepIntervalMs), 1L << 40));
+        TimeSpan wait = period < MaxWaitForFirstSweep ? period : MaxWaitForFirstSweep;
+        long last = _node.Time.GetTimestamp();
+        return RepeatAsync(TieringWork.Sweep, async () =>
+        {
+            await _sweeper.DeleteGoneTopicsAsync().ConfigureAwait(false);
+            bool isDue = _tier.Metadata.Partitions[0].IsLedHere && _node.Time.GetElapsedTime(last) >= wait;
+            if (isDue && await _sweeper.SweepAsync().ConfigureAwait(false))
+            {
+                last = _node.Time.GetTimestamp();
+                wait = period;
+            }
+        });
+    }
+}

@@ -1,0 +1,146 @@
+using Barnabas.Storage.Tiering.Catalog;
+
+namespace Barnabas.Storage.Tiering.Planning;
+
+/// <summary>
+/// Decides how far a leader raises the log start, and which remote segments it deletes. Only the first step gives up records:
+/// the second deletes what no reader can ask for any more. Pure.
+/// </summary>
+internal static class ExpiryPlan
+{
+    /// <summary>Returns the log start that retention asks for, counting both tiers, and each record once.</summary>
+    public static long NewLogStart(TieredLog log, long now)
+    {
+        if (log.Config.Tiering is null)
+        {
+            return log.LogStart;
+        }
+
+        long start = StartAfterDeleted(log);
+        if ((log.Config.CleanupPolicy & CleanupPolicy.Delete) == 0)
+        {
+            return start;
+        }
+
+        long limit = log.Config.RetentionBytes;
+        bool mayExceed = limit >= 0 && log.Remote.Size + log.Local.Sum(static segment => (long)segment.Size) > limit;
+        long excess = mayExceed ? Pieces(log, start).Sum(static piece => piece.Bytes) - limit : -1;
+        foreach (Piece piece in Pieces(log, start))
+        {
+            bool isOld = log.Config.RetentionMs >= 0 && piece.Timestamp < now - log.Config.RetentionMs;
+            if (!piece.MayExpire || piece.End > log.HighWatermark || !(isOld || piece.Bytes <= excess))
+            {
+                break;
+            }
+
+            excess -= piece.Bytes;
+            start = piece.End;
+        }
+
+        return start;
+    }
+
+    /// <summary>Returns the first offsets above the log start that neither tier has, if there are any. Looks at every segment.</summary>
+    public static (long From, long To)? FirstGap(TieredLog log)
+    {
+        long offset = log.LogStart;
+        while (offset < log.LocalStart && log.Remote.Find(offset, log.History) is { } range)
+        {
+            offset = range.End;
+        }
+
+        return offset < log.LocalStart ? (offset, NextAvailable(log, offset)) : null;
+    }
+
+    /// <summary>Returns the remote segments to delete.</summary>
+    /// <param name="log">The log, after its start has been raised.</param>
+    /// <param name="failed">Uploads of this process that nobody has recorded as finished, or ever will.</param>
+    public static IEnumerable<RemoteSegment> Deletable(TieredLog log, IReadOnlySet<Guid> failed)
+    {
+        foreach (RemoteSegment segment in log.Remote.Unfinished)
+        {
+            // Another leader may have finished it, and a replica may rely on that. So others have to hold its records.
+            if (segment.State == RemoteSegmentState.DeleteStarted || failed.Contains(segment.Id) || IsPassed(log, segment) || IsReplaced(log, segment))
+            {
+                yield return segment;
+            }
+        }
+
+        foreach (RemoteSegment segment in log.Remote.Finished.TakeWhile(segment => segment.EndOffset < log.LogStart))
+        {
+            if (IsPassed(log, segment))
+            {
+                yield return segment;
+            }
+        }
+    }
+
+    /// <summary>A segment of a later epoch shows that this broker no longer leads, and that its log start says nothing about it.</summary>
+    private static bool IsPassed(TieredLog log, RemoteSegment segment) =>
+        segment.EndOffset < log.LogStart && segment.Epochs[^1].Epoch <= log.LeaderEpoch;
+
+    private static bool IsReplaced(TieredLog log, RemoteSegment segment)
+    {
+        long offset = Math.Max(segment.StartOffset, log.LogStart);
+        while (offset <= segment.EndOffset && log.Remote.Find(offset, log.History) is { IsWhole: true } range)
+        {
+            offset = range.End;
+        }
+
+        return offset > segment.EndOffset && segment.Epochs[^1].Epoch <= log.LeaderEpoch;
+    }
+
+    /// <summary>An earlier leader may have deleted segments before this replica learned of its log start.</summary>
+    private static long StartAfterDeleted(TieredLog log)
+    {
+        long deleted = log.Remote.DeletedEnd(log.History);
+        return deleted <= log.LogStart ? log.LogStart : Math.Min(deleted, NextAvailable(log, log.LogStart));
+    }
+
+    private static long NextAvailable(TieredLog log, long offset) =>
+        Math.Min(log.Remote.NextAvailable(offset, log.History) ?? long.MaxValue, Math.Max(log.LocalStart, offset));
+
+    /// <summary>The log from an offset on, without overlaps: remote segments where there are any, and local ones otherwise.</summary>
+    private static IEnumerable<Piece> Pieces(TieredLog log, long offset)
+    {
+        int local = 0;
+        while (true)
+        {
+            while (local < log.Local.Count && log.Local[local].NextOffset <= offset)
+            {
+                local++;
+            }
+
+            Piece piece;
+            if (log.Remote.Find(offset, log.History) is { Segment: var remote } range)
+            {
+                long bytes = Share(remote.SizeInBytes, range.End - offset, remote.EndOffset + 1 - remote.StartOffset);
+                piece = new Piece(range.End, bytes, remote.MaxTimestampMs, MayExpire: true);
+            }
+            else if (offset < log.LocalStart)
+            {
+                // Nobody knows how old these records are, or whether the catalog only lags.
+                piece = new Piece(NextAvailable(log, offset + 1), Bytes: 0, Timestamp: 0, MayExpire: false);
+            }
+            else if (local < log.Local.Count)
+            {
+                var segment = log.Local[local];
+                long bytes = Share(segment.Size, segment.NextOffset - offset, segment.NextOffset - segment.BaseOffset);
+                piece = new Piece(segment.NextOffset, bytes, segment.LargestTimestamp, MayExpire: local < log.Local.Count - 1);
+            }
+            else
+            {
+                yield break;
+            }
+
+            yield return piece;
+            offset = piece.End;
+        }
+    }
+
+    /// <summary>Estimates the bytes of some of a segment's offsets.</summary>
+    private static long Share(int bytes, long offsets, long allOffsets) =>
+        offsets >= allOffsets ? bytes : (long)((double)bytes * offsets / allOffsets);
+
+    private readonly record struct Piece(long End, long Bytes, long Timestamp, bool MayExpire);
+}

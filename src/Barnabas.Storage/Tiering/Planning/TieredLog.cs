@@ -1,0 +1,28 @@
+using Barnabas.Storage.Segments;
+using Barnabas.Storage.Tiering.Catalog;
+
+namespace Barnabas.Storage.Tiering.Planning;
+
+/// <summary>Both tiers of a leader's log at one moment: all that the decisions about uploads and expiry need. Immutable.</summary>
+internal sealed record TieredLog
+{
+    public required LogConfig Config { get; init; }
+
+    public required RemoteLog Remote { get; init; }
+
+    public required EpochHistory History { get; init; }
+
+    /// <summary>Oldest first; the last one is the active segment.</summary>
+    public required IReadOnlyList<LocalSegment> Local { get; init; }
+
+    public required long LogStart { get; init; }
+
+    public required long LocalStart { get; init; }
+
+    /// <summary>The last stable offset, which is never above the high watermark.</summary>
+    public required long StableEnd { get; init; }
+
+    public required long HighWatermark { get; init; }
+
+    public required int LeaderEpoch { get; init; }
+}

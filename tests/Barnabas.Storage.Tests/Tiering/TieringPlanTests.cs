@@ -1,0 +1,183 @@
+using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Segments;
+using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Planning;
+using static Barnabas.Storage.Tiering.Catalog.RemoteSegmentState;
+
+namespace Barnabas.Storage.Tests.Tiering;
+
+/// <summary>The catalog and a leader's decisions. Each record has one byte, and its offset as its timestamp.</summary>
+public sealed class TieringPlanTests
+{
+    private static readonly RemotePartition Partition = new("orders", KafkaUuid.Parse("2MWwcwcRQZC_4HSU4j5F9A"), 0);
+
+    private readonly RemoteMetadataState _state = new();
+    private readonly Random _random = new(1);
+
+    [Fact]
+    public void Metadata_partition_is_the_one_that_Apache_Kafka_chose() => Assert.Equal(40, RemoteMetadataRecords.PartitionOf(Partition, 50));
+
+    [Fact]
+    public void Upload_that_another_leader_has_abandoned_never_becomes_readable()
+    {
+        RemoteSegment segment = Record(0, 99, CopyStarted);
+        Update(segment, DeleteStarted);
+        Update(segment, CopyFinished);
+        Assert.Empty(_state.LogOf(Partition).Finished);
+
+        Update(segment, DeleteFinished);
+        _state.Replay(RemoteMetadataRecords.Added(segment));
+        Update(segment, CopyFinished);
+        Assert.True(_state.LogOf(Partition).IsEmpty);
+        Assert.True(_state.IsAbandoned(segment.Id));
+    }
+
+    [Fact]
+    public void Segment_from_before_an_unclean_election_counts_only_up_to_where_the_logs_part()
+    {
+        Record(0, 199);
+        TieredLog log = Log(localStart: 0, 150, 300) with { History = new([new(0, 0), new(1, 150)], 400) };
+
+        Assert.Equal(150, log.Remote.Find(10, log.History)?.End);
+        Assert.Null(log.Remote.Find(150, log.History));
+        Assert.Equal(-1, log.Remote.HighestOffset(log.History));
+        Assert.Equal(0, UploadPlan.Next(log, now: 0)?.BaseOffset);
+    }
+
+    [Fact]
+    public void New_leader_uploads_its_own_segment_that_the_store_has_in_part()
+    {
+        Record(0, 149);
+
+        Assert.Equal(100, UploadPlan.Next(Log(localStart: 0, 100, 200, 300), now: 0)?.BaseOffset);
+    }
+
+    [Fact]
+    public void Segment_with_an_open_transaction_waits() => Assert.Null(UploadPlan.Next(Log(localStart: 0, 100, 200) with { StableEnd = 99 }, now: 0));
+
+    [Theory]
+    [InlineData(0, -1, 99, true)]
+    [InlineData(1000, -1, 1098, false)]
+    [InlineData(1000, -1, 1099, true)]
+    [InlineData(1000, -1, 98, true)]
+    [InlineData(1000, 200, 99, true)]
+    [InlineData(1000, 201, 99, false)]
+    [InlineData(-1, -1, 1_000_000, false)]
+    public void Either_lag_makes_a_segment_due(long lagMs, long lagBytes, long now, bool isDue)
+    {
+        var config = new LogConfig { Tiering = new TieringConfig { CopyLagMs = lagMs, CopyLagBytes = lagBytes } };
+
+        Assert.Equal(isDue, UploadPlan.Next(Log(localStart: 0, 100, 200) with { Config = config }, now) is not null);
+    }
+
+    /// <summary>KAFKA-20732, and the overlaps that a change of the leader leaves.</summary>
+    [Theory]
+    [InlineData(400, 0)]
+    [InlineData(301, 0)]
+    [InlineData(300, 100)]
+    [InlineData(250, 150)]
+    [InlineData(0, 300)]
+    public void Size_counts_each_record_once(long retentionBytes, long start)
+    {
+        Record(0, 99);
+        Record(50, 149);
+        Record(100, 199);
+        Record(200, 299, CopyStarted);
+        TieredLog log = Log(localStart: 0, 100, 200, 300);
+
+        Assert.Equal(start, ExpiryPlan.NewLogStart(log with { Config = log.Config with { RetentionBytes = retentionBytes } }, now: 0));
+    }
+
+    [Fact]
+    public void Age_expires_the_oldest_segments_of_both_tiers_but_nothing_above_the_high_watermark()
+    {
+        Record(0, 99);
+        TieredLog log = Log(localStart: 100, 200, 300);
+        log = log with { Config = log.Config with { RetentionMs = 1000 } };
+
+        Assert.Equal(0, ExpiryPlan.NewLogStart(log, now: 1099));
+        Assert.Equal(100, ExpiryPlan.NewLogStart(log, now: 1100));
+        Assert.Equal(300, ExpiryPlan.NewLogStart(log, now: 9000));
+        Assert.Equal(200, ExpiryPlan.NewLogStart(log with { HighWatermark = 299 }, now: 9000));
+        Assert.Equal(0, ExpiryPlan.NewLogStart(log with { Config = log.Config with { CleanupPolicy = CleanupPolicy.None } }, now: 9000));
+    }
+
+    [Fact]
+    public void Gap_is_passed_only_if_a_leader_has_deleted_its_segments()
+    {
+        RemoteSegment first = Record(0, 99, CopyStarted);
+        Record(100, 199);
+        TieredLog log = Log(localStart: 200, 300);
+        Assert.Equal((0L, 100L), ExpiryPlan.FirstGap(log));
+        Assert.Equal(0, ExpiryPlan.NewLogStart(log with { Config = log.Config with { RetentionMs = 1 } }, now: 9000));
+
+        Update(first, CopyFinished);
+        Update(first, DeleteStarted);
+        Assert.Equal(100, ExpiryPlan.NewLogStart(Log(localStart: 200, 300), now: 0));
+    }
+
+    [Fact]
+    public void Deleted_copy_of_records_that_are_still_there_does_not_raise_the_start()
+    {
+        Record(0, 199);
+        Update(Record(100, 199), DeleteStarted);
+
+        Assert.Equal(0, ExpiryPlan.NewLogStart(Log(localStart: 200, 300), now: 0));
+    }
+
+    [Fact]
+    public void Only_segments_that_no_reader_needs_are_deleted()
+    {
+        RemoteSegment passed = Record(0, 99);
+        Record(100, 199);
+        RemoteSegment replaced = Record(100, 199, CopyStarted);
+        RemoteSegment failed = Record(200, 299, CopyStarted);
+
+        // Another leader may have finished the first of these, and the second is from a leader that this one does not know of.
+        Record(200, 299, CopyStarted);
+        Record(0, 49, epoch: 7);
+
+        var deletable = ExpiryPlan.Deletable(Log(localStart: 200, 300) with { LogStart = 150 }, new HashSet<Guid> { failed.Id });
+
+        Assert.Equal([replaced.Id, failed.Id, passed.Id], deletable.Select(static segment => segment.Id));
+    }
+
+    private RemoteSegment Record(long start, long end, RemoteSegmentState state = CopyFinished, int epoch = 0)
+    {
+        var segment = new RemoteSegment
+        {
+            Partition = Partition,
+            Id = KafkaUuid.Create(_random),
+            StartOffset = start,
+            EndOffset = end,
+            Epochs = [new EpochEntry(epoch, start)],
+            SizeInBytes = (int)(end + 1 - start),
+            MaxTimestampMs = end,
+        };
+        _state.Replay(RemoteMetadataRecords.Added(segment));
+        Update(segment, state);
+        return segment;
+    }
+
+    private void Update(RemoteSegment segment, RemoteSegmentState state) => _state.Replay(RemoteMetadataRecords.Updated(segment with { State = state }));
+
+    /// <summary>A log whose further local segments begin at these offsets. The last has 100 records.</summary>
+    private TieredLog Log(long localStart, params long[] bases)
+    {
+        long[] bounds = [localStart, .. bases, bases[^1] + 100];
+        return new TieredLog
+        {
+            Config = new LogConfig { RetentionMs = -1, Tiering = new TieringConfig() },
+            Remote = _state.LogOf(Partition),
+            History = new EpochHistory([new EpochEntry(0, 0)], bounds[^1]),
+            Local = [.. bounds.Zip(bounds[1..], static (start, next) => new LocalSegment(start, next, (int)(next - start), next - 1, 0))],
+            LogStart = 0,
+            LocalStart = localStart,
+            StableEnd = bounds[^1],
+            HighWatermark = bounds[^1],
+            LeaderEpoch = 1,
+        };
+    }
+}
