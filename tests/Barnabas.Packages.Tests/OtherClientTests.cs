@@ -18,6 +18,7 @@ public sealed class OtherClientTests(PackedPackages packages)
     [Fact]
     public async Task Examples_run_against_the_test_broker()
     {
+        await packages.CacheOtherPackagesAsync("OtherClients");
         string program = await packages.MakeAsync("OtherClients", "build");
 
         string printed = await DotNet.RunAsync(program, Path.GetDirectoryName(program)!, []);

@@ -27,6 +27,9 @@ public sealed class PackedPackages : IAsyncLifetime
 
     public string Feed => Path.Combine(_work.FullName, "feed");
 
+    private static string UserCache => Environment.GetEnvironmentVariable("NUGET_PACKAGES")
+        ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
+
     public string PathOf(string name, string extension) => Path.Combine(Feed, $"{name}.{Version}.{extension}");
 
     public async ValueTask InitializeAsync()
@@ -49,12 +52,18 @@ public sealed class PackedPackages : IAsyncLifetime
         string source = Copy(name), made = Path.Combine(_work.FullName, name + "-made");
 
         // The packages of others are those that the build of the repository has unpacked, as far as they go.
-        string others = Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
         await DotNet.RunAsync(
             source,
-            [command, "--output", made, "--verbosity", "quiet", $"-p:BarnabasVersion={Version}", $"-p:RestoreAdditionalProjectSources={Feed}", $"-p:RestoreFallbackFolders={others}", .. arguments]);
+            [command, "--output", made, "--verbosity", "quiet", $"-p:BarnabasVersion={Version}", $"-p:RestoreAdditionalProjectSources={Feed}", $"-p:RestoreFallbackFolders={UserCache}", .. arguments]);
         return Path.Combine(made, OperatingSystem.IsWindows() ? name + ".exe" : name);
     }
+
+    /// <summary>
+    /// Restores a program without our packages, into the user's cache. Otherwise each run would download the others'
+    /// packages again, and fail whenever their source is out of reach.
+    /// </summary>
+    public Task CacheOtherPackagesAsync(string name) =>
+        DotNet.RunAsync("dotnet", Copy(name), ["restore", "--verbosity", "quiet"], new() { ["NUGET_PACKAGES"] = UserCache });
 
     /// <summary>Copies a project out of the repository, beside the others, and returns its directory.</summary>
     public string Copy(string name)

@@ -93,6 +93,8 @@ run_failures_again() {
             else
                 repeated=$((repeated + 1))
                 note "FAILED  again, alone: $method"
+                # A build server may keep only the end of the output.
+                show_failures "$log" | cut -c 1-300 | head -n 40
             fi
         elif [[ $restarted != *" $project "* ]]; then
             restarted+=" $project "
