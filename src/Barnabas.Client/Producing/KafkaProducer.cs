@@ -190,8 +190,13 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
 
     public ProducerTransaction BeginTransaction()
     {
-        RequireTransactions().Begin();
-        return new(this) { AbortIfOpen = () => AbortOpenTransactionAsync(CancellationToken.None) };
+        TransactionManager transactions = RequireTransactions();
+        long number = transactions.Begin();
+        return new(this)
+        {
+            Phase = () => transactions.PhaseOf(number),
+            AbortIfOpen = () => AbortOpenTransactionAsync(CancellationToken.None),
+        };
     }
 
     public Task SendOffsetsToTransactionAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group, CancellationToken cancellation = default) =>

@@ -184,7 +184,8 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
             }
 
             (_openOffsets, _begun) = ([], _history.Count);
-            return new(this);
+            var offsets = _openOffsets;
+            return new(this) { Phase = () => PhaseOf(offsets) };
         }
     }
 
@@ -248,6 +249,15 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
     public async ValueTask DisposeAsync() => await CloseAsync(Timeout.InfiniteTimeSpan).ConfigureAwait(false);
 
     private Dictionary<TopicPartition, OffsetAndMetadata> RequireTransaction() => _openOffsets ?? throw new InvalidOperationException("No transaction is open: call BeginTransaction first.");
+
+    /// <summary>Each transaction has its own dictionary of offsets, which identifies it.</summary>
+    private TransactionPhase PhaseOf(Dictionary<TopicPartition, OffsetAndMetadata> offsets)
+    {
+        lock (_gate)
+        {
+            return offsets == _openOffsets ? TransactionPhase.Open : TransactionPhase.Ready;
+        }
+    }
 
     private void ThrowIfClosed()
     {

@@ -114,6 +114,48 @@ public sealed class InterruptedTransactionTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Scope_has_nothing_to_do_after_the_producer_has_ended_its_transaction(bool commits)
+    {
+        var transaction = _producer.BeginTransaction();
+        await _time.RunAsync(_producer.SendAsync(new("t", "k", "1")));
+        await _time.RunAsync(commits ? _producer.CommitTransactionAsync() : _producer.AbortTransactionAsync());
+
+        await _time.RunAsync(transaction.DisposeAsync().AsTask());
+
+        Assert.Equal([commits], _committed);
+    }
+
+    [Fact]
+    public async Task Scope_does_not_abort_the_next_transaction()
+    {
+        var first = _producer.BeginTransaction();
+        await _time.RunAsync(_producer.CommitTransactionAsync());
+        var second = _producer.BeginTransaction();
+        await _time.RunAsync(_producer.SendAsync(new("t", "k", "1")));
+
+        await _time.RunAsync(first.DisposeAsync().AsTask());
+
+        await _time.RunAsync(second.CommitAsync());
+        Assert.Equal([true], _committed);
+    }
+
+    [Fact]
+    public async Task Scope_waits_for_a_commit_that_the_producer_has_begun()
+    {
+        var transaction = _producer.BeginTransaction();
+        await _time.RunAsync(_producer.SendAsync(new("t", "k", "1")));
+        _cluster.Next(ApiKey.EndTxn, Ended(ErrorCode.ConcurrentTransactions));
+        Task commit = _producer.CommitTransactionAsync();
+
+        await _time.RunAsync(transaction.DisposeAsync().AsTask());
+
+        Assert.Equal([true], _committed);
+        await commit;
+    }
+
+    [Theory]
     [InlineData(ErrorCode.InvalidTxnState)]
     [InlineData(ErrorCode.InvalidProducerEpoch)]
     [InlineData(ErrorCode.ProducerFenced)]

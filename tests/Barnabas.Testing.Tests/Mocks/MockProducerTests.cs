@@ -63,6 +63,26 @@ public sealed class MockProducerTests
     }
 
     [Fact]
+    public async Task A_scope_aborts_only_its_own_transaction()
+    {
+        await using var producer = new MockProducer<string, string>();
+        await using (producer.BeginTransaction())
+        {
+            await producer.CommitTransactionAsync(Token);
+        }
+
+        await using (producer.BeginTransaction())
+        {
+            await producer.AbortTransactionAsync(Token);
+            producer.BeginTransaction();
+            producer.Send(new("a", "k", "next"));
+        }
+
+        await producer.CommitTransactionAsync(Token);
+        Assert.Equal("next", Assert.Single(producer.Committed).Value);
+    }
+
+    [Fact]
     public async Task Refused_and_closed_producers_take_nothing()
     {
         var producer = new MockProducer<string, string> { SendException = new KafkaTimeoutException("no room") };

@@ -15,6 +15,12 @@ public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyn
     /// <summary>Waits for a commit in progress, and aborts the transaction if it is still open then; null for producers other than ours.</summary>
     internal Func<Task>? AbortIfOpen { get; init; }
 
+    /// <summary>
+    /// How far this transaction is, since the producer's own methods can end it too: <see cref="TransactionPhase.Ready"/>
+    /// once it has ended. Null for producers other than ours.
+    /// </summary>
+    internal Func<TransactionPhase>? Phase { get; init; }
+
     /// <inheritdoc cref="ITransactionalProducer.SendOffsetsToTransactionAsync"/>
     public Task SendOffsetsAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group, CancellationToken cancellation = default) =>
         producer.SendOffsetsToTransactionAsync(offsets, group, cancellation);
@@ -50,13 +56,14 @@ public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyn
 
     public async ValueTask DisposeAsync()
     {
-        if (_isEnded)
+        TransactionPhase? phase = Phase?.Invoke();
+        if (_isEnded || phase == TransactionPhase.Ready)
         {
             return;
         }
 
         _isEnded = true;
-        if (_isCommitCancelled)
+        if (_isCommitCancelled || phase == TransactionPhase.Committing)
         {
             // The commit may still be in progress. Waiting for it leaves the producer ready for the next transaction.
             await (AbortIfOpen?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);

@@ -21,6 +21,7 @@ internal sealed class TransactionManager
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private TransactionPhase _phase = TransactionPhase.New;
+    private long _begun;
     private Task _step = Task.CompletedTask;
     private KafkaException? _failure;
     private ProducerIdentity _identity = ProducerIdentity.None;
@@ -66,7 +67,8 @@ internal sealed class TransactionManager
 
     public Task InitAsync(CancellationToken cancellation) => StepAsync(TransactionPhase.New, TransactionPhase.Starting, StartAsync, "The start of transactions", cancellation);
 
-    public void Begin()
+    /// <summary>Returns the number of the new transaction.</summary>
+    public long Begin()
     {
         lock (_gate)
         {
@@ -74,6 +76,16 @@ internal sealed class TransactionManager
             Require(TransactionPhase.Ready, "begin a transaction");
             (_phase, _unheard, _hasAnnounced, _hasOffsets) = (TransactionPhase.Open, null, false, false);
             (_isKnown, _additions) = (false, Task.CompletedTask);
+            return ++_begun;
+        }
+    }
+
+    /// <inheritdoc cref="ProducerTransaction.Phase"/>
+    public TransactionPhase PhaseOf(long transaction)
+    {
+        lock (_gate)
+        {
+            return transaction == _begun ? _phase : TransactionPhase.Ready;
         }
     }
 
