@@ -219,10 +219,29 @@ public sealed class LeaderStateTests
     public void Replica_that_a_complete_reassignment_removes_stays_out_of_the_ISR()
     {
         var leader = LeadWhileRemovingBroker3(isr: [1, 2]);
-        Assert.Null(leader.Propose(100, _now, MaxLag, ActiveEpochOf, selfEpoch: 10));
+        Assert.Null(leader.Propose(100, _now, MaxLag, ActiveEpochOf, selfEpoch: 10, mayShrink: false));
 
         // The controller does not look at the ISR again before it deletes the replica.
         leader.Apply(Partition([1], epoch: 2) with { RemovingReplicas = [3] }, _now);
+        Assert.Null(leader.Propose(100, _now, MaxLag, ActiveEpochOf, selfEpoch: 10, mayShrink: false));
+    }
+
+    [Fact]
+    public void Each_check_reports_the_ISR_until_the_controller_has_ended_a_complete_reassignment()
+    {
+        var leader = new LeaderState(Self, Epoch, epochStart: 100) { ReassignmentsEndInSteps = true };
+        leader.Apply(Partition([1], epoch: 1) with { RemovingReplicas = [2, 3] }, _now);
+        foreach (var answer in (ErrorCode[])[ErrorCode.IneligibleReplica, ErrorCode.None])
+        {
+            Assert.False(leader.IsSettled);
+            var report = leader.Propose(100, _now, MaxLag, ActiveEpochOf, selfEpoch: 10);
+            Assert.NotNull(report);
+            Assert.Equal((Self, 10L), Assert.Single(report.Isr));
+            leader.OnAnswer(report, answer, [1], partitionEpoch: 1);
+        }
+
+        leader.Apply(Partition([1], epoch: 1) with { Replicas = [1] }, _now);
+        Assert.True(leader.IsSettled);
         Assert.Null(leader.Propose(100, _now, MaxLag, ActiveEpochOf, selfEpoch: 10));
     }
 

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Client;
 using Barnabas.Client.Administration.Clusters;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.Messages;
@@ -103,6 +105,27 @@ public sealed class MigrationTests
         Assert.Equal(["orders"], site[ControllerId].Image.Topics.ByName.Keys);
         await site.UntilGoneAsync("/brokers/topics/moving");
         await site.UntilGoneAsync("/admin/delete_topics/moving");
+    }
+
+    [Fact]
+    public async Task Move_ends_when_its_only_target_is_elected_uncleanly()
+    {
+        await using var site = await MigrateAsync(secondBroker: OneBatch, prepare: static before => before.SetAsync(
+            "/config/topics/orders", """{"version":1,"config":{"min.insync.replicas":"2","unclean.leader.election.enable":"true"}}"""));
+        await site[2].StopAsync();
+        await using (var admin = ZooKeeperSite.AdminOf(site[1]))
+        {
+            var move = new Dictionary<TopicPartition, ImmutableArray<int>?> { [new("orders", 0)] = [2] };
+            (await admin.AlterPartitionReassignmentsAsync(move)).EnsureSuccess();
+        }
+
+        await site[1].StopAsync();
+        await site.StartBrokerAsync(2, [Migrating, .. Quorum]);
+        await ZooKeeperSite.UntilAsync(() => site[2].Image.Topics.Partition("orders", 0) is { Leader: 2 });
+        await site.StartBrokerAsync(1, [Migrating, .. Quorum]);
+
+        await ZooKeeperSite.UntilAsync(() => site[2].Image.Topics.Partition("orders", 0) is { Replicas: [2] });
+        Assert.Equal(0, await site.ProduceAsync(2, "orders"));
     }
 
     [Fact]

@@ -21,6 +21,9 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <summary>Replicas that a complete reassignment removes. See <see cref="DismissedBy"/>.</summary>
     private ImmutableArray<int> _dismissed = [];
 
+    /// <summary>Whether the controller has yet to end the reassignment that removes <see cref="_dismissed"/>.</summary>
+    private bool _awaitsRemoval;
+
     private IsrChange? _pending;
     private int _partitionEpoch = -1;
 
@@ -49,7 +52,10 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <summary>Whether other brokers have replicas too, so that a record takes a while to be committed.</summary>
     public bool IsReplicated => _followers.Length > 0;
 
-    /// <summary>Whether the ISR stays as it is until something happens: its members have everything, and no other follower is fetching.</summary>
+    /// <summary>
+    /// Whether there is nothing to propose until something happens: the members of the ISR have everything, no other
+    /// follower is fetching, and no complete reassignment is open.
+    /// </summary>
     public bool IsSettled
     {
         get
@@ -65,7 +71,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
                 }
             }
 
-            return members == _isr.Length;
+            return members == _isr.Length && !_awaitsRemoval;
         }
     }
 
@@ -85,6 +91,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             _dismissed = DismissedBy(partition);
         }
 
+        _awaitsRemoval = !_dismissed.IsEmpty && !partition.RemovingReplicas.IsEmpty;
         if (partition.PartitionEpoch > _partitionEpoch)
         {
             _partitionEpoch = partition.PartitionEpoch;
@@ -293,7 +300,9 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             }
         }
 
-        return next.Length < _isr.Length ? next : null;
+        // A controller may not notice that a reassignment is complete until it gets a proposal, for example after an
+        // unclean election. The old replicas cannot cause one by joining, so the check proposes the ISR as it is.
+        return next.Length < _isr.Length || (mayShrink && _awaitsRemoval) ? next : null;
     }
 
     /// <summary>

@@ -110,6 +110,16 @@ internal sealed class IsrControl(PartitionRules rules)
         image.Features.Migration is MigrationState.None or MigrationState.Final
         && asked.NewIsrWithEpochs.Exists(replica => !partition.Isr.Contains(replica.BrokerId));
 
+    /// <summary>
+    /// In ZooKeeper, a replica can be removed by hand, which changes no epoch. A leader that has proposed it commits
+    /// nothing without it until a new epoch has voided the proposal.
+    /// </summary>
+    private static bool WaitsForRemovedReplica(
+        MetadataImage image, PartitionRegistration partition, int brokerId, AlterPartitionRequest.PartitionData asked) =>
+        image.Features.UsesZooKeeper
+        && (brokerId, asked.LeaderEpoch, asked.PartitionEpoch) == (partition.Leader, partition.LeaderEpoch, partition.PartitionEpoch)
+        && asked.NewIsrWithEpochs.Exists(replica => !partition.Replicas.Contains(replica.BrokerId));
+
     private AlterPartitionResponse.PartitionData Alter(
         MetadataImage image, TopicImage topic, int brokerId, AlterPartitionRequest.PartitionData asked, List<VersionedRecord> records)
     {
@@ -130,6 +140,12 @@ internal sealed class IsrControl(PartitionRules rules)
             {
                 records.Add(new(
                     new PartitionChangeRecord { TopicId = topic.Id, PartitionId = asked.PartitionIndex, Isr = [.. partition.Isr] },
+                    image.Features.MetadataVersion.PartitionChangeRecordVersion));
+            }
+            else if (WaitsForRemovedReplica(image, partition, brokerId, asked))
+            {
+                records.Add(new(
+                    new PartitionChangeRecord { TopicId = topic.Id, PartitionId = asked.PartitionIndex, Leader = partition.Leader },
                     image.Features.MetadataVersion.PartitionChangeRecordVersion));
             }
 
