@@ -318,17 +318,17 @@ internal sealed class LogLoader
     /// <summary>Leaves the notes that keep the next start from misreading the records that come now.</summary>
     private void UpdateNotes(long start, long localStart, long end)
     {
+        if (_notes.Start is not null || _options.Config.Tiering is not null)
+        {
+            _notes.TryNoteStart(start);
+        }
+
         if (_isNew)
         {
             return;
         }
 
         _notes.Remove(note => note.Kind == NoteKind.Flushed && note.Offset > end);
-        if (_notes.Start is not null)
-        {
-            _notes.TryNoteStart(start);
-        }
-
         if (_notes.Announcement is { } change)
         {
             _options.UnlessDiskFull(() =>

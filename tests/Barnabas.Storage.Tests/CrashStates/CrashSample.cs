@@ -48,7 +48,8 @@ internal sealed record CrashSample(string Name, Scenario Scenario, DiskState Dis
     /// <summary>Whether these batches are all of one history, and include its flushed ones.</summary>
     public bool IsKeptBy(IReadOnlyCollection<StoredBatch> found) => Ledger.Earlier.Append(Ledger.Current).Any(history =>
         found.All(batch => history.Entries.Any(entry => entry.Batch == batch))
-        && history.Entries.All(entry => found.Contains(entry.Batch) || entry.IsObsolete || entry.Batch.Last < history.Start || entry.Batch.Last >= history.Durable));
+        && history.Entries.All(entry => found.Contains(entry.Batch) || entry.IsObsolete
+            || entry.Batch.Last < Math.Max(history.Start, history.Uploaded) || entry.Batch.Last >= history.Durable));
 
     private static DiskState AnyCrashState(DiskState disk, Random random)
     {

@@ -17,6 +17,9 @@ internal sealed record History
 
     public long DurableStart { get; init; }
 
+    /// <summary>The records below this offset may be only in the remote store. The log must still know their epochs and producers.</summary>
+    public long Uploaded { get; init; }
+
     public long Committed { get; init; }
 
     public long Compacted { get; init; }
@@ -34,19 +37,20 @@ internal sealed record History
         Durable = Math.Min(Durable, end),
         Committed = Math.Min(Committed, end),
         Compacted = Math.Min(Compacted, end),
+        Uploaded = Math.Min(Uploaded, end),
     };
 
     /// <summary>Allows the loss of the records that a compaction may remove now.</summary>
     public History Compacting() => this with { Entries = [.. Entries.Select(MarkedIfObsolete)], Compacted = End };
 
-    public bool Allows(Observation seen) => (BrokenRuleOfRecords(seen) ?? BrokenRuleOfOffsets(seen)) is null;
+    public bool Allows(Observation seen) => BrokenRule(seen) is null;
 
     /// <summary>Returns null if a crash may leave this log.</summary>
     public Violation? Judge(Observation seen) =>
-        (BrokenRuleOfRecords(seen) ?? BrokenRuleOfOffsets(seen)) is { } rule ? new Violation(rule, $"found {seen}\n  after {this}") : null;
+        BrokenRule(seen) is { } rule ? new Violation(rule, $"found {seen}\n  after {this}") : null;
 
     public override string ToString() =>
-        $"offsets {DurableStart}/{Start}..{Durable}/{End}, committed {Committed}, compacted {Compacted}: {string.Join(' ', Entries)}";
+        $"offsets {DurableStart}/{Start}/{Uploaded}..{Durable}/{End}, committed {Committed}, compacted {Compacted}: {string.Join(' ', Entries)}";
 
     private Entry MarkedIfObsolete(Entry entry)
     {
@@ -58,6 +62,25 @@ internal sealed record History
         };
         Entry? later = Entries.FirstOrDefault(other => other.Batch.Kind == cause && other.Batch.First > entry.Batch.First);
         return later is null || entry.IsObsolete ? entry : entry with { ObsoleteBy = later.Batch.Last + 1 };
+    }
+
+    private string? BrokenRule(Observation seen) => BrokenRuleOfRecords(seen) ?? BrokenRuleOfOffsets(seen) ?? BrokenRuleOfRemoteRecords(seen);
+
+    private string? BrokenRuleOfRemoteRecords(Observation seen)
+    {
+        if (seen.LocalStart > seen.Start && seen.LocalStart > Uploaded)
+        {
+            return "records are in neither tier";
+        }
+
+        StoredBatch[] remote = [.. Entries.Select(static entry => entry.Batch).Where(batch => batch.Last >= Start && batch.Last < seen.LocalStart)];
+        if (Array.Exists(remote, batch => seen.Epochs.LastOrDefault(entry => entry.StartOffset <= batch.Last, new(-1, 0)).Epoch != batch.Epoch))
+        {
+            return "the epoch of a remote batch is lost";
+        }
+
+        IEnumerable<StoredBatch> lastOfProducers = remote.Concat(seen.Batches).Where(static batch => batch.Producer >= 0).Reverse().DistinctBy(static batch => batch.Producer);
+        return lastOfProducers.Any(last => !seen.Knows(last)) ? "the producer of a remote batch is lost" : null;
     }
 
     private string? BrokenRuleOfRecords(Observation seen)
@@ -74,7 +97,7 @@ internal sealed record History
             {
                 broken ??= "flushed records are lost";
             }
-            else if (batch.Last >= seen.Start && Math.Max(batch.First, seen.Start) < seen.End && obsoleteBy > seen.End)
+            else if (batch.Last >= seen.LocalStart && Math.Max(batch.First, seen.LocalStart) < seen.End && obsoleteBy > seen.End)
             {
                 broken ??= "the log has a hole";
             }

@@ -51,7 +51,7 @@ internal sealed class Machine
     /// <summary>Identifies the state by all that can be seen from outside.</summary>
     public ulong Hash() => Inode.Mix(
         Disk.Hash(),
-        Inode.HashOf($"{Ledger} {_process?.WaitingWork} {Log.RecoveryPoint} {Log.LogStartOffset} {Log.HighWatermark} {Log.Epochs.LatestEpoch}"));
+        Inode.HashOf($"{Ledger} {_process?.WaitingWork} {Log.RecoveryPoint} {Log.LogStartOffset} {Log.LocalLogStartOffset} {Log.HighWatermark} {Log.Epochs.LatestEpoch}"));
 
     /// <param name="operation">The operation.</param>
     /// <param name="fault">What goes wrong during it.</param>
@@ -130,6 +130,9 @@ internal sealed class Machine
             Operation.DeleteRecords when batches.Length > 0 => () => DeleteRecords(batches[^1].Last),
             Operation.ExpireFirst => () => Expire(keptBytes: Log.ActiveSegmentSize + 1),
             Operation.ExpireAll => () => Expire(keptBytes: 0),
+            Operation.ExpireLocally => ExpireLocally,
+            Operation.SkipRemote => () => SkipRemote(waits: true),
+            Operation.BeginSkipRemote => () => SkipRemote(waits: false),
             Operation.Compact => Compact,
             Operation.Checkpoint => Checkpoint,
             Operation.Background => _process!.RunBackground,
@@ -216,7 +219,8 @@ internal sealed class Machine
 
     private void Cut(long end, bool waits)
     {
-        Ledger = end <= Log.LogStartOffset ? EmptiedAt(end) : Ledger.WithEach(history => history.BeingCutAt(end)).Becoming(Current.CutAt(end));
+        bool isEmptied = end <= Log.LogStartOffset || end < Log.LocalLogStartOffset;
+        Ledger = isEmptied ? EmptiedAt(Math.Min(end, Log.LogStartOffset)) : Ledger.WithEach(history => history.BeingCutAt(end)).Becoming(Current.CutAt(end));
         Truncate(waits, () => waits ? Log.TruncateTo(end) : Log.TruncateTo(end, _epoch));
     }
 
@@ -224,6 +228,27 @@ internal sealed class Machine
     {
         Ledger = EmptiedAt(offset);
         Truncate(waits, () => waits ? Log.TruncateFullyAndStartAt(offset) : Log.TruncateFullyAndStartAt(offset, _epoch));
+    }
+
+    /// <summary>The remote records begin at the log start. A crash may leave an empty log there, but none that starts later.</summary>
+    private void SkipRemote(bool waits)
+    {
+        var first = new StoredBatch(Log.LogStartOffset, ++_epoch, StoredBatch.Kinds.Idempotent);
+        var last = new StoredBatch(Log.LogEndOffset + 10, ++_epoch, StoredBatch.Kinds.Transactional);
+        long end = last.Last + 1;
+        Ledger = EmptiedAt(first.First).Becoming(History.EmptyAt(first.First).With(first).With(last) with { Uploaded = end, Committed = end });
+        Truncate(waits, () => _process!.SkipRemote([first, last], waits ? null : _epoch));
+        if (waits && !_disk.IsCutOff)
+        {
+            Current = Current with { Durable = end };
+        }
+    }
+
+    private void ExpireLocally()
+    {
+        Commit();
+        Current = Current with { Uploaded = Math.Max(Current.Uploaded, Log.ActiveSegmentBaseOffset) };
+        _process!.ExpireLocally();
     }
 
     private Ledger EmptiedAt(long offset) =>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
 
@@ -15,6 +16,10 @@ internal sealed class Observation
     public int Generation { get; private init; }
 
     public long Start { get; private init; }
+
+    public long LocalStart { get; private init; }
+
+    public IReadOnlyList<EpochEntry> Epochs { get; private init; } = [];
 
     public long End { get; private init; }
 
@@ -31,6 +36,8 @@ internal sealed class Observation
     /// <summary>What is wrong whatever was written.</summary>
     public Violation? Violation { get; private set; }
 
+    private IReadOnlyList<ActiveProducer> Producers { get; init; } = [];
+
     public static Observation Of(Violation violation) => new() { Violation = violation };
 
     public static Observation Of(PartitionLog log)
@@ -39,20 +46,33 @@ internal sealed class Observation
         {
             Generation = StorageProcess.GenerationOf(log),
             Start = log.LogStartOffset,
+            LocalStart = log.LocalLogStartOffset,
+            Epochs = log.Epochs.Entries,
+            Producers = log.ActiveProducers(),
             End = log.LogEndOffset,
             HighWatermark = log.HighWatermark,
             CleanedUpTo = log.CleanedUpTo,
         };
-        seen.Violation = seen.Read(log) ?? seen.CheckIndexes(log) ?? seen.CheckProducers(log) ?? seen.CheckAborted(log);
+        seen.Violation = seen.Read(log) ?? seen.CheckIndexes(log) ?? seen.CheckProducers() ?? seen.CheckAborted(log);
         return seen;
     }
 
     public override string ToString() => Violation?.ToString()
-        ?? $"topic {Generation}, offsets {Start}..{End}, committed {HighWatermark}, compacted {CleanedUpTo}, wrong epoch at {LastWrongEpoch}: {string.Join(' ', Batches)}";
+        ?? $"topic {Generation}, offsets {Start}..{End}, committed {HighWatermark}, compacted {CleanedUpTo}, wrong epoch at {LastWrongEpoch}: {string.Join(' ', Batches)}"
+        + (LocalStart > Start ? $"; local from {LocalStart}, {string.Join(' ', Epochs)} {string.Join(' ', Producers)}" : "");
+
+    /// <summary>Whether the log's state of a producer is that after its last batch.</summary>
+    public bool Knows(StoredBatch last)
+    {
+        ActiveProducer? known = Producers.FirstOrDefault(producer => producer.ProducerId == last.Producer);
+        bool isOpen = known?.CurrentTransactionStartOffset >= 0;
+        bool hasSequence = last.Kind == StoredBatch.Kinds.Abort || known?.LastSequence == last.Last;
+        return hasSequence && isOpen == (last.Kind == StoredBatch.Kinds.Transactional);
+    }
 
     private Violation? Read(PartitionLog log)
     {
-        for (long offset = Start; offset < End;)
+        for (long offset = LocalStart; offset < End;)
         {
             (ErrorCode error, IMemoryOwner<byte>? memory, int length) = log.ReadToMemory(offset, 1, minOneMessage: true, End);
             using (memory)
@@ -95,7 +115,7 @@ internal sealed class Observation
             }
 
             long found = log.FetchOffsetByTimestamp(batch.Timestamp).Offset;
-            if ((found < batch.First || found > batch.Last) && batch.First >= Start && batch.Kind != StoredBatch.Kinds.Abort)
+            if ((found < batch.First || found > batch.Last) && batch.First >= LocalStart && batch.Kind != StoredBatch.Kinds.Abort)
             {
                 return new Violation("the time index is wrong", $"offset {found} for the timestamp of {batch}");
             }
@@ -104,22 +124,18 @@ internal sealed class Observation
         return log.Epochs.Entries.Any(entry => entry.StartOffset > End) ? new Violation("an epoch begins beyond the end", ToString()) : null;
     }
 
-    private Violation? CheckProducers(PartitionLog log)
+    private Violation? CheckProducers()
     {
-        IReadOnlyList<ActiveProducer> producers = log.ActiveProducers();
-        if (producers.FirstOrDefault(producer => producer.LastSequence >= End || producer.CurrentTransactionStartOffset >= End) is { } ahead)
+        if (Producers.FirstOrDefault(producer => producer.LastSequence >= End || producer.CurrentTransactionStartOffset >= End) is { } ahead)
         {
             return new Violation("a producer is ahead of the log", $"{ahead} in {this}");
         }
 
         foreach (StoredBatch last in Batches.Where(static batch => batch.Producer >= 0).Reverse().DistinctBy(static batch => batch.Producer))
         {
-            ActiveProducer? known = producers.FirstOrDefault(producer => producer.ProducerId == last.Producer);
-            bool isOpen = known?.CurrentTransactionStartOffset >= 0;
-            bool hasSequence = last.Kind == StoredBatch.Kinds.Abort || known?.LastSequence == last.Last;
-            if (!hasSequence || isOpen != (last.Kind == StoredBatch.Kinds.Transactional))
+            if (!Knows(last))
             {
-                return new Violation("a producer differs from its batches", $"{known?.ToString() ?? "none"} in {this}");
+                return new Violation("a producer differs from its batches", $"[{string.Join(", ", Producers)}] in {this}");
             }
         }
 
@@ -130,7 +146,7 @@ internal sealed class Observation
     {
         foreach (StoredBatch batch in Batches.Where(static batch => batch.Kind == StoredBatch.Kinds.Transactional))
         {
-            long offset = Math.Max(batch.First, Start);
+            long offset = Math.Max(batch.First, LocalStart);
             using FileRecords records = log.Read(offset, 1, minOneMessage: true, End).Records!;
             IEnumerable<AbortedTransaction> aborted = log.AbortedTransactions(offset, records)!.Where(found => found.FirstOffset <= batch.Last);
             IEnumerable<long> marker = Batches.Where(later => later.Kind == StoredBatch.Kinds.Abort && later.First > offset).Select(static later => later.First).Take(1);

@@ -38,6 +38,14 @@ internal enum Operation
     /// <summary>Retention deletes the first segment.</summary>
     ExpireFirst,
     ExpireAll,
+
+    /// <summary>All closed segments are uploaded, and local retention deletes them.</summary>
+    ExpireLocally,
+
+    /// <summary>A follower continues after a remote segment of its leader, which ends within a transaction.</summary>
+    SkipRemote,
+
+    BeginSkipRemote,
     Compact,
     Checkpoint,
 

@@ -1,3 +1,4 @@
+using Barnabas.Storage.Configuration;
 using static Barnabas.Storage.Tests.CrashStates.Operation;
 
 namespace Barnabas.Storage.Tests.CrashStates;
@@ -10,8 +11,13 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
 {
     private static readonly LogConfig Deleting = new() { IndexIntervalBytes = 1, RetentionMs = -1, FileDeleteDelayMs = 0, MinCleanableDirtyRatio = 0 };
 
+    private static readonly LogConfig Tiered = Deleting with { Tiering = new TieringConfig() };
+
     private static readonly Operation[] OfOneDirectory =
-        [.. Enum.GetValues<Operation>().Except([Compact, Copy, Move, CancelMove, BeginCut, BeginStartOverAhead, BeginStartOverBehind])];
+    [
+        .. Enum.GetValues<Operation>()
+            .Except([Compact, Copy, Move, CancelMove, BeginCut, BeginStartOverAhead, BeginStartOverBehind, ExpireLocally, SkipRemote, BeginSkipRemote]),
+    ];
 
     public static Scenario[] All { get; } =
     [
@@ -35,6 +41,24 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
             [Append, Roll, Append, Flush, Background, Checkpoint],
             [Follow, Flush, CutLast, StartOverAhead, DeleteRecords, Checkpoint, Background, Recreate, Copy, Move, CancelMove, Restart, Kill, LoseUnsynced])
         {
+            Directories = ["/a", "/b"],
+        },
+        new(
+            "tiered",
+            [Append, FollowAndRoll, Transact, Roll, Follow, Flush, Background, Checkpoint],
+            [
+                FollowAndRoll, Flush, ExpireLocally, SkipRemote, BeginSkipRemote, CutLast, CutToFirst, StartOverAhead, DeleteRecords, Checkpoint, Background,
+                Restart, Kill, LosePages, LoseCheckpoints,
+            ])
+        {
+            Config = Tiered,
+        },
+        new(
+            "moving tiered",
+            [Append, Transact, FollowAndRoll, Follow, Background, ExpireLocally, Flush, Checkpoint],
+            [FollowAndRoll, ExpireLocally, SkipRemote, CutLast, DeleteRecords, Checkpoint, Background, Copy, Move, Restart, Kill, LoseUnsynced])
+        {
+            Config = Tiered,
             Directories = ["/a", "/b"],
         },
     ];

@@ -1,8 +1,12 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Management.Moving;
+using Barnabas.Storage.Producers;
 using Barnabas.Storage.Tests.Support;
+using Barnabas.Storage.Tiering.Catalog;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Storage.Tests.CrashStates;
@@ -16,6 +20,7 @@ internal sealed class StorageProcess
 
     private readonly Scenario _scenario;
     private readonly OneThread _threads = new();
+    private readonly RemoteCatalog _catalog = new();
 
     /// <param name="scenario">The directories and settings.</param>
     /// <param name="disk">The disk to load.</param>
@@ -26,13 +31,14 @@ internal sealed class StorageProcess
         _scenario = scenario;
 
         // A broker learns the cleanup policy of a topic only after the load.
-        LogConfig atLoad = scenario.Config with { CleanupPolicy = CleanupPolicy.Delete };
+        LogConfig atLoad = scenario.Config with { CleanupPolicy = CleanupPolicy.Delete, Tiering = null, IsProvisional = true };
         Manager = LogManager.Open(new LogManagerOptions
         {
             LogDirectories = scenario.Directories,
             Context = new StorageContext(Clock, new Random(seed))
             {
                 Disk = disk,
+                RemoteCatalog = _catalog,
                 Background = _threads.Post,
                 Threads = new DiskThreads(_threads, "disk", static () => 1),
             },
@@ -74,6 +80,27 @@ internal sealed class StorageProcess
         }
 
         return Manager.GetOrCreate(Partition, TopicIdOf(generation), _scenario.Config);
+    }
+
+    /// <summary>The catalog forgets the upload at once, so that it cannot make up for epochs that the log has lost.</summary>
+    public void ExpireLocally()
+    {
+        PartitionLog log = Log!;
+        FakeUploads.Add(_catalog, log.TopicId, log.LogStartOffset, log.ActiveSegmentBaseOffset, [.. log.Epochs.Below(log.ActiveSegmentBaseOffset)]);
+        log.UpdateConfig(_scenario.Config with { Tiering = new() { LocalRetentionBytes = log.ActiveSegmentSize + 1 } });
+        log.DeleteOldSegments(Batch.Time);
+        log.UpdateConfig(_scenario.Config);
+        _catalog.Remove(log.TopicId, Partition.Partition);
+    }
+
+    /// <summary>Makes the log continue after these batches.</summary>
+    public ErrorCode SkipRemote(StoredBatch[] remote, int? leaderEpoch)
+    {
+        var producers = new ProducerStateManager();
+        Array.ForEach(remote, batch => producers.Apply(batch.ToBytes(), out _));
+        EpochEntry[] epochs = [.. remote.DistinctBy(static batch => batch.Epoch).Select(static batch => new EpochEntry(batch.Epoch, batch.First))];
+        RemoteSegment segment = FakeUploads.Add(new RemoteCatalog(), Log!.TopicId, remote[0].First, remote[^1].Last + 1, epochs);
+        return Log.RestartAfter(segment, new SegmentEndState(producers.Snapshot(), CheckpointFile.FormatEpochs(epochs)), remote[0].First, leaderEpoch);
     }
 
     public void RestoreHighWatermark() => Manager.RestoreHighWatermark(Log!);

@@ -25,6 +25,7 @@ internal sealed class LogFixture : IDisposable
             Disk = disk ?? new WindowsDisk(FileDisk.Instance) { Scanner = new(1), Time = Clock },
             Background = static work => work(),
             Logger = Lines,
+            RemoteCatalog = new(),
             OnDirectoryFailure = (path, _) => FailedDirectories.Add(path),
         };
         Log = Open(clean: false);
