@@ -45,6 +45,7 @@ tolerations: []
 affinity: {}
 topologySpreadConstraints: []   # default: over hosts and zones, as far as possible
 priorityClassName: ""
+serviceAccountName: ""    # an existing one, such as one with a cloud role for the remote store
 env: []
 extraVolumes: []
 extraVolumeMounts: []

@@ -54,7 +54,7 @@ internal static class FactorChange
 
         // An internal topic keeps the minimum that it was created with, which on a single node is 1.
         int MinimumOf(TopicSnapshot topic) =>
-            minIsr ?? Math.Max(topic.MinIsr, factor >= 3 && (topic.IsInternal || topic.Name == "_schemas") ? 2 : 1);
+            minIsr ?? Math.Max(topic.MinIsr, factor >= 3 && (topic.IsInternal || topic.Name is "_schemas" or "__remote_log_metadata") ? 2 : 1);
 
         bool WouldRefuseWrites(PartitionSnapshot p) =>
             factors.ContainsKey(p.Topic.Name) && MinimumOf(p.Topic) > Math.Max(p.Topic.MinIsr, p.Isr.Length);

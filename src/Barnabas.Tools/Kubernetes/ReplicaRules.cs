@@ -16,6 +16,7 @@ internal sealed class ReplicaRules(Release release)
     {
         ["__consumer_offsets"] = (Offsets, MinIsr),
         ["_schemas"] = (Offsets, MinIsr),
+        ["__remote_log_metadata"] = (Offsets, MinIsr),
         ["__transaction_state"] = ("transaction.state.log.replication.factor", "transaction.state.log.min.isr"),
         [TopicName.ShareGroupState] = ("share.coordinator.state.topic.replication.factor", "share.coordinator.state.topic.min.isr"),
     };

@@ -58,6 +58,7 @@ public sealed class ResizingRulesTests
     [InlineData("orders", 4, 1, 0)]
     [InlineData("__consumer_offsets", 1, 3, 3)]
     [InlineData("_schemas", 1, 3, 3)]
+    [InlineData("__remote_log_metadata", 1, 3, 3)]
     [InlineData("pair", 1, 1, 2)]
     [InlineData("pair", 1, 3, 2)]
     [InlineData("pair", 3, 3, 0)]

@@ -178,7 +178,12 @@ public sealed partial class MetricsTests
     [Fact]
     public async Task The_manual_lists_exactly_the_exported_metrics_and_dashboard_and_alerts_use_no_others()
     {
-        await using var cluster = await StartSecureAsync("");
+        using var store = new TemporaryDirectory();
+        await using var cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions
+        {
+            SecurityProtocol = SecurityProtocol.SaslPlaintext,
+            Configuration = new Dictionary<string, string> { ["barnabas.remote.storage.url"] = store.Path },
+        });
         ConcurrentBag<Instrument> instruments = [];
         using var listener = new MeterListener { InstrumentPublished = (instrument, _) => instruments.Add(instrument) };
         listener.Start();
