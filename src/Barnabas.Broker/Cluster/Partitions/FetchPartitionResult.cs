@@ -34,6 +34,9 @@ public readonly record struct FetchPartitionResult(
     /// <summary>Whether waiting would add nothing to the records, because they are in a closed segment, or because the next batch does not fit.</summary>
     internal bool CannotGrow { get; init; }
 
+    /// <inheritdoc cref="Partitions.PartitionRead.AwaitsStore"/>
+    internal bool AwaitsStore { get; init; }
+
     public static FetchPartitionResult Failed(ErrorCode error) =>
         new(error, UnknownOffset, UnknownOffset, UnknownOffset, RecordData.Empty);
 }

@@ -46,6 +46,9 @@ public sealed partial class Partition
     /// <summary>Raised when the role changes, the partition is removed, or the log's start moves. The thread may hold locks.</summary>
     internal event Action? RoleOrStartChanged;
 
+    /// <summary>Raised when remote records have been downloaded for a reader, or that has failed. No lock is held.</summary>
+    internal event Action? RemoteReadEnded;
+
     public TopicPartition Id { get; }
 
     public Guid TopicId { get; }
@@ -68,6 +71,9 @@ public sealed partial class Partition
 
     /// <summary>Whether the disk failed to take the latest records from the current leader.</summary>
     internal bool HasRefusedRecords => _hasRefusedRecords;
+
+    /// <inheritdoc cref="ReplicationContext.RemoteReads"/>
+    internal RemoteReads? RemoteReads => _context.RemoteReads;
 
     /// <summary>Whether this replica is among the <see cref="WithdrawnReplicas"/>.</summary>
     internal bool IsWithdrawn => _context.IsWithdrawn(Id);
@@ -330,7 +336,7 @@ public sealed partial class Partition
     }
 
     /// <summary>Serves ListOffsets. The latest offset depends on the isolation level: it is the offset up to which this client may read.</summary>
-    public TimestampOffset OffsetFor(long timestamp, IsolationLevel isolation) => PartitionReading.OffsetFor(this, timestamp, isolation);
+    public TimestampOffset OffsetFor(long timestamp, IsolationLevel isolation) => PartitionOffsets.Find(this, timestamp, isolation);
 
     /// <summary>
     /// Serves ListOffsets v0: the base offsets of at most <paramref name="max"/> segments that were last written before a timestamp, newest first.
@@ -375,6 +381,12 @@ public sealed partial class Partition
             // The new high watermark goes along with the next records.
             _followers.MakeDue();
         }
+    }
+
+    internal void OnRemoteReadEnded()
+    {
+        _consumers.OnChanged();
+        RemoteReadEnded?.Invoke();
     }
 
     private void LeadAmong(PartitionRegistration partition, int replicas)

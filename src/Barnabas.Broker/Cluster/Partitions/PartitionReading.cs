@@ -2,7 +2,6 @@ using Barnabas.Broker.Fetching;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
 
 namespace Barnabas.Broker.Partitions;
 
@@ -13,9 +12,8 @@ namespace Barnabas.Broker.Partitions;
 internal static class PartitionReading
 {
     private const int DebuggingConsumer = -2;
-    private const long UpToHighWatermark = -1;
 
-    /// <summary>Reads records from the requested offset on, as a range of a segment file.</summary>
+    /// <summary>Reads records from the requested offset on, as a range of a local or remote segment.</summary>
     public static FetchPartitionResult Read(Partition partition, FetchedPartition asked, int maxBytes, bool atLeastOneBatch, FetchLimits limits)
     {
         bool isFollower = limits.ReplicaId >= 0;
@@ -62,17 +60,25 @@ internal static class PartitionReading
 
         // The watchers of consumers hear only of the high watermark, not of the end of the log or the last stable offset.
         bool isAtEnd = limits.ReplicaId != DebuggingConsumer && asked.FetchOffset >= (isFollower ? logEnd : highWatermark);
-        var isolation = isFollower ? IsolationLevel.ReadUncommitted : limits.Isolation;
+        bool wantsAborted = !isFollower && limits.Isolation == IsolationLevel.ReadCommitted;
         bool isThrottled = isFollower && partition.IsThrottled;
         if (isThrottled && partition.HoldsUp(limits.ReplicaId))
         {
             (maxBytes, atLeastOneBatch) = (0, false);
         }
 
-        var read = ReadLog(partition.Log, asked.FetchOffset, Math.Min(maxBytes, asked.MaxBytes), atLeastOneBatch, upTo, isolation, out var aborted);
-        if (read.ErrorCode != ErrorCode.None)
+        var bounds = new ReadBounds(asked.FetchOffset, upTo, Math.Min(maxBytes, asked.MaxBytes), atLeastOneBatch, wantsAborted);
+        var read = ReadLog(partition, bounds, isFollower, out var aborted);
+        long logStart = partition.Log.LogStartOffset;
+        if (read.Error == ErrorCode.OffsetMovedToTieredStorage)
         {
-            return FetchPartitionResult.Failed(read.ErrorCode);
+            // The follower starts over at the local start, and takes its log start from this response.
+            return FetchPartitionResult.Failed(read.Error) with { HighWatermark = highWatermark, LogStartOffset = logStart };
+        }
+
+        if (read.Error != ErrorCode.None)
+        {
+            return FetchPartitionResult.Failed(read.Error) with { AwaitsStore = read.AwaitsStore };
         }
 
         if (isFollower)
@@ -90,42 +96,31 @@ internal static class PartitionReading
         {
             // The first batch does not fit completely. Without records the client simply fetches again, but it would treat an incomplete batch as an error.
             read.Records?.Dispose();
-            return new(ErrorCode.None, highWatermark, stable, read.LogStartOffset, RecordData.Empty) { CannotGrow = true };
+            return new(ErrorCode.None, highWatermark, stable, logStart, RecordData.Empty) { CannotGrow = true };
         }
 
-        return new(ErrorCode.None, highWatermark, stable, read.LogStartOffset, read.Records is { } records ? new RecordData(records) : RecordData.Empty)
+        RecordReader.OnServed(partition, read.Records);
+        return new(ErrorCode.None, highWatermark, stable, logStart, read.Records is { } records ? new RecordData(records) : RecordData.Empty)
         {
             AbortedTransactions = aborted,
             IsThrottled = isThrottled,
             IsAtEnd = isAtEnd,
             CannotGrow = read.IsInClosedSegment,
+            AwaitsStore = read.AwaitsStore,
         };
     }
 
-    /// <summary>Serves ListOffsets. The latest offset depends on the isolation level: it is the offset up to which this client may read.</summary>
-    public static TimestampOffset OffsetFor(Partition partition, long timestamp, IsolationLevel isolation)
-    {
-        long bound = isolation == IsolationLevel.ReadCommitted ? partition.Log.LastStableOffset : partition.HighWatermark;
-        // A new leader's high watermark may be behind the previous leader's, and the latest offset must never go backwards.
-        var uncertain = partition.HighWatermark < partition.Role.EpochStart ? ErrorCode.OffsetNotAvailable : ErrorCode.None;
-        if (timestamp == ListOffsetsTimestamp.Latest)
-        {
-            return uncertain != ErrorCode.None ? TimestampOffset.None with { ErrorCode = uncertain } : new(ErrorCode.None, bound, UpToHighWatermark, partition.LeaderEpoch);
-        }
-
-        var found = partition.Log.FetchOffsetByTimestamp(timestamp);
-        bool isRecord = timestamp is not (ListOffsetsTimestamp.Earliest or ListOffsetsTimestamp.EarliestLocal);
-        return isRecord && found.Offset >= bound ? TimestampOffset.None with { ErrorCode = uncertain } : found;
-    }
-
     /// <summary>Reads records and, for read_committed, the aborted transactions among them; null for other readers.</summary>
-    private static LogReadResult ReadLog(
-        PartitionLog log, long from, int maxBytes, bool atLeastOneBatch, long upTo, IsolationLevel isolation, out List<FetchResponse.AbortedTransaction>? aborted)
+    private static PartitionRead ReadLog(
+        Partition partition, in ReadBounds bounds, bool isFollower, out List<FetchResponse.AbortedTransaction>? aborted)
     {
         while (true)
         {
-            var read = log.Read(from, maxBytes, atLeastOneBatch, upTo);
-            aborted = isolation == IsolationLevel.ReadCommitted ? [] : null;
+            // A follower copies only what is local.
+            var read = isFollower
+                ? PartitionRead.Of(partition.Log.Read(bounds.From, bounds.MaxBytes, bounds.AtLeastOneBatch, bounds.UpTo))
+                : RecordReader.Read(partition, bounds);
+            aborted = bounds.WantsAborted ? [] : null;
             if (aborted is null || read.Records is null)
             {
                 return read;
@@ -134,9 +129,9 @@ internal static class PartitionReading
             bool kept = false;
             try
             {
-                if (log.ReadAbortedTransactions(from, read.Records, out var found) is not ErrorCode.None and var error)
+                if (RecordReader.ReadAborted(partition, bounds.From, read, out var found) is not ErrorCode.None and var error)
                 {
-                    return new() { ErrorCode = error };
+                    return new() { Error = error };
                 }
 
                 if (found is not null)

@@ -38,6 +38,9 @@ internal sealed record ReplicationContext
     /// <summary>Throttles the bytes sent to followers.</summary>
     public required ReplicationThrottle Throttle { get; init; }
 
+    /// <summary>Reads the records below a local start; null without an object store.</summary>
+    public RemoteReads? RemoteReads { get; init; }
+
     /// <summary>Counts appended records and bytes.</summary>
     public required TrafficMetrics Traffic { get; init; }
 

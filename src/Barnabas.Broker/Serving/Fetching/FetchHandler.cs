@@ -123,6 +123,13 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
                 }
 
                 var results = fetch.EndRead(round, read);
+                if (outcome.RemoteWaitMs > 0)
+                {
+                    // Without min bytes, a client would fetch in a tight loop during the download.
+                    limits = limits with { MinBytes = Math.Max(limits.MinBytes, 1) };
+                    limit = TimeSpan.FromMilliseconds(Math.Min(limit.TotalMilliseconds, outcome.RemoteWaitMs));
+                }
+
                 if (isExpired || outcome.HasError || outcome.Bytes >= limits.MinBytes)
                 {
                     return FetchDownConverter.Converts(context.ApiVersion)

@@ -44,6 +44,7 @@ public sealed partial class FetchReader(PartitionTable partitions)
         int left = limits.MaxBytes;
         long bytes = 0;
         bool isUrgent = false;
+        int remoteWaitMs = 0;
         for (int i = 0; i < asked.Count; i++)
         {
             Partition? partition = null;
@@ -53,13 +54,20 @@ public sealed partial class FetchReader(PartitionTable partitions)
                 : Read(partition, asked[i], Math.Max(left, 0), limits.AtLeastOneBatch && bytes == 0, limits);
             left -= result.Records.Length;
             bytes += result.Records.Length;
-            isUrgent |= result.Error != ErrorCode.None || result.DivergingEpoch is not null || result.PreferredReplica is not null;
+            if (result.AwaitsStore)
+            {
+                // A failure of the store waits too, because clients fetch again at once.
+                remoteWaitMs = partition!.RemoteReads?.MaxWaitMs ?? int.MaxValue;
+            }
+
+            isUrgent |= result is { Error: not ErrorCode.None, AwaitsStore: false };
+            isUrgent |= result.DivergingEpoch is not null || result.PreferredReplica is not null;
             isUrgent |= result.CannotGrow;
             isUrgent |= limits.ReplicaId >= 0 && partition is { IsReadFromFollowers: true } && asked[i].WasToldLessThan(result.HighWatermark);
             results.Add((asked[i], result));
         }
 
-        return new(bytes, isUrgent);
+        return new(bytes, isUrgent) { RemoteWaitMs = remoteWaitMs };
     }
 
     /// <summary>If reads of the disk hang, serves only what is in memory, so that the other partitions of the fetch and the disk threads stay free.</summary>

@@ -10,14 +10,17 @@ namespace Barnabas.Broker.Offsets;
 
 /// <summary>
 /// ListOffsets: v0 returns up to max_num_offsets segment boundaries, later versions one offset with its timestamp. v2 adds the isolation level, v4 leader
-/// epochs, v7 the offset of the largest timestamp (-3), v8 the earliest local offset (-4), v9 the last tiered offset (-5), v11 the earliest offset pending
-/// upload (-6). Thread-safe.
+/// epochs, v7 the offset of the largest timestamp (-3), v8 the earliest local offset (-4), v9 the last tiered offset (-5), v10 a timeout for searches in
+/// the object store, v11 the earliest offset pending upload (-6). Thread-safe.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<ListOffsetsRequest, ListOffsetsResponse>
 {
     /// <summary>Tools that compare replicas send this id. Followers respond to it too.</summary>
     private const int DebuggingReplicaId = -2;
+
+    /// <summary>How many partitions of a request are searched in the object store at a time.</summary>
+    private const int MaxRemoteSearches = 32;
 
     private const int NoLeaderEpoch = -1;
     private const short FirstVersionWithLeaderEpoch = 4;
@@ -39,6 +42,10 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
 
         var duplicates = context.ApiVersion == 0 ? [] : DuplicatesIn(request);
         var response = new ListOffsetsResponse();
+        List<RemoteSearch>? searches = null;
+
+        // Followers and tools want to know where the log ends, not what is committed.
+        IsolationLevel? isolation = request.ReplicaId is >= 0 or DebuggingReplicaId ? null : (IsolationLevel)request.IsolationLevel;
         foreach (var topic in request.Topics)
         {
             var topicResponse = new ListOffsetsResponse.ListOffsetsTopicResponse { Name = topic.Name };
@@ -51,7 +58,7 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
                 }
                 else if (!duplicates.TryGetValue(new(topic.Name, asked.PartitionIndex), out bool answered))
                 {
-                    topicResponse.Partitions.Add(Answer(context.ApiVersion, topic.Name, asked, (IsolationLevel)request.IsolationLevel, request.ReplicaId));
+                    topicResponse.Partitions.Add(Answer(context.ApiVersion, topic.Name, asked, isolation, request.ReplicaId, ref searches));
                 }
                 else if (!answered)
                 {
@@ -63,7 +70,7 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
             response.Topics.Add(topicResponse);
         }
 
-        return new(response);
+        return searches is null ? new(response) : new(SearchAsync(context, searches, isolation, request.TimeoutMs, response));
     }
 
     /// <summary>A search by time reads indexes and batches, but both ends of the log are known in memory.</summary>
@@ -71,7 +78,12 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
         static topic => topic.Partitions.Exists(static asked => asked.Timestamp is not (ListOffsetsTimestamp.Latest or ListOffsetsTimestamp.Earliest)));
 
     private ListOffsetsResponse.ListOffsetsPartitionResponse Answer(
-        short version, string topic, ListOffsetsRequest.ListOffsetsPartition asked, IsolationLevel isolation, int replicaId)
+        short version,
+        string topic,
+        ListOffsetsRequest.ListOffsetsPartition asked,
+        IsolationLevel? isolation,
+        int replicaId,
+        ref List<RemoteSearch>? searches)
     {
         if (!IsKnown(asked.Timestamp, version))
         {
@@ -94,27 +106,63 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
 
         if (version == 0)
         {
-            return asked.MaxNumOffsets < 0
-                ? Failed(asked, ErrorCode.InvalidRequest)
-                : new() { PartitionIndex = asked.PartitionIndex, OldStyleOffsets = partition.OffsetsBefore(asked.Timestamp, asked.MaxNumOffsets) };
+            if (asked.MaxNumOffsets < 0)
+            {
+                return Failed(asked, ErrorCode.InvalidRequest);
+            }
+
+            return PartitionOffsets.SegmentsBefore(partition, asked.Timestamp, asked.MaxNumOffsets) is { } offsets
+                ? new() { PartitionIndex = asked.PartitionIndex, OldStyleOffsets = offsets }
+                : Failed(asked, ErrorCode.ReplicaNotAvailable);
         }
 
-        // Followers and tools want to know where the log ends, not what is committed.
-        var found = replicaId is >= 0 or DebuggingReplicaId
-            ? partition.Log.FetchOffsetByTimestamp(asked.Timestamp)
-            : partition.OffsetFor(asked.Timestamp, isolation);
+        var answer = new ListOffsetsResponse.ListOffsetsPartitionResponse { PartitionIndex = asked.PartitionIndex };
+        if (PartitionOffsets.NeedsStore(partition, asked.Timestamp))
+        {
+            (searches ??= []).Add(new RemoteSearch(partition, asked.Timestamp, answer));
+        }
+        else
+        {
+            Fill(answer, PartitionOffsets.Find(partition, asked.Timestamp, isolation), version);
+        }
+
+        return answer;
+    }
+
+    /// <summary>Fills in the answers that may lie in the object store. No thread waits for it.</summary>
+    private static async Task<ListOffsetsResponse?> SearchAsync(
+        RequestContext context, List<RemoteSearch> searches, IsolationLevel? isolation, int timeoutMs, ListOffsetsResponse response)
+    {
+        context.ReleaseBody();
+        var reads = searches[0].Partition.RemoteReads!;
+        var limit = timeoutMs > 0 ? TimeSpan.FromMilliseconds(timeoutMs) : reads.SearchTimeout;
+        long began = reads.Time.GetTimestamp();
+        foreach (var chunk in searches.Chunk(MaxRemoteSearches))
+        {
+            var left = limit - reads.Time.GetElapsedTime(began);
+            var found = await Task.WhenAll(chunk.Select(search => PartitionOffsets.SearchAsync(
+                search.Partition, search.Timestamp, isolation, context.Threads, left, context.ConnectionClosed))).ConfigureAwait(false);
+            for (int i = 0; i < chunk.Length; i++)
+            {
+                Fill(chunk[i].Answer, found[i], context.ApiVersion);
+            }
+        }
+
+        return response;
+    }
+
+    private static void Fill(ListOffsetsResponse.ListOffsetsPartitionResponse answer, TimestampOffset found, short version)
+    {
         if (found.ErrorCode != ErrorCode.None)
         {
-            return Failed(asked, found.ErrorCode == ErrorCode.OffsetNotAvailable && version < FirstVersionWithOffsetNotAvailable ? ErrorCode.LeaderNotAvailable : found.ErrorCode);
+            bool isTooNew = found.ErrorCode == ErrorCode.OffsetNotAvailable && version < FirstVersionWithOffsetNotAvailable;
+            answer.ErrorCode = isTooNew ? ErrorCode.LeaderNotAvailable : found.ErrorCode;
+            return;
         }
 
-        return new()
-        {
-            PartitionIndex = asked.PartitionIndex,
-            Offset = found.Offset,
-            Timestamp = found.Timestamp,
-            LeaderEpoch = version >= FirstVersionWithLeaderEpoch ? found.LeaderEpoch : NoLeaderEpoch,
-        };
+        answer.Offset = found.Offset;
+        answer.Timestamp = found.Timestamp;
+        answer.LeaderEpoch = version >= FirstVersionWithLeaderEpoch ? found.LeaderEpoch : NoLeaderEpoch;
     }
 
     private static bool IsKnown(long timestamp, short version) => timestamp switch
@@ -160,4 +208,6 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
 
     private static ListOffsetsResponse.ListOffsetsPartitionResponse Failed(ListOffsetsRequest.ListOffsetsPartition asked, ErrorCode error) =>
         new() { PartitionIndex = asked.PartitionIndex, ErrorCode = error };
+
+    private sealed record RemoteSearch(Partition Partition, long Timestamp, ListOffsetsResponse.ListOffsetsPartitionResponse Answer);
 }

@@ -3,7 +3,6 @@ using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Coordination.Sharing;
 using Barnabas.Memory;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
 
 namespace Barnabas.Broker.Sharing;
 
@@ -34,7 +33,7 @@ internal sealed class BatchExcerpts(MemoryBudget budget, string owner)
         batches is [var batch] && Find(batch, deliveries) is { } kept ? Cut(kept, deliveries) : null;
 
     /// <summary>Waits for the disk. Returns null if the batches are to be sent whole.</summary>
-    public ReadOnlyMemory<byte>? Cut(FileRecords file, List<LogBatch> batches, List<Delivery> deliveries)
+    public ReadOnlyMemory<byte>? Cut(FileRegionSource file, List<LogBatch> batches, List<Delivery> deliveries)
     {
         using var memory = budget.Open(owner, MemoryUse.Decompression);
         var excerpt = new ArrayBufferWriter<byte>();
@@ -73,7 +72,7 @@ internal sealed class BatchExcerpts(MemoryBudget budget, string owner)
         }
     }
 
-    private static byte[] Read(FileRecords file, int position, LogBatch batch, MemoryLease memory)
+    private static byte[] Read(FileRegionSource file, int position, LogBatch batch, MemoryLease memory)
     {
         memory.Grow(batch.EndPosition);
         byte[] bytes = new byte[batch.EndPosition];
@@ -97,7 +96,7 @@ internal sealed class BatchExcerpts(MemoryBudget budget, string owner)
         return kept.Window?.Cut(deliveries, kept.Batch.EndPosition);
     }
 
-    private Kept Unpack(FileRecords file, int position, LogBatch batch, List<Delivery> deliveries, MemoryLease memory)
+    private Kept Unpack(FileRegionSource file, int position, LogBatch batch, List<Delivery> deliveries, MemoryLease memory)
     {
         BatchWindow? window = null;
         if (batch.First < batch.Last && batch.EndPosition <= MaxBatchBytes)

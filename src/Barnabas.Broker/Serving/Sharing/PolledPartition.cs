@@ -1,6 +1,7 @@
 using Barnabas.Coordination.Sharing;
 using Barnabas.Metadata.Control;
-using Barnabas.Storage;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
 
 namespace Barnabas.Broker.Sharing;
 
@@ -10,6 +11,9 @@ internal sealed class PolledPartition(SessionPartition asked)
     public SessionPartition Asked => asked;
 
     public ApiError Error { get; set; }
+
+    /// <summary>Why the last read of remote records failed. The poll waits all the same, and reports this when it ends.</summary>
+    public ErrorCode StoreError { get; set; }
 
     /// <summary>Null until the session is attached.</summary>
     public SharePartitionHost? Leader { get; set; }
@@ -25,7 +29,7 @@ internal sealed class PolledPartition(SessionPartition asked)
 
     public List<Delivery>? Deliveries { get; set; }
 
-    public FileRecords? Records { get; set; }
+    public FileRegionSource? Records { get; set; }
 
     /// <summary>The batches in <see cref="Records"/>, if the delivery is a small part of them.</summary>
     public List<LogBatch>? LargeBatches { get; set; }

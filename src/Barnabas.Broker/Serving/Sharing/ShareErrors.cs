@@ -33,8 +33,12 @@ internal static class ShareErrors
         result.Message);
 
     /// <summary>The same for a fetch. Java's consumer would throw COORDINATOR_NOT_AVAILABLE at the application, so it gets an error that it retries.</summary>
-    public static ApiError OfLoad(ShareStateResult result) =>
-        OfWrite(result) is { Code: not ErrorCode.CoordinatorNotAvailable } error
-            ? error
-            : new(ErrorCode.NotLeaderOrFollower, "The leader cannot reach the share coordinator. Try again.");
+    public static ApiError OfLoad(ShareStateResult result) => OfWrite(result) switch
+    {
+        // The search for the start offset has failed in the object store.
+        _ when result.Error == ErrorCode.ReplicaNotAvailable => new(result.Error, result.Message),
+        { Code: ErrorCode.CoordinatorNotAvailable } =>
+            new(ErrorCode.NotLeaderOrFollower, "The leader cannot reach the share coordinator. Try again."),
+        var error => error,
+    };
 }

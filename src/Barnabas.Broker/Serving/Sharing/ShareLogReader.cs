@@ -1,3 +1,4 @@
+using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.Sharing;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -15,20 +16,20 @@ internal static class ShareLogReader
     private const int LegacyAttributesOffset = RecordBatchHeader.MagicOffset + 1, CodecMask = 7;
 
     /// <summary>
-    /// Fills <paramref name="batches"/> with the whole batches that the plan needs and that fit, and returns their file range, which the caller disposes.
-    /// The range is null if there are no such batches.
+    /// Fills <paramref name="batches"/> with the whole batches that the plan needs and that fit, and returns their range, which the caller disposes.
+    /// The range is null if there are no such batches, or if they are not there yet.
     /// </summary>
     /// <exception cref="Storage.Disk.DiskWaitException">The headers are not in memory, and this thread must not wait for the disk.</exception>
-    public static (ErrorCode Error, FileRecords? Records) Read(PartitionLog log, in ReadPlan plan, int maxBytes, bool atLeastOneBatch, List<LogBatch> batches)
+    public static PartitionRead Read(Partition partition, in ReadPlan plan, int maxBytes, bool atLeastOneBatch, List<LogBatch> batches)
     {
         var (first, last, _) = plan.Delivery!.Value;
         while (true)
         {
-            var read = log.Read(first, maxBytes, atLeastOneBatch, plan.ReadableEnd);
+            var read = RecordReader.Read(partition, new ReadBounds(first, plan.ReadableEnd, maxBytes, atLeastOneBatch, plan.SkipsAborted));
             if (read.Records is not { } records)
             {
                 // If retention has passed the offset, the share partition follows and wakes the fetch.
-                return (read.ErrorCode == ErrorCode.OffsetOutOfRange ? ErrorCode.None : read.ErrorCode, null);
+                return read.Error == ErrorCode.OffsetOutOfRange ? default : read;
             }
 
             bool isKept = false;
@@ -37,19 +38,20 @@ internal static class ShareLogReader
                 bool hasTransactions = Scan(records, first, last, [], batches);
                 if (batches.Count == 0)
                 {
-                    return (ErrorCode.None, null);
+                    return default;
                 }
 
                 // The range is as long as the fetch allows, and may hold far more aborted transactions than this delivery.
-                records = records.Narrow(0, batches[^1].EndPosition);
+                records = RecordReader.Narrow(records, 0, batches[^1].EndPosition);
+                read = read with { Records = records };
                 IReadOnlyList<AbortedTransaction>? aborted = [];
-                var error = plan.SkipsAborted && hasTransactions ? log.ReadAbortedTransactions(first, records, out aborted) : ErrorCode.None;
+                var error = plan.SkipsAborted && hasTransactions ? RecordReader.ReadAborted(partition, first, read, out aborted) : ErrorCode.None;
                 if (error != ErrorCode.None)
                 {
-                    return (error, null);
+                    return new PartitionRead { Error = error };
                 }
 
-                // Null means that compaction has replaced the segment.
+                // Null means that the segment has been compacted or deleted.
                 if (aborted is not null)
                 {
                     if (aborted.Count > 0)
@@ -58,12 +60,12 @@ internal static class ShareLogReader
                     }
 
                     isKept = true;
-                    return (ErrorCode.None, records);
+                    return read;
                 }
             }
             catch (IOException)
             {
-                return (ErrorCode.KafkaStorageError, null);
+                return new PartitionRead { Error = ErrorCode.KafkaStorageError };
             }
             finally
             {
@@ -81,12 +83,12 @@ internal static class ShareLogReader
         var read = log.Read(plan.Delivery!.Value.First, enough, minOneMessage: false, plan.ReadableEnd);
         using var records = read.Records;
 
-        // A range ends with its segment. There is no point in waiting if another one follows, or if the read fails.
+        // A range ends with its segment. There is no point in waiting if another one follows, if it is remote, or if the read fails.
         return read.ErrorCode != ErrorCode.None || read.IsInClosedSegment ? enough : read.Length;
     }
 
     /// <summary>Returns whether any of the batches belongs to a transaction.</summary>
-    private static bool Scan(FileRecords records, long first, long last, IReadOnlyList<AbortedTransaction> aborted, List<LogBatch> batches)
+    private static bool Scan(FileRegionSource records, long first, long last, IReadOnlyList<AbortedTransaction> aborted, List<LogBatch> batches)
     {
         batches.Clear();
         bool hasTransactions = false;

@@ -48,6 +48,7 @@ internal sealed class SharePartitionHost
         _settings = context.SettingsOf(key.GroupId, null);
         _timer = new DeadlineTimer(context.Time, _ => Review(hasTimerFired: true));
         partition.HighWatermarkMoved += OnReadable;
+        partition.RemoteReadEnded += OnReadable;
         partition.RoleOrStartChanged += ReviewSoon;
     }
 
@@ -242,6 +243,7 @@ internal sealed class SharePartitionHost
         _memory.Dispose();
         Excerpts.Close();
         Partition.HighWatermarkMoved -= OnReadable;
+        Partition.RemoteReadEnded -= OnReadable;
         Partition.RoleOrStartChanged -= ReviewSoon;
         _onClosed(this);
         waiting?.ForEach(acknowledgement => acknowledgement.SetResult(reason));

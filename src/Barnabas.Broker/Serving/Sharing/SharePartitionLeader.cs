@@ -100,7 +100,7 @@ internal sealed class SharePartitionLeader(int leaderEpoch)
         VerifyIfUnattended();
     }
 
-    /// <summary>The log has grown. Returns the fetch to wake, which is the only effect.</summary>
+    /// <summary>The log has grown, or remote records have arrived. Returns the fetch to wake, which is the only effect.</summary>
     public WaitingFetch? OnReadable(long readableEnd)
     {
         _fetches.Version++;

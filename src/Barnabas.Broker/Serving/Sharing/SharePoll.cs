@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Sharing;
 using Barnabas.Protocol.Errors;
@@ -24,6 +25,9 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
     private long _emptyReads;
     private bool _hasLastDelivery;
     private WaitingFetch? _wait;
+
+    /// <summary>Ends the poll early once a partition waits for the object store.</summary>
+    private ITimer? _remoteTimer;
     private volatile bool _isExpired;
     private volatile bool _isCancelled;
 
@@ -80,6 +84,11 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
 
             foreach (var partition in _partitions)
             {
+                if (!partition.Error.IsFailure)
+                {
+                    partition.Error = ShareErrors.Of(partition.StoreError);
+                }
+
                 if (partition.LargeBatches is { } batches)
                 {
                     await CutAsync(partition, batches).ConfigureAwait(false);
@@ -96,6 +105,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
         finally
         {
             timer?.Dispose();
+            _remoteTimer?.Dispose();
             EndTurns();
             session.End(this);
         }
@@ -247,9 +257,19 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
     private bool TryAcquire(PolledPartition partition, in ReadPlan plan)
     {
         var batches = _batches ??= [];
-        var (error, records) = ShareLogReader.Read(partition.Leader!.Partition.Log, plan, (int)Math.Max(limits.MaxBytes - _bytes, 0), _bytes == 0, batches);
-        partition.Error = ShareErrors.Of(error);
-        using (records)
+        var source = partition.Leader!.Partition;
+        var read = ShareLogReader.Read(source, plan, (int)Math.Max(limits.MaxBytes - _bytes, 0), _bytes == 0, batches);
+        partition.StoreError = read.AwaitsStore ? read.Error : ErrorCode.None;
+        if (read.AwaitsStore)
+        {
+            // Records are acquired only after they have been read, so a store that fails costs no lock and no delivery.
+            var limit = TimeSpan.FromMilliseconds(source.RemoteReads?.MaxWaitMs ?? int.MaxValue);
+            _remoteTimer ??= time.CreateTimer(static poll => ((SharePoll)poll!).Expire(), this, limit, Timeout.InfiniteTimeSpan);
+            return false;
+        }
+
+        partition.Error = ShareErrors.Of(read.Error);
+        using (var records = read.Records)
         {
             if (records is null)
             {
@@ -274,7 +294,9 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
             }
 
             // Other members may have left only offsets that compaction has removed.
-            (partition.Deliveries, partition.Records) = (deliveries, end > start ? records.Narrow(start, end - start) : null);
+            partition.Deliveries = deliveries;
+            partition.Records = end > start ? RecordReader.Narrow(records, start, end - start) : null;
+            RecordReader.OnServed(source, partition.Records);
             _bytes += end - start;
             long acquired = deliveries.Sum(static delivery => delivery.Last - delivery.First + 1);
             _records += acquired;

@@ -2,6 +2,7 @@ using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
 
 namespace Barnabas.Broker.Sharing;
 
@@ -26,7 +27,7 @@ internal static class ShareStateLoading
             start = partition.Log.LogStartOffset;
             if (since > 0)
             {
-                var found = await context.Disk.Run(() => partition.OffsetFor(since, IsolationLevel.ReadUncommitted)).ConfigureAwait(false);
+                var found = await FindAsync(partition, since, context).ConfigureAwait(false);
                 if (found.ErrorCode is not (ErrorCode.None or ErrorCode.OffsetNotAvailable))
                 {
                     return new(found.ErrorCode, "The log could not be searched for the offset that share.auto.offset.reset asks for.");
@@ -38,5 +39,26 @@ internal static class ShareStateLoading
 
         var written = await context.Store.WriteAsync(key, new(stored.StateEpoch, leaderEpoch, start, 0, [])).ConfigureAwait(false);
         return written.Error == ErrorCode.None ? stored with { StartOffset = start, Batches = [] } : written;
+    }
+
+    private static async Task<TimestampOffset> FindAsync(Partition partition, long since, SharingContext context)
+    {
+        if (!PartitionOffsets.NeedsStore(partition, since))
+        {
+            return await context.Disk.Run(() => partition.OffsetFor(since, IsolationLevel.ReadUncommitted)).ConfigureAwait(false);
+        }
+
+        var reads = partition.RemoteReads!;
+        var found = await PartitionOffsets
+            .SearchAsync(partition, since, IsolationLevel.ReadUncommitted, context.Disk, reads.SearchTimeout, context.Calls.Stopping)
+            .ConfigureAwait(false);
+        if (found.ErrorCode is ErrorCode.None or ErrorCode.OffsetNotAvailable)
+        {
+            return found;
+        }
+
+        // Members fetch again at once, and each fetch would search the store.
+        await context.Calls.DelayAsync(TimeSpan.FromMilliseconds(reads.MaxWaitMs)).ConfigureAwait(false);
+        return found with { ErrorCode = ErrorCode.ReplicaNotAvailable };
     }
 }

@@ -118,15 +118,15 @@ internal static class TieredStorageConfigs
 
     public static readonly ConfigKey<long> RemoteLogManagerFetchMaxBytesPerSecond =
         Theme.Long("remote.log.manager.fetch.max.bytes.per.second", Medium, ClusterWide).Default(long.MaxValue)
-            .AtLeast(1)
+            .AtLeast(1).ActedOn()
             .Doc("Most bytes read from remote storage in a second.");
 
     public static readonly ConfigKey<int> RemoteLogManagerFetchQuotaWindowNum =
-        Theme.Int("remote.log.manager.fetch.quota.window.num", Medium).Default(11).AtLeast(1)
+        Theme.Int("remote.log.manager.fetch.quota.window.num", Medium).Default(11).AtLeast(1).ActedOn()
             .Doc("Samples kept for the limit on reading.");
 
     public static readonly ConfigKey<int> RemoteLogManagerFetchQuotaWindowSizeSeconds =
-        Theme.Int("remote.log.manager.fetch.quota.window.size.seconds", Medium).Default(1).AtLeast(1)
+        Theme.Int("remote.log.manager.fetch.quota.window.size.seconds", Medium).Default(1).AtLeast(1).ActedOn()
             .Doc("Length of a sample for the limit on reading.");
 
     public static readonly ConfigKey<int> RemoteLogReaderThreads =
@@ -134,15 +134,15 @@ internal static class TieredStorageConfigs
             .Doc("Most downloads from remote storage at a time. A change takes effect at the next start.");
 
     public static readonly ConfigKey<int> RemoteLogReaderMaxPendingTasks =
-        Theme.Int("remote.log.reader.max.pending.tasks", Medium).Default(100).AtLeast(1)
+        Theme.Int("remote.log.reader.max.pending.tasks", Medium).Default(100).AtLeast(1).ActedOn()
             .Doc("Most remote reads that may be queued.");
 
     public static readonly ConfigKey<int> RemoteFetchMaxWaitMs =
-        Theme.Int("remote.fetch.max.wait.ms", Medium, ClusterWide).Default(500).AtLeast(1)
+        Theme.Int("remote.fetch.max.wait.ms", Medium, ClusterWide).Default(500).AtLeast(1).ActedOn()
             .Doc("Longest time that a fetch waits for a remote read.");
 
     public static readonly ConfigKey<long> RemoteListOffsetsRequestTimeoutMs =
-        Theme.Long("remote.list.offsets.request.timeout.ms", Medium, ClusterWide).Default(30_000).AtLeast(1)
+        Theme.Long("remote.list.offsets.request.timeout.ms", Medium, ClusterWide).Default(30_000).AtLeast(1).ActedOn()
             .Doc("Longest time that ListOffsets waits for a remote look-up.");
 
     public static readonly ConfigKey<long> LogLocalRetentionMs =

@@ -119,9 +119,10 @@ internal sealed class DeadLetterWriter(
         DeadLetterLimits limits = new(Math.Min(accepted, attempt.Limits.BatchBytes), Math.Min(accepted, attempt.Limits.CopyBytes));
         using DeadLetterBatch letters = new(attempt.Left, partition!.Id.Topic, time.GetUtcNow().ToUnixTimeMilliseconds(), limits);
         var read = await FillAsync(letters, DeadLetterSettings.CopiesRecords(source.GroupId, current) ? partition : null).ConfigureAwait(false);
-        if (read != ErrorCode.None)
+        if (read.AwaitsStore ? letters.Count == 0 : read.Error != ErrorCode.None)
         {
-            return $"The record at offset {letters.NextOffset} of {partition.Id} cannot be read for its dead letter: {read.Facts.Message}";
+            string reason = read.AwaitsStore ? "It is in the object store, which is slow, throttled or failing." : read.Error.Facts.Message;
+            return $"The record at offset {letters.NextOffset} of {partition.Id} cannot be read for its dead letter: {reason}";
         }
 
         int index = source.Partition % topic.Partitions.Length;
@@ -154,10 +155,43 @@ internal sealed class DeadLetterWriter(
         return $"Dead letters cannot be written to {topic.Name}-{index}: {Describe(error)}";
     }
 
-    /// <summary>Without a partition to copy from, the dead letters have only headers.</summary>
-    private Task<ErrorCode> FillAsync(DeadLetterBatch letters, Partition? source)
+    /// <summary>Waits for the object store as long as a fetch would. A longer wait would keep other groups from their turns.</summary>
+    private async Task<PartitionRead> FillAsync(DeadLetterBatch letters, Partition? source)
     {
-        Completion<ErrorCode> filled = new(threads);
+        if (source?.RemoteReads is not { } remote)
+        {
+            return await CopyAsync(letters, source).ConfigureAwait(false);
+        }
+
+        long began = time.GetTimestamp();
+        while (true)
+        {
+            Completion changed = new(threads);
+            Action wake = changed.Complete;
+            source.RemoteReadEnded += wake;
+            try
+            {
+                var read = await CopyAsync(letters, source).ConfigureAwait(false);
+                var left = TimeSpan.FromMilliseconds(remote.MaxWaitMs) - time.GetElapsedTime(began);
+                if (read is not { AwaitsStore: true, Error: ErrorCode.None } || letters.Count > 0 || left <= TimeSpan.Zero)
+                {
+                    return read;
+                }
+
+                using var timer = time.CreateTimer(_ => wake(), null, left, Timeout.InfiniteTimeSpan);
+                await changed.Task.ConfigureAwait(false);
+            }
+            finally
+            {
+                source.RemoteReadEnded -= wake;
+            }
+        }
+    }
+
+    /// <summary>Without a partition to copy from, the dead letters have only headers.</summary>
+    private Task<PartitionRead> CopyAsync(DeadLetterBatch letters, Partition? source)
+    {
+        Completion<PartitionRead> filled = new(threads);
         _reader(() =>
         {
             try
@@ -167,7 +201,7 @@ internal sealed class DeadLetterWriter(
                     letters.AddHeadersBelow(long.MaxValue, omission: null);
                 }
 
-                filled.Complete(source is null ? ErrorCode.None : SourceRecords.Copy(source.Log, letters, budget));
+                filled.Complete(source is null ? default : SourceRecords.Copy(source, letters, budget));
             }
             catch (Exception failure)
             {

@@ -1,9 +1,10 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using Barnabas.Broker.Partitions;
 using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
-using Barnabas.Storage;
 
 namespace Barnabas.Broker.Sharing.DeadLetters;
 
@@ -20,32 +21,53 @@ internal static class SourceRecords
     /// <summary>Keeps a batch that expands enormously from exhausting the memory.</summary>
     private const int MaxDecompressedBytes = 128 * 1024 * 1024;
 
-    /// <summary>Fills the batch, or returns why the log cannot be read now.</summary>
-    public static ErrorCode Copy(PartitionLog log, DeadLetterBatch letters, MemoryBudget budget)
+    /// <summary>Fills the batch as far as the log can be read now. Returns the read that stopped it, if any, without records.</summary>
+    public static PartitionRead Copy(Partition source, DeadLetterBatch letters, MemoryBudget budget)
     {
         while (letters.WantsMore)
         {
-            var (error, memory, length) = log.ReadToMemory(letters.NextOffset, ReadBytes, minOneMessage: true, long.MaxValue);
-            using var read = memory;
-            if (error == ErrorCode.OffsetOutOfRange && log.LogStartOffset > letters.NextOffset)
+            var bounds = new ReadBounds(letters.NextOffset, long.MaxValue, ReadBytes, AtLeastOneBatch: true, WantsAborted: false);
+            var read = RecordReader.Read(source, bounds);
+            using var records = read.Records;
+            if (read.Error == ErrorCode.OffsetOutOfRange && source.Log.LogStartOffset > letters.NextOffset)
             {
-                letters.AddHeadersBelow(log.LogStartOffset, Deleted);
+                letters.AddHeadersBelow(source.Log.LogStartOffset, Deleted);
             }
-            else if (error != ErrorCode.None)
+            else if (read.Error != ErrorCode.None || read.AwaitsStore)
             {
-                return error;
+                return read;
             }
-            else if (length == 0)
+            else if (records is null)
             {
                 letters.AddHeadersBelow(long.MaxValue, Deleted);
             }
-            else
+            else if (!TryCopy(records, letters, budget))
             {
-                CopyAll(read!.Memory[..length], letters, budget);
+                return new PartitionRead { Error = ErrorCode.KafkaStorageError };
             }
+
+            RecordReader.OnServed(source, records);
         }
 
-        return ErrorCode.None;
+        return default;
+    }
+
+    /// <summary>Returns false if the disk has failed, which the log or the cache has then reported.</summary>
+    private static bool TryCopy(FileRegionSource records, DeadLetterBatch letters, MemoryBudget budget)
+    {
+        using var buffer = MemoryPool<byte>.Shared.Rent(records.Length);
+        int length;
+        try
+        {
+            length = records.Read(0, buffer.Memory.Span[..records.Length]);
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+
+        CopyAll(buffer.Memory[..length], letters, budget);
+        return true;
     }
 
     private static void CopyAll(ReadOnlyMemory<byte> batches, DeadLetterBatch letters, MemoryBudget budget)
@@ -54,7 +76,13 @@ internal static class SourceRecords
         while (letters.WantsMore && batches.Length > RecordBatchHeader.LogOverhead)
         {
             long size = RecordBatchHeader.LogOverhead + (long)BinaryPrimitives.ReadUInt32BigEndian(batches.Span[sizeof(long)..]);
-            var batch = batches[..(int)Math.Min(size, batches.Length)];
+            if (size > batches.Length)
+            {
+                // The next read begins with this batch.
+                break;
+            }
+
+            var batch = batches[..(int)size];
             CopyBatch(batch, letters, budget);
             batches = batches[batch.Length..];
         }

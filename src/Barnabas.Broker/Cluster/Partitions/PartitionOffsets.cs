@@ -1,0 +1,107 @@
+using Barnabas.Broker.Fetching;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Broker.Partitions;
+
+/// <summary>
+/// Finds a partition's offsets for ListOffsets and for share groups. An isolation level limits the answer to the records
+/// that the client may read. Followers and tools have none. Stateless.
+/// </summary>
+internal static class PartitionOffsets
+{
+    private const long NoTimestamp = -1;
+
+    /// <summary>Whether the answer may lie in the object store, so that only <see cref="SearchAsync"/> can give it.</summary>
+    public static bool NeedsStore(Partition partition, long timestamp) =>
+        timestamp >= 0 && partition is { RemoteReads: not null, Log.Config.Tiering: not null };
+
+    /// <summary>Looks at the local log only. The latest offset is the one up to which the client may read.</summary>
+    public static TimestampOffset Find(Partition partition, long timestamp, IsolationLevel? isolation)
+    {
+        if (isolation is not { } level)
+        {
+            return partition.Log.FetchOffsetByTimestamp(timestamp);
+        }
+
+        (long bound, var uncertain) = BoundOf(partition, level);
+        if (timestamp == ListOffsetsTimestamp.Latest)
+        {
+            return uncertain != ErrorCode.None
+                ? TimestampOffset.None with { ErrorCode = uncertain }
+                : new(ErrorCode.None, bound, NoTimestamp, partition.LeaderEpoch);
+        }
+
+        // The other special timestamps name a boundary of a tier, which may be the end of the log.
+        var found = partition.Log.FetchOffsetByTimestamp(timestamp);
+        bool isRecord = timestamp is >= 0 or ListOffsetsTimestamp.MaxTimestamp;
+        return isRecord && found.Offset >= bound ? TimestampOffset.None with { ErrorCode = uncertain } : found;
+    }
+
+    /// <summary>Finds the first record with at least this timestamp in a partition that <see cref="NeedsStore"/>.</summary>
+    public static async Task<TimestampOffset> SearchAsync(
+        Partition partition, long timestamp, IsolationLevel? isolation, DiskThreads disk, TimeSpan limit, CancellationToken cancellation)
+    {
+        var role = partition.Role;
+        var found = await partition.RemoteReads!.Lookups.FindAsync(partition, timestamp, disk, limit, cancellation).ConfigureAwait(false);
+        if (partition.Role != role)
+        {
+            return TimestampOffset.None with { ErrorCode = ErrorCode.NotLeaderOrFollower };
+        }
+
+        (long bound, var uncertain) = isolation is { } level ? BoundOf(partition, level) : (long.MaxValue, ErrorCode.None);
+        return found.Offset >= bound ? TimestampOffset.None with { ErrorCode = uncertain } : found;
+    }
+
+    /// <summary>
+    /// Serves ListOffsets v0: the base offsets of at most <paramref name="max"/> segments that were last written before a
+    /// timestamp, newest first. Returns null if remote segments belong among them and are not known yet.
+    /// </summary>
+    public static List<long>? SegmentsBefore(Partition partition, long timestamp, int max)
+    {
+        var log = partition.Log;
+        long start = log.LogStartOffset;
+        var offsets = partition.OffsetsBefore(timestamp, max);
+        long localStart = log.LocalLogStartOffset;
+        if (start >= localStart || log.Config.Tiering is null || max == 0)
+        {
+            return offsets;
+        }
+
+        if (timestamp == ListOffsetsTimestamp.Earliest)
+        {
+            return [start];
+        }
+
+        if (offsets.Count == max)
+        {
+            return offsets;
+        }
+
+        if (log.Remote is not { } remote)
+        {
+            return null;
+        }
+
+        // Segments may overlap, so each counts from the end of the one before.
+        List<(long Offset, long Timestamp)> segments = [];
+        long end = offsets is [.., long oldest] ? oldest : localStart;
+        foreach (var range in remote.From(start, log.History).TakeWhile(_ => start < end))
+        {
+            segments.Add((start, range.Segment.MaxTimestampMs));
+            start = range.End;
+        }
+
+        int count = offsets.Count > 0 || timestamp == ListOffsetsTimestamp.Latest
+            ? segments.Count
+            : segments.FindLastIndex(segment => segment.Timestamp <= timestamp) + 1;
+        offsets.AddRange(segments.Take(count).Reverse().Take(max - offsets.Count).Select(static segment => segment.Offset));
+        return offsets;
+    }
+
+    /// <summary>A new leader's high watermark may be behind the previous leader's, and the latest offset must never go backwards.</summary>
+    private static (long Bound, ErrorCode Uncertain) BoundOf(Partition partition, IsolationLevel isolation) => (
+        isolation == IsolationLevel.ReadCommitted ? partition.Log.LastStableOffset : partition.HighWatermark,
+        partition.HighWatermark < partition.Role.EpochStart ? ErrorCode.OffsetNotAvailable : ErrorCode.None);
+}
