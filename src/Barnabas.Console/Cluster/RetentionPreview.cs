@@ -95,6 +95,12 @@ internal static class RetentionPreview
         }
 
         var survey = after.MaxBytes < before.MaxBytes ? await call.SurveyAsync() : null;
+        ConcurrentDictionary<PartitionFacts, long?> local = [];
+        if (survey is not null)
+        {
+            await brokers.ListOffsetsAsync(partitions, BrokerCalls.EarliestLocal, (one, offset) => local[one] = one.End - offset);
+        }
+
         long total = 0;
         foreach (var partition in partitions)
         {
@@ -103,16 +109,21 @@ internal static class RetentionPreview
                 return null;
             }
 
-            long tooMany = survey is null ? 0 : Excess(records, survey.Find(partition.Topic, partition.Index)?.Bytes, after.MaxBytes);
+            long? bytes = survey?.Find(partition.Topic, partition.Index)?.Bytes;
+            long tooMany = survey is null ? 0 : Excess(records, local.GetValueOrDefault(partition), bytes, after.MaxBytes);
             total += after.IsCompacted && !before.IsCompacted ? records : Math.Max(old, tooMany);
         }
 
         return total;
     }
 
-    /// <summary>Assumes records of equal size. If the partition's size is unknown, all are at stake.</summary>
-    private static long Excess(long records, long? bytes, long maxBytes) =>
-        bytes > 0 ? (long)Math.Ceiling(records * Math.Max(1 - ((double)maxBytes / bytes.Value), 0)) : records;
+    /// <summary>
+    /// Assumes records of equal size. Brokers report only the local size, but the limit counts both tiers. If the size is
+    /// unknown, all records are at stake.
+    /// </summary>
+    private static long Excess(long records, long? localRecords, long? localBytes, long maxBytes) => localBytes > 0 && localRecords > 0
+        ? (long)Math.Ceiling(Math.Max(records - ((double)maxBytes * localRecords.Value / localBytes.Value), 0))
+        : records;
 
     private static async Task<Outcome<ConfigDescription>> DescribeBrokerAsync(ApiCall call, ConfigResource? broker) =>
         (await DescribeAsync(call, [broker ?? ConfigResource.Broker(await call.Session.Brokers.NearestAsync())])).Values.Single();

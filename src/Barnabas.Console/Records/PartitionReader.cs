@@ -7,6 +7,7 @@ using Barnabas.Protocol.Records;
 using Barnabas.Threading;
 using Barnabas.WebConsole.Records.Decoding;
 using Barnabas.WebConsole.Serving;
+using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Records;
@@ -22,6 +23,11 @@ internal sealed class PartitionReader(
     public const short VersionWithNames = 12;
 
     private const int FetchBytes = 128 << 10, MaxStepBytes = 512 << 10;
+
+    private const int RemoteWaitMs = 500;
+
+    /// <summary>The download goes on after this time, so the next search finds the records.</summary>
+    private static readonly TimeSpan RemoteTimeout = TimeSpan.FromSeconds(3);
 
     private bool _mayRead;
 
@@ -42,23 +48,66 @@ internal sealed class PartitionReader(
 
     private long Fetch(long from, long until, Visitor visit, bool isStable)
     {
+        var began = budget.Now;
+        for (int waitMs = 0; ; waitMs = RemoteWaitMs)
+        {
+            using var answer = call.Session.Brokers.Fetch(partition.Leader, RequestOf(from, isStable, waitMs), VersionWithNames);
+            var data = DataOf(answer.Response);
+            _mayRead = true;
+            if (data.Records.Length > 0)
+            {
+                return Take(data, from, until, visit, isStable);
+            }
+
+            // A broker also responds without records while it downloads them, or throttles that.
+            if (from >= (isStable ? data.LastStableOffset : data.HighWatermark) || (waitMs == 0 && !IsRemote(from)))
+            {
+                return isStable ? Fetch(from, until, visit, isStable: false) : until;
+            }
+
+            call.Aborted.ThrowIfCancellationRequested();
+            if (budget.Now - began > RemoteTimeout)
+            {
+                throw new KafkaTimeoutException($"Offset {from} is in the object store, which is slow or throttled. Try again.");
+            }
+        }
+    }
+
+    private FetchRequest RequestOf(long from, bool isStable, int waitMs)
+    {
         int maxBytes = budget.IsThrottled ? FetchBytes : StepBytes;
-        var request = new FetchRequest
+        return new FetchRequest
         {
             // Only a read_committed fetch returns the aborted transactions.
             IsolationLevel = (sbyte)(isStable ? 1 : 0),
+            MaxWaitMs = waitMs,
+            MinBytes = 1,
             Topics = [new() { Topic = partition.Topic, Partitions = [new() { Partition = partition.Index, FetchOffset = from, PartitionMaxBytes = maxBytes }] }],
         };
-        using var answer = call.Session.Brokers.Fetch(partition.Leader, request, VersionWithNames);
-        Failure.ThrowIf(answer.Response.ErrorCode);
-        if (answer.Response.Responses is not [{ Partitions: [var data] }])
+    }
+
+    private FetchResponse.PartitionData DataOf(FetchResponse response)
+    {
+        Failure.ThrowIf(response.ErrorCode);
+        if (response.Responses is not [{ Partitions: [var data] }])
         {
             throw new KafkaException(ErrorCode.ThrottlingQuotaExceeded, "Your fetch quota is used up.");
         }
 
-        Failure.ThrowIf(data.ErrorCode, data.ErrorCode == ErrorCode.TopicAuthorizationFailed ? $"You may not read topic {partition.Topic}." : null);
-        _mayRead = true;
-        return data.Records.Length > 0 ? Take(data, from, until, visit, isStable) : isStable ? Fetch(from, until, visit, isStable: false) : until;
+        Failure.ThrowIf(data.ErrorCode, data.ErrorCode switch
+        {
+            ErrorCode.TopicAuthorizationFailed => $"You may not read topic {partition.Topic}.",
+            ErrorCode.ReplicaNotAvailable => $"Broker {partition.Leader} cannot read its replica or the object store. Its log says why.",
+            _ => null,
+        });
+        return data;
+    }
+
+    private bool IsRemote(long offset)
+    {
+        long? localStart = null;
+        call.Session.Brokers.ListOffsetsAsync([partition], BrokerCalls.EarliestLocal, (_, found) => localStart = found).GetAwaiter().GetResult();
+        return offset < (localStart ?? throw new KafkaException(ErrorCode.LeaderNotAvailable, "Its leader cannot be reached."));
     }
 
     private long Take(FetchResponse.PartitionData data, long from, long until, Visitor visit, bool isStable)

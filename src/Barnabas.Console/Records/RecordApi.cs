@@ -42,7 +42,10 @@ internal static class RecordApi
         }
 
         var reached = Array.FindAll(chosen, static partition => partition is { Start: not null, End: not null });
-        List<string> gaps = [.. chosen.Except(reached).Select(static partition => $"The records of partition {partition.Index} are unknown: its leader cannot be reached.")];
+        string cause = query is { From: RecordQuery.Origin.Time } or { Until: not null }
+            ? "its leader cannot be reached, or cannot search by time"
+            : "its leader cannot be reached";
+        List<string> gaps = [.. chosen.Except(reached).Select(partition => $"The records of partition {partition.Index} are unknown: {cause}.")];
         var ranges = query.Rest?.DistinctBy(static range => range.Partition) ?? reached.Select(partition => new OffsetRange(
             partition.Index, query.After?.GetValueOrDefault(partition.Index) ?? (query.From == RecordQuery.Origin.Offset ? query.At : 0), partition.End!.Value));
         var view = new RecordView(schemas);

@@ -22,11 +22,16 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     /// <summary>The timestamps that make ListOffsets return the start and the end of a log.</summary>
     public const long Latest = -1, Earliest = -2;
 
+    /// <summary>The same for the first offset on the leader's disk, and the last one in the object store.</summary>
+    public const long EarliestLocal = -4, LatestTiered = -5;
+
     /// <summary>Keeps each request short for the broker, and its buffers small.</summary>
     public const int ItemsPerRequest = 250;
 
     /// <summary>How long a broker may take before its part counts as unknown.</summary>
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(8);
+
+    private const short FirstVersionWithEarliestLocal = 8, FirstVersionWithLatestTiered = 9;
 
     private readonly ClusterClient _cluster = new(options, RandomFactory.New());
 
@@ -106,7 +111,11 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
             foreach (var chunk in led.Chunk(ItemsPerRequest))
             {
                 answers.Clear();
-                error ??= await TryAsync(async () => (await SendAsync(led.Key, RequestFor(chunk, time, isCommitted))).Topics.ForEach(topic => answers[topic.Name] = topic.Partitions));
+                error ??= await TryAsync(async () =>
+                {
+                    var response = await SendAsync(led.Key, RequestFor(chunk, await SupportedAsync(led.Key, time), isCommitted));
+                    response.Topics.ForEach(topic => answers[topic.Name] = topic.Partitions);
+                });
                 foreach (var partition in chunk)
                 {
                     found(partition, answers.GetValueOrDefault(partition.Topic)?.Find(answer => answer.PartitionIndex == partition.Index && answer.ErrorCode == ErrorCode.None)?.Offset);
@@ -158,7 +167,13 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     /// <summary>The partitions of a topic must be adjacent.</summary>
     private static ListOffsetsRequest RequestFor(PartitionFacts[] partitions, long time, bool isCommitted)
     {
-        var request = new ListOffsetsRequest { ReplicaId = -1, IsolationLevel = (sbyte)(isCommitted ? 1 : 0) };
+        // A search in an object store that hangs would hold up all later responses on the connection.
+        var request = new ListOffsetsRequest
+        {
+            ReplicaId = -1,
+            IsolationLevel = (sbyte)(isCommitted ? 1 : 0),
+            TimeoutMs = (int)RequestTimeout.TotalMilliseconds / 2,
+        };
         foreach (var partition in partitions)
         {
             if (request.Topics is not [.., var topic] || topic.Name != partition.Topic)
@@ -170,6 +185,25 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         }
 
         return request;
+    }
+
+    /// <summary>An old broker would take a special timestamp for a time. One that does not know the local start has no other tier.</summary>
+    private async Task<long> SupportedAsync(int broker, long time)
+    {
+        if (time is not (EarliestLocal or LatestTiered))
+        {
+            return time;
+        }
+
+        short version = await ReachAsync(
+            _cluster, broker, async cancellation => (await _cluster.VersionsAsync(broker, cancellation)).Choose(ApiKey.ListOffsets));
+        return time switch
+        {
+            EarliestLocal when version < FirstVersionWithEarliestLocal => Earliest,
+            LatestTiered when version < FirstVersionWithLatestTiered =>
+                throw new KafkaException(ErrorCode.UnsupportedVersion, $"Broker {broker} does not say how much it has uploaded."),
+            _ => time,
+        };
     }
 
     private Task<T> ReachAsync<T>(ClusterClient cluster, int broker, Func<CancellationToken, Task<T>> call) => WithTimeoutAsync(async cancellation =>

@@ -15,6 +15,8 @@ namespace Barnabas.WebConsole.Topics;
 /// <summary>The API calls of the topic pages. Stateless.</summary>
 internal static class TopicApi
 {
+    private const string PolicyKey = "cleanup.policy", TieringKey = "remote.storage.enable";
+
     public static async Task<object> ListAsync(ApiCall call)
     {
         var survey = await call.SurveyAsync();
@@ -25,16 +27,18 @@ internal static class TopicApi
     {
         var survey = await call.SurveyAsync();
         var topic = survey.Find(call["topic"]) ?? throw new Refusal($"There is no topic {call["topic"]} that you may see.", HttpStatusCode.NotFound);
-        string[]? cleanupPolicy = null;
-        string? error = await BrokerCalls.TryAsync(async () => cleanupPolicy = (await CleanupPoliciesAsync(call, [topic.Name])).GetValueOrDefault(topic.Name));
+        TopicStorage? storage = null;
+        string? error = await BrokerCalls.TryAsync(async () => storage = (await StorageOfAsync(call, [topic.Name])).GetValueOrDefault(topic.Name));
+        var tiers = storage?.IsTiered == true ? await PartitionTiers.OfAsync(call.Session.Brokers, topic.Partitions) : null;
         var held = await new LogBoundsLookup(call.Admin, LogBoundsLookup.ShortTimeout, call.Aborted)
             .HeldAsync(await call.Session.Brokers.LogsAsync(topic.Partitions), time.GetUtcNow().ToUnixTimeMilliseconds());
         return new
         {
             gaps = error is null ? survey.Gaps : [.. survey.Gaps, $"Whether the topic is compacted is unknown. {error}"],
             summary = topic,
-            cleanupPolicy,
+            cleanupPolicy = storage?.CleanupPolicy,
             topic.Partitions,
+            tiers,
             transactions =
                 from log in held
                 orderby log.Key.Partition
@@ -64,9 +68,9 @@ internal static class TopicApi
 
     /// <summary>A call of its own, because the list of topics should neither wait for it nor repeat it with each refresh.</summary>
     public static async Task<object> ListCompactedAsync(ApiCall call) =>
-        from policy in await CleanupPoliciesAsync(call, (await call.SurveyAsync()).Topics.Select(static topic => topic.Name))
-        where policy.Value.Contains("compact")
-        select policy.Key;
+        from storage in await StorageOfAsync(call, (await call.SurveyAsync()).Topics.Select(static topic => topic.Name))
+        where storage.Value.CleanupPolicy.Contains("compact")
+        select storage.Key;
 
     /// <summary>Deletes the records up to the high watermark of each partition.</summary>
     public static async Task EmptyAsync(ApiCall call)
@@ -96,28 +100,31 @@ internal static class TopicApi
     }
 
     /// <summary>Leaves out the topics whose configuration the user may not see.</summary>
-    private static async Task<Dictionary<string, string[]>> CleanupPoliciesAsync(ApiCall call, IEnumerable<string> topics)
+    private static async Task<Dictionary<string, TopicStorage>> StorageOfAsync(ApiCall call, IEnumerable<string> topics)
     {
-        Dictionary<string, string[]> policies = [];
+        Dictionary<string, TopicStorage> found = [];
         int broker = await call.Session.Brokers.NearestAsync();
         foreach (string[] chunk in topics.Chunk(BrokerCalls.ItemsPerRequest))
         {
             var request = new DescribeConfigsRequest();
             foreach (string topic in chunk)
             {
-                request.Resources.Add(new() { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = topic, ConfigurationKeys = ["cleanup.policy"] });
+                request.Resources.Add(new() { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = topic, ConfigurationKeys = [PolicyKey, TieringKey] });
             }
 
             foreach (var result in (await call.Session.Brokers.SendAsync(broker, request)).Results)
             {
-                if (result.Configs is [{ Value: { } policy }])
+                if (result.Configs.Find(static config => config.Name == PolicyKey)?.Value is { } policy)
                 {
-                    policies[result.ResourceName] = policy.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+                    string? tiering = result.Configs.Find(static config => config.Name == TieringKey)?.Value;
+                    found[result.ResourceName] = new TopicStorage(
+                        policy.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+                        bool.TryParse(tiering, out bool isTiered) && isTiered);
                 }
             }
         }
 
-        return policies;
+        return found;
     }
 
     internal sealed class Listing
@@ -126,6 +133,9 @@ internal static class TopicApi
 
         public IEnumerable<TopicFacts> Topics { get; set; } = [];
     }
+
+    /// <summary>How a topic keeps its records.</summary>
+    private sealed record TopicStorage(string[] CleanupPolicy, bool IsTiered);
 
     private sealed record Creation(int? Partitions = null, short? Replicas = null, Dictionary<string, string>? Config = null);
 }

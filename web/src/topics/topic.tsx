@@ -29,11 +29,19 @@ interface Partition {
     bytes: Figure;
 }
 
+interface Tiers {
+    partition: number;
+    localStart: Figure;
+    uploadLag: Figure;
+}
+
 interface Description {
     summary: TopicSummary;
     /** Null if the user may not see the topic's configuration. */
     cleanupPolicy: string[] | null;
     partitions: Partition[];
+    /** Null unless the topic is tiered. */
+    tiers: Tiers[] | null;
     groups: GroupSummary[];
     transactions: { partition: number; ageMs: Figure; reason: string }[];
 }
@@ -76,7 +84,7 @@ export function Topic() {
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ summary, cleanupPolicy, partitions, groups, transactions }) => (
+                {({ summary, cleanupPolicy, partitions, tiers, groups, transactions }) => (
                     <>
                         <Lines
                             tone="warn"
@@ -88,7 +96,8 @@ export function Topic() {
                         <Facts
                             facts={{
                                 Records: records(summary.records, !!cleanupPolicy?.includes("compact")),
-                                Size: figure(summary.bytes, bytes),
+                                [tiers ? "Local size" : "Size"]: figure(summary.bytes, bytes),
+                                ...(tiers && { Storage: "Tiered" }),
                                 "Records/s": rate(summary.rate, summary.records),
                                 Partitions: summary.partitions,
                                 Replicas: summary.replicas,
@@ -99,7 +108,7 @@ export function Topic() {
                             query={{ topic }}
                             tabs={{
                                 Records: <Records key={timesEmptied} topic={topic} />,
-                                Partitions: <Partitions topic={topic} partitions={partitions} />,
+                                Partitions: <Partitions topic={topic} partitions={partitions} tiers={tiers} />,
                                 Groups: (
                                     <GroupTable
                                         groups={groups}
@@ -128,7 +137,9 @@ function outOfSync({ outOfSync, adding }: Partition) {
     );
 }
 
-function Partitions({ topic, partitions }: { topic: string; partitions: Partition[] }) {
+function Partitions({ topic, partitions, tiers }: { topic: string } & Pick<Description, "partitions" | "tiers">) {
+    const byIndex = new Map(tiers?.map((one) => [one.partition, one]));
+    const ifTiered = (title: string, key: keyof Tiers) => (tiers ? [minor(amount<Partition>(title, (row) => byIndex.get(row.index)?.[key] ?? null))] : []);
     const grow = (
         <Dialog title="Add partitions" action="Add" submit={({ total }) => change("PUT", url("topic/partitions", { topic }), Number(total))}>
             <p>
@@ -150,8 +161,10 @@ function Partitions({ topic, partitions }: { topic: string; partitions: Partitio
                     text("Replicas", (row) => row.replicas.join(", "), "minor"),
                     { title: "Out of sync", cell: outOfSync },
                     minor(amount("First offset", (row) => row.start)),
+                    ...ifTiered("First local offset", "localStart"),
                     minor(amount("End offset", (row) => row.end)),
-                    minor(amount("Size", (row) => row.bytes, bytes)),
+                    ...ifTiered("Records to upload", "uploadLag"),
+                    minor(amount(tiers ? "Local size" : "Size", (row) => row.bytes, bytes)),
                     actions((row) => (
                         <Opens label={`Reassign partition ${row.index}`} dialog={<Reassign topic={topic} partition={row.index} from={row.replicas} />}>
                             Reassign

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
@@ -28,9 +29,10 @@ public sealed class SourceRecordsTests
             new() { PartitionLeaderEpoch = 0, BaseOffset = 5, IsControl = true, IsTransactional = true, ProducerId = 7, ProducerEpoch = 0 });
         marker.Append(0, new byte[4], new byte[6]);
         Assert.Equal(ErrorCode.None, log.AppendAsFollower(marker.ToArray(), 0).ErrorCode);
+        var source = new Partition(log.TopicPartition, Guid.Empty, 1, log);
         using DeadLetterBatch letters = new(new(new("workers", Guid.Empty, 0), 0, 5, 1, DeadLetterReason.Rejected), "t", 0, new(10_000, 10_000));
 
-        Assert.Equal(ErrorCode.None, SourceRecords.Copy(log, letters, new MemoryBudget(64 << 20, Threads.System, TimeProvider.System)));
+        Assert.Equal(ErrorCode.None, SourceRecords.Copy(source, letters, new MemoryBudget(64 << 20, Threads.System, TimeProvider.System)).Error);
 
         log.Close();
         List<bool> hasKey = [];
