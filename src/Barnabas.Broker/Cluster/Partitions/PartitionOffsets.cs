@@ -54,52 +54,6 @@ internal static class PartitionOffsets
         return found.Offset >= bound ? TimestampOffset.None with { ErrorCode = uncertain } : found;
     }
 
-    /// <summary>
-    /// Serves ListOffsets v0: the base offsets of at most <paramref name="max"/> segments that were last written before a
-    /// timestamp, newest first. Returns null if remote segments belong among them and are not known yet.
-    /// </summary>
-    public static List<long>? SegmentsBefore(Partition partition, long timestamp, int max)
-    {
-        var log = partition.Log;
-        long start = log.LogStartOffset;
-        var offsets = partition.OffsetsBefore(timestamp, max);
-        long localStart = log.LocalLogStartOffset;
-        if (start >= localStart || log.Config.Tiering is null || max == 0)
-        {
-            return offsets;
-        }
-
-        if (timestamp == ListOffsetsTimestamp.Earliest)
-        {
-            return [start];
-        }
-
-        if (offsets.Count == max)
-        {
-            return offsets;
-        }
-
-        if (log.Remote is not { } remote)
-        {
-            return null;
-        }
-
-        // Segments may overlap, so each counts from the end of the one before.
-        List<(long Offset, long Timestamp)> segments = [];
-        long end = offsets is [.., long oldest] ? oldest : localStart;
-        foreach (var range in remote.From(start, log.History).TakeWhile(_ => start < end))
-        {
-            segments.Add((start, range.Segment.MaxTimestampMs));
-            start = range.End;
-        }
-
-        int count = offsets.Count > 0 || timestamp == ListOffsetsTimestamp.Latest
-            ? segments.Count
-            : segments.FindLastIndex(segment => segment.Timestamp <= timestamp) + 1;
-        offsets.AddRange(segments.Take(count).Reverse().Take(max - offsets.Count).Select(static segment => segment.Offset));
-        return offsets;
-    }
-
     /// <summary>A new leader's high watermark may be behind the previous leader's, and the latest offset must never go backwards.</summary>
     private static (long Bound, ErrorCode Uncertain) BoundOf(Partition partition, IsolationLevel isolation) => (
         isolation == IsolationLevel.ReadCommitted ? partition.Log.LastStableOffset : partition.HighWatermark,

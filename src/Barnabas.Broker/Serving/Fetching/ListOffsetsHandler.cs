@@ -106,14 +106,9 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
 
         if (version == 0)
         {
-            if (asked.MaxNumOffsets < 0)
-            {
-                return Failed(asked, ErrorCode.InvalidRequest);
-            }
-
-            return PartitionOffsets.SegmentsBefore(partition, asked.Timestamp, asked.MaxNumOffsets) is { } offsets
-                ? new() { PartitionIndex = asked.PartitionIndex, OldStyleOffsets = offsets }
-                : Failed(asked, ErrorCode.ReplicaNotAvailable);
+            return asked.MaxNumOffsets < 0
+                ? Failed(asked, ErrorCode.InvalidRequest)
+                : new() { PartitionIndex = asked.PartitionIndex, OldStyleOffsets = partition.OffsetsBefore(asked.Timestamp, asked.MaxNumOffsets) };
         }
 
         var answer = new ListOffsetsResponse.ListOffsetsPartitionResponse { PartitionIndex = asked.PartitionIndex };

@@ -35,14 +35,12 @@ public sealed class RemoteOffsetsTests(ReadingCluster site)
     }
 
     [Fact]
-    public async Task Version_0_lists_remote_segments_too()
+    public async Task In_version_0_the_oldest_segment_begins_at_the_log_start()
     {
         await site.FillAsync("segments");
 
         Assert.Equal([0], await SegmentsAsync(-2, 10));
-        Assert.Equal([8, 6, 4, 2, 0], await SegmentsAsync(-1, 10));
-        Assert.Equal([8, 6, 4], await SegmentsAsync(-1, 3));
-        Assert.Equal([2, 0], await SegmentsAsync(1035, 10));
+        Assert.Equal([8, 0], await SegmentsAsync(-1, 10));
 
         async Task<List<long>> SegmentsAsync(long timestamp, int max)
         {
