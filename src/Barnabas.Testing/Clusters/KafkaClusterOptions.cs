@@ -56,4 +56,7 @@ public sealed record KafkaClusterOptions
     /// The clock that drives the cluster's time until a test moves it forward: real time, or a <see cref="Time.ManualTime"/>, which stands still.
     /// </summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Replaces the store that the configuration names.</summary>
+    internal Storage.Tiering.Stores.IObjectStore? ObjectStore { get; init; }
 }

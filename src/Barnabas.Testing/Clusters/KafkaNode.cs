@@ -118,6 +118,7 @@ public sealed class KafkaNode
             Logging = _options.LogsBrokerDetails ? _options.Logging : new BriefBrokerLogging(_options.Logging),
             Time = _time,
             Disk = Disk,
+            ObjectStore = _options.ObjectStore,
             Decorate = _tap.Decorate,
             ClusterId = _clusterId,
         };

@@ -20,6 +20,9 @@ public readonly record struct FetchLimits(int MaxBytes, int MinBytes, IsolationL
     /// <summary>Whether the consumer supports reading from a follower (KIP-392).</summary>
     internal bool MayReadFollowers { get; init; }
 
+    /// <inheritdoc cref="ReadBounds.MemoryOwner"/>
+    internal string? MemoryOwner { get; init; }
+
     /// <summary>Determines which partitions the fetcher may not read; null if it may read all.</summary>
     internal FetchRights? Rights { get; init; }
 }

@@ -67,7 +67,10 @@ internal static class PartitionReading
             (maxBytes, atLeastOneBatch) = (0, false);
         }
 
-        var bounds = new ReadBounds(asked.FetchOffset, upTo, Math.Min(maxBytes, asked.MaxBytes), atLeastOneBatch, wantsAborted);
+        var bounds = new ReadBounds(asked.FetchOffset, upTo, Math.Min(maxBytes, asked.MaxBytes), atLeastOneBatch, wantsAborted)
+        {
+            MemoryOwner = limits.MemoryOwner,
+        };
         var read = ReadLog(partition, bounds, isFollower, out var aborted);
         long logStart = partition.Log.LogStartOffset;
         if (read.Error == ErrorCode.OffsetMovedToTieredStorage)

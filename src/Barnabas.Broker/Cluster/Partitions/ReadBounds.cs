@@ -6,4 +6,8 @@ namespace Barnabas.Broker.Partitions;
 /// <param name="MaxBytes">The size at which the records are cut off.</param>
 /// <param name="AtLeastOneBatch">Whether the first batch is complete even if it is larger.</param>
 /// <param name="WantsAborted">Whether the reader will ask for the aborted transactions among the records.</param>
-internal readonly record struct ReadBounds(long From, long UpTo, int MaxBytes, bool AtLeastOneBatch, bool WantsAborted);
+internal readonly record struct ReadBounds(long From, long UpTo, int MaxBytes, bool AtLeastOneBatch, bool WantsAborted)
+{
+    /// <inheritdoc cref="Storage.Tiering.Reading.RemoteRead.MemoryOwner"/>
+    public string? MemoryOwner { get; init; }
+}

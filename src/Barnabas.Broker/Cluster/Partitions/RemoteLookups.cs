@@ -112,11 +112,12 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
         }
     }
 
-    private static RemoteRead ReadOf(in ReadBounds bounds) => new(bounds.From, bounds.UpTo, Math.Max(bounds.MaxBytes, 0), MinOneBatch: true);
+    private static RemoteRead ReadOf(in ReadBounds bounds) =>
+        new(bounds.From, bounds.UpTo, Math.Max(bounds.MaxBytes, 0), MinOneBatch: true) { MemoryOwner = bounds.MemoryOwner };
 
     private static bool IsMissing(in RemoteReadResult read, in ReadBounds bounds) => read.IsMissing && read.NextOffset <= bounds.From;
 
-    private static bool NeedsAborted(in RemoteReadResult read, in ReadBounds bounds) => bounds.WantsAborted && read.Records is not null;
+    private static bool NeedsAborted(in RemoteReadResult read, in ReadBounds bounds) => bounds.WantsAborted && read.HasTransactions;
 
     private static RemotePartition NameOf(Partition partition) => new(partition.Id.Topic, partition.TopicId, partition.Id.Partition);
 

@@ -42,7 +42,7 @@ internal sealed class RemoteReads(RemoteTier tier, CurrentConfiguration configur
             return PartitionRead.Delayed;
         }
 
-        var key = new LoadKey(partition, partition.LeaderEpoch, bounds.From, bounds.WantsAborted);
+        var key = new LoadKey(partition, partition.LeaderEpoch, bounds.From, bounds.WantsAborted, bounds.MemoryOwner);
         Load? load;
         lock (_gate)
         {
@@ -187,8 +187,8 @@ internal sealed class RemoteReads(RemoteTier tier, CurrentConfiguration configur
         load.Batches?.Read.Records?.Dispose();
     }
 
-    /// <summary>In another leader epoch, an offset may have other records.</summary>
-    private readonly record struct LoadKey(Partition Partition, int LeaderEpoch, long From, bool WantsAborted);
+    /// <summary>In another leader epoch, an offset may have other records. A client without memory must not hold up the others.</summary>
+    private readonly record struct LoadKey(Partition Partition, int LeaderEpoch, long From, bool WantsAborted, string? MemoryOwner);
 
     /// <summary>Whoever removes it from the table owns its records.</summary>
     private sealed class Load(ReadBounds bounds)

@@ -171,6 +171,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         ReassignmentsEndInSteps = _node.Configuration.ZooKeeper.ReassignmentsEndInSteps,
         Propose = _proposals.Add,
         Tier = Tier,
+        RemoteReads = Tier is null ? null : new RemoteReads(Tier, _node.Current, Tasks),
         Traffic = Traffic,
         History = _node.History,
         Report = Report,

@@ -94,6 +94,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
             ReplicaEpoch = version >= FirstVersionWithReplicaState ? request.ReplicaState.ReplicaEpoch : -1,
             MayReadFollowers = version >= FirstVersionWithRacks,
             Rack = request.RackId,
+            MemoryOwner = context.Memory?.Owner,
             Rights = context.Authorizer is null || isFollower ? null : new(context, claimsToFollow),
         };
         fetch.Begin(isFollower ? new(limits, _followers.ActiveEpochOf(limits.ReplicaId), null, null)

@@ -8,5 +8,5 @@ namespace Barnabas.Broker.Fetching;
 internal readonly record struct FetchTerms(FetchLimits Limits, long? ActiveEpoch, object? Acls, string? Host)
 {
     /// <summary>A negative size is an error; any other makes no difference at the end of a log.</summary>
-    public FetchLimits Limits { get; } = Limits with { MaxBytes = Math.Min(Limits.MaxBytes, 0), MinBytes = 0, Rights = null };
+    public FetchLimits Limits { get; } = Limits with { MaxBytes = Math.Min(Limits.MaxBytes, 0), MinBytes = 0, Rights = null, MemoryOwner = null };
 }

@@ -13,6 +13,9 @@ internal static class ShareLogReader
     /// <summary>Small batches are stepped over a buffer at a time; after a large one only the next header is read.</summary>
     private const int BufferSize = 16 * 1024, LargeBatch = BufferSize / 4;
 
+    /// <summary>A remote read checks all its batches, and a delivery usually takes far fewer than the fetch allows.</summary>
+    private const int MaxRemoteBytes = 1024 * 1024;
+
     private const int LegacyAttributesOffset = RecordBatchHeader.MagicOffset + 1, CodecMask = 7;
 
     /// <summary>
@@ -20,12 +23,15 @@ internal static class ShareLogReader
     /// The range is null if there are no such batches, or if they are not there yet.
     /// </summary>
     /// <exception cref="Storage.Disk.DiskWaitException">The headers are not in memory, and this thread must not wait for the disk.</exception>
-    public static PartitionRead Read(Partition partition, in ReadPlan plan, int maxBytes, bool atLeastOneBatch, List<LogBatch> batches)
+    public static PartitionRead Read(
+        Partition partition, in ReadPlan plan, int maxBytes, bool atLeastOneBatch, string? memoryOwner, List<LogBatch> batches)
     {
         var (first, last, _) = plan.Delivery!.Value;
+        maxBytes = first < partition.Log.LocalLogStartOffset ? Math.Min(maxBytes, MaxRemoteBytes) : maxBytes;
+        var bounds = new ReadBounds(first, plan.ReadableEnd, maxBytes, atLeastOneBatch, plan.SkipsAborted) { MemoryOwner = memoryOwner };
         while (true)
         {
-            var read = RecordReader.Read(partition, new ReadBounds(first, plan.ReadableEnd, maxBytes, atLeastOneBatch, plan.SkipsAborted));
+            var read = RecordReader.Read(partition, bounds);
             if (read.Records is not { } records)
             {
                 // If retention has passed the offset, the share partition follows and wakes the fetch.

@@ -258,7 +258,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
     {
         var batches = _batches ??= [];
         var source = partition.Leader!.Partition;
-        var read = ShareLogReader.Read(source, plan, (int)Math.Max(limits.MaxBytes - _bytes, 0), _bytes == 0, batches);
+        var read = ShareLogReader.Read(source, plan, (int)Math.Max(limits.MaxBytes - _bytes, 0), _bytes == 0, request.Memory?.Owner, batches);
         partition.StoreError = read.AwaitsStore ? read.Error : ErrorCode.None;
         if (read.AwaitsStore)
         {

@@ -27,6 +27,7 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
 
     public static readonly Dictionary<string, string> Settings = new()
     {
+        ["barnabas.remote.storage.url"] = "file:///store",
         [MaxWaitKey] = $"{LongPollMs}",
         ["remote.log.manager.task.interval.ms"] = "50",
         ["log.retention.check.interval.ms"] = "50",
@@ -42,6 +43,7 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
         [("remote.storage.enable", "true"), ("retention.ms", "-1"), ("local.retention.bytes", "1")];
 
     private readonly ConcurrentDictionary<string, StoreOutcome> _outcomes = [];
+    private int _changes;
 
     public KafkaCluster Cluster { get; private set; } = null!;
 
@@ -164,8 +166,9 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
         {
             [ConfigResource.Broker(1)] = [value is null ? ConfigAlteration.Delete(key) : ConfigAlteration.Set(key, value)],
         };
-        var before = Leader.Monitor.Configuration;
         (await Cluster.Admin.IncrementalAlterConfigsAsync(change)).EnsureSuccess();
-        await QuorumSite.UntilAsync(() => Leader.Monitor.Configuration != before);
+
+        // The leader applies changes in order, so it has this one when it hosts a later topic.
+        await CreateAsync($"after.{++_changes}", [1]);
     }
 }

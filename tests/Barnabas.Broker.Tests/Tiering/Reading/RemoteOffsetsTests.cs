@@ -91,7 +91,7 @@ public sealed class RemoteOffsetsTests(ReadingCluster site)
     private async Task<ListOffsetsResponse.ListOffsetsPartitionResponse> FindAsync(string topic, long timestamp) =>
         (await site.CallAsync(RequestOf(timestamp, topic), 11)).Topics[0].Partitions[0];
 
-    private async Task<long[]> OffsetsAsync(string topic, params long[] timestamps)
+    private async Task<List<long>> OffsetsAsync(string topic, params long[] timestamps)
     {
         var found = await Task.WhenAll(timestamps.Select(timestamp => FindAsync(topic, timestamp)));
         Assert.All(found, static one => Assert.Equal(ErrorCode.None, one.ErrorCode));
