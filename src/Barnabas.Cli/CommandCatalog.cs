@@ -4,6 +4,7 @@ using Barnabas.Cli.Completion;
 using Barnabas.Cli.Kubernetes;
 using Barnabas.Cli.LocalClusters;
 using Barnabas.Cli.Processes;
+using Barnabas.Cli.Restoring;
 using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
 using Barnabas.Cli.ZooKeeper;
@@ -19,12 +20,13 @@ namespace Barnabas.Cli;
 /// <summary>The executable's commands by name, apart from running a broker. Stateless.</summary>
 internal static class CommandCatalog
 {
-    private static readonly string[] Own = ["console", "storage", "kubernetes", "completion"];
+    private static readonly string[] Own = ["console", "storage", "restore", "kubernetes", "completion"];
 
     public static Tool? Find(string name) => name switch
     {
         "console" => new ConsoleTool(),
         "storage" => new StorageTool(),
+        "restore" => new RestoreTool(),
         "kubernetes" => new KubernetesTool(PodProperties.FindError),
         // Kafka's tool, plus the commands for local clusters.
         "cluster" => new ClusterTool(LocalClusterTool.All),

@@ -6,7 +6,7 @@ namespace Barnabas.Tools.Tests;
 public sealed class CatalogTests
 {
     /// <summary>Those that Apache Kafka has not.</summary>
-    private static readonly string[] OnlyOurs = ["top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "kubernetes", "console", "completion"];
+    private static readonly string[] OnlyOurs = ["top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "restore", "kubernetes", "console", "completion"];
 
     public static TheoryData<string> Names() => [.. CommandCatalog.All().Select(static tool => tool.Name)];
 

@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Background;
+using Barnabas.Broker.Backups;
 using Barnabas.Broker.Balancing;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration.Definitions;
@@ -123,6 +124,7 @@ internal sealed class BrokerParts
         {
             Func<Task> createTopic = () => topics.Creation.CreateAsync([RemoteMetadataRecords.Topic]);
             tiering = parts.Add(new TieringPart(node, links, remote, quorum, replication.Partitions, context.Threads, createTopic));
+            parts.Add(new BackupPart(node, metadata, remote.Tier, replication.Partitions, groups.Coordinator.AskAsync, context.Threads));
         }
 
         if (node.Configuration.ZooKeeper.Endpoint is { } address)

@@ -25,10 +25,10 @@ internal sealed class FormatTool : Tool
         IgnoreFormatted.Aliases.Add("-g");
         Release.Aliases.Add("-r");
         Feature.Aliases.Add("-f");
-        Standalone.Aliases.Add("-s");
-        NoInitialControllers.Aliases.Add("-N");
-        InitialControllers.Aliases.Add("-I");
-        AddScram.Aliases.Add("-S");
+        Cluster.Standalone.Aliases.Add("-s");
+        Cluster.NoInitialControllers.Aliases.Add("-N");
+        Cluster.InitialControllers.Aliases.Add("-I");
+        Cluster.AddScram.Aliases.Add("-S");
     }
 
     internal override string Name => "format";
@@ -37,7 +37,10 @@ internal sealed class FormatTool : Tool
 
     internal override string[] Examples => ["--config config/server.properties --cluster-id tUhPDcXgTYqq51kyxS8Cjg --standalone"];
 
-    internal override IEnumerable<Option> Options => [Config, ClusterId, AddScram, IgnoreFormatted, Release, Feature, Standalone, NoInitialControllers, InitialControllers];
+    internal override IEnumerable<Option> Options =>
+        [Config, ClusterId, Cluster.AddScram, IgnoreFormatted, Release, Feature, Cluster.Standalone, Cluster.NoInitialControllers, Cluster.InitialControllers];
+
+    private NewClusterFlags Cluster { get; } = new();
 
     private Option<string?> Config { get; } = Flags.Text("--config", "file", "The node's configuration, a server.properties file.");
 
@@ -50,70 +53,15 @@ internal sealed class FormatTool : Tool
 
     private Option<string[]> Feature { get; } = Flags.Texts("--feature", "feature=level", "A feature that starts at another level; may be given several times.");
 
-    private Option<bool> Standalone { get; } = Flags.Switch("--standalone", "The quorum starts with this node as its only voter, and can grow (KIP-853).");
-
-    private Option<string?> InitialControllers { get; } = Flags.Text(
-        "--initial-controllers", "id@host:port:directory,...", "The initial voters, each with the id for its metadata directory. Use the same list on all of them.");
-
-    private Option<string[]> AddScram { get; } = Flags.Texts(
-        "--add-scram", "mechanism=[...]", "A user's SCRAM credential, for example SCRAM-SHA-256=[name=alice,password=alice-secret]; may be given several times.");
-
-    private Option<bool> NoInitialControllers { get; } = Flags.Switch("--no-initial-controllers", "The node joins a quorum that other nodes start.");
-
     internal override Task<int> RunAsync(Invocation run)
     {
         var configuration = NodeConfiguration.Load(run.Require(Config));
         string clusterId = run.Require(ClusterId);
-        Option[] quorums = [Standalone, InitialControllers, NoInitialControllers];
-        if (quorums.Count(run.Has) > 1)
-        {
-            throw new UsageException($"{string.Join(" and ", quorums.Where(run.Has).Select(static option => option.Name))} cannot be used together.");
-        }
-
-        bool isStatic = configuration.QuorumVoters.Count > 0;
-        var voters = VotersOf(run, configuration, isStatic);
-        var features = new InitialFeatures(run.Get(Release), run.All(Feature), isDynamic: !isStatic && quorums.Any(run.Has));
-        Format(run, configuration, clusterId, features, [.. features.Records, .. Credentials(run, features)], voters);
+        var voters = Cluster.VotersOf(run, configuration);
+        var features = new InitialFeatures(run.Get(Release), run.All(Feature), isDynamic: configuration.QuorumVoters.Count == 0 && Cluster.Quorums.Any(run.Has));
+        Format(run, configuration, clusterId, features, [.. features.Records, .. Cluster.Credentials(run, features.Version)], voters);
         return Task.FromResult(0);
     }
-
-    /// <returns>The initial voters, or null if they are configured or other nodes start the quorum.</returns>
-    private InitialVoter[]? VotersOf(Invocation run, BrokerConfiguration configuration, bool isStatic)
-    {
-        if (isStatic && (run.Has(Standalone) || run.Has(InitialControllers)))
-        {
-            throw new ToolException(
-                "You cannot specify controller.quorum.voters and format the node with --initial-controllers or --standalone. If you want to use dynamic quorum, please remove controller.quorum.voters and specify controller.quorum.bootstrap.servers instead.");
-        }
-
-        if (run.Get(InitialControllers) is { } given)
-        {
-            return Storage.InitialControllers.Parse(configuration, given);
-        }
-
-        if (run.Has(Standalone))
-        {
-            return Storage.InitialControllers.Standalone(configuration, run.Context.Random);
-        }
-
-        if (run.Has(NoInitialControllers) && !isStatic && configuration is { IsController: true, QuorumBootstrapServers.Count: 0 })
-        {
-            // It would never find the quorum and, if it is a broker too, would lead one of its own.
-            throw new ToolException(
-                "With --no-initial-controllers the node joins an existing quorum, but its configuration names none. Set controller.quorum.bootstrap.servers, "
-                + "or use --standalone to start a new quorum.");
-        }
-
-        // Without either key this broker forms a quorum of its own and needs no further information.
-        return isStatic || run.Has(NoInitialControllers) || !configuration.IsController || configuration.QuorumBootstrapServers.Count == 0
-            ? null
-            : throw new ToolException(
-                "Because controller.quorum.voters is not set on this controller, you must specify one of the following: --standalone, --initial-controllers, or --no-initial-controllers.");
-    }
-
-    private IEnumerable<VersionedRecord> Credentials(Invocation run, InitialFeatures features) => run.Has(AddScram) && !features.Version.SupportsScram
-        ? throw new ToolException("SCRAM is only supported in metadata.version 3.5-IV2 or later.")
-        : run.All(AddScram).Select(ScramArgument.Parse);
 
     private void Format(Invocation run, BrokerConfiguration configuration, string clusterId, InitialFeatures features, IReadOnlyList<VersionedRecord> records, InitialVoter[]? voters)
     {

@@ -20,7 +20,6 @@ public sealed class KafkaNode
     private readonly RunningTime _time;
     private readonly FrozenClockDriver _clock;
     private readonly MemoryNetwork _network;
-    private readonly string? _clusterId;
     private readonly RequestTap _tap;
     private volatile KafkaBroker? _broker;
     private Task _selfStop = Task.CompletedTask;
@@ -38,7 +37,7 @@ public sealed class KafkaNode
     {
         Id = id;
         _options = options;
-        _clusterId = clusterId;
+        ClusterId = clusterId;
         DataDirectory = Path.Combine(directory, options.Brokers == 1 ? "data" : $"data-{id}");
         _network = network;
         _tap = tap;
@@ -67,6 +66,9 @@ public sealed class KafkaNode
     public string DataDirectory { get; }
 
     internal ClusterSecurity? Security { get; init; }
+
+    /// <summary>The cluster that the next start requires. A restore changes it.</summary>
+    internal string? ClusterId { get; set; }
 
     internal int Port => _port;
 
@@ -120,7 +122,7 @@ public sealed class KafkaNode
             Disk = Disk,
             ObjectStore = _options.ObjectStore,
             Decorate = _tap.Decorate,
-            ClusterId = _clusterId,
+            ClusterId = ClusterId,
         };
         if (_options.Brokers > 1)
         {

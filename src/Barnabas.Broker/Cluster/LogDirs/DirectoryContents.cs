@@ -12,12 +12,17 @@ internal sealed record DirectoryContents(string Path)
     /// <summary>The file that a node leaves in each of its directories when it creates a cluster. Only its presence counts.</summary>
     public const string CreationFile = "cluster-created";
 
+    /// <summary>The file that <c>barnabas restore</c> keeps in the metadata directory until it has finished.</summary>
+    public const string RestoreFile = "restore-in-progress";
+
     /// <summary>Null if the directory is not formatted.</summary>
     public string? ClusterId { get; init; }
 
     public bool IsUnreadable { get; init; }
 
     public bool HasMetadataLog { get; init; }
+
+    public bool HasRestoreFile { get; init; }
 
     /// <summary>The name of one partition's directory; null if there is none.</summary>
     public string? Partition { get; init; }
@@ -45,6 +50,7 @@ internal sealed record DirectoryContents(string Path)
         {
             ClusterId = clusterId,
             HasMetadataLog = disk.DirectoryExists(MetadataLog.PathIn(path)),
+            HasRestoreFile = files.Contains(RestoreFile),
             Partition = directories.Where(IsPartition).Min(StringComparer.Ordinal),
             HasOtherData = directories.Concat(files).Any(IsData),
             WasInService = files.Contains(CreationFile) || WasClosedByBroker(disk, path, files),
@@ -63,5 +69,6 @@ internal sealed record DirectoryContents(string Path)
 
     private static bool IsData(string name) => !name.StartsWith('.')
         && !name.StartsWith(StorageFormatter.BootstrapFileName, StringComparison.Ordinal)
+        && !name.StartsWith(RestoreFile, StringComparison.Ordinal)
         && !name.StartsWith(MetaProperties.FileName, StringComparison.Ordinal);
 }

@@ -81,6 +81,11 @@ internal static class StartRules
     private static string? ErrorInLayout(StartFacts facts)
     {
         DirectoryContents metadata = facts.MetadataDirectory;
+        if (facts.Directories.FirstOrDefault(static directory => directory.HasRestoreFile) is { } unfinished)
+        {
+            return $"barnabas restore has not finished in {unfinished.Path}. Run it again with the same flags.";
+        }
+
         if (facts.Directories.FirstOrDefault(directory => directory.ClusterId is null && HoldsData(directory)) is { } used)
         {
             return $"{used.Path} holds data but no {MetaProperties.FileName}: it is not a log directory of this cluster. Set log.dirs to an empty directory.";

@@ -21,6 +21,10 @@ internal static class TieredStorageConfigs
         Theme.Long("barnabas.remote.storage.sweep.interval.ms", Low).Default(86_400_000).AtLeast(1).Internal().ActedOn()
             .Doc("Interval between listings of the whole remote store, which delete what abandoned uploads have left.");
 
+    public static readonly ConfigKey<int> RemoteStorageBackupIntervalMs =
+        Theme.Int("barnabas.remote.storage.backup.interval.ms", Low).Default(60_000).AtLeast(10).Internal().ActedOn()
+            .Doc("How often a broker with a remote store saves the changes that barnabas restore needs, such as committed offsets.");
+
     public static readonly ConfigKey<bool> RemoteLogStorageSystemEnable =
         Theme.Boolean("remote.log.storage.system.enable", Medium).Default(false).ActedOn()
             .Doc("Enable tiered storage on this broker.");

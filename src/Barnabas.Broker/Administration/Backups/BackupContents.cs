@@ -1,0 +1,122 @@
+using System.Collections.Immutable;
+using Barnabas.Broker.Configuration;
+using Barnabas.Coordination.Catalog;
+using Barnabas.Coordination.Groups.Offsets;
+using Barnabas.Metadata.Balancing;
+using Barnabas.Metadata.Images;
+
+namespace Barnabas.Broker.Backups;
+
+/// <summary>Decides what a backup holds. Equal states give equal bytes. Pure.</summary>
+internal static class BackupContents
+{
+    private const string ThrottledReplicas = ".replication.throttled.replicas";
+
+    /// <summary>Takes only what is known to be no secret, so that new kinds of metadata stay out until somebody adds them here.</summary>
+    public static ClusterBackup OfCluster(MetadataImage image, string clusterId, long writerEpoch)
+    {
+        var omitted = new SortedSet<string>(SecretsOf(image), StringComparer.Ordinal);
+        SavedTopic[] topics =
+        [
+            .. from topic in image.Topics.ById.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal)
+               let settings = Public(ConfigResource.Topic(topic.Name), $"topic {topic.Name}", ConfigTable.Topic)
+               select new SavedTopic(topic.Name, topic.Id, settings, [.. topic.Partitions.Select(Save)]),
+        ];
+        var defaults = Public(ConfigResource.ClusterDefault, "all brokers", ConfigTable.Broker);
+        SavedSettings[] groups =
+        [
+            .. from resource in Resources(ConfigResourceType.Group)
+               select new SavedSettings(resource.Name, Public(resource, $"group {resource.Name}", ConfigTable.Group)),
+        ];
+        foreach (ConfigResource broker in Resources(ConfigResourceType.Broker).Where(static broker => broker.Name.Length > 0))
+        {
+            // They describe a machine that is gone, and many need a password.
+            omitted.UnionWith(image.Configurations.Of(broker).Keys.Select(key => $"the setting {key} of broker {broker.Name}"));
+        }
+
+        var replicas = topics.SelectMany(static topic => topic.Partitions).SelectMany(static partition => partition.Replicas);
+        return new ClusterBackup
+        {
+            WriterEpoch = writerEpoch,
+            ClusterId = clusterId,
+            Features = image.Features.Levels,
+            Brokers = [.. image.Cluster.Brokers.Keys.Union(replicas).Order()],
+            NextProducerId = Math.Max(0, image.ProducerIds.NextProducerId),
+            Topics = topics,
+            BrokerSettings = defaults,
+            GroupSettings = groups,
+            ClientMetrics = [.. Resources(ConfigResourceType.ClientMetrics).Select(one => new SavedSettings(one.Name, image.Configurations.Of(one)))],
+            Acls = [.. AclsOf(image.Acls)],
+            Quotas = [.. QuotasOf(image.ClientQuotas)],
+            Omitted = [.. omitted],
+        };
+
+        IEnumerable<ConfigResource> Resources(ConfigResourceType type) => image.Configurations.Resources.Keys
+            .Where(resource => resource.Type == type)
+            .OrderBy(static resource => resource.Name, StringComparer.Ordinal);
+
+        ImmutableSortedDictionary<string, string> Public(ConfigResource resource, string owner, ConfigTable table)
+        {
+            var values = image.Configurations.Of(resource);
+            values = values.RemoveRange(values.Keys.Where(IsOfMove));
+
+            // As in DescribeConfigs, an unknown key may be a secret.
+            string[] secrets = [.. values.Keys.Where(key => !table.TryFindWithListenerPrefix(key, out var known) || known.IsSensitive)];
+            omitted.UnionWith(secrets.Select(key => $"the setting {key} of {owner}"));
+            return values.RemoveRange(secrets);
+        }
+    }
+
+    /// <summary>Copies a shard's offsets, without those of deleted topics. Call it on the shard's loop.</summary>
+    public static List<SavedOffsets> OfOffsets(GroupOffsets offsets, ITopicCatalog topics)
+    {
+        List<SavedOffsets> saved = [];
+        foreach (string group in offsets.Committed.Groups.Order(StringComparer.Ordinal))
+        {
+            foreach (var (name, committed) in offsets.Committed.Of(group).OrderBy(static topic => topic.Key, StringComparer.Ordinal))
+            {
+                if (topics.Find(name) is not { } topic)
+                {
+                    continue;
+                }
+
+                List<SavedOffset> current = [];
+                for (int i = 0; i < committed.Count; i++)
+                {
+                    CommittedOffset offset = committed.Offsets[i];
+                    if (offsets.IsCurrent(name, topic.Id, offset))
+                    {
+                        current.Add(new SavedOffset(committed.Partitions[i], offset.Offset, offset.LeaderEpoch, offset.Metadata));
+                    }
+                }
+
+                if (current.Count > 0)
+                {
+                    saved.Add(new SavedOffsets(group, topic.Id, current));
+                }
+            }
+        }
+
+        return saved;
+    }
+
+    /// <summary>A restored cluster has no moves under way, so nothing would ever remove their throttles and journal entries.</summary>
+    private static bool IsOfMove(string key) => key.EndsWith(ThrottledReplicas, StringComparison.Ordinal) || JournalEntry.Parse(key) is not null;
+
+    private static SavedPartition Save(PartitionRegistration partition) =>
+        new(partition.Replicas.RemoveRange(partition.RemovingReplicas), partition.LeaderEpoch);
+
+    private static IEnumerable<string> SecretsOf(MetadataImage image) => image.Scram.Credentials.Values
+        .Select(static credential => $"the SCRAM credentials of user {credential.Name}")
+        .Concat(image.DelegationTokens.Tokens.Values.Select(static token => $"the delegation tokens of {token.Owner}"));
+
+    private static IEnumerable<SavedAcl> AclsOf(AclsImage acls) =>
+        from acl in acls.Entries.Values
+        orderby acl.Id
+        select new SavedAcl(acl.Id, acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.PermissionType);
+
+    private static IEnumerable<SavedQuota> QuotasOf(ClientQuotasImage quotas) =>
+        from quota in quotas.Entities
+        orderby quota.Key
+        select new SavedQuota([.. quota.Key.Parts.Select(static part => new SavedQuotaEntity(part.Key, part.Value))], quota.Value);
+}

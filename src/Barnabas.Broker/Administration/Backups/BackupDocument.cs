@@ -1,0 +1,56 @@
+using System.Text.Json.Serialization;
+
+namespace Barnabas.Broker.Backups;
+
+/// <summary>The members that every object of a backup has. Immutable.</summary>
+internal abstract record BackupDocument
+{
+    /// <summary>Later releases may add members without changing it.</summary>
+    public const int CurrentVersion = 1;
+
+    [JsonPropertyOrder(-2)]
+    public int Version => CurrentVersion;
+
+    /// <summary>The leader epoch or broker epoch that made a broker the writer. No writer replaces an object with a higher one.</summary>
+    [JsonPropertyOrder(-1)]
+    public required long WriterEpoch { get; init; }
+}
+
+/// <summary>Shows that a broker is running. It is the only object that is written although nothing has changed.</summary>
+internal sealed record Heartbeat : BackupDocument
+{
+    public required int BrokerId { get; init; }
+
+    public required long WrittenAtMs { get; init; }
+
+    public required long IntervalMs { get; init; }
+
+    /// <summary>When the broker's last complete backup began; -1 if it has had none since its start.</summary>
+    public required long BackedUpAtMs { get; init; }
+}
+
+/// <summary>The offsets of all replicas on one broker, except for those that never had a record.</summary>
+internal sealed record PositionsBackup : BackupDocument
+{
+    public required IReadOnlyList<SavedPosition> Positions { get; init; }
+}
+
+/// <summary>A replica's log start offset and high watermark.</summary>
+internal sealed record SavedPosition(Guid TopicId, int Partition, int LeaderEpoch, long Start, long End);
+
+/// <summary>The committed offsets in one partition of <c>__consumer_offsets</c>.</summary>
+internal sealed record OffsetsBackup : BackupDocument
+{
+    public required IReadOnlyList<SavedOffsets> Groups { get; init; }
+}
+
+/// <summary>The offsets of one group in one topic.</summary>
+internal sealed record SavedOffsets(string Group, Guid TopicId, IReadOnlyList<SavedOffset> Offsets);
+
+internal sealed record SavedOffset(int Partition, long Offset, int LeaderEpoch, string Metadata);
+
+/// <summary>The record batches of <c>_schemas</c> below its high watermark.</summary>
+internal sealed record SchemasBackup : BackupDocument
+{
+    public required byte[] Batches { get; init; }
+}

@@ -1,0 +1,79 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Broker.Backups;
+
+/// <summary>The objects of a backup as JSON, with ids in Kafka's text form.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectRequiredConstructorParameters = true,
+    AllowDuplicateProperties = false,
+    NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
+    GenerationMode = JsonSourceGenerationMode.Metadata,
+    Converters = [typeof(KafkaUuidConverter)])]
+[JsonSerializable(typeof(ClusterBackup))]
+[JsonSerializable(typeof(Heartbeat))]
+[JsonSerializable(typeof(PositionsBackup))]
+[JsonSerializable(typeof(OffsetsBackup))]
+[JsonSerializable(typeof(SchemasBackup))]
+internal sealed partial class BackupJson : JsonSerializerContext
+{
+    /// <exception cref="JsonException">The bytes are not such a document.</exception>
+    /// <exception cref="NotSupportedException">The document has another version.</exception>
+    public static T Parse<T>(ReadOnlySpan<byte> json, JsonTypeInfo<T> type)
+        where T : BackupDocument
+    {
+        // An editor may have added it.
+        json = json.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
+        Check(json);
+        return JsonSerializer.Deserialize(json, type)!;
+    }
+
+    /// <summary>The version comes first, because nothing else is known about another one. The serializer would accept null in a list.</summary>
+    private static void Check(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json);
+        int? version = null;
+        long? firstNull = null;
+        while (reader.Read())
+        {
+            if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals("version"u8) && reader.Read())
+            {
+                version = reader.TokenType == JsonTokenType.Number && reader.TryGetInt32(out int number) ? number : null;
+            }
+            else if (reader.TokenType == JsonTokenType.Null)
+            {
+                firstNull ??= reader.TokenStartIndex;
+            }
+        }
+
+        if (version is null)
+        {
+            throw new JsonException("It has no member \"version\" with a whole number.");
+        }
+
+        if (version != BackupDocument.CurrentVersion)
+        {
+            throw new NotSupportedException($"Its format has version {version}, and this release reads version {BackupDocument.CurrentVersion}.");
+        }
+
+        if (firstNull is not null)
+        {
+            throw new JsonException($"It has null instead of a value at byte {firstNull}.");
+        }
+    }
+}
+
+internal sealed class KafkaUuidConverter : JsonConverter<Guid>
+{
+    public override Guid Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        KafkaUuid.TryParse(reader.GetString(), out Guid id)
+            ? id
+            : throw new JsonException($"The id at byte {reader.TokenStartIndex} is not {KafkaUuid.TextLength} characters of base64url.");
+
+    public override void Write(Utf8JsonWriter writer, Guid value, JsonSerializerOptions options) => writer.WriteStringValue(KafkaUuid.ToText(value));
+}

@@ -1,0 +1,128 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Tiering.Stores;
+
+namespace Barnabas.Broker.Backups;
+
+/// <summary>
+/// The backup of one cluster in the store. Its id is that of the cluster's <c>__remote_log_metadata</c>, which no other
+/// cluster has, so none can overwrite it. Thread-safe.
+/// </summary>
+internal sealed class BackupStore(IObjectStore store, Guid id)
+{
+    public const string Root = "_barnabas/backups/";
+    public const string Cluster = "cluster.json";
+    public const string Heartbeats = "heartbeats/";
+    public const string Positions = "positions/";
+
+    private const int FirstLimit = 4 << 20;
+    private const int LimitGrowth = 16;
+    private const int MaxObjectBytes = FirstLimit * LimitGrowth * LimitGrowth;
+
+    public Guid Id => id;
+
+    public static string HeartbeatOf(int brokerId) => $"{Heartbeats}{brokerId}.json";
+
+    public static string PositionsOf(int brokerId) => $"{Positions}{brokerId}.json";
+
+    /// <summary>The topic id is part of the name, because the leader epochs of a new topic start again at 0.</summary>
+    public static string OffsetsOf(Guid topicId, int partition) => $"offsets/{KafkaUuid.ToText(topicId)}/{partition}.json";
+
+    /// <inheritdoc cref="OffsetsOf"/>
+    public static string SchemasOf(Guid topicId) => $"schemas/{KafkaUuid.ToText(topicId)}.json";
+
+    public string KeyOf(string name) => $"{Root}{KafkaUuid.ToText(id)}/{name}";
+
+    /// <summary>Returns null if the object does not exist.</summary>
+    public async Task<T?> ReadAsync<T>(string name, JsonTypeInfo<T> type, CancellationToken cancellation)
+        where T : BackupDocument
+    {
+        if (await GetAsync(name, cancellation).ConfigureAwait(false) is not { } stored)
+        {
+            return null;
+        }
+
+        try
+        {
+            return BackupJson.Parse(stored.Content.Span, type);
+        }
+        catch (NotSupportedException failure)
+        {
+            throw Unreadable(name, $"{failure.Message} Use the release that wrote it, or a later one.", failure);
+        }
+        catch (JsonException failure)
+        {
+            throw Unreadable(name, $"{failure.Message} Put an intact copy in its place.", failure);
+        }
+    }
+
+    /// <summary>Writes an object unless it is up to date. Returns false if a later writer has written it, or another came between.</summary>
+    public async Task<bool> WriteAsync<T>(string name, T document, JsonTypeInfo<T> type, CancellationToken cancellation)
+        where T : BackupDocument
+    {
+        byte[] content = Encode(name, document, type);
+        StoredObject? stored = await GetAsync(name, cancellation).ConfigureAwait(false);
+        if (stored is not null && stored.Content.Span.SequenceEqual(content))
+        {
+            return true;
+        }
+
+        // The condition also stops a write that the network has delayed beyond the next one.
+        return (stored is null || WriterOf(stored.Content.Span) <= document.WriterEpoch)
+            && await store.TryPutAsync(KeyOf(name), content, stored?.Version, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Writes an object of a backup that has no other writer yet.</summary>
+    public Task CreateAsync<T>(string name, T document, JsonTypeInfo<T> type, CancellationToken cancellation)
+        where T : BackupDocument => store.PutAsync(KeyOf(name), ObjectContent.Of(Encode(name, document, type)), cancellation);
+
+    public ObjectStoreException Unreadable(string name, string reason, Exception? cause = null) =>
+        new(StoreFault.Unreadable, $"{KeyOf(name)} in {store.Location} cannot be read. {reason}", cause);
+
+    /// <summary>The deadline of a read grows with its limit, so a small object is never read with a large one.</summary>
+    private async Task<StoredObject?> GetAsync(string name, CancellationToken cancellation)
+    {
+        for (int limit = FirstLimit; ; limit *= LimitGrowth)
+        {
+            try
+            {
+                return await store.GetAsync(KeyOf(name), limit, cancellation).ConfigureAwait(false);
+            }
+            catch (ObjectStoreException failure) when (failure.Fault == StoreFault.Unreadable && limit < MaxObjectBytes)
+            {
+                continue;
+            }
+        }
+    }
+
+    private byte[] Encode<T>(string name, T document, JsonTypeInfo<T> type)
+    {
+        byte[] content = JsonSerializer.SerializeToUtf8Bytes(document, type);
+        return content.Length <= MaxObjectBytes
+            ? content
+            : throw new ObjectStoreException(StoreFault.Unreadable, $"{KeyOf(name)} would have {content.Length} bytes, but the limit is {MaxObjectBytes}.");
+    }
+
+    /// <summary>Every version begins with the epoch. A damaged object has none, so any writer repairs it.</summary>
+    private static long WriterOf(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            var reader = new Utf8JsonReader(json);
+            while (reader.Read())
+            {
+                if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals("writerEpoch"u8))
+                {
+                    return reader.Read() && reader.TokenType == JsonTokenType.Number && reader.TryGetInt64(out long epoch) ? epoch : long.MinValue;
+                }
+            }
+
+            return long.MinValue;
+        }
+        catch (JsonException)
+        {
+            return long.MinValue;
+        }
+    }
+}

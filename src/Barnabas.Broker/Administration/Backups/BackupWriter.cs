@@ -1,0 +1,189 @@
+using Barnabas.Broker.Background;
+using Barnabas.Broker.Partitions;
+using Barnabas.Coordination.Groups;
+using Barnabas.Coordination.Runtime;
+using Barnabas.Metadata;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Broker.Backups;
+
+/// <summary>Sends a request to the group coordinator of a partition of <c>__consumer_offsets</c>.</summary>
+internal delegate Task<CoordinatorAnswer<List<SavedOffsets>>> AskGroups(
+    int partition, Action<GroupShard, Decision, PendingReply<List<SavedOffsets>>> request);
+
+/// <summary>
+/// Writes this broker's objects of a backup, if they have changed. Each object has one writer, the leader of a partition or the
+/// broker that it describes. Each method returns false if its objects may still be out of date. Owned by one task.
+/// </summary>
+internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, DiskThreads disk, NodeTasks tasks)
+{
+    private const int PageBytes = 1024 * 1024;
+
+    /// <summary>A coordinator replies only when its last write is replicated.</summary>
+    private static readonly TimeSpan CoordinatorTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>For each key, a value that tells which state the object was written from.</summary>
+    private readonly Dictionary<string, object> _written = [];
+
+    /// <summary>Makes the next round compare each object with the store, where somebody may have deleted it.</summary>
+    public void Forget() => _written.Clear();
+
+    /// <summary>The writer is the leader of the first partition of <c>__remote_log_metadata</c>.</summary>
+    public Task<bool> WriteClusterAsync(BackupStore backup, MetadataImage image, string clusterId, int brokerId)
+    {
+        // The epoch comes from the same image, so a later epoch always goes with later metadata.
+        if (image.Topics.Partition(backup.Id, 0) is not { } first || first.Leader != brokerId)
+        {
+            return Task.FromResult(true);
+        }
+
+        return IfChangedAsync(backup, BackupStore.Cluster, image with { Provenance = MetadataProvenance.Empty }, name =>
+            backup.WriteAsync(name, BackupContents.OfCluster(image, clusterId, first.LeaderEpoch), BackupJson.Default.ClusterBackup, tasks.Stopping));
+    }
+
+    /// <summary>Followers count too, so that a partition whose leader changes is always in some broker's object.</summary>
+    public Task<bool> WritePositionsAsync(BackupStore backup, int brokerId, long brokerEpoch)
+    {
+        SavedPosition[] positions =
+        [
+            .. from topic in partitions.Topics
+               where !TopicName.IsInternal(topic.Name) && topic.Id != backup.Id
+               from partition in topic.Hosted
+               where partition.HighWatermark > 0
+               orderby topic.Id, partition.Id.Partition
+               select new SavedPosition(topic.Id, partition.Id.Partition, partition.LeaderEpoch, partition.Log.LogStartOffset, partition.HighWatermark),
+        ];
+        var document = new PositionsBackup { WriterEpoch = brokerEpoch, Positions = positions };
+        return IfChangedAsync(backup, BackupStore.PositionsOf(brokerId), new PositionsState(positions), name =>
+            backup.WriteAsync(name, document, BackupJson.Default.PositionsBackup, tasks.Stopping));
+    }
+
+    public async Task<bool> WriteOffsetsAsync(BackupStore backup)
+    {
+        bool isComplete = true;
+        foreach (var (partition, role) in Led(TopicName.ConsumerOffsets))
+        {
+            string name = BackupStore.OffsetsOf(partition.TopicId, partition.Id.Partition);
+            isComplete &= await IfChangedAsync(backup, name, (role.LeaderEpoch, partition.HighWatermark), async _ =>
+            {
+                if (await ReadOffsetsAsync(partition.Id.Partition).ConfigureAwait(false) is not { } offsets || partition.Role != role)
+                {
+                    return false;
+                }
+
+                var document = new OffsetsBackup { WriterEpoch = role.LeaderEpoch, Groups = offsets };
+                return await backup.WriteAsync(name, document, BackupJson.Default.OffsetsBackup, tasks.Stopping).ConfigureAwait(false);
+            }).ConfigureAwait(false);
+        }
+
+        return isComplete;
+    }
+
+    public Task<bool> WriteSchemasAsync(BackupStore backup, string topic)
+    {
+        if (Led(topic) is not [({ Id.Partition: 0 } partition, var role), ..])
+        {
+            return Task.FromResult(true);
+        }
+
+        // A new leader does not know at once which records are committed, and would write fewer than its predecessor.
+        long end = partition.HighWatermark;
+        if (end < partition.Log.OffsetForLeaderEpoch(role.LeaderEpoch - 1).EndOffset)
+        {
+            return Task.FromResult(false);
+        }
+
+        return IfChangedAsync(backup, BackupStore.SchemasOf(partition.TopicId), (role.LeaderEpoch, end), async name =>
+        {
+            if (await disk.Run(() => ReadBatches(partition, end)).ConfigureAwait(false) is not { } batches || partition.Role != role)
+            {
+                return false;
+            }
+
+            var document = new SchemasBackup { WriterEpoch = role.LeaderEpoch, Batches = batches };
+            return await backup.WriteAsync(name, document, BackupJson.Default.SchemasBackup, tasks.Stopping).ConfigureAwait(false);
+        });
+    }
+
+    /// <summary>Returns null if the log cannot be read, which it has reported itself.</summary>
+    private static byte[]? ReadBatches(Partition partition, long end)
+    {
+        using var batches = new MemoryStream();
+        long offset = partition.Log.LogStartOffset;
+        while (offset < end)
+        {
+            var (error, memory, length) = partition.Log.ReadToMemory(offset, PageBytes, minOneMessage: true, end);
+            using (memory)
+            {
+                if (error != ErrorCode.None)
+                {
+                    return null;
+                }
+
+                if (memory is null || length == 0)
+                {
+                    // Compaction has removed the rest.
+                    break;
+                }
+
+                ReadOnlySpan<byte> page = memory.Memory.Span[..length];
+                batches.Write(page);
+                foreach (RecordBatchHeader batch in new RecordBatchEnumerator(page))
+                {
+                    offset = batch.LastOffset + 1;
+                }
+            }
+        }
+
+        return batches.ToArray();
+    }
+
+    private (Partition Partition, PartitionRole Role)[] Led(string topic) =>
+    [
+        .. from partition in partitions.FindTopic(topic, Guid.Empty)?.Hosted ?? []
+           let role = partition.Role
+           where role.IsLeader
+           select (partition, role),
+    ];
+
+    /// <summary>Returns null if the coordinator is loading, has moved, or cannot commit.</summary>
+    private async Task<List<SavedOffsets>?> ReadOffsetsAsync(int partition)
+    {
+        var asked = groups(partition, static (shard, decision, reply) => decision.Reply(reply, BackupContents.OfOffsets(shard.Offsets, decision.Topics)));
+        await ((Task)asked.WaitAsync(CoordinatorTimeout, tasks.Time, tasks.Stopping)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // Encoding must not run on the coordinator's thread.
+        await tasks.Threads.Yield().ConfigureAwait(false);
+        tasks.Stopping.ThrowIfCancellationRequested();
+        return asked.IsCompleted ? (await asked.ConfigureAwait(false)).Response : null;
+    }
+
+    private async Task<bool> IfChangedAsync(BackupStore backup, string name, object state, Func<string, Task<bool>> write)
+    {
+        string key = backup.KeyOf(name);
+        if (state.Equals(_written.GetValueOrDefault(key)))
+        {
+            return true;
+        }
+
+        // A write that fails may still have taken effect.
+        _written.Remove(key);
+        if (!await write(name).ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        _written[key] = state;
+        return true;
+    }
+
+    private sealed record PositionsState(SavedPosition[] Positions)
+    {
+        public bool Equals(PositionsState? other) => other is not null && Positions.SequenceEqual(other.Positions);
+
+        public override int GetHashCode() => Positions.Length;
+    }
+}

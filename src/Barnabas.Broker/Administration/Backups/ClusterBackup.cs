@@ -1,0 +1,44 @@
+namespace Barnabas.Broker.Backups;
+
+/// <summary>The cluster's metadata without its secrets. Immutable.</summary>
+internal sealed record ClusterBackup : BackupDocument
+{
+    public required string ClusterId { get; init; }
+
+    public required IReadOnlyDictionary<string, short> Features { get; init; }
+
+    public required IReadOnlyList<int> Brokers { get; init; }
+
+    public required long NextProducerId { get; init; }
+
+    public required IReadOnlyList<SavedTopic> Topics { get; init; }
+
+    /// <summary>The dynamic defaults of all brokers.</summary>
+    public required IReadOnlyDictionary<string, string> BrokerSettings { get; init; }
+
+    public required IReadOnlyList<SavedSettings> GroupSettings { get; init; }
+
+    public required IReadOnlyList<SavedSettings> ClientMetrics { get; init; }
+
+    public required IReadOnlyList<SavedAcl> Acls { get; init; }
+
+    public required IReadOnlyList<SavedQuota> Quotas { get; init; }
+
+    /// <summary>Names what was left out, in words for the operator.</summary>
+    public required IReadOnlyList<string> Omitted { get; init; }
+}
+
+internal sealed record SavedTopic(string Name, Guid Id, IReadOnlyDictionary<string, string> Settings, IReadOnlyList<SavedPartition> Partitions);
+
+internal sealed record SavedPartition(IReadOnlyList<int> Replicas, int LeaderEpoch);
+
+internal sealed record SavedSettings(string Name, IReadOnlyDictionary<string, string> Values);
+
+/// <summary>The numbers are those of the protocol.</summary>
+internal sealed record SavedAcl(
+    Guid Id, sbyte ResourceType, string ResourceName, sbyte PatternType, string Principal, string Host, sbyte Operation, sbyte PermissionType);
+
+internal sealed record SavedQuota(IReadOnlyList<SavedQuotaEntity> Entity, IReadOnlyDictionary<string, double> Values);
+
+/// <summary>Without a name it is the default for its type.</summary>
+internal sealed record SavedQuotaEntity(string Type, string? Name = null);

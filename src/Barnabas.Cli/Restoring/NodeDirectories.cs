@@ -1,0 +1,200 @@
+using Barnabas.Broker.Backups;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.LogDirs;
+using Barnabas.Metadata.Records;
+using Barnabas.Protocol.Errors;
+using Barnabas.Raft;
+using Barnabas.Raft.Formatting;
+using Barnabas.Raft.Log;
+using Barnabas.Raft.Quorum;
+using Barnabas.Raft.Snapshots;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Tiering.Catalog;
+
+namespace Barnabas.Cli.Restoring;
+
+/// <summary>How the node's quorum begins.</summary>
+/// <param name="HasMetadata">False for a node that fetches the metadata from the quorum.</param>
+/// <param name="Voters">Null if they are configured.</param>
+/// <param name="Credentials">They never pass through the store.</param>
+internal sealed record FirstQuorum(bool HasMetadata, InitialVoter[]? Voters, IReadOnlyList<VersionedRecord> Credentials);
+
+/// <summary>
+/// Fills a node's empty directories as if the planned cluster had run and stopped cleanly, so its start needs no special case.
+/// Until that is done, a file in the metadata directory names the directories. No node starts with that file, so
+/// they hold nothing but an unfinished restore, and the next one may empty them. Used once.
+/// </summary>
+internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext storage, Random random)
+{
+    private const string LockFile = ".restore.lock";
+
+    private readonly string _metadata = LogDirectory.FullPath(node.MetadataLogDir);
+
+    private IDisk Disk => storage.Disk;
+
+    private string Marker => Path.Combine(_metadata, DirectoryContents.RestoreFile);
+
+    private string[] All => [.. node.LogDirs.Select(LogDirectory.FullPath).Prepend(_metadata).Distinct()];
+
+    /// <summary>Returns null if the directories may be filled.</summary>
+    public string? FindError(string? clusterId)
+    {
+        foreach (string path in All.Except(Unfinished()).Where(Disk.DirectoryExists))
+        {
+            string? owner = MetaProperties.Read(Disk, path)?.ClusterId;
+            if (owner is not null && owner == clusterId)
+            {
+                return $"{path} has already been restored or formatted for cluster {owner}. Start the node, or empty its directories to restore it again.";
+            }
+
+            if (owner is not null || DirectoryContents.Read(Disk, path, null) is { HasOtherData: true } or { HasMetadataLog: true })
+            {
+                return $"{path} holds data{(owner is null ? "" : $" of cluster {owner}")}. A restore needs empty directories: move the data away, or change log.dirs.";
+            }
+        }
+
+        return null;
+    }
+
+    /// <exception cref="IOException">The disk failed, or the directories are in use.</exception>
+    public void Fill(RestorePlan plan, FirstQuorum quorum, CancellationToken cancellation)
+    {
+        Disk.EnsureDirectory(_metadata);
+        using IDisposable held = Disk.TryLock(Path.Combine(_metadata, LockFile)) ?? throw new IOException($"Another restore is filling {_metadata}.");
+
+        // Reading the store may have taken minutes.
+        if (FindError(plan.Cluster.ClusterId) is { } error)
+        {
+            throw new IOException(error);
+        }
+
+        foreach (string directory in Unfinished().Intersect(All).Where(Disk.DirectoryExists))
+        {
+            Empty(directory);
+        }
+
+        Disk.ReplaceFile(Marker, string.Concat(All.Select(static directory => directory + "\n")));
+        new StorageFormatter(storage, random).Format(new FormatOptions
+        {
+            LogDirectories = All,
+            MetadataDirectory = _metadata,
+            ClusterId = plan.Cluster.ClusterId,
+            NodeId = node.NodeId,
+            BootstrapRecords = [.. RestoredMetadata.Features(plan.Cluster).Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
+            InitialVoters = quorum.Voters,
+        });
+        if (quorum.HasMetadata)
+        {
+            WriteSnapshot(plan, quorum);
+        }
+
+        if (node.IsBroker)
+        {
+            WriteLogs(plan, cancellation);
+        }
+
+        Disk.DeleteFile(Marker);
+        new LogSyncer(Disk, _metadata).SyncDirectory(_metadata);
+    }
+
+    private static void Require(ErrorCode error, PartitionLog log, string? reason = null)
+    {
+        if (error != ErrorCode.None)
+        {
+            throw new IOException($"{log.DirectoryPath} cannot be written: {reason ?? error.ToString()}");
+        }
+    }
+
+    private static void Write(PartitionLog log, PlannedLog planned)
+    {
+        if (planned.After is { } last)
+        {
+            var segment = new RemoteSegment
+            {
+                Partition = new RemotePartition(log.TopicPartition.Topic, planned.TopicId, planned.Partition),
+                Id = last.Id,
+                StartOffset = last.StartOffset,
+                EndOffset = planned.LocalStart - 1,
+                Epochs = [.. last.Epochs],
+                SizeInBytes = 0,
+                MaxTimestampMs = -1,
+            };
+            Require(log.RestartAfter(segment, new SegmentEndState(last.ProducerSnapshot, last.LeaderEpochs), planned.Start, leaderEpoch: null), log);
+        }
+        else if (planned.LocalStart > 0)
+        {
+            Require(log.TruncateFullyAndStartAt(planned.LocalStart), log);
+        }
+
+        foreach (byte[] batch in planned.Batches)
+        {
+            AppendResult result = log.AppendAsFollower(batch);
+            Require(result.ErrorCode, log, result.ErrorMessage);
+        }
+
+        log.UpdateHighWatermark(log.LogEndOffset);
+    }
+
+    private string[] Unfinished() => Disk.FileExists(Marker) ? Disk.ReadText(Marker).Split('\n', StringSplitOptions.RemoveEmptyEntries) : [];
+
+    /// <summary>Spares what an empty directory may have had: hidden files, and directories that are no logs, such as lost+found.</summary>
+    private void Empty(string directory)
+    {
+        foreach (string name in Disk.Directories(directory).Where(static name => TopicPartition.TryParse(name, out _)))
+        {
+            Disk.DeleteDirectory(Path.Combine(directory, name));
+        }
+
+        foreach (string name in Disk.Files(directory).Where(static name => !name.StartsWith('.') && name != DirectoryContents.RestoreFile))
+        {
+            Disk.DeleteFile(Path.Combine(directory, name));
+        }
+    }
+
+    /// <summary>A voter with this snapshot never votes for an empty one, which it would with bootstrap records.</summary>
+    private void WriteSnapshot(RestorePlan plan, FirstQuorum quorum)
+    {
+        string directory = MetadataLog.PathIn(_metadata);
+        string formatted = Path.Combine(directory, SnapshotFileName.Of(default));
+        Disk.EnsureDirectory(directory);
+        VoterSetState voters = quorum.Voters is null ? VoterSetState.Static : Snapshot.Read(Disk, formatted, default).Voters;
+        OffsetAndEpoch id = RestoredMetadata.SnapshotId;
+        using (var writer = new SnapshotWriter(Disk, directory, SnapshotFileName.Of(id), id, storage.Now, voters, storage.Now))
+        {
+            foreach (VersionedRecord record in RestoredMetadata.Of(plan.Cluster).Concat(quorum.Credentials))
+            {
+                writer.Append(MetadataRecordCodec.Encode(record));
+            }
+
+            writer.Freeze();
+        }
+    }
+
+    private void WriteLogs(RestorePlan plan, CancellationToken cancellation)
+    {
+        IOException? failure = null;
+        var options = new LogManagerOptions { LogDirectories = node.LogDirs, Context = storage with { OnDirectoryFailure = (_, cause) => failure ??= cause } };
+        using var logs = LogManager.Open(options);
+        var topics = plan.Cluster.Topics.ToDictionary(static topic => topic.Id);
+        foreach (var ofTopic in plan.Logs.GroupBy(static planned => planned.TopicId))
+        {
+            SavedTopic topic = topics[ofTopic.Key];
+            LogConfig config = node.ForTopic(topic.Settings).Log;
+            foreach (PlannedLog planned in ofTopic.Where(planned => topic.Partitions[planned.Partition].Replicas.Contains(node.NodeId)))
+            {
+                cancellation.ThrowIfCancellationRequested();
+                Write(logs.GetOrCreate(new TopicPartition(topic.Name, planned.Partition), topic.Id, config), planned);
+            }
+        }
+
+        logs.Shutdown(RestoredMetadata.BrokerEpoch);
+
+        // A shutdown only logs a full disk, and leaves out the marker.
+        if (logs.Directories.FirstOrDefault(directory => !directory.IsOnline || !CleanShutdownFile.Exists(Disk, directory.DirectoryPath)) is { } failed)
+        {
+            throw failure ?? new IOException($"{failed.DirectoryPath} is full, or has failed.");
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using Barnabas.Broker.Backups;
+using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Producers;
+using Barnabas.Storage.Tiering.Catalog;
+
+namespace Barnabas.Cli.Restoring;
+
+/// <summary>Everything that the store knows about a lost cluster. Immutable.</summary>
+internal sealed record RestoreFacts(ClusterBackup Cluster)
+{
+    public IReadOnlyList<Heartbeat> Heartbeats { get; init; } = [];
+
+    /// <summary>Those of all brokers, so a partition has several.</summary>
+    public IReadOnlyList<SavedPosition> Positions { get; init; } = [];
+
+    /// <summary>For each partition of <c>__consumer_offsets</c>; null if it has no backup.</summary>
+    public IReadOnlyList<OffsetsBackup?> Offsets { get; init; } = [];
+
+    public SchemasBackup? Schemas { get; init; }
+
+    /// <summary>The partitions of the backup's tiered topics that have a segment with all three objects.</summary>
+    public IReadOnlyDictionary<(Guid TopicId, int Partition), StoredPartition> Stored { get; init; } =
+        new Dictionary<(Guid TopicId, int Partition), StoredPartition>();
+
+    /// <summary>How many segments of those topics lack an object.</summary>
+    public int IncompleteSegments { get; init; }
+
+    /// <summary>The key prefixes of the other segments.</summary>
+    public IReadOnlyList<string> UnknownPrefixes { get; init; } = [];
+}
+
+/// <summary>A partition's segments, and the state at the end of the one that <see cref="PartitionPlanner.Last"/> has chosen.</summary>
+internal sealed record StoredPartition(
+    IReadOnlyList<RemoteSegment> Segments, SegmentEndState EndState, IReadOnlyList<EpochEntry> Epochs, IReadOnlyList<ProducerStateEntry> Producers);
+
+/// <summary>What the operator and the caller choose.</summary>
+/// <param name="ClusterId">The id of the new cluster.</param>
+/// <param name="MetadataTopicId">The id of its <c>__remote_log_metadata</c>.</param>
+/// <param name="Brokers">Its brokers; null for those of the old one.</param>
+/// <param name="NowMs">The time of the records that the restore writes.</param>
+internal sealed record RestoreTarget(string ClusterId, Guid MetadataTopicId, IReadOnlyList<int>? Brokers, long NowMs);

@@ -1,0 +1,46 @@
+using System.Text.Json.Serialization;
+using Barnabas.Broker.Backups;
+using Barnabas.Storage.Epochs;
+
+namespace Barnabas.Cli.Restoring;
+
+/// <summary>
+/// All that the nodes of a restored cluster start with. The first node puts it into the store, and the others read it from
+/// there, so the replicas of a partition get the same bytes. Immutable.
+/// </summary>
+internal sealed record RestorePlan : BackupDocument
+{
+    /// <summary>The name of its object in the new cluster's backup.</summary>
+    public const string Name = "restore-plan.json";
+
+    public required string OldClusterId { get; init; }
+
+    /// <summary>The oldest of the brokers' last complete backups; -1 if that is unknown.</summary>
+    public required long BackedUpAtMs { get; init; }
+
+    public required ClusterBackup Cluster { get; init; }
+
+    public required IReadOnlyList<PlannedLog> Logs { get; init; }
+
+    public required RestoreReport Report { get; init; }
+}
+
+/// <summary>A replica's log. It is empty at <paramref name="LocalStart"/>, and then gets the batches.</summary>
+internal sealed record PlannedLog(Guid TopicId, int Partition, long Start, long LocalStart, IReadOnlyList<byte[]> Batches)
+{
+    /// <summary>The remote segment that the log continues; null if it has no remote records.</summary>
+    public LastSegment? After { get; init; }
+}
+
+internal sealed record LastSegment(Guid Id, long StartOffset, IReadOnlyList<EpochEntry> Epochs, byte[] ProducerSnapshot, byte[] LeaderEpochs);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectRequiredConstructorParameters = true,
+    AllowDuplicateProperties = false,
+    NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
+    GenerationMode = JsonSourceGenerationMode.Metadata,
+    Converters = [typeof(KafkaUuidConverter)])]
+[JsonSerializable(typeof(RestorePlan))]
+internal sealed partial class PlanJson : JsonSerializerContext;

@@ -1,0 +1,55 @@
+using Barnabas.Broker.Backups;
+using Barnabas.Broker.Topics;
+using Barnabas.Metadata;
+
+namespace Barnabas.Cli.Restoring;
+
+/// <summary>Says what a restore loses besides records. Pure.</summary>
+internal static class RestoreWarnings
+{
+    /// <summary>A broker that stopped long before the others had handed its work over, so its age says nothing.</summary>
+    public static long BackedUpAtMs(IReadOnlyList<Heartbeat> heartbeats)
+    {
+        long latest = heartbeats.Select(static beat => beat.WrittenAtMs).DefaultIfEmpty().Max();
+        return heartbeats.Where(beat => RestoreRules.IsRecent(beat, latest)).Select(static beat => beat.BackedUpAtMs).DefaultIfEmpty(-1).Min();
+    }
+
+    public static IEnumerable<string> Of(RestoreFacts facts, ClusterBackup restored)
+    {
+        ClusterBackup old = facts.Cluster;
+        foreach (string omitted in old.Omitted)
+        {
+            yield return $"The backup leaves out {omitted}.";
+        }
+
+        if (old.Topics.Any(static topic => topic.Name == TopicName.ShareGroupState))
+        {
+            yield return "Share groups lose their positions, and start where share.auto.offset.reset says.";
+        }
+
+        if (facts.Offsets.Count(static shard => shard is null) is > 0 and int missing)
+        {
+            yield return $"{missing} of the {facts.Offsets.Count} partitions of {TopicName.ConsumerOffsets} have no backup, so their groups lose their offsets.";
+        }
+
+        if (facts.Schemas is null && old.Topics.Any(static topic => topic.Name == InternalTopicSettings.Schemas))
+        {
+            yield return $"{InternalTopicSettings.Schemas} has no backup, so all schemas are lost.";
+        }
+
+        if (old.Topics.Any(topic => topic.Partitions.Any(partition => partition.Replicas.Count > restored.Brokers.Count)))
+        {
+            yield return $"Some partitions get fewer replicas than they had, because the new cluster has {RestoreText.Count(restored.Brokers.Count, "broker")}.";
+        }
+
+        if (facts.IncompleteSegments > 0)
+        {
+            yield return $"The store keeps {RestoreText.Count(facts.IncompleteSegments, "segment")} whose upload or deletion had not finished. The restore ignores that.";
+        }
+
+        foreach (string prefix in facts.UnknownPrefixes)
+        {
+            yield return $"{prefix} belongs to no tiered partition in the backup. It was deleted, or is newer than the backup. Its objects stay in the store.";
+        }
+    }
+}

@@ -1,0 +1,224 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Serialization.Metadata;
+using Barnabas.Broker.Backups;
+using Barnabas.Broker.Topics;
+using Barnabas.Metadata;
+using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Logs;
+using Barnabas.Storage.Producers;
+using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Layout;
+using Barnabas.Storage.Tiering.Stores;
+
+namespace Barnabas.Cli.Restoring;
+
+/// <summary>
+/// Reads what a store knows about a cluster: its backup, the manifests, and the indexes of one segment per partition. It reads
+/// no records, and writes nothing. Every failure is an <see cref="ObjectStoreException"/>.
+/// </summary>
+internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken cancellation)
+{
+    private const int ConcurrentReads = 32;
+
+    private IObjectStore Store => segments.Store;
+
+    private ParallelOptions Concurrently => new() { MaxDegreeOfParallelism = ConcurrentReads, CancellationToken = cancellation };
+
+    /// <summary>Returns the ids of all backups in the store.</summary>
+    public async Task<List<Guid>> ListBackupsAsync()
+    {
+        List<Guid> ids = [];
+        await foreach (string key in ListAsync(BackupStore.Root).ConfigureAwait(false))
+        {
+            if (key[BackupStore.Root.Length..].Split('/') is [var name, BackupStore.Cluster] && KafkaUuid.TryParse(name, out Guid id))
+            {
+                ids.Add(id);
+            }
+        }
+
+        return [.. ids.Order()];
+    }
+
+    public async Task<bool> ExistsAsync(string key) => await ListAsync(key).ContainsAsync(key, cancellationToken: cancellation).ConfigureAwait(false);
+
+    public Task<List<Heartbeat>> ReadHeartbeatsAsync(BackupStore backup) => ReadAllAsync(backup, BackupStore.Heartbeats, BackupJson.Default.Heartbeat);
+
+    /// <summary>Returns null if there is no such backup.</summary>
+    public async Task<RestoreFacts?> ReadAsync(BackupStore backup)
+    {
+        if (await backup.ReadAsync(BackupStore.Cluster, BackupJson.Default.ClusterBackup, cancellation).ConfigureAwait(false) is not { } cluster)
+        {
+            return null;
+        }
+
+        if (RestoreRules.WhyUnusable(cluster) is { } reason)
+        {
+            throw backup.Unreadable(BackupStore.Cluster, reason);
+        }
+
+        var positions = await ReadAllAsync(backup, BackupStore.Positions, BackupJson.Default.PositionsBackup).ConfigureAwait(false);
+        var facts = new RestoreFacts(cluster)
+        {
+            Heartbeats = await ReadHeartbeatsAsync(backup).ConfigureAwait(false),
+            Positions = [.. positions.SelectMany(static broker => broker.Positions)],
+            Offsets = await ReadOffsetsAsync(backup, cluster).ConfigureAwait(false),
+            Schemas = await ReadSchemasAsync(backup, cluster).ConfigureAwait(false),
+        };
+        if (facts.Positions.FirstOrDefault(static one => one.Start < 0 || one.End < 0 || one.LeaderEpoch >= int.MaxValue / 2) is { } odd)
+        {
+            throw backup.Unreadable(BackupStore.Positions, $"Partition {odd.Partition} of topic {KafkaUuid.ToText(odd.TopicId)} has an impossible offset or epoch.");
+        }
+
+        return await WithSegmentsAsync(facts).ConfigureAwait(false);
+    }
+
+    private async Task<OffsetsBackup?[]> ReadOffsetsAsync(BackupStore backup, ClusterBackup cluster)
+    {
+        if (cluster.Topics.FirstOrDefault(static topic => topic.Name == TopicName.ConsumerOffsets) is not { } topic)
+        {
+            return [];
+        }
+
+        var shards = new OffsetsBackup?[topic.Partitions.Count];
+        await Parallel.ForAsync(0, shards.Length, Concurrently, async (i, token) =>
+            shards[i] = await backup.ReadAsync(BackupStore.OffsetsOf(topic.Id, i), BackupJson.Default.OffsetsBackup, token).ConfigureAwait(false)).ConfigureAwait(false);
+        return shards;
+    }
+
+    private async Task<SchemasBackup?> ReadSchemasAsync(BackupStore backup, ClusterBackup cluster)
+    {
+        if (cluster.Topics.FirstOrDefault(static topic => topic.Name == InternalTopicSettings.Schemas) is not { } topic)
+        {
+            return null;
+        }
+
+        string name = BackupStore.SchemasOf(topic.Id);
+        SchemasBackup? schemas = await backup.ReadAsync(name, BackupJson.Default.SchemasBackup, cancellation).ConfigureAwait(false);
+        return schemas is not null && FetchedBatches.Check(schemas.Batches, out int valid) is not RecordBatchFault.None and var fault
+            ? throw backup.Unreadable(name, $"Its batch at byte {valid} is damaged ({fault}). Put an intact copy in its place.")
+            : schemas;
+    }
+
+    private async Task<RestoreFacts> WithSegmentsAsync(RestoreFacts facts)
+    {
+        var tiered = facts.Cluster.Topics.Where(RestorePlanner.IsTiered).ToDictionary(static topic => topic.Id);
+        Dictionary<SegmentKey, int> objects = [];
+        SortedSet<string> unknown = new(StringComparer.Ordinal);
+        await foreach (string name in ListAsync("").ConfigureAwait(false))
+        {
+            if (!ObjectKeys.TryParse(name, out SegmentKey key))
+            {
+                continue;
+            }
+
+            RemotePartition partition = key.Partition;
+            if (!tiered.TryGetValue(partition.TopicId, out SavedTopic? topic) || topic.Name != partition.Topic)
+            {
+                unknown.Add(ObjectKeys.PrefixOf(partition.Topic, partition.TopicId));
+            }
+            else if (partition.Partition >= topic.Partitions.Count)
+            {
+                unknown.Add(ObjectKeys.PrefixOf(partition));
+            }
+            else
+            {
+                SegmentKey manifest = key with { Suffix = ObjectSuffix.Manifest };
+                objects[manifest] = objects.GetValueOrDefault(manifest) | BitOf(key.Suffix);
+            }
+        }
+
+        int whole = BitOf(ObjectSuffix.Log) | BitOf(ObjectSuffix.Indexes) | BitOf(ObjectSuffix.Manifest);
+        ConcurrentBag<RemoteSegment> complete = [];
+        await Parallel.ForEachAsync(objects.Where(pair => pair.Value == whole), Concurrently, async (pair, token) =>
+        {
+            if (await ReadManifestAsync(pair.Key, token).ConfigureAwait(false) is { } segment)
+            {
+                complete.Add(segment);
+            }
+        }).ConfigureAwait(false);
+
+        ConcurrentDictionary<(Guid TopicId, int Partition), StoredPartition> stored = [];
+        var partitions = complete.GroupBy(static segment => (segment.Partition.TopicId, segment.Partition.Partition));
+        await Parallel.ForEachAsync(partitions, Concurrently, async (partition, token) =>
+            stored[partition.Key] = await ReadEndAsync(partition, token).ConfigureAwait(false)).ConfigureAwait(false);
+        return facts with { Stored = stored, IncompleteSegments = objects.Count - complete.Count, UnknownPrefixes = [.. unknown] };
+
+        static int BitOf(ObjectSuffix suffix) => 1 << (int)suffix;
+    }
+
+    /// <summary>Returns null if the segment has expired since the listing, as in a dry run beside a running cluster.</summary>
+    private async Task<RemoteSegment?> ReadManifestAsync(SegmentKey key, CancellationToken token)
+    {
+        string name = ObjectKeys.Of(key);
+        try
+        {
+            RemoteSegment segment = await segments.ReadManifestAsync(name, token).ConfigureAwait(false);
+            return segment.Epochs.IsEmpty || ObjectKeys.Of(segment, ObjectSuffix.Manifest) != name
+                ? throw Damaged(name, "it has no leader epochs, or describes another segment")
+                : segment;
+        }
+        catch (ObjectStoreException failure) when (failure.Fault == StoreFault.NoSuchObject)
+        {
+            return null;
+        }
+    }
+
+    private async Task<StoredPartition> ReadEndAsync(IEnumerable<RemoteSegment> all, CancellationToken token)
+    {
+        RemoteSegment[] sorted = [.. all.OrderBy(static segment => (segment.StartOffset, segment.Id))];
+        RemoteSegment last = PartitionPlanner.Last(sorted);
+        SegmentEndState state = await segments.ReadEndStateAsync(last, token).ConfigureAwait(false);
+        string name = ObjectKeys.Of(last, ObjectSuffix.Indexes);
+        List<ProducerStateEntry> producers = [];
+        if (!ProducerSnapshotFile.TryRead(state.ProducerSnapshot.Span, producers, out string fault))
+        {
+            throw Damaged(name, $"its producer snapshot is unusable, because {fault}");
+        }
+
+        try
+        {
+            return new StoredPartition(sorted, state, CheckpointFile.ParseEpochs(state.LeaderEpochs.Span, "its epoch index"), producers);
+        }
+        catch (InvalidDataException failure)
+        {
+            throw Damaged(name, failure.Message.TrimEnd('.'));
+        }
+    }
+
+    private ObjectStoreException Damaged(string key, string reason) =>
+        new(StoreFault.Unreadable, $"{key} in {Store.Location} is damaged: {reason}. To restore without that segment, move the object away.");
+
+    private async Task<List<T>> ReadAllAsync<T>(BackupStore backup, string folder, JsonTypeInfo<T> type)
+        where T : BackupDocument
+    {
+        List<T> documents = [];
+        await foreach (string key in ListAsync(backup.KeyOf(folder)).ConfigureAwait(false))
+        {
+            string name = key[backup.KeyOf("").Length..];
+            if (name.EndsWith(".json", StringComparison.Ordinal) && await backup.ReadAsync(name, type, cancellation).ConfigureAwait(false) is { } document)
+            {
+                documents.Add(document);
+            }
+        }
+
+        return documents;
+    }
+
+    private async IAsyncEnumerable<string> ListAsync(string prefix)
+    {
+        string? continuation = null;
+        do
+        {
+            ObjectPage page = await Store.ListAsync(prefix, continuation, cancellation).ConfigureAwait(false);
+            foreach (ListedObject listed in page.Objects)
+            {
+                yield return listed.Key;
+            }
+
+            continuation = page.Continuation;
+        }
+        while (continuation is not null);
+    }
+}

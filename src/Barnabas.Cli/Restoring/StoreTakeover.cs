@@ -1,0 +1,207 @@
+using System.Text.Json.Serialization.Metadata;
+using Barnabas.Broker.Backups;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Topics;
+using Barnabas.Metadata;
+using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Tiering.Claims;
+using Barnabas.Storage.Tiering.Layout;
+using Barnabas.Storage.Tiering.Stores;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Cli.Restoring;
+
+/// <summary>What the operator asks for.</summary>
+/// <param name="Node">The node that the command runs for.</param>
+/// <param name="ClusterId">The new cluster's id. A dry run needs none.</param>
+internal sealed record RestoreRequest(BrokerConfiguration Node, string? ClusterId)
+{
+    /// <summary>The backup; null for that of the store's owner.</summary>
+    public Guid? From { get; init; }
+
+    public IReadOnlyList<int>? Brokers { get; init; }
+
+    public bool IsForced { get; init; }
+
+    public bool IsDryRun { get; init; }
+}
+
+/// <summary>
+/// Finds the plan for a new cluster. The first node makes it, writes it to the store, and then takes over the claim with a
+/// conditional write. The claim names the plan, so that write alone decides which plan counts. Used once.
+/// </summary>
+internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest request, ToolContext context, CancellationToken cancellation)
+{
+    private const int MaxAttempts = 3;
+
+    private readonly StoreSurvey _survey = new(segments, cancellation);
+    private readonly List<string> _refusals = [];
+
+    /// <summary>After a dry run, the reasons for which a real one would stop.</summary>
+    public IReadOnlyList<string> Refusals => _refusals;
+
+    private IObjectStore Store => segments.Store;
+
+    /// <exception cref="ToolException">The restore must not go on.</exception>
+    /// <exception cref="ObjectStoreException">The store fails, or holds something unreadable.</exception>
+    public async Task<RestorePlan> RunAsync()
+    {
+        for (int attempt = 0; attempt < MaxAttempts; attempt++)
+        {
+            var claim = await StoreClaims.ReadAsync(Store, cancellation).ConfigureAwait(false);
+            StoreOwner? owner = claim?.Owner;
+            if (owner is not null && owner.ClusterId == request.ClusterId)
+            {
+                return await JoinAsync(owner).ConfigureAwait(false);
+            }
+
+            Guid source = request.From ?? owner?.MetadataTopicId ?? await FindOnlyBackupAsync().ConfigureAwait(false);
+            foreach (Guid id in new[] { source, owner?.MetadataTopicId ?? source }.Distinct())
+            {
+                await RequireStoppedAsync(new BackupStore(Store, id), id == owner?.MetadataTopicId ? owner : null).ConfigureAwait(false);
+            }
+
+            var target = new RestoreTarget(request.ClusterId ?? "", KafkaUuid.Create(context.Random), request.Brokers, context.NowMs);
+            Restoration restoration = await PlanAsync(source, target).ConfigureAwait(false);
+            if (request.IsDryRun)
+            {
+                return restoration.Plan;
+            }
+
+            var backup = new BackupStore(Store, target.MetadataTopicId);
+            List<string> written = await WriteAsync(backup, restoration).ConfigureAwait(false);
+            var successor = new StoreOwner(target.ClusterId, backup.Id);
+
+            // A request that the store's client has repeated is refused although it has taken effect.
+            if (await StoreClaims.TryWriteAsync(Store, successor, claim?.Version, cancellation).ConfigureAwait(false)
+                || (await StoreClaims.ReadAsync(Store, cancellation).ConfigureAwait(false))?.Owner == successor)
+            {
+                return restoration.Plan;
+            }
+
+            // Another node was faster. Nothing names this plan.
+            foreach (string name in Enumerable.Reverse(written))
+            {
+                await Store.DeleteAsync(backup.KeyOf(name), cancellation).ConfigureAwait(false);
+            }
+        }
+
+        throw new ToolException($"{StoreClaims.Key} in {Store.Location} keeps changing. Stop all other clusters and restores that use this store.");
+    }
+
+    private static string MustBeNew(string clusterId) =>
+        $"{clusterId} is the id of the old cluster, whose nodes must never be able to join the new one. Take a new id from barnabas storage random-uuid.";
+
+    private async Task<RestorePlan> JoinAsync(StoreOwner owner)
+    {
+        var backup = new BackupStore(Store, owner.MetadataTopicId);
+        RestorePlan plan = await backup.ReadAsync(RestorePlan.Name, PlanJson.Default.RestorePlan, cancellation).ConfigureAwait(false)
+            ?? throw new ToolException(MustBeNew(owner.ClusterId));
+        if (RestoreRules.WhyUnusable(plan.Cluster) is { } reason)
+        {
+            throw backup.Unreadable(RestorePlan.Name, reason);
+        }
+
+        Refuse(RestoreRules.WhyTooLate(owner.ClusterId, await _survey.ReadHeartbeatsAsync(backup).ConfigureAwait(false), request.Node));
+        bool isPlanned = (request.Brokers ?? plan.Cluster.Brokers).ToHashSet().SetEquals(plan.Cluster.Brokers);
+        if (!isPlanned || RestoreRules.WhyNoMember(plan.Cluster, request.Node) is not null)
+        {
+            Refuse($"Cluster {owner.ClusterId} was planned for {RestoreText.Brokers(plan.Cluster.Brokers)}. Prepare a further broker with barnabas "
+                + "storage format. To plan for other brokers, start over with a new --cluster-id, --brokers and --force.");
+        }
+
+        return plan;
+    }
+
+    private async Task RequireStoppedAsync(BackupStore backup, StoreOwner? owner)
+    {
+        if (request.IsForced)
+        {
+            return;
+        }
+
+        var heartbeats = await _survey.ReadHeartbeatsAsync(backup).ConfigureAwait(false);
+        bool isRestored = owner is not null && await _survey.ExistsAsync(backup.KeyOf(RestorePlan.Name)).ConfigureAwait(false);
+        string name = owner?.ClusterId ?? $"of backup {KafkaUuid.ToText(backup.Id)}";
+        Refuse(RestoreRules.WhyNoTakeover(name, heartbeats, isRestored, context.NowMs));
+    }
+
+    private async Task<Restoration> PlanAsync(Guid source, RestoreTarget target)
+    {
+        RestoreFacts facts = await _survey.ReadAsync(new BackupStore(Store, source)).ConfigureAwait(false)
+            ?? throw await ChooseAsync($"{Store.Location} has no backup {KafkaUuid.ToText(source)}.").ConfigureAwait(false);
+        Refuse(facts.Cluster.ClusterId == target.ClusterId ? MustBeNew(target.ClusterId) : null);
+        Restoration restoration = RestorePlanner.Plan(facts, target);
+        Refuse(RestoreRules.WhyNoMember(restoration.Plan.Cluster, request.Node));
+
+        // After somebody has deleted the claim, the owner may be an empty cluster, and the data in another backup.
+        if (facts.UnknownPrefixes.Count > 0 && await DescribeBackupsAsync(except: source).ConfigureAwait(false) is [_, ..] others)
+        {
+            RestoreReport report = restoration.Plan.Report;
+            report = report with { Warnings = [.. report.Warnings, .. others.Select(static other => $"The store has another backup: {other}.")] };
+            return restoration with { Plan = restoration.Plan with { Report = report } };
+        }
+
+        return restoration;
+    }
+
+    private async Task<Guid> FindOnlyBackupAsync() => await _survey.ListBackupsAsync().ConfigureAwait(false) is [var only]
+        ? only
+        : throw await ChooseAsync($"No cluster owns {Store.Location}.").ConfigureAwait(false);
+
+    private async Task<ToolException> ChooseAsync(string reason) => await DescribeBackupsAsync(except: null).ConfigureAwait(false) is [_, ..] backups
+        ? new ToolException([$"{reason} Choose one of these backups:", .. backups.Select(static backup => $"  {backup}")])
+        : new ToolException($"{reason} It has nothing to restore below {BackupStore.Root}. Check the bucket and the prefix in the configuration.");
+
+    private async Task<List<string>> DescribeBackupsAsync(Guid? except)
+    {
+        List<string> lines = [];
+        foreach (Guid id in (await _survey.ListBackupsAsync().ConfigureAwait(false)).Where(id => id != except))
+        {
+            var heartbeats = await _survey.ReadHeartbeatsAsync(new BackupStore(Store, id)).ConfigureAwait(false);
+            string age = heartbeats.Count == 0 ? "never ran" : $"last ran at {RestoreText.Time(heartbeats.Max(static beat => beat.WrittenAtMs))}";
+            lines.Add($"--from {KafkaUuid.ToText(id)}, whose cluster {age}");
+        }
+
+        return lines;
+    }
+
+    /// <summary>Returns the names of the objects. The metadata comes last, because a backup counts only with it.</summary>
+    private async Task<List<string>> WriteAsync(BackupStore backup, Restoration restoration)
+    {
+        List<string> names = [];
+        ClusterBackup cluster = restoration.Plan.Cluster;
+        await PutAsync(RestorePlan.Name, restoration.Plan, PlanJson.Default.RestorePlan).ConfigureAwait(false);
+        await PutAsync($"{BackupStore.Positions}restored.json", restoration.Positions, BackupJson.Default.PositionsBackup).ConfigureAwait(false);
+        for (int i = 0; i < restoration.Offsets.Count; i++)
+        {
+            string name = BackupStore.OffsetsOf(IdOf(TopicName.ConsumerOffsets), i);
+            await PutAsync(name, restoration.Offsets[i], BackupJson.Default.OffsetsBackup).ConfigureAwait(false);
+        }
+
+        if (restoration.Schemas is { } schemas)
+        {
+            await PutAsync(BackupStore.SchemasOf(IdOf(InternalTopicSettings.Schemas)), schemas, BackupJson.Default.SchemasBackup).ConfigureAwait(false);
+        }
+
+        await PutAsync(BackupStore.Cluster, cluster, BackupJson.Default.ClusterBackup).ConfigureAwait(false);
+        return names;
+
+        Guid IdOf(string topic) => cluster.Topics.First(saved => saved.Name == topic).Id;
+
+        Task PutAsync<T>(string name, T document, JsonTypeInfo<T> type)
+            where T : BackupDocument
+        {
+            names.Add(name);
+            return backup.CreateAsync(name, document, type, cancellation);
+        }
+    }
+
+    private void Refuse(string? reason)
+    {
+        if (reason is not null)
+        {
+            _refusals.Add(request.IsDryRun ? reason : throw new ToolException(reason));
+        }
+    }
+}

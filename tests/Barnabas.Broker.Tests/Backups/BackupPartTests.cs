@@ -1,0 +1,121 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Consuming;
+using Barnabas.Storage.Tests.Support;
+using Barnabas.Testing.Disks;
+using Microsoft.Extensions.Logging;
+using TopicPartition = Barnabas.Client.TopicPartition;
+
+namespace Barnabas.Broker.Tests.Backups;
+
+public sealed class BackupPartTests : ILoggerFactory, ILogger
+{
+    private static readonly TimeSpan Bound = TimeSpan.FromSeconds(30);
+
+    private readonly SimulatedStore _store = new();
+    private readonly ConcurrentQueue<string> _calls = [];
+    private readonly ConcurrentQueue<string> _log = [];
+    private volatile bool _isFailing;
+
+    public BackupPartTests() => _store.Outcome = (call, key) =>
+    {
+        _calls.Enqueue($"{call} {key}");
+        return _isFailing ? StoreOutcome.Fail : StoreOutcome.Succeed;
+    };
+
+    [Fact]
+    public async Task Only_what_has_changed_is_touched_and_a_failing_store_delays_only_the_backup()
+    {
+        await using KafkaBroker broker = await StartAsync();
+        await using var admin = new AdminClient(new AdminOptions { BootstrapServers = $"127.0.0.1:{broker.Listeners[0].Port}" });
+        (await admin.CreateTopicsAsync([new NewTopic("orders", 20, 1)])).EnsureSuccess();
+        await CommitAsync(admin, 11);
+        await UntilSavedAsync("\"offset\":11");
+        await RoundsAsync(2);
+
+        _calls.Clear();
+        await CommitAsync(admin, 12);
+        await UntilSavedAsync("\"offset\":12");
+        await RoundsAsync(3);
+        string[] touched = [.. _calls.Where(static call => call.Contains("/backups/") && !call.Contains("/heartbeats/"))];
+        Assert.Contains("/offsets/", Assert.Single(touched, static call => call.StartsWith("TryPut ")));
+        Assert.All(touched, static call => Assert.Contains("/offsets/", call));
+
+        _isFailing = true;
+        await CommitAsync(admin, 13);
+        await Poll.UntilAsync("a warning", Bound, () => _log.Any(IsWarning));
+        _calls.Clear();
+        await Poll.UntilAsync("further failures", Bound, () => _calls.Count >= 10);
+        Assert.Single(_log, IsWarning);
+        _isFailing = false;
+        await UntilSavedAsync("\"offset\":13");
+    }
+
+    [Fact]
+    public async Task A_new_cluster_with_the_same_id_writes_nothing()
+    {
+        await using (await StartAsync())
+        {
+            await RoundsAsync(2);
+        }
+
+        _calls.Clear();
+        _log.Clear();
+        await using KafkaBroker empty = await StartAsync();
+        await Poll.UntilAsync("a warning", Bound, () => _log.Any(line => IsWarning(line) && line.Contains("belongs to")));
+        Assert.DoesNotContain(_calls, static call => call.Contains("Put "));
+    }
+
+    ILogger ILoggerFactory.CreateLogger(string categoryName) => this;
+
+    void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
+
+    bool ILogger.IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        _log.Enqueue(formatter(state, exception));
+
+    public void Dispose() => _store.Dispose();
+
+    private static bool IsWarning(string line) => line.StartsWith("The backup for barnabas restore is out of date");
+
+    private static async Task CommitAsync(AdminClient admin, long offset) => (await admin.AlterConsumerGroupOffsetsAsync(
+        "billing", new Dictionary<TopicPartition, OffsetAndMetadata> { [new("orders", 0)] = new(offset) })).EnsureSuccess();
+
+    private Task UntilSavedAsync(string text) =>
+        Poll.UntilAsync(text, Bound, () => _store.Keys.Any(key => Encoding.UTF8.GetString(_store[key]!).Contains(text)));
+
+    private Task RoundsAsync(int count)
+    {
+        int target = Rounds() + count;
+        return Poll.UntilAsync("heartbeats", Bound, () => Rounds() >= target);
+
+        int Rounds() => _calls.Count(static call => call.StartsWith("TryPut ") && call.Contains("/heartbeats/"));
+    }
+
+    private Task<KafkaBroker> StartAsync() => KafkaBroker.StartAsync(new BrokerOptions
+    {
+        Configuration = BrokerConfiguration.Parse(new Dictionary<string, string>
+        {
+            ["node.id"] = "1",
+            ["listeners"] = "PLAINTEXT://127.0.0.1:0",
+            ["log.dirs"] = Path.Combine(Path.GetTempPath(), "barnabas-in-memory"),
+            ["offsets.topic.replication.factor"] = "1",
+            ["offsets.topic.num.partitions"] = "4",
+            ["barnabas.remote.storage.url"] = "file:///injected",
+            ["barnabas.remote.storage.backup.interval.ms"] = "20",
+            ["remote.log.manager.task.interval.ms"] = "20",
+            ["rlmm.config.remote.log.metadata.topic.num.partitions"] = "1",
+        }),
+        ClusterId = "tUhPDcXgTYqq51kyxS8Cjg",
+        Disk = new MemoryDisk(TimeProvider.System),
+        ObjectStore = _store,
+        Logging = this,
+    });
+}

@@ -1,0 +1,133 @@
+using System.Text.Json;
+using Barnabas.Client;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Producing;
+using Barnabas.Testing;
+using Barnabas.Testing.Clusters;
+using Barnabas.Tools.Tests.Running;
+
+namespace Barnabas.Tools.Tests.Restoring;
+
+/// <summary>An embedded cluster with a store in a directory, whose disks a test can destroy and restore.</summary>
+internal sealed class LostCluster : IAsyncDisposable
+{
+    public static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly KafkaClusterOptions _options;
+
+    private LostCluster(int brokers)
+    {
+        Directory.CreateDirectory(Store);
+        _options = new KafkaClusterOptions
+        {
+            Brokers = brokers,
+            Configuration = new Dictionary<string, string>
+            {
+                ["barnabas.remote.storage.url"] = new Uri(Store).AbsoluteUri,
+                ["barnabas.remote.storage.backup.interval.ms"] = "200",
+                ["remote.log.manager.task.interval.ms"] = "100",
+                ["rlmm.config.remote.log.metadata.topic.num.partitions"] = "3",
+                ["log.initial.task.delay.ms"] = "0",
+                ["log.retention.check.interval.ms"] = "100",
+            },
+        };
+    }
+
+    public KafkaCluster Kafka { get; private set; } = null!;
+
+    public string Store => Path.Combine(_directory.Path, "store");
+
+    public static async Task<LostCluster> StartAsync(int brokers)
+    {
+        var cluster = new LostCluster(brokers);
+        cluster.Kafka = await KafkaCluster.StartAsync(cluster._options);
+        return cluster;
+    }
+
+    /// <summary>Each batch of <see cref="SendAsync"/> fills a segment.</summary>
+    public Task CreateTieredAsync(string topic, int partitions = 1) =>
+        Kafka.CreateTopicAsync(topic, partitions, ("remote.storage.enable", "true"), ("internal.segment.bytes", "1024"), ("local.retention.bytes", "1"));
+
+    public static async Task SendAsync(KafkaProducer<string, string> producer, TopicPartition to, params IEnumerable<string> keys)
+    {
+        foreach (string key in keys)
+        {
+            await producer.SendAsync(new(to.Topic, to.Partition, null, key, new string('.', 700)));
+        }
+    }
+
+    /// <summary>Returns the offset and the key of each committed record.</summary>
+    public async Task<List<(long Offset, string Key)>> ReadAsync(TopicPartition partition)
+    {
+        using var bound = new CancellationTokenSource(Bound);
+        var options = new ConsumerOptions { IsolationLevel = IsolationLevel.ReadCommitted, AutoOffsetReset = AutoOffsetReset.Earliest, FetchMaxWaitMs = 20 };
+        await using var consumer = Kafka.CreateConsumer<string, string>(options);
+        consumer.Assign([partition]);
+        long end = await EndAsync(partition);
+        List<(long, string)> records = [];
+        while (await consumer.PositionAsync(partition, bound.Token) < end)
+        {
+            var polled = await consumer.PollAsync(TimeSpan.FromMilliseconds(50), bound.Token);
+            records.AddRange(polled.Select(static record => (record.Offset, record.Key)));
+        }
+
+        return records;
+    }
+
+    public async Task<long> EndAsync(TopicPartition partition)
+    {
+        await using var consumer = Kafka.CreateConsumer<string, string>();
+        return (await consumer.EndOffsetsAsync([partition]))[partition];
+    }
+
+    /// <summary>Runs dry runs beside the cluster until one promises what the test waits for.</summary>
+    public Task UntilPromisedAsync(string what, Func<JsonElement, bool> isReached) => Poll.UntilAsync(
+        what,
+        Bound,
+        async () => await RestoreAsync(1, "--dry-run --output json") is { ExitCode: 0 } result && isReached(JsonElement.Parse(result.Out)[0]),
+        everyMilliseconds: 100);
+
+    public async Task<JsonElement> DryRunAsync() => JsonElement.Parse((await RestoreAsync(1, "--dry-run --output json")).Succeeded().Out)[0];
+
+    public async Task LoseDisksAsync()
+    {
+        await Kafka.KillAsync();
+        foreach (KafkaNode node in Kafka.Nodes)
+        {
+            Directory.Delete(node.DataDirectory, recursive: true);
+        }
+    }
+
+    public Task<ToolResult> RestoreAsync(int node, string flags, bool isTerminal = false)
+    {
+        string file = Path.Combine(_directory.Path, $"{node}.properties");
+        var properties = NodeProperties.Of(node, _options, 0, Kafka.Node(node).DataDirectory, null);
+        File.WriteAllLines(file, properties.Select(static pair => $"{pair.Key}={pair.Value.Replace(@"\", @"\\")}"));
+        return OurTool.RunAsync("restore", ["--config", file, .. OurTool.Words(flags)], isTerminal: isTerminal);
+    }
+
+    /// <summary>The nodes race for the claim, as under a tool that runs one command on all machines.</summary>
+    public async Task RestoreAllAsync(string clusterId)
+    {
+        var results = await Task.WhenAll(Kafka.Nodes.Select(node => Task.Run(() => RestoreAsync(node.Id, $"--cluster-id {clusterId} --force"))));
+        Assert.All(results, static result => result.Succeeded());
+        foreach (KafkaNode node in Kafka.Nodes)
+        {
+            node.ClusterId = clusterId;
+        }
+    }
+
+    /// <summary>The name and the content of each object.</summary>
+    public string[] Objects() =>
+    [
+        .. from path in Directory.GetFiles(Store, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+           select $"{path} {Convert.ToHexString(File.ReadAllBytes(path))}",
+    ];
+
+    public async ValueTask DisposeAsync()
+    {
+        await Kafka.DisposeAsync();
+        _directory.Dispose();
+    }
+}

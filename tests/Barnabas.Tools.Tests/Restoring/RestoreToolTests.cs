@@ -1,0 +1,116 @@
+using System.Text.Json;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Client;
+using Barnabas.Client.Consuming;
+
+namespace Barnabas.Tools.Tests.Restoring;
+
+/// <summary>What <c>barnabas restore</c> refuses and repeats, on a single node.</summary>
+public sealed class RestoreToolTests
+{
+    private static readonly TopicPartition Orders = new("orders", 0);
+    private static readonly (long, string)[] Uploaded = [(0, "a0"), (1, "a1"), (2, "a2")];
+
+    [Fact]
+    public async Task A_running_cluster_and_directories_with_data_are_left_alone()
+    {
+        await using var site = await StartAsync();
+        string oldId = site.Kafka.Broker.ClusterId;
+        Assert.Contains($"holds data of cluster {oldId}", (await site.RestoreAsync(1, "--cluster-id new --force")).Failed().Error);
+
+        await site.LoseDisksAsync();
+        string[] objects = site.Objects();
+        Assert.Contains($"Cluster {oldId} seems to be running", (await site.RestoreAsync(1, "--cluster-id new")).Failed().Error);
+        Assert.Contains("is the id of the old cluster", (await site.RestoreAsync(1, $"--cluster-id {oldId} --force")).Failed().Error);
+        Assert.Contains("the replicas belong on brokers 4, 5", (await site.RestoreAsync(1, "--cluster-id new --force --brokers 4,5")).Failed().Error);
+        Assert.Equal(objects, site.Objects());
+
+        // The same command after a second disaster would bring back the state of the first.
+        await site.RestoreAllAsync("new");
+        await site.Kafka.StartAgainAsync();
+        await site.UntilPromisedAsync("a heartbeat", static now => now.GetProperty("backupTime").ValueKind == JsonValueKind.Number);
+        await site.LoseDisksAsync();
+        Assert.Contains("has already run with broker 1", (await site.RestoreAsync(1, "--cluster-id new --force")).Failed().Error);
+    }
+
+    [Fact]
+    public async Task An_interrupted_restore_stops_the_start_and_can_be_repeated()
+    {
+        await using var site = await StartAsync();
+        await site.LoseDisksAsync();
+        await site.RestoreAllAsync("new");
+        string data = site.Kafka.DataDirectory;
+        File.WriteAllText(Path.Combine(data, "restore-in-progress"), data + "\n");
+        File.WriteAllText(Path.Combine(data, "orders-0", "leader-epoch-checkpoint"), "torn");
+        Assert.Contains("barnabas restore has not finished", (await Assert.ThrowsAsync<BrokerStartException>(() => site.Kafka.StartAgainAsync())).Message);
+        Assert.Contains("use --cluster-id new", (await site.RestoreAsync(1, "--cluster-id other")).Failed().Error);
+
+        (await site.RestoreAsync(1, "--cluster-id new")).Succeeded();
+        Assert.Contains("has already been restored", (await site.RestoreAsync(1, "--cluster-id new")).Failed().Error);
+
+        // The disk is lost again before the new cluster has written a backup of its own.
+        await site.LoseDisksAsync();
+        await site.RestoreAllAsync("newer");
+        await site.Kafka.StartAgainAsync();
+        Assert.Equal(Uploaded, await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task An_empty_cluster_with_the_same_id_cannot_destroy_the_backup_even_if_it_gets_the_claim()
+    {
+        await using var site = await StartAsync();
+        site.Kafka.Node(1).ClusterId = site.Kafka.Broker.ClusterId;
+        string backup = Path.GetFileName(Assert.Single(Directory.GetDirectories(Path.Combine(site.Store, "_barnabas", "backups"))));
+        await site.LoseDisksAsync();
+        File.Delete(Path.Combine(site.Store, "_barnabas", "owner.json"));
+        await site.Kafka.StartAgainAsync();
+        await site.UntilPromisedAsync("the empty cluster's backup", static now => now.GetProperty("partitions").GetArrayLength() == 0);
+        await site.LoseDisksAsync();
+
+        Assert.Contains($"another backup: --from {backup}", (await site.RestoreAsync(1, "--dry-run")).Succeeded().Out);
+        (await site.RestoreAsync(1, $"--cluster-id new --force --from={backup}")).Succeeded();
+        site.Kafka.Node(1).ClusterId = "new";
+        await site.Kafka.StartAgainAsync();
+        Assert.Equal(Uploaded, await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task A_dry_run_names_holes_unknown_formats_and_a_missing_store_and_prints_names_as_text()
+    {
+        await using var site = await StartAsync();
+        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [Orders] = new(4) };
+        (await site.Kafka.Admin.AlterConsumerGroupOffsetsAsync("[red]\e[2J\nx", offsets)).EnsureSuccess();
+        await site.UntilPromisedAsync("the offset", static now => now.GetProperty("offsets").GetArrayLength() == 1);
+        await site.LoseDisksAsync();
+
+        File.Delete(Assert.Single(Directory.GetFiles(site.Store, $"{1:D20}-*.log", SearchOption.AllDirectories)));
+        string plain = (await site.RestoreAsync(1, "--dry-run")).Succeeded().Out;
+        Assert.Contains("orders-0: offsets 0 to 2 come back; 2 offsets lost", plain);
+        Assert.Contains("orders-0 has no segment for offsets 1 to 1", plain);
+        foreach (string output in new[] { plain, (await site.RestoreAsync(1, "--dry-run", isTerminal: true)).Succeeded().Out })
+        {
+            Assert.Contains("[red]", output);
+            Assert.DoesNotContain("\e[2J", output);
+            Assert.DoesNotContain("\nx", output);
+        }
+
+        string cluster = Assert.Single(Directory.GetFiles(site.Store, "cluster.json", SearchOption.AllDirectories));
+        File.WriteAllText(cluster, """{"version":2,"everything":null}""");
+        Assert.Matches("cluster.json in .* version 2, and this release reads version 1", (await site.RestoreAsync(1, "--dry-run")).Failed().Error);
+
+        Directory.Delete(site.Store, recursive: true);
+        Assert.Contains("does not exist", (await site.RestoreAsync(1, "--dry-run")).Failed().Error);
+    }
+
+    private static async Task<LostCluster> StartAsync()
+    {
+        var site = await LostCluster.StartAsync(1);
+        await site.CreateTieredAsync("orders");
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, "a0", "a1", "a2", "a3");
+        await site.UntilPromisedAsync("the uploads and a heartbeat", static now =>
+            now.GetProperty("partitions").EnumerateArray().Any(static row => row.GetProperty("end").GetInt64() == 3 && row.GetProperty("lost").GetInt64() == 1)
+            && now.GetProperty("backupTime").ValueKind == JsonValueKind.Number);
+        return site;
+    }
+}
