@@ -6,7 +6,7 @@
 #   (no flag)   the tests that need only the .NET SDK
 #   --all       also analyzers and formatting, other clients, Apache Kafka, the browser, packages, and processes that are killed
 #   --storm     like --all, with the long runs: more seeds, more kills, every mix with Apache Kafka's nodes, Kubernetes, the image
-#   --install   installs the packages of Debian and conda-forge that the run needs; without it, missing ones are only listed
+#   --install   installs the packages of Debian, conda-forge and npm that the run needs; without it, missing ones are only listed
 #
 # Examples: ./test.sh Storage Broker      ./test.sh --all Interop
 
@@ -67,6 +67,7 @@ give_up() {
 source tests/runner/selection.sh
 source tests/runner/system-packages.sh
 source tests/runner/conda-packages.sh
+source tests/runner/npm-packages.sh
 source tests/runner/build.sh
 source tests/runner/logs.sh
 source tests/runner/run.sh
@@ -80,6 +81,7 @@ if [ $tier != quick ]; then
     export BARNABAS_ALL=1
     provide_system_packages
     provide_conda_packages
+    provide_npm_packages
 fi
 if [ $tier = storm ]; then export BARNABAS_STORM=1; fi
 

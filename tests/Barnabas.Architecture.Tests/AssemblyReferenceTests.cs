@@ -12,6 +12,7 @@ public sealed class AssemblyReferenceTests
         ["Protocol"] = [],
         ["Network"] = ["Protocol"],
         ["Storage"] = ["Protocol"],
+        ["ObjectStores"] = ["Protocol", "Storage"],
         ["Raft"] = ["Protocol", "Storage"],
         ["ZooKeeper"] = ["Protocol", "Network", "Storage", "Raft"],
         ["Metadata"] = ["Protocol"],
@@ -26,7 +27,7 @@ public sealed class AssemblyReferenceTests
         ["Console"] = ["Monitoring", "Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client"],
         ["Testing"] = ["Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client"],
         ["Tools"] = ["Protocol", "Network", "Metadata", "Schemas", "Client"],
-        ["Cli"] = ["Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client", "Client.Hosting", "Monitoring", "Console", "Testing", "Tools"],
+        ["Cli"] = ["Protocol", "Network", "Storage", "ObjectStores", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client", "Client.Hosting", "Monitoring", "Console", "Testing", "Tools"],
         ["Aspire.Hosting"] = ["Cli"],
     };
 
@@ -36,6 +37,7 @@ public sealed class AssemblyReferenceTests
         ["Protocol"] = ["K4os.Compression.LZ4", "Snappier", "System.IO.Hashing", "ZstdSharp"],
         ["Network"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Storage"] = ["Microsoft.Extensions.Logging.Abstractions", "System.IO.Hashing"],
+        ["ObjectStores"] = ["AWSSDK.Core", "AWSSDK.S3", "Azure.*", "System.ClientModel"],
         ["Raft"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["ZooKeeper"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Metadata"] = ["Microsoft.Extensions.Logging.Abstractions"],

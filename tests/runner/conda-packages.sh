@@ -1,6 +1,6 @@
 # Part of test.sh: the programs that come from conda-forge, as "program:package=version". Each gets a directory in artifacts/conda.
 
-conda_packages=(helm:kubernetes-helm=4)
+conda_packages=(helm:kubernetes-helm=4 weed:seaweedfs=4.18)
 # Debian has etcd too, but its package would start a server.
 if [ $tier = storm ]; then conda_packages+=(kube-apiserver:kubernetes-server=1.34 etcd:etcd=3); fi
 

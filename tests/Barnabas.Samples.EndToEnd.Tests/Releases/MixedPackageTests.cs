@@ -7,7 +7,7 @@ namespace Barnabas.Samples.EndToEnd.Tests.Releases;
 public sealed class MixedPackageTests
 {
     private static readonly string[] Updated = ["Barnabas.Protocol", "Barnabas.Network", "Barnabas.Schemas", "Barnabas.Client", "Barnabas.Client.Hosting"];
-    private static readonly string[] OnlyInTheExecutable = ["Barnabas.Console", "Barnabas.Monitoring", "Barnabas.Tools"];
+    private static readonly string[] OnlyInTheExecutable = ["Barnabas.Console", "Barnabas.Monitoring", "Barnabas.ObjectStores", "Barnabas.Tools"];
 
     [Theory]
     [InlineData("f1a3dbf55f")]

@@ -1,6 +1,5 @@
 using Barnabas.Memory;
 using Barnabas.Storage.Disk;
-using Barnabas.Threading;
 
 namespace Barnabas.Storage.Tiering.Stores;
 

@@ -1,0 +1,262 @@
+using System.Net;
+using System.Security.Cryptography;
+using Barnabas.Storage.Tiering.Stores;
+
+namespace Barnabas.ObjectStores;
+
+/// <summary>
+/// What S3 and Azure Blob Storage have in common. Their SDKs repeat a request that was throttled or lost its connection, with a
+/// growing backoff; <see cref="TimedStore"/> bounds the total time. Thread-safe.
+/// </summary>
+internal abstract class CloudStore : IObjectStore
+{
+    /// <summary>S3's limit. Azure allows five times as many.</summary>
+    public const int MaxParts = 10_000;
+
+    public const int MaxPartsInFlight = 4;
+
+    protected const int MaxRetries = 4;
+
+    /// <summary>The metadata in which a conditional write leaves a random id.</summary>
+    protected const string WriteIdName = "barnabaswrite";
+
+    private const int MaxReasonLength = 300;
+    private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly PartBuffers _buffers;
+
+    protected CloudStore(StoreAddress address, Uri? endpoint, StoreProxy? proxy, StoreContext context)
+    {
+        Location = address.BucketLocation;
+        Time = context.Time;
+        _buffers = new PartBuffers(context.MaxUploadBytes);
+        var handler = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            ConnectTimeout = TimeSpan.FromSeconds(5),
+
+            // The addresses behind a store's name change.
+            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+            UseProxy = proxy is not null || endpoint is not { IsLoopback: true },
+            Proxy = proxy is null ? null : Socks(proxy),
+        };
+        Http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+    }
+
+    public string Location { get; }
+
+    /// <summary>How many keys a listing asks for at a time. The default is the most that S3 sends.</summary>
+    public int PageSize { get; set; } = 1000;
+
+    protected HttpClient Http { get; }
+
+    protected TimeProvider Time { get; }
+
+    public async Task PutAsync(string key, ObjectContent content, CancellationToken cancellation)
+    {
+        string action = $"upload {key}";
+        if (content.Length > (long)MaxParts * PartBuffers.PartBytes)
+        {
+            throw Failure(StoreFault.Unreadable, action, $"its {content.Length} bytes need more than {MaxParts} parts.");
+        }
+
+        if (content.Length <= PartBuffers.PartBytes)
+        {
+            ArraySegment<byte> whole = await _buffers.ReadAsync(content, 0, cancellation).ConfigureAwait(false);
+            await _buffers.SendAsync(whole, body => CallAsync(action, () => PutWholeAsync(key, body, cancellation), cancellation)).ConfigureAwait(false);
+            return;
+        }
+
+        int parts = (int)((content.Length - 1) / PartBuffers.PartBytes) + 1;
+        IPartedUpload upload = await CallAsync(action, () => BeginUploadAsync(key, parts, cancellation), cancellation).ConfigureAwait(false);
+        try
+        {
+            await SendPartsAsync(action, upload, content, parts, cancellation).ConfigureAwait(false);
+            await CallAsync(action, () => upload.CommitAsync(cancellation), cancellation).ConfigureAwait(false);
+        }
+        catch
+        {
+            // The caller needs the first failure. If this fails too, deleting the key removes the parts.
+            using var timeout = new CancellationTokenSource(AbortTimeout, Time);
+            await CallAsync(action, () => upload.AbortAsync(timeout.Token), timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    public Task<bool> TryPutAsync(string key, ReadOnlyMemory<byte> content, string? expectedVersion, CancellationToken cancellation)
+    {
+        return CallAsync($"write {key}", WriteAsync, cancellation);
+
+        // If a response is lost, the SDK repeats the request, and the condition fails on the object that the first one wrote.
+        async Task<bool> WriteAsync()
+        {
+            string writeId = RandomNumberGenerator.GetHexString(32);
+            return await PutIfAsync(key, content.ToArray(), expectedVersion, writeId, cancellation).ConfigureAwait(false)
+                || await WriteIdOfAsync(key, cancellation).ConfigureAwait(false) == writeId;
+        }
+    }
+
+    public Task<StoredObject?> GetAsync(string key, int maxBytes, CancellationToken cancellation)
+    {
+        string action = $"read {key}";
+        return CallAsync(action, ReadWholeAsync, cancellation);
+
+        async Task<StoredObject?> ReadWholeAsync()
+        {
+            using Download? download = await DownloadAsync(key, null, cancellation).ConfigureAwait(false);
+            if (download is null)
+            {
+                return null;
+            }
+
+            if (download.Length < 0 || download.Length > maxBytes)
+            {
+                throw Failure(StoreFault.Unreadable, action, $"it has {download.Length} bytes, and at most {maxBytes} were expected.");
+            }
+
+            byte[] bytes = new byte[download.Length];
+            await download.Body.ReadExactlyAsync(bytes, cancellation).ConfigureAwait(false);
+            return new StoredObject(bytes, download.Version);
+        }
+    }
+
+    public Task<int> ReadAsync(string key, long position, Memory<byte> destination, CancellationToken cancellation)
+    {
+        string action = $"read {key}";
+        return CallAsync(action, ReadRangeAsync, cancellation);
+
+        async Task<int> ReadRangeAsync()
+        {
+            // HTTP has no empty range.
+            int asked = Math.Max(destination.Length, 1);
+            try
+            {
+                using Download download = await DownloadAsync(key, (position, asked), cancellation).ConfigureAwait(false)
+                    ?? throw new ObjectStoreException(StoreFault.NoSuchObject, $"{key} does not exist in {Location}.");
+                if (!download.IsRange(position, asked))
+                {
+                    throw Failure(StoreFault.Unavailable, action, "the server sent another range than the one requested. Check any proxy in between.");
+                }
+
+                int length = (int)Math.Min(download.Length, destination.Length);
+                await download.Body.ReadExactlyAsync(destination[..length], cancellation).ConfigureAwait(false);
+                return length;
+            }
+            catch (Exception failure) when (StatusOf(failure) == HttpStatusCode.RequestedRangeNotSatisfiable)
+            {
+                return 0;
+            }
+        }
+    }
+
+    public Task<ObjectPage> ListAsync(string prefix, string? continuation, CancellationToken cancellation) =>
+        CallAsync($"list '{prefix}'", () => ListPageAsync(prefix, continuation, cancellation), cancellation);
+
+    public Task DeleteAsync(string key, CancellationToken cancellation) => CallAsync($"delete {key}", () => RemoveAsync(key, cancellation), cancellation);
+
+    public virtual void Dispose() => Http.Dispose();
+
+    /// <summary>The first line of a text from the server or the SDK. Later lines may repeat the request, with its signature.</summary>
+    public static string Shortened(string text)
+    {
+        string line = string.Concat(text.TakeWhile(static character => !char.IsControl(character)).Take(MaxReasonLength));
+        return line.TrimEnd('.', ' ');
+    }
+
+    protected abstract Task PutWholeAsync(string key, Stream body, CancellationToken cancellation);
+
+    protected abstract Task<IPartedUpload> BeginUploadAsync(string key, int parts, CancellationToken cancellation);
+
+    /// <summary>Returns false if the condition failed.</summary>
+    protected abstract Task<bool> PutIfAsync(string key, byte[] content, string? expectedVersion, string writeId, CancellationToken cancellation);
+
+    /// <summary>Returns null if the object does not exist, or has no such id.</summary>
+    protected abstract Task<string?> WriteIdOfAsync(string key, CancellationToken cancellation);
+
+    /// <summary>Returns null only if the store itself says that its bucket lacks the object.</summary>
+    protected abstract Task<Download?> DownloadAsync(string key, (long Position, int Length)? range, CancellationToken cancellation);
+
+    protected abstract Task<ObjectPage> ListPageAsync(string prefix, string? continuation, CancellationToken cancellation);
+
+    protected abstract Task RemoveAsync(string key, CancellationToken cancellation);
+
+    protected abstract HttpStatusCode? StatusOf(Exception failure);
+
+    /// <summary>The cause and the remedy of a failure that the SDK reports. Null for others, such as those of the network.</summary>
+    protected abstract (StoreFault Fault, string Reason)? Explain(Exception failure);
+
+    private static WebProxy Socks(StoreProxy proxy) => new(new UriBuilder("socks5", proxy.Host, proxy.Port).Uri)
+    {
+        Credentials = proxy.User is null ? null : new NetworkCredential(proxy.User, proxy.Password),
+    };
+
+    private async Task SendPartsAsync(string action, IPartedUpload upload, ObjectContent content, int parts, CancellationToken cancellation)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var sending = new Queue<Task>();
+        try
+        {
+            for (int next = 0; next < parts; next++)
+            {
+                while (sending.Count == MaxPartsInFlight || (sending.TryPeek(out Task? oldest) && oldest.IsCompleted))
+                {
+                    await sending.Dequeue().ConfigureAwait(false);
+                }
+
+                int index = next;
+                ArraySegment<byte> part = await _buffers.ReadAsync(content, (long)index * PartBuffers.PartBytes, stop.Token).ConfigureAwait(false);
+                sending.Enqueue(_buffers.SendAsync(part, body => CallAsync(action, () => upload.SendAsync(index, body, stop.Token), stop.Token)));
+            }
+
+            while (sending.TryDequeue(out Task? last))
+            {
+                await last.ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            // Parts are left only after a failure. One that arrived after the abort would stay in the store.
+            await stop.CancelAsync().ConfigureAwait(false);
+            await Task.WhenAll(sending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private Task CallAsync(string action, Func<Task> request, CancellationToken cancellation)
+    {
+        return CallAsync(action, RequestAsync, cancellation);
+
+        async Task<bool> RequestAsync()
+        {
+            await request().ConfigureAwait(false);
+            return true;
+        }
+    }
+
+    private async Task<T> CallAsync<T>(string action, Func<Task<T>> request, CancellationToken cancellation)
+    {
+        try
+        {
+            // The SDKs read files, find credentials and hash the body before their first await.
+            return await Task.Run(request, cancellation).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is not ObjectStoreException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+
+            // The SDK's exception is left out, because its text has the server's whole response.
+            Exception last = failure is AggregateException all ? all.InnerExceptions[^1] : failure;
+            (StoreFault fault, string reason) = Explain(last) ?? (StoreFault.Unavailable, Unreachable(last));
+            throw Failure(fault, action, reason);
+        }
+    }
+
+    private static string Unreachable(Exception failure)
+    {
+        string outer = Shortened(failure.Message);
+        string inner = Shortened(failure.GetBaseException().Message);
+        return $"{outer}{(outer.Contains(inner, StringComparison.Ordinal) ? "" : $": {inner}")}. Check the endpoint and the network.";
+    }
+
+    private ObjectStoreException Failure(StoreFault fault, string action, string reason) => new(fault, $"Could not {action} in {Location}: {reason}");
+}

@@ -1,0 +1,22 @@
+using System.Net.Http.Headers;
+
+namespace Barnabas.ObjectStores;
+
+/// <summary>The response to a read, whose body is still to come. <paramref name="ContentRange"/> is that header, if there is one.</summary>
+internal sealed record Download(Stream Body, long Length, string Version, string? ContentRange, IDisposable Owner) : IDisposable
+{
+    /// <summary>Whether the body is the range that was asked for, or as much of it as the object has. A proxy may ignore ranges.</summary>
+    public bool IsRange(long position, int length)
+    {
+        if (string.IsNullOrEmpty(ContentRange))
+        {
+            return position == 0 && Length >= 0 && Length <= length;
+        }
+
+        return ContentRangeHeaderValue.TryParse(ContentRange, out ContentRangeHeaderValue? range)
+            && range.From == position
+            && Length == Math.Min(length, (range.Length ?? long.MaxValue) - position);
+    }
+
+    public void Dispose() => Owner.Dispose();
+}

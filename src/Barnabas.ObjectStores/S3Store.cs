@@ -1,0 +1,269 @@
+using System.Net;
+using Amazon;
+using Amazon.Runtime;
+using Amazon.Runtime.Credentials;
+using Amazon.S3;
+using Amazon.S3.Model;
+using Barnabas.Storage.Tiering.Stores;
+
+namespace Barnabas.ObjectStores;
+
+/// <summary>
+/// A bucket of S3, or of a server with its API. Every body is signed with its SHA-256, which all such servers check. The SDK's newer
+/// checksums and its chunked bodies are off, because many servers refuse them. Thread-safe.
+/// </summary>
+internal sealed class S3Store : CloudStore
+{
+    private static readonly TimeSpan ConflictBackoff = TimeSpan.FromMilliseconds(50);
+
+    private readonly S3Address _address;
+    private readonly S3StorageClass? _storageClass;
+    private readonly Lazy<AmazonS3Client> _client;
+
+    public S3Store(S3Address address, StoreContext context)
+        : base(address, address.Endpoint, address.Proxy, context)
+    {
+        _address = address;
+        _storageClass = address.StorageClass is { } name ? S3StorageClass.FindValue(name) : null;
+
+        // Finding credentials may wait for the network, and is tried again after a failure.
+        _client = new Lazy<AmazonS3Client>(CreateClient, LazyThreadSafetyMode.PublicationOnly);
+    }
+
+    private AmazonS3Client Client => _client.Value;
+
+    private string Bucket => _address.Bucket;
+
+    public override void Dispose()
+    {
+        if (_client.IsValueCreated)
+        {
+            Client.Dispose();
+        }
+
+        base.Dispose();
+    }
+
+    protected override Task PutWholeAsync(string key, Stream body, CancellationToken cancellation)
+    {
+        PutObjectRequest request = PutRequest(key, body);
+        request.StorageClass = _storageClass;
+        return Client.PutObjectAsync(request, cancellation);
+    }
+
+    protected override async Task<IPartedUpload> BeginUploadAsync(string key, int parts, CancellationToken cancellation)
+    {
+        var request = new InitiateMultipartUploadRequest { BucketName = Bucket, Key = key, StorageClass = _storageClass };
+        InitiateMultipartUploadResponse response = await Client.InitiateMultipartUploadAsync(request, cancellation).ConfigureAwait(false);
+        return new MultipartUpload(this, key, response.UploadId, parts);
+    }
+
+    protected override async Task<bool> PutIfAsync(string key, byte[] content, string? expectedVersion, string writeId, CancellationToken cancellation)
+    {
+        for (int retries = 0; ; retries++)
+        {
+            PutObjectRequest request = PutRequest(key, new MemoryStream(content, writable: false));
+            request.IfMatch = expectedVersion;
+            request.IfNoneMatch = expectedVersion is null ? "*" : null;
+            request.Metadata.Add(WriteIdName, writeId);
+            try
+            {
+                await Client.PutObjectAsync(request, cancellation).ConfigureAwait(false);
+                return true;
+            }
+            catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.PreconditionFailed || failure.ErrorCode == "NoSuchKey")
+            {
+                return false;
+            }
+            catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.Conflict && retries < MaxRetries)
+            {
+                // Another write of the key was under way, and may have failed too.
+                await Task.Delay(ConflictBackoff * (1 << retries), Time, cancellation).ConfigureAwait(false);
+            }
+        }
+    }
+
+    protected override async Task<string?> WriteIdOfAsync(string key, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await Client.GetObjectMetadataAsync(Bucket, key, cancellation).ConfigureAwait(false)).Metadata[WriteIdName];
+        }
+        catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    protected override async Task<Download?> DownloadAsync(string key, (long Position, int Length)? range, CancellationToken cancellation)
+    {
+        var request = new GetObjectRequest { BucketName = Bucket, Key = key };
+        if (range is var (position, length))
+        {
+            request.ByteRange = new ByteRange(position, position + length - 1);
+        }
+
+        try
+        {
+            GetObjectResponse response = await Client.GetObjectAsync(request, cancellation).ConfigureAwait(false);
+            return new Download(response.ResponseStream, response.ContentLength, response.ETag, response.ContentRange, response);
+        }
+        catch (AmazonS3Exception failure) when (failure.ErrorCode == "NoSuchKey")
+        {
+            return null;
+        }
+    }
+
+    protected override async Task<ObjectPage> ListPageAsync(string prefix, string? continuation, CancellationToken cancellation)
+    {
+        var request = new ListObjectsV2Request { BucketName = Bucket, Prefix = prefix, ContinuationToken = continuation, MaxKeys = PageSize };
+        ListObjectsV2Response response = await Client.ListObjectsV2Async(request, cancellation).ConfigureAwait(false);
+
+        // Any other server's page would otherwise pass for an empty bucket.
+        if (response.IsTruncated is not { } hasMore || (hasMore && string.IsNullOrEmpty(response.NextContinuationToken)))
+        {
+            throw new InvalidDataException("The response is not a complete listing of ListObjectsV2");
+        }
+
+        return new ObjectPage([.. (response.S3Objects ?? []).Select(Listed)], hasMore ? response.NextContinuationToken : null);
+
+        static ListedObject Listed(S3Object item) =>
+            new(item.Key, item.Size ?? 0, new DateTimeOffset((item.LastModified ?? DateTime.UnixEpoch).ToUniversalTime()).ToUnixTimeMilliseconds());
+    }
+
+    protected override async Task RemoveAsync(string key, CancellationToken cancellation)
+    {
+        try
+        {
+            await Client.DeleteObjectAsync(Bucket, key, cancellation).ConfigureAwait(false);
+        }
+        catch (AmazonS3Exception failure) when (failure.ErrorCode == "NoSuchKey")
+        {
+            // Amazon reports success for this, but some other servers do not.
+        }
+
+        try
+        {
+            await AbortUploadsAsync(key, cancellation).ConfigureAwait(false);
+        }
+        catch (AmazonS3Exception failure) when (failure.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotImplemented)
+        {
+            // Policies written for Aiven's plug-in do not allow this listing. They rely on a lifecycle rule, and expiry must go on.
+        }
+    }
+
+    protected override HttpStatusCode? StatusOf(Exception failure) => (failure as AmazonServiceException)?.StatusCode;
+
+    protected override (StoreFault Fault, string Reason)? Explain(Exception failure) => failure switch
+    {
+        AmazonS3Exception { StatusCode: >= HttpStatusCode.Ambiguous } refusal => S3Errors.Explain(refusal, _address),
+        AmazonServiceException { StatusCode: HttpStatusCode.BadRequest or HttpStatusCode.Forbidden } refusal =>
+            (StoreFault.AccessDenied, $"AWS gave no credentials: {Shortened(refusal.Message)}."),
+        AmazonClientException missing when missing.Message.Contains("RegionEndpoint", StringComparison.Ordinal) =>
+            (StoreFault.Unavailable, "no region is set. Add region= to the URL, or set AWS_REGION."),
+        AmazonClientException missing when missing.Message.Contains("credentials", StringComparison.OrdinalIgnoreCase) =>
+            (StoreFault.AccessDenied, $"{Shortened(missing.Message)}. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the machine a role."),
+        _ => null,
+    };
+
+    private AmazonS3Client CreateClient()
+    {
+        var config = new AmazonS3Config
+        {
+            ForcePathStyle = _address.IsPathStyle,
+            HttpClientFactory = new SharedClient(Http),
+            RetryMode = RequestRetryMode.Standard,
+            MaxErrorRetry = MaxRetries,
+            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
+            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
+        };
+        if (_address.Endpoint is { } endpoint)
+        {
+            config.ServiceURL = endpoint.AbsoluteUri;
+            config.AuthenticationRegion = _address.Region ?? Environment.GetEnvironmentVariable("AWS_REGION") ?? "us-east-1";
+        }
+        else if (_address.Region is { } region)
+        {
+            config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
+        }
+
+        AWSCredentials credentials = _address switch
+        {
+            { CredentialsFile: { } path } => new FileCredentials(path),
+            { AccessKeyId: { } id, SessionToken: { } token } => new SessionAWSCredentials(id, _address.SecretAccessKey, token),
+            { AccessKeyId: { } id } => new BasicAWSCredentials(id, _address.SecretAccessKey),
+            _ => DefaultAWSCredentialsIdentityResolver.GetCredentials(config),
+        };
+        return new AmazonS3Client(credentials, config);
+    }
+
+    private PutObjectRequest PutRequest(string key, Stream body) =>
+        new() { BucketName = Bucket, Key = key, InputStream = body, ContentType = "application/octet-stream", UseChunkEncoding = false };
+
+    private async Task AbortUploadsAsync(string key, CancellationToken cancellation)
+    {
+        // One page is enough: it begins with this key, and holds far more attempts than a key gets.
+        var request = new ListMultipartUploadsRequest { BucketName = Bucket, Prefix = key };
+        ListMultipartUploadsResponse response = await Client.ListMultipartUploadsAsync(request, cancellation).ConfigureAwait(false);
+        foreach (string uploadId in (response.MultipartUploads ?? []).Where(upload => upload.Key == key).Select(static upload => upload.UploadId))
+        {
+            await AbortAsync(key, uploadId, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task AbortAsync(string key, string uploadId, CancellationToken cancellation)
+    {
+        try
+        {
+            await Client.AbortMultipartUploadAsync(Bucket, key, uploadId, cancellation).ConfigureAwait(false);
+        }
+        catch (AmazonS3Exception failure) when (failure.ErrorCode == "NoSuchUpload")
+        {
+            // It was completed or aborted meanwhile.
+        }
+    }
+
+    private sealed class MultipartUpload(S3Store store, string key, string uploadId, int parts) : IPartedUpload
+    {
+        private readonly PartETag[] _sent = new PartETag[parts];
+
+        public async Task SendAsync(int index, Stream body, CancellationToken cancellation)
+        {
+            var request = new UploadPartRequest
+            {
+                BucketName = store.Bucket,
+                Key = key,
+                UploadId = uploadId,
+                PartNumber = index + 1,
+                PartSize = body.Length,
+                InputStream = body,
+                UseChunkEncoding = false,
+            };
+            UploadPartResponse response = await store.Client.UploadPartAsync(request, cancellation).ConfigureAwait(false);
+            _sent[index] = new PartETag(index + 1, response.ETag);
+        }
+
+        public async Task CommitAsync(CancellationToken cancellation)
+        {
+            var request = new CompleteMultipartUploadRequest { BucketName = store.Bucket, Key = key, UploadId = uploadId, PartETags = [.. _sent] };
+            CompleteMultipartUploadResponse response = await store.Client.CompleteMultipartUploadAsync(request, cancellation).ConfigureAwait(false);
+
+            // S3 sends the status 200 before it knows the outcome.
+            if (string.IsNullOrEmpty(response.ETag))
+            {
+                throw new InvalidDataException("The server did not confirm the multipart upload");
+            }
+        }
+
+        public Task AbortAsync(CancellationToken cancellation) => store.AbortAsync(key, uploadId, cancellation);
+    }
+
+    private sealed class SharedClient(HttpClient client) : HttpClientFactory
+    {
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => client;
+
+        public override bool UseSDKHttpClientCaching(IClientConfig clientConfig) => false;
+
+        public override bool DisposeHttpClientsAfterUse(IClientConfig clientConfig) => false;
+    }
+}

@@ -1,0 +1,147 @@
+using Barnabas.Storage.Tests.Tiering.Stores;
+using Barnabas.Storage.Tiering.Stores;
+using Barnabas.Threading;
+
+namespace Barnabas.ObjectStores.EndToEnd.Tests;
+
+/// <summary>The contract, and what a store behind HTTP must do besides.</summary>
+public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContract
+{
+    private protected const string WrongSecret = "d3Jvbmctc2VjcmV0";
+
+    /// <summary>The key among the server's credentials that holds the secret.</summary>
+    private protected abstract string SecretName { get; }
+
+    private protected abstract string ThrottlingCode { get; }
+
+    [Fact]
+    public async Task A_missing_bucket_is_named()
+    {
+        using IObjectStore store = await OpenAsync(server.Url(Prefix, "absent"));
+        Assert.All(await EveryCallFailsAsync(StoreFault.NoSuchBucket, store), static failure => Assert.Matches("://absent: the .* does not exist", failure));
+    }
+
+    [Fact]
+    public async Task A_wrong_secret_is_named_but_not_shown()
+    {
+        using IObjectStore store = await OpenAsync(server.Url(Prefix), new Dictionary<string, string>(server.Credentials) { [SecretName] = WrongSecret });
+        Assert.All(await EveryCallFailsAsync(StoreFault.AccessDenied, store), static failure =>
+        {
+            Assert.Contains("the credentials", failure);
+            Assert.DoesNotContain(WrongSecret, failure);
+        });
+    }
+
+    [Fact]
+    public async Task A_conditional_write_whose_response_was_lost_has_won()
+    {
+        await using var relay = new Relay(server.Port);
+        using IObjectStore store = await OpenAsync(relay);
+
+        relay.LoseNext();
+        Assert.True(await store.TryPutAsync("owner", "one"u8.ToArray(), null, default));
+        string version = (await store.GetAsync("owner", 10, default))!.Version;
+        relay.LoseNext();
+        Assert.True(await store.TryPutAsync("owner", "two"u8.ToArray(), version, default));
+        relay.LoseNext();
+        Assert.False(await store.TryPutAsync("owner", "two"u8.ToArray(), version, default));
+
+        Assert.Equal(0, relay.Pending);
+        Assert.Equal("two", await TextAsync(store, "owner"));
+    }
+
+    [Fact]
+    public async Task A_throttled_request_is_repeated_with_its_body()
+    {
+        await using var relay = new Relay(server.Port);
+        using IObjectStore store = await OpenAsync(relay);
+
+        relay.RefuseNext(503, ThrottlingCode);
+        await PutAsync(store, "key", "text");
+        relay.RefuseNext(500, "InternalError");
+
+        Assert.Equal("text", await TextAsync(store, "key"));
+        Assert.Equal(0, relay.Pending);
+    }
+
+    [Fact]
+    public async Task The_page_of_a_proxy_is_neither_an_object_nor_its_absence()
+    {
+        await using var relay = new Relay(server.Port);
+        using IObjectStore store = await OpenAsync(relay);
+        await PutAsync(store, "key", "0123456789");
+
+        relay.ReplaceNext(404, "<html>Not found</html>");
+        await FailsAsync(StoreFault.Unavailable, store.GetAsync("key", 100, default));
+        relay.ReplaceNext(404, "<html>Not found</html>");
+        await FailsAsync(StoreFault.Unavailable, store.DeleteAsync("other", default));
+        relay.ReplaceNext(200, "<html>Welcome</html>");
+        await FailsAsync(StoreFault.Unavailable, store.ListAsync("", null, default));
+        relay.ReplaceNext(200, "0123456789", "ETag: \"1\"\r\n");
+        await FailsAsync(StoreFault.Unavailable, store.ReadAsync("key", 5, new byte[20], default));
+    }
+
+    [Fact]
+    public async Task Uploads_share_their_memory()
+    {
+        await server.StartAsync();
+        var context = new StoreContext(Threads.System, TimeProvider.System) { MaxUploadBytes = PartBuffers.PartBytes };
+        using IObjectStore store = ObjectStoreFactory.Open(StoreAddress.Parse(server.Url(Prefix), server.Credentials), context);
+        var first = new HeldContent();
+        var second = new HeldContent();
+
+        Task[] uploads = [store.PutAsync("first", first, default), store.PutAsync("second", second, default)];
+        await PutAsync(store, "manifest", "does not wait");
+        Assert.True(first.IsAsked);
+        Assert.False(second.IsAsked);
+
+        first.Ready.SetException(new EndOfStreamException());
+        second.Ready.SetResult();
+        await Assert.ThrowsAsync<EndOfStreamException>(() => uploads[0]);
+        await uploads[1];
+        Assert.Equal(["manifest", "second"], await KeysAsync(store, ""));
+    }
+
+    [Fact]
+    public async Task A_listing_continues_after_a_full_page()
+    {
+        await server.StartAsync();
+        StoreAddress address = StoreAddress.Parse(server.Url(""), server.Credentials);
+        var bucket = (CloudStore)new CloudStores().Open(address, new StoreContext(Threads.System, TimeProvider.System));
+        bucket.PageSize = 2;
+        using var store = new PrefixedStore(bucket, Prefix);
+        string[] keys = ["a/0/1", "a/0/2", "a/0/3", "a/1/1", "b/0/1"];
+        await Task.WhenAll(keys.Select(key => PutAsync(store, key, "x")));
+
+        Assert.NotNull((await store.ListAsync("", null, default)).Continuation);
+        Assert.Equal(keys, await KeysAsync(store, ""));
+    }
+
+    private protected override Task<IObjectStore> OpenAsync() => OpenAsync(server.Url(Prefix));
+
+    private protected Task<IObjectStore> OpenAsync(Relay relay) => OpenAsync(server.Url(Prefix, port: relay.Port));
+
+    private protected Task<IObjectStore> OpenAsync(string url, IReadOnlyDictionary<string, string>? credentials = null) =>
+        OpenAsync(StoreAddress.Parse(url, credentials ?? server.Credentials));
+
+    private protected async Task<IObjectStore> OpenAsync(StoreAddress address)
+    {
+        await server.StartAsync();
+        return ObjectStoreFactory.Open(address, new StoreContext(Threads.System, TimeProvider.System));
+    }
+
+    private sealed class HeldContent : ObjectContent
+    {
+        public TaskCompletionSource Ready { get; } = new();
+
+        public bool IsAsked { get; private set; }
+
+        public override long Length => 100_000;
+
+        public override async ValueTask ReadAsync(long position, Memory<byte> destination, CancellationToken cancellation)
+        {
+            IsAsked = true;
+            await Ready.Task;
+        }
+    }
+}

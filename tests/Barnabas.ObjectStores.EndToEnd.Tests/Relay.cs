@@ -1,0 +1,83 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+
+namespace Barnabas.ObjectStores.EndToEnd.Tests;
+
+/// <summary>Stands between a client and a server on 127.0.0.1. Every request takes effect, but its response can be replaced or lost.</summary>
+internal sealed class Relay : IAsyncDisposable
+{
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly CancellationTokenSource _stop = new();
+    private readonly ConcurrentQueue<string> _replacements = new();
+    private readonly Task _accepting;
+
+    public Relay(int serverPort)
+    {
+        _listener.Start();
+        _accepting = AcceptAsync(serverPort);
+    }
+
+    public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+
+    /// <summary>How many of the replacements have not been used yet.</summary>
+    public int Pending => _replacements.Count;
+
+    public void LoseNext() => _replacements.Enqueue("");
+
+    /// <summary>Each of the <paramref name="headers"/> ends with a line break.</summary>
+    public void ReplaceNext(int status, string body, string headers = "", int? length = null) =>
+        _replacements.Enqueue($"HTTP/1.1 {status} Replaced\r\n{headers}Content-Length: {length ?? body.Length}\r\nConnection: close\r\n\r\n{body}");
+
+    /// <summary>An error in the form of both S3 and Azure.</summary>
+    public void RefuseNext(int status, string code, string headers = "") => ReplaceNext(
+        status, $"<Error><Code>{code}</Code><Message>Refused.</Message></Error>", $"Content-Type: application/xml\r\nx-ms-error-code: {code}\r\n{headers}");
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _accepting;
+        _listener.Dispose();
+    }
+
+    private async Task AcceptAsync(int serverPort)
+    {
+        List<Task> connections = [];
+        try
+        {
+            while (true)
+            {
+                connections.Add(RelayAsync(await _listener.AcceptTcpClientAsync(_stop.Token), serverPort));
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            await Task.WhenAll(connections).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task RelayAsync(TcpClient accepted, int serverPort)
+    {
+        using TcpClient client = accepted;
+        using var server = new TcpClient();
+        await server.ConnectAsync(IPAddress.Loopback, serverPort, _stop.Token);
+        await Task.WhenAny(client.GetStream().CopyToAsync(server.GetStream(), _stop.Token), RespondAsync(server.GetStream(), client.GetStream()));
+    }
+
+    private async Task RespondAsync(NetworkStream server, NetworkStream client)
+    {
+        byte[] buffer = new byte[64 << 10];
+        while (await server.ReadAsync(buffer, _stop.Token) is > 0 and int read)
+        {
+            bool beginsResponse = buffer.AsSpan().StartsWith("HTTP/1.1 "u8) && !buffer.AsSpan().StartsWith("HTTP/1.1 100"u8);
+            if (beginsResponse && _replacements.TryDequeue(out string? replacement))
+            {
+                await client.WriteAsync(Encoding.ASCII.GetBytes(replacement), _stop.Token);
+                return;
+            }
+
+            await client.WriteAsync(buffer.AsMemory(0, read), _stop.Token);
+        }
+    }
+}

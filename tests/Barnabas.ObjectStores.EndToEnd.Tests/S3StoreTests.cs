@@ -1,0 +1,90 @@
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.S3.Model;
+using Barnabas.Storage.Tiering.Stores;
+
+namespace Barnabas.ObjectStores.EndToEnd.Tests;
+
+public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
+{
+    private readonly SeaweedFs _server;
+
+    public S3StoreTests(SeaweedFs server)
+        : base(server) => _server = server;
+
+    private protected override string SecretName => "storage.aws.secret.access.key";
+
+    private protected override string ThrottlingCode => "SlowDown";
+
+    [Fact]
+    public async Task No_multipart_upload_outlives_its_failure_or_its_key()
+    {
+        using IObjectStore store = await OpenAsync();
+        var config = new AmazonS3Config { ServiceURL = $"http://127.0.0.1:{_server.Port}", AuthenticationRegion = "us-east-1", ForcePathStyle = true };
+        using var s3 = new AmazonS3Client(new BasicAWSCredentials(SeaweedFs.AccessKey, SeaweedFs.SecretKey), config);
+
+        // As brokers that were killed leave them.
+        await s3.InitiateMultipartUploadAsync(StoreServer.Bucket, $"{Prefix}killed");
+        await s3.InitiateMultipartUploadAsync(StoreServer.Bucket, $"{Prefix}killed-too");
+        await Assert.ThrowsAsync<EndOfStreamException>(() => store.PutAsync("failed", new BrokenContent(), default));
+        await store.DeleteAsync("killed", default);
+
+        var request = new ListMultipartUploadsRequest { BucketName = StoreServer.Bucket, Prefix = Prefix };
+        Assert.Equal($"{Prefix}killed-too", Assert.Single((await s3.ListMultipartUploadsAsync(request)).MultipartUploads).Key);
+    }
+
+    [Theory]
+    [InlineData(301, "PermanentRedirect")]
+    [InlineData(400, "AuthorizationHeaderMalformed")]
+    public async Task A_wrong_region_is_named(int status, string code)
+    {
+        await using var relay = new Relay(_server.Port);
+        using IObjectStore store = await OpenAsync(relay);
+
+        relay.RefuseNext(status, code, "x-amz-bucket-region: eu-west-1\r\n");
+
+        string failure = await FailsAsync(StoreFault.NoSuchBucket, store.GetAsync("key", 10, default));
+        Assert.Contains("not in the region us-east-1", failure);
+    }
+
+    [Fact]
+    public async Task A_conflict_of_conditional_writes_is_tried_again()
+    {
+        await using var relay = new Relay(_server.Port);
+        using IObjectStore store = await OpenAsync(relay);
+        await PutAsync(store, "owner", "other");
+
+        relay.RefuseNext(409, "ConditionalRequestConflict");
+
+        Assert.False(await store.TryPutAsync("owner", "ours"u8.ToArray(), null, default));
+        Assert.Equal(0, relay.Pending);
+    }
+
+    [Fact]
+    public async Task A_body_that_breaks_off_is_not_the_end_of_the_object()
+    {
+        await using var relay = new Relay(_server.Port);
+        using IObjectStore store = await OpenAsync(relay);
+
+        relay.ReplaceNext(206, "012", "Content-Range: bytes 0-9/10\r\n", length: 10);
+
+        await FailsAsync(StoreFault.Unavailable, store.ReadAsync("key", 0, new byte[10], default));
+    }
+
+    [Fact]
+    public async Task A_file_of_credentials_can_be_renewed()
+    {
+        using var directory = new TemporaryDirectory();
+        string path = Path.Combine(directory.Path, "aws.properties");
+        using IObjectStore store = await OpenAsync(_server.Url(Prefix), new Dictionary<string, string> { ["storage.aws.credentials.file"] = path });
+        Assert.Contains(path, await FailsAsync(StoreFault.AccessDenied, PutAsync(store, "key", "x")));
+
+        await WriteAsync(WrongSecret);
+        await FailsAsync(StoreFault.AccessDenied, PutAsync(store, "key", "x"));
+        await WriteAsync(SeaweedFs.SecretKey);
+        await PutAsync(store, "key", "x");
+
+        Task WriteAsync(string secret) => File.WriteAllLinesAsync(
+            path, [$"rsm.config.storage.aws.access.key.id={SeaweedFs.AccessKey}", $"rsm.config.storage.aws.secret.access.key = {secret}"]);
+    }
+}
