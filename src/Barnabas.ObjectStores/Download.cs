@@ -13,6 +13,12 @@ internal sealed record Download(Stream Body, long Length, string Version, string
             return position == 0 && Length >= 0 && Length <= length;
         }
 
+        // For a range that begins at the end, Azurite sends no error but an empty body, and the size after a range that is not valid.
+        if (Length == 0)
+        {
+            return ContentRange.EndsWith($"/{position}", StringComparison.Ordinal);
+        }
+
         return ContentRangeHeaderValue.TryParse(ContentRange, out ContentRangeHeaderValue? range)
             && range.From == position
             && Length == Math.Min(length, (range.Length ?? long.MaxValue) - position);

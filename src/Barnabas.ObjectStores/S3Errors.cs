@@ -1,4 +1,5 @@
 using System.Net;
+using Amazon.Runtime.Internal;
 using Amazon.S3;
 using Barnabas.Storage.Tiering.Stores;
 
@@ -32,5 +33,7 @@ internal static class S3Errors
     }
 
     private static string RegionOf(AmazonS3Exception refusal) =>
-        string.IsNullOrEmpty(refusal.Region) ? "that of the bucket" : CloudStore.Shortened(refusal.Region);
+        (refusal.InnerException as HttpErrorResponseException)?.Response.GetHeaderValue("x-amz-bucket-region") is { Length: > 0 } region
+            ? CloudStore.Shortened(region)
+            : "that of the bucket";
 }

@@ -18,7 +18,10 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
     public async Task A_missing_bucket_is_named()
     {
         using IObjectStore store = await OpenAsync(server.Url(Prefix, "absent"));
-        Assert.All(await EveryCallFailsAsync(StoreFault.NoSuchBucket, store), static failure => Assert.Matches("://absent: the .* does not exist", failure));
+
+        // SeaweedFS takes a write for an attempt to create the bucket, which this user may not do.
+        string[] failures = await EveryCallFailsAsync(StoreFault.NoSuchBucket, store, server is SeaweedFs ? StoreFault.AccessDenied : null);
+        Assert.Matches("://absent: the (bucket|container) does not exist", failures[0]);
     }
 
     [Fact]

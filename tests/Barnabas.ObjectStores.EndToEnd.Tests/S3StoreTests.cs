@@ -45,6 +45,7 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
 
         string failure = await FailsAsync(StoreFault.NoSuchBucket, store.GetAsync("key", 10, default));
         Assert.Contains("not in the region us-east-1", failure);
+        Assert.Contains("Set the region to eu-west-1", failure);
     }
 
     [Fact]

@@ -23,6 +23,21 @@ public sealed class ToolPackageTests(PackedPackages packages)
     }
 
     [Fact]
+    public async Task Only_the_tool_has_the_SDKs_of_S3_and_Azure()
+    {
+        using ZipArchive tool = await ZipFile.OpenReadAsync(packages.PathOf("barnabas", "nupkg"));
+        string[] needed = ["Barnabas.ObjectStores.dll", "AWSSDK.S3.dll", "AWSSDK.SecurityToken.dll", "Azure.Storage.Blobs.dll", "Azure.Identity.dll"];
+        Assert.Empty(needed.Except(tool.Entries.Select(static entry => entry.Name)));
+
+        foreach (string name in PackedPackages.Names)
+        {
+            using ZipArchive package = await ZipFile.OpenReadAsync(packages.PathOf(name, "nupkg"));
+            using var nuspec = new StreamReader(await package.GetEntry($"{name}.nuspec")!.OpenAsync());
+            Assert.DoesNotMatch(@"id=""(AWSSDK|Azure|Barnabas\.ObjectStores)", await nuspec.ReadToEndAsync());
+        }
+    }
+
+    [Fact]
     public async Task Package_of_the_tool_has_a_readme()
     {
         using ZipArchive package = await ZipFile.OpenReadAsync(packages.PathOf("barnabas", "nupkg"), TestContext.Current.CancellationToken);

@@ -188,14 +188,14 @@ public abstract class ObjectStoreContract
     }
 
     /// <summary>None of the calls may take such a store for an empty one. Returns the text of the failures.</summary>
-    private protected static async Task<string[]> EveryCallFailsAsync(StoreFault fault, IObjectStore store) =>
+    private protected static async Task<string[]> EveryCallFailsAsync(StoreFault fault, IObjectStore store, StoreFault? ofWrites = null) =>
     [
         await FailsAsync(fault, store.GetAsync("a/key", 10, default)),
         await FailsAsync(fault, store.ReadAsync("a/key", 0, new byte[1], default)),
         await FailsAsync(fault, store.ListAsync("", null, default)),
         await FailsAsync(fault, store.DeleteAsync("a/key", default)),
-        await FailsAsync(fault, store.TryPutAsync("a/key", new byte[1], null, default)),
-        await FailsAsync(fault, PutAsync(store, "a/key", "x")),
+        await FailsAsync(ofWrites ?? fault, store.TryPutAsync("a/key", new byte[1], null, default)),
+        await FailsAsync(ofWrites ?? fault, PutAsync(store, "a/key", "x")),
     ];
 
     /// <summary>Opens another client of the same store, below <see cref="Prefix"/>.</summary>
