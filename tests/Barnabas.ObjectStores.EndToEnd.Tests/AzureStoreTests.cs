@@ -15,6 +15,8 @@ public sealed class AzureStoreTests : CloudStoreContract, IClassFixture<Azurite>
 
     private protected override string ThrottlingCode => "ServerBusy";
 
+    private protected override string OtherSdk => "AWSSDK.Core.dll";
+
     [Fact]
     public async Task Aivens_connection_string_and_token_reach_the_same_container()
     {

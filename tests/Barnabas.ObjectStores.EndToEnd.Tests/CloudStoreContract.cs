@@ -14,6 +14,22 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
 
     private protected abstract string ThrottlingCode { get; }
 
+    /// <summary>The file of the SDK that this store does not need.</summary>
+    private protected abstract string OtherSdk { get; }
+
+    [Fact]
+    public async Task The_executable_uploads_and_reads_back()
+    {
+        using IObjectStore store = await OpenAsync();
+
+        (string log, string map) = await TieredBroker.RoundTripAsync(server.BrokerSettings(Prefix));
+
+        Assert.Contains(await KeysAsync(store, "orders-"), static key => key.EndsWith(".rsm-manifest", StringComparison.Ordinal));
+        Assert.DoesNotContain(server.Credentials[SecretName], log);
+        Assert.Contains("Barnabas.ObjectStores.dll", map);
+        Assert.DoesNotContain(OtherSdk, map);
+    }
+
     [Fact]
     public async Task A_missing_bucket_is_named()
     {

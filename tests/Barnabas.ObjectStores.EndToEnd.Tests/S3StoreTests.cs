@@ -16,6 +16,8 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
 
     private protected override string ThrottlingCode => "SlowDown";
 
+    private protected override string OtherSdk => "Azure.Core.dll";
+
     [Fact]
     public async Task No_multipart_upload_outlives_its_failure_or_its_key()
     {
