@@ -2,12 +2,14 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Fetching;
+using Barnabas.Broker.RemoteLogs;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Producers;
+using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Broker.Partitions;
 
@@ -77,6 +79,9 @@ public sealed partial class Partition
 
     /// <summary>Whether this replica is among the <see cref="WithdrawnReplicas"/>.</summary>
     internal bool IsWithdrawn => _context.IsWithdrawn(Id);
+
+    /// <summary>Null if the broker has no remote store.</summary>
+    internal RemoteTier? Tier => _context.Tier;
 
     /// <summary>Whether this broker leads, and a follower in the ISR has all its records.</summary>
     internal bool HasSuccessor => _leadership.HasSuccessor();
@@ -330,6 +335,16 @@ public sealed partial class Partition
     internal ErrorCode StartOverAsFollower(long offset, int leaderEpoch)
     {
         var error = Log.TruncateFullyAndStartAt(offset, leaderEpoch);
+        _leadership.OnTruncated();
+        MakeDue();
+        return error;
+    }
+
+    /// <summary>Drops all records, and continues after a remote segment of the epoch's leader.</summary>
+    /// <exception cref="InvalidDataException">The end state is damaged.</exception>
+    internal ErrorCode RestartAsFollower(RemoteSegment segment, SegmentEndState endState, long logStart, int leaderEpoch)
+    {
+        var error = Log.RestartAfter(segment, endState, logStart, leaderEpoch);
         _leadership.OnTruncated();
         MakeDue();
         return error;

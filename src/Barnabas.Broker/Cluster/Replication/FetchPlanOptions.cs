@@ -14,6 +14,9 @@ internal sealed record FetchPlanOptions
     /// <summary>Whether this broker has withdrawn its replica of a partition.</summary>
     public Func<TopicPartition, bool> IsWithdrawn { get; init; } = static _ => false;
 
+    /// <summary>Returns <c>follower.fetch.last.tiered.offset.enable</c>.</summary>
+    public Func<bool> SkipsUploaded { get; init; } = static () => false;
+
     /// <summary><c>replica.fetch.wait.max.ms</c></summary>
     public int MaxWaitMs { get; init; } = 500;
 

@@ -30,6 +30,9 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>The latest flush of its log that the fetcher has started.</summary>
     public Task Flush { get; set; } = Task.CompletedTask;
 
+    /// <summary>The latest step towards skipping the leader's remote records, or null.</summary>
+    public RemoteLookup? Lookup { get; set; }
+
     /// <summary>Since when it is left out of the requests because a flush is due, or null.</summary>
     public long? FlushingSinceMs { get; set; }
 

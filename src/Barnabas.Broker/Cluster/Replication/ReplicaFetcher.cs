@@ -43,6 +43,8 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private static readonly TimeSpan MaxFlushWait = TimeSpan.FromMilliseconds(20);
 
     private readonly BrokerLink _link;
+    private readonly LeaderOffsets _offsets;
+    private readonly RemoteRestarts _restarts;
     private readonly FetchPlan _plan;
     private readonly ReplicationThrottle _throttle;
     private readonly Func<TopicPartition, bool> _isWithdrawn;
@@ -68,6 +70,8 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     public ReplicaFetcher(BrokerLink link, FetchPlanOptions options, ReplicationThrottle throttle, Task predecessors, NodeTasks tasks, ILogger logger)
     {
         _link = link;
+        _offsets = new(link, options.BrokerId, _stopping.Token);
+        _restarts = new(_offsets, options.SkipsUploaded, tasks, _stopping.Token);
         _plan = new(options);
         _throttle = throttle;
         _isWithdrawn = options.IsWithdrawn;
@@ -301,9 +305,12 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                     continue;
                 }
 
-                var error = data.ErrorCode == ErrorCode.OffsetOutOfRange
-                    ? await AlignAsync(partition, followed).ConfigureAwait(false)
-                    : Take(partition, followed, data);
+                var error = data.ErrorCode switch
+                {
+                    ErrorCode.OffsetOutOfRange => await AlignAsync(partition, followed).ConfigureAwait(false),
+                    ErrorCode.OffsetMovedToTieredStorage => await _restarts.StepAsync(partition, followed).ConfigureAwait(false),
+                    _ => Take(partition, followed, data),
+                };
                 Proceed(partition, followed, error);
                 if (error == ErrorCode.None && _throttle.Covers(partition.Id))
                 {
@@ -356,7 +363,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     private async Task<ErrorCode> AlignAsync(Partition partition, FollowedPartition followed)
     {
-        var latest = await OffsetAsync(partition, followed, ListOffsetsTimestamp.Latest).ConfigureAwait(false);
+        var latest = await _offsets.ListAsync(partition.Id, followed.LeaderEpoch, ListOffsetsTimestamp.Latest).ConfigureAwait(false);
         if (latest.ErrorCode != ErrorCode.None)
         {
             return latest.ErrorCode;
@@ -369,7 +376,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             return outcome;
         }
 
-        var earliest = await OffsetAsync(partition, followed, ListOffsetsTimestamp.Earliest).ConfigureAwait(false);
+        var earliest = await _offsets.ListAsync(partition.Id, followed.LeaderEpoch, ListOffsetsTimestamp.Earliest).ConfigureAwait(false);
         if (earliest.ErrorCode != ErrorCode.None)
         {
             return earliest.ErrorCode;
@@ -390,26 +397,6 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         {
             partition.Report(new ReplicationEvent.Diverged(partition.Id, before, Leader, end));
         }
-    }
-
-    private async Task<ListOffsetsResponse.ListOffsetsPartitionResponse> OffsetAsync(Partition partition, FollowedPartition followed, long timestamp)
-    {
-        using var answer = await _link.AskAsync(
-            ApiKey.ListOffsets,
-            _ => new ListOffsetsRequest
-            {
-                ReplicaId = _brokerId,
-                Topics =
-                [
-                    new()
-                    {
-                        Name = partition.Id.Topic,
-                        Partitions = [new() { PartitionIndex = partition.Id.Partition, CurrentLeaderEpoch = followed.LeaderEpoch, Timestamp = timestamp }],
-                    },
-                ],
-            },
-            _stopping.Token).ConfigureAwait(false);
-        return answer.Response.Topics[0].Partitions[0];
     }
 
     private void Proceed(Partition partition, FollowedPartition followed, ErrorCode error)

@@ -151,6 +151,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
                 BrokerId = _node.Id,
                 BrokerEpoch = Epoch,
                 IsWithdrawn = _storage.Withdrawn.Contains,
+                SkipsUploaded = () => _node.Current.Value.Get(TieredStorageConfigs.FollowerFetchLastTieredOffsetEnable),
                 MaxWaitMs = configuration.ReplicaFetchWaitMaxMs,
                 MinBytes = configuration.ReplicaFetchMinBytes,
                 MaxBytes = configuration.ReplicaFetchResponseMaxBytes,

@@ -158,7 +158,7 @@ internal static class TieredStorageConfigs
             .Doc("Size above which segments that are in remote storage are deleted from the local disk; -2 follows log.retention.bytes.");
 
     public static readonly ConfigKey<bool> FollowerFetchLastTieredOffsetEnable =
-        Theme.Boolean("follower.fetch.last.tiered.offset.enable", Medium, ClusterWide).Default(false)
+        Theme.Boolean("follower.fetch.last.tiered.offset.enable", Medium, ClusterWide).Default(false).ActedOn()
             .Doc("Let a new follower start at the last offset in remote storage.");
 
     public static readonly ConfigKey<long> LogRemoteCopyLagBytes =
