@@ -57,6 +57,7 @@ internal sealed class Machines
         Crash,
         PowerCut,
         PowerCutWhileWriting,
+        Wipe,
         Pause,
         OneWayCut,
         TwoWayCut,
@@ -130,6 +131,7 @@ internal sealed class Machines
     {
         FaultKind.Stop => true,
         FaultKind.Crash or FaultKind.PowerCut or FaultKind.PowerCutWhileWriting => settings.Has(Features.Crashes),
+        FaultKind.Wipe => settings.WipesDisks && !settings.IsOneReplicaSafe,
         FaultKind.Pause => settings.Has(Features.Pauses),
         FaultKind.OneWayCut or FaultKind.TwoWayCut or FaultKind.Isolation => settings.Has(Features.CutLinks),
         FaultKind.FailedDisk => settings.Has(Features.FailedDisks),
@@ -190,6 +192,10 @@ internal sealed class Machines
             case FaultKind.PowerCutWhileWriting:
                 node.Rest(duration);
                 node.KillWhileWriting();
+                break;
+            case FaultKind.Wipe:
+                this[_settings.OnlyCrashingNode!.Value].Rest(duration);
+                this[_settings.OnlyCrashingNode.Value].Wipe();
                 break;
             case FaultKind.OneWayCut:
                 Cut(node, other, duration);

@@ -10,8 +10,10 @@ using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Raft.Formatting;
 using Barnabas.Schemas.Rest;
 using Barnabas.Simulation.Nodes.Disks;
+using Barnabas.Simulation.Nodes.Tiering;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 using Barnabas.Storage;
+using Barnabas.Storage.Directories;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Simulation.Nodes;
@@ -115,8 +117,11 @@ internal sealed class Node
 
     public static string NameOf(int id) => $"node{id}";
 
+    /// <summary>Returns null if the node does not serve the replica.</summary>
+    public PartitionLog? LogOf(string topic, int partition) => _broker?.Partitions.FindTopic(topic, Guid.Empty)?.Find(partition)?.Log;
+
     /// <summary>Returns the log directory that has a replica, or null if the node does not serve it.</summary>
-    public string? DirectoryOf(string topic, int partition) => _broker?.Partitions.FindTopic(topic, Guid.Empty)?.Find(partition)?.Log.DirectoryPath is { } path
+    public string? DirectoryOf(string topic, int partition) => LogOf(topic, partition)?.DirectoryPath is { } path
         ? Array.Find(_settings.LogDirectories, directory => Path.GetFullPath(directory) == Path.GetDirectoryName(path))
         : null;
 
@@ -198,6 +203,7 @@ internal sealed class Node
             Time = time,
             Threads = process,
             Disk = disk,
+            ObjectStore = _settings.Store is { } store ? new ProcessStore(store, process) : null,
             Dialer = dialer,
             DialZooKeeper = (host, port, cancellation) => dialer.DialAsync(host, port, TimeSpan.FromSeconds(1), cancellation),
             ClusterId = ClusterId,
@@ -223,6 +229,20 @@ internal sealed class Node
 
         _disk.ChangesLeft = int.MaxValue;
         _disk = KeepsPower ? _disk : _disk.AfterPowerCut(_random);
+    }
+
+    /// <summary>Cuts the power, and removes all replicas. Only the identity of the disks and the metadata log stay.</summary>
+    public void Wipe()
+    {
+        Kill();
+        Log("has its disks wiped");
+        foreach (string directory in _settings.LogDirectories.Where(_disk.DirectoryExists))
+        {
+            var replicas = _disk.Directories(directory).Where(static name => !name.StartsWith(DirectoryNames.MetadataTopic, StringComparison.Ordinal));
+            replicas.ToList().ForEach(name => _disk.DeleteDirectory(Path.Combine(directory, name)));
+            _disk.DeleteFile(Path.Combine(directory, CleanShutdownFile.FileName));
+            _disk.SyncDirectory(directory);
+        }
     }
 
     /// <summary>Ends only the process. The next one finds all that it wrote, although a later loss of power may still take it.</summary>

@@ -59,6 +59,12 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
     /// <summary>Whether the disks have the rules of Windows, and a virus scanner.</summary>
     internal bool IsOnWindows { get; init; }
 
+    /// <summary>The remote store of all brokers, or null.</summary>
+    internal SimulatedStore? Store { get; init; }
+
+    /// <summary>Whether <see cref="OnlyCrashingNode"/> also loses all its replicas at times.</summary>
+    internal bool WipesDisks { get; init; }
+
     internal string[] LogDirectories => Has(Features.SeveralDirectories) ? ["/disk1", "/disk2"] : ["/disk1"];
 
     /// <summary>Further keys of each node's configuration.</summary>

@@ -15,6 +15,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
     private const string MinIsr = "min.insync.replicas";
     private const string TieredTopic = "remote.storage.enable";
     private const string TieredBroker = "remote.log.storage.system.enable";
+    private const string RemoteStore = "barnabas.remote.storage.url";
     private const sbyte DynamicBrokerSource = 2;
     private const int MaxTopicsPerRequest = 1000;
 
@@ -202,7 +203,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
                 return new ListOffsetsRequest { ReplicaId = -1 };
             }).ConfigureAwait(false);
             string[] ours = [Balancer.ThrottleSetting, Balancer.ExcludeSetting];
-            var settings = await SettingsAsync(id, $"{id}", [TieredBroker, .. Throttles.Rates, .. ours]).ConfigureAwait(false);
+            var settings = await SettingsAsync(id, $"{id}", [TieredBroker, RemoteStore, .. Throttles.Rates, .. ours]).ConfigureAwait(false);
             foreach (var setting in settings.Where(setting => setting.Value is not null && ours.Contains(setting.Name)))
             {
                 _balancerSettings[setting.Name] = setting.Value!;
@@ -214,7 +215,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
             return unknown with
             {
                 Disks = [.. response.Results.OrderBy(static r => r.LogDir, StringComparer.Ordinal).Select(r => DiskOf(id, r, logs))],
-                HasTieredStorage = settings.Exists(static setting => setting is { Name: TieredBroker, Value: "true" }),
+                HasTieredStorage = settings.Exists(static setting => setting is { Name: TieredBroker, Value: "true" } or { Name: RemoteStore, Value: not "" }),
                 Overrides = [.. own.Select(static setting => setting.Name)],
                 OwnRates = hasRates ? own.ToDictionary(static setting => setting.Name, static setting => setting.Value) : null,
             };

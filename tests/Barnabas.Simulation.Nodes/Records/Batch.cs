@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
+using Barnabas.Storage.Producers;
 
 namespace Barnabas.Simulation.Nodes.Records;
 
@@ -8,6 +9,18 @@ internal readonly record struct Batch(long BaseOffset, long LastOffset, int Epoc
 {
     /// <summary>The id of the topic that the records were sent to, if the topic <see cref="TopicPlan.IsRecreated"/>.</summary>
     public Guid? SentTo { get; init; }
+
+    public bool IsAbort { get; init; }
+
+    public static Batch Of(ReadOnlyMemory<byte> bytes, TopicPlan topic)
+    {
+        var header = new RecordBatchHeader(bytes.Span);
+        return new(header.BaseOffset, header.LastOffset, header.PartitionLeaderEpoch, header.ProducerId, header.Attributes, header.MaxTimestamp, header.Crc, header.SizeInBytes)
+        {
+            SentTo = topic.IsRecreated ? TopicIdIn(bytes) : null,
+            IsAbort = header.Attributes.IsControl && TransactionMarker.TryRead(bytes, out TransactionMarker marker) && !marker.IsCommit,
+        };
+    }
 
     public static IEnumerable<Batch> From(PartitionLog log, long next, TopicPlan topic)
     {
@@ -29,12 +42,9 @@ internal readonly record struct Batch(long BaseOffset, long LastOffset, int Epoc
         {
             for (ReadOnlyMemory<byte> rest = length == 0 ? default : memory!.Memory[..length]; !rest.IsEmpty;)
             {
-                var header = new RecordBatchHeader(rest.Span);
-                batches.Add(new(header.BaseOffset, header.LastOffset, header.PartitionLeaderEpoch, header.ProducerId, header.Attributes, header.MaxTimestamp, header.Crc, header.SizeInBytes)
-                {
-                    SentTo = topic.IsRecreated ? TopicIdIn(rest[..header.SizeInBytes]) : null,
-                });
-                rest = rest[header.SizeInBytes..];
+                int size = new RecordBatchHeader(rest.Span).SizeInBytes;
+                batches.Add(Of(rest[..size], topic));
+                rest = rest[size..];
             }
         }
 

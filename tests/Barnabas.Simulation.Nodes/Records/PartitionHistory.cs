@@ -10,10 +10,23 @@ internal sealed class PartitionHistory(TopicPlan topic)
 
     private (long Offset, int LeaderEpoch) _highWatermark;
 
+    /// <summary>The highest local start of any replica while it was tiered.</summary>
+    private long _localStart;
+
+    /// <summary>In the order of their offsets.</summary>
+    public IList<Batch> Committed => _committed.Values;
+
     /// <summary>The records below this offset may be gone.</summary>
     public long MayStartAt { get; private set; }
 
     public void OnDeletionRequested(long offset) => MayStartAt = Math.Max(MayStartAt, offset);
+
+    /// <summary>A replica whose tiering is switched off gives up what it has only in the store.</summary>
+    public void OnStarts(long start, long localStart, bool isTiered)
+    {
+        _localStart = isTiered ? Math.Max(_localStart, localStart) : _localStart;
+        MayStartAt = isTiered || !topic.IsSwitched ? MayStartAt : Math.Max(MayStartAt, Math.Min(start, _localStart));
+    }
 
     public void OnAppended(Batch batch) => _sizes[batch.BaseOffset] = Math.Max(batch.Size, _sizes.GetValueOrDefault(batch.BaseOffset));
 

@@ -38,7 +38,12 @@ internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, Partiti
             return null;
         }
 
-        foreach (Batch batch in Batch.From(log, Math.Max(log.LogStartOffset, isChanged ? 0 : _checkedEnd), topic))
+        if (isChanged && FindRemoteOfWrongEpoch(log) is { Size: > 0 } remote)
+        {
+            return $"has epoch {log.Epochs.EpochOf(remote.LastOffset)} for {remote}, which is in the store";
+        }
+
+        foreach (Batch batch in Batch.From(log, Math.Max(log.LocalLogStartOffset, isChanged ? 0 : _checkedEnd), topic))
         {
             history.OnAppended(batch);
 
@@ -63,9 +68,13 @@ internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, Partiti
         return null;
     }
 
+    private Batch FindRemoteOfWrongEpoch(PartitionLog log) => log.LogStartOffset == log.LocalLogStartOffset ? default : history.Committed.FirstOrDefault(batch =>
+        batch.LastOffset >= history.MayStartAt && batch.LastOffset < log.LocalLogStartOffset && log.Epochs.EpochOf(batch.LastOffset) != batch.Epoch);
+
     private string? CheckCommitted(PartitionLog log)
     {
-        _comparedEnd = Math.Max(_comparedEnd, log.LogStartOffset);
+        history.OnStarts(log.LogStartOffset, log.LocalLogStartOffset, log.Config.MayBeTiered);
+        _comparedEnd = Math.Max(_comparedEnd, log.LocalLogStartOffset);
         if (_comparedEnd < log.HighWatermark)
         {
             foreach (Batch batch in Batch.From(log, _comparedEnd, topic).TakeWhile(batch => batch.LastOffset < log.HighWatermark))

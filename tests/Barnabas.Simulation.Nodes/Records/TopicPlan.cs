@@ -36,15 +36,25 @@ internal sealed record TopicPlan(string Name, int Partitions = 2)
     /// <summary>Whether it allows unclean elections. It then promises only that its replicas agree in the end.</summary>
     public bool IsUnclean { get; init; }
 
+    /// <summary>Null unless it is tiered.</summary>
+    public long? LocalRetentionMs { get; init; }
+
+    /// <summary>Whether its tiering is switched off at times, which gives up the records that are only in the store.</summary>
+    public bool IsSwitched { get; init; }
+
     public KeyValuePair<string, string>[] MoreConfigs { get; init; } = [];
 
-    public Dictionary<string, string> Configs => new(MoreConfigs)
+    public KeyValuePair<string, string>[] TieringConfigs => LocalRetentionMs is null
+        ? []
+        : [new("remote.storage.enable", "true"), new("remote.log.copy.disable", "false"), new("local.retention.ms", $"{LocalRetentionMs}")];
+
+    public Dictionary<string, string> Configs => new([.. MoreConfigs, .. TieringConfigs])
     {
         ["min.insync.replicas"] = IsUnclean ? "1" : "2",
         ["unclean.leader.election.enable"] = IsUnclean ? "true" : "false",
         ["retention.ms"] = $"{RetentionMs}",
         ["retention.bytes"] = $"{RetentionBytes}",
-        ["segment.ms"] = IsCompacted || IsTrimmed ? "2000" : "600000",
+        ["segment.ms"] = IsCompacted || IsTrimmed || LocalRetentionMs is not null ? "2000" : "600000",
         ["cleanup.policy"] = !IsCompacted ? "delete" : IsTrimmed ? "compact,delete" : "compact",
     };
 

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.History;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Metadata;

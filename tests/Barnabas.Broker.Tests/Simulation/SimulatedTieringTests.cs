@@ -1,0 +1,27 @@
+using Barnabas.Simulation.Nodes;
+using Barnabas.Simulation.Nodes.Tiering;
+
+namespace Barnabas.Broker.Tests.Simulation;
+
+/// <summary>Tiered topics on whole nodes: docs/design/simulated-nodes.md.</summary>
+public sealed class SimulatedTieringTests
+{
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(2, 4, 40))];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Tiered_topics_keep_their_promises(int seed)
+    {
+        Outcome outcome = TieringRun.Run(seed);
+
+        Assert.True(outcome.Failure is null, $"{outcome}");
+    }
+
+    [Fact]
+    public void Lost_object_is_noticed()
+    {
+        Tier.RequireAll();
+
+        Assert.Contains("a reader still waits", TieringRun.Run(1, TieringMistake.ForgetfulStore).Failure, StringComparison.Ordinal);
+    }
+}
