@@ -69,7 +69,8 @@ internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, Partiti
     }
 
     private Batch FindRemoteOfWrongEpoch(PartitionLog log) => log.LogStartOffset == log.LocalLogStartOffset ? default : history.Committed.FirstOrDefault(batch =>
-        batch.LastOffset >= history.MayStartAt && batch.LastOffset < log.LocalLogStartOffset && log.Epochs.EpochOf(batch.LastOffset) != batch.Epoch);
+        batch.LastOffset >= Math.Max(history.MayStartAt, log.LogStartOffset) && batch.LastOffset < log.LocalLogStartOffset
+        && log.Epochs.EpochOf(batch.LastOffset) != batch.Epoch);
 
     private string? CheckCommitted(PartitionLog log)
     {

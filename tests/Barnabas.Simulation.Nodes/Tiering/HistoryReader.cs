@@ -93,6 +93,7 @@ internal sealed class HistoryReader(World world, Client client, Machines machine
         {
             var batch = Batch.Of(rest[..size], topic);
             string? broken = batch.BaseOffset > next || batch.LastOffset < next ? $"{batch} in place of offset {next}"
+                : batch.LastOffset >= (isCommitted ? read.LastStableOffset : read.HighWatermark) ? $"{batch}, which it may not show yet"
                 : topic.IsUnclean ? null
                 : Compare(batch, ledger.HistoryOf(topic, index, log.TopicId), isCommitted ? read.AbortedTransactions ?? [] : null);
             if (broken is not null)
@@ -110,9 +111,9 @@ internal sealed class HistoryReader(World world, Client client, Machines machine
     /// <summary>Uses the aborted transactions up as a consumer does.</summary>
     private static string? Compare(Batch batch, PartitionHistory history, List<FetchResponse.AbortedTransaction>? aborted)
     {
-        if (history.Committed.FirstOrDefault(known => known.BaseOffset == batch.BaseOffset) != batch)
+        if (history.OnCommitted(batch) is { } differs)
         {
-            return $"{batch}, which was not committed";
+            return $"a wrong batch: it {differs}";
         }
 
         if (aborted is null || !batch.Attributes.IsTransactional)
