@@ -29,7 +29,9 @@ internal sealed class HistoryReader(World world, Client client, Machines machine
         {
             await client.PauseAsync(TimeSpan.FromMilliseconds(600));
             (int node, int partition) = (client.AnyNode() + 1, client.Random.Next(topic.Partitions));
-            if (machines[node].LogOf(topic.Name, partition) is { } log && log.HighWatermark > log.LogStartOffset)
+
+            // An old connection may end at a replaced process, which has another log.
+            if (!machines[node].HasReplacedProcess && machines[node].LogOf(topic.Name, partition) is { } log && log.HighWatermark > log.LogStartOffset)
             {
                 long offset = client.Random.NextInt64(log.LogStartOffset, log.HighWatermark);
                 await (client.Chance(15) ? SearchAsync(node, log, offset) : FetchAsync(node, log, offset, client.Chance(50), client.Random.Next(1, MostBytes)));

@@ -37,7 +37,7 @@ public sealed class SegmentLeaseTests
     [InlineData(30)]
     public async Task Only_a_closed_segment_is_leased(long offset)
     {
-        using LogFixture fixture = TieredLog.WithThreeSegments();
+        using LogFixture fixture = TieredLogSteps.WithThreeSegments();
 
         Assert.Null(await fixture.Log.LeaseAsync(offset));
     }
@@ -45,7 +45,7 @@ public sealed class SegmentLeaseTests
     [Fact]
     public async Task Lease_outlasts_the_deletion_of_its_segment_but_not_a_truncation()
     {
-        using LogFixture fixture = TieredLog.WithThreeSegments();
+        using LogFixture fixture = TieredLogSteps.WithThreeSegments();
         using SegmentLease lease = (await fixture.Log.LeaseAsync(0))!;
         byte[] before = await ReadAsync(lease);
 
@@ -62,7 +62,7 @@ public sealed class SegmentLeaseTests
     public async Task Log_continues_after_a_remote_segment_with_its_epochs_and_producers()
     {
         using LogFixture leader = WithTransactions();
-        using LogFixture follower = TieredLog.Empty();
+        using LogFixture follower = TieredLogSteps.Empty();
         using SegmentLease lease = (await leader.Log.LeaseAsync(2))!;
         follower.Add();
 
@@ -101,7 +101,7 @@ public sealed class SegmentLeaseTests
     /// <summary>The second segment has an abort marker, and ends within another transaction.</summary>
     private static LogFixture WithTransactions()
     {
-        LogFixture fixture = TieredLog.Empty();
+        LogFixture fixture = TieredLogSteps.Empty();
         fixture.Append(Batch.Of(records: 2, producerId: 5, epoch: 0, sequence: 0), leaderEpoch: 1);
         fixture.Log.Roll();
         fixture.Append(Batch.Of(records: 2, producerId: 7, epoch: 0, sequence: 0, transactional: true), leaderEpoch: 1, AppendOrigin.Coordinator);

@@ -14,7 +14,7 @@ public sealed class TwoStartsTests
     [Fact]
     public void Local_retention_deletes_what_is_uploaded_and_keeps_the_start_and_the_epochs()
     {
-        using LogFixture fixture = TieredLog.WithTwoRemoteSegments();
+        using LogFixture fixture = TieredLogSteps.WithTwoRemoteSegments();
 
         Assert.Equal((0, 20), fixture.Log.Starts());
         Assert.Equal(AllEpochs, fixture.Log.History.Epochs);
@@ -31,7 +31,7 @@ public sealed class TwoStartsTests
     [InlineData("a segment whose end is of another history", 0, 15, 1)]
     public void Segment_stays_if_the_store_has(string uploaded, long start, long end, int epoch)
     {
-        using LogFixture fixture = TieredLog.WithThreeSegments();
+        using LogFixture fixture = TieredLogSteps.WithThreeSegments();
         if (uploaded != "nothing")
         {
             fixture.Upload(start, end, new EpochEntry(epoch, start));
@@ -44,7 +44,7 @@ public sealed class TwoStartsTests
     [Fact]
     public void Nothing_is_deleted_before_the_catalog_is_loaded()
     {
-        using LogFixture fixture = TieredLog.WithThreeSegments();
+        using LogFixture fixture = TieredLogSteps.WithThreeSegments();
         fixture.Upload(0, 10, new EpochEntry(1, 0));
         fixture.Context.RemoteCatalog!.IsLoaded = static (_, _) => false;
 
@@ -55,9 +55,9 @@ public sealed class TwoStartsTests
     [Fact]
     public void Local_size_limit_keeps_at_least_that_many_bytes()
     {
-        using LogFixture fixture = TieredLog.WithThreeSegments();
+        using LogFixture fixture = TieredLogSteps.WithThreeSegments();
         fixture.Upload(0, 30, AllEpochs);
-        fixture.Log.UpdateConfig(TieredLog.Config with { Tiering = new TieringConfig { LocalRetentionBytes = (fixture.Log.Size / 3) + 1 } });
+        fixture.Log.UpdateConfig(TieredLogSteps.Config with { Tiering = new TieringConfig { LocalRetentionBytes = (fixture.Log.Size / 3) + 1 } });
 
         fixture.Expire();
 
@@ -67,7 +67,7 @@ public sealed class TwoStartsTests
     [Fact]
     public void Idle_active_segment_is_rolled_and_stays_until_it_is_uploaded()
     {
-        using LogFixture fixture = TieredLog.Empty();
+        using LogFixture fixture = TieredLogSteps.Empty();
         fixture.Add(records: 3);
 
         Assert.Equal(0, fixture.Expire());
@@ -78,7 +78,7 @@ public sealed class TwoStartsTests
     [Fact]
     public void Segment_with_a_timestamp_in_the_future_goes_by_the_age_of_its_file()
     {
-        using LogFixture fixture = TieredLog.Empty();
+        using LogFixture fixture = TieredLogSteps.Empty();
         fixture.Add(timestamp: Batch.Time + 600_000);
         fixture.Log.Roll();
         fixture.Upload(0, 1, new EpochEntry(0, 0));
@@ -91,8 +91,8 @@ public sealed class TwoStartsTests
     [Fact]
     public void With_copying_disabled_retention_raises_the_log_start()
     {
-        using LogFixture fixture = TieredLog.WithTwoRemoteSegments();
-        fixture.Log.UpdateConfig(TieredLog.Config with { Tiering = new TieringConfig { IsCopyDisabled = true } });
+        using LogFixture fixture = TieredLogSteps.WithTwoRemoteSegments();
+        fixture.Log.UpdateConfig(TieredLogSteps.Config with { Tiering = new TieringConfig { IsCopyDisabled = true } });
         Assert.Equal((0, 20), fixture.Log.Starts());
 
         fixture.Expire();
@@ -103,7 +103,7 @@ public sealed class TwoStartsTests
     [Fact]
     public void DeleteRecords_moves_only_the_log_start_until_it_reaches_the_local_one()
     {
-        using LogFixture fixture = TieredLog.WithTwoRemoteSegments();
+        using LogFixture fixture = TieredLogSteps.WithTwoRemoteSegments();
 
         fixture.Log.DeleteRecords(12);
         Assert.Equal((12, 20), fixture.Log.Starts());
@@ -123,7 +123,7 @@ public sealed class TwoStartsTests
     [InlineData(Batch.Time, 20, 3)]
     public void ListOffsets_has_the_offset_and_its_epoch(long timestamp, long offset, int epoch)
     {
-        using LogFixture fixture = TieredLog.WithTwoRemoteSegments();
+        using LogFixture fixture = TieredLogSteps.WithTwoRemoteSegments();
 
         TimestampOffset found = fixture.Log.FetchOffsetByTimestamp(timestamp);
 
@@ -133,9 +133,9 @@ public sealed class TwoStartsTests
     [Fact]
     public void Without_remote_segments_the_first_pending_upload_is_known_only_if_both_starts_are_equal()
     {
-        using LogFixture local = TieredLog.WithThreeSegments();
-        using LogFixture moved = TieredLog.WithTwoRemoteSegments();
-        moved.Context.RemoteCatalog!.Remove(TieredLog.TopicId, 0);
+        using LogFixture local = TieredLogSteps.WithThreeSegments();
+        using LogFixture moved = TieredLogSteps.WithTwoRemoteSegments();
+        moved.Context.RemoteCatalog!.Remove(TieredLogSteps.TopicId, 0);
 
         Assert.Equal(TimestampOffset.None, local.Log.FetchOffsetByTimestamp(ListOffsetsTimestamp.LatestTiered));
         Assert.Equal(0, local.Log.FetchOffsetByTimestamp(ListOffsetsTimestamp.EarliestPendingUpload).Offset);
@@ -145,7 +145,7 @@ public sealed class TwoStartsTests
     [Fact]
     public void Searches_that_continue_locally_notice_a_gap()
     {
-        using LogFixture fixture = TieredLog.Empty();
+        using LogFixture fixture = TieredLogSteps.Empty();
         fixture.Append(Batch.Of(producerId: 7, epoch: 0, sequence: 0, transactional: true), origin: AppendOrigin.Coordinator);
         fixture.Log.Roll();
         fixture.Append(Batch.Marker(commit: false, producerId: 7, epoch: 0), origin: AppendOrigin.Coordinator);
@@ -163,7 +163,7 @@ public sealed class TwoStartsTests
     [Fact]
     public void Switching_tiering_off_raises_the_start_for_good()
     {
-        using LogFixture fixture = TieredLog.WithTwoRemoteSegments();
+        using LogFixture fixture = TieredLogSteps.WithTwoRemoteSegments();
 
         fixture.Log.UpdateConfig(LogConfig.Default);
 
@@ -181,8 +181,8 @@ public sealed class TwoStartsTests
     [InlineData(false, 0, "0\n3\n1 0\n2 10\n3 20\n")]
     public void Log_whose_settings_are_unknown_keeps_its_start_its_epochs_and_its_segments(bool keepsNotes, long start, string epochs)
     {
-        using var fixture = TieredLog.WithThreeSegments(LogConfig.Default with { RetentionMs = 1, IsProvisional = true });
-        fixture.Log.UpdateConfig(TieredLog.Config);
+        using var fixture = TieredLogSteps.WithThreeSegments(LogConfig.Default with { RetentionMs = 1, IsProvisional = true });
+        fixture.Log.UpdateConfig(TieredLogSteps.Config);
         fixture.Upload(0, 20, AllEpochs[..2]);
         fixture.Expire();
         fixture.Log.DeleteRecords(12);
@@ -202,7 +202,7 @@ public sealed class TwoStartsTests
     [Fact]
     public void Epochs_of_a_damaged_checkpoint_return_from_the_segments_of_the_own_history()
     {
-        using LogFixture fixture = TieredLog.WithTwoRemoteSegments();
+        using LogFixture fixture = TieredLogSteps.WithTwoRemoteSegments();
         fixture.Upload(5, 25, new EpochEntry(1, 5));
         string file = Path.Combine(fixture.Path, LeaderEpochCache.FileName);
         fixture.Log.Close();
@@ -218,7 +218,7 @@ public sealed class TwoStartsTests
     [Fact]
     public void Cut_below_the_local_start_starts_over_at_the_log_start()
     {
-        using LogFixture fixture = TieredLog.WithTwoRemoteSegments();
+        using LogFixture fixture = TieredLogSteps.WithTwoRemoteSegments();
         fixture.Log.DeleteRecords(5);
 
         fixture.Log.TruncateTo(15);
@@ -230,7 +230,7 @@ public sealed class TwoStartsTests
     [Fact]
     public void Cut_at_the_local_start_keeps_the_history()
     {
-        using LogFixture fixture = TieredLog.WithTwoRemoteSegments();
+        using LogFixture fixture = TieredLogSteps.WithTwoRemoteSegments();
 
         fixture.Log.TruncateTo(20);
 

@@ -7,7 +7,7 @@ using Barnabas.Storage.Tiering.Catalog;
 namespace Barnabas.Storage.Tests.Tiering;
 
 /// <summary>Steps on a tiered log in a <see cref="LogFixture"/>.</summary>
-internal static class TieredLog
+internal static class TieredLogSteps
 {
     public static readonly Guid TopicId = new("0c0ffee0-0000-0000-0000-000000000001");
 
