@@ -11,7 +11,6 @@ using Barnabas.Storage.Loading;
 using Barnabas.Storage.Logs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
-using Barnabas.Storage.Tiering;
 using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage;

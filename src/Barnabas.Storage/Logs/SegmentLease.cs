@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Tiering.Catalog;
 
-namespace Barnabas.Storage.Tiering;
+namespace Barnabas.Storage.Logs;
 
 /// <summary>A closed segment to upload. Its records stay readable until this is disposed, even if the segment is deleted or its log is moved.</summary>
 internal sealed class SegmentLease(IDisposable records) : IDisposable

@@ -3,7 +3,6 @@ using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
-using Barnabas.Storage.Tiering;
 using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage.Logs;

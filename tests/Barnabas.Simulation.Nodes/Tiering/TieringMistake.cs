@@ -5,6 +5,6 @@ internal enum TieringMistake
 {
     None,
 
-    /// <summary>The store only claims to have some of the records, so brokers delete their last copy.</summary>
+    /// <summary>The store loses a segment, and brokers delete its last copy.</summary>
     ForgetfulStore,
 }

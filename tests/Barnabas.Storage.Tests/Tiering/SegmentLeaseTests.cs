@@ -1,9 +1,9 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Logs;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tests.Support;
-using Barnabas.Storage.Tiering;
 using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage.Tests.Tiering;

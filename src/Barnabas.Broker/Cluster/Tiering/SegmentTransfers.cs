@@ -5,7 +5,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage.Tiering;
+using Barnabas.Storage.Logs;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;
 
