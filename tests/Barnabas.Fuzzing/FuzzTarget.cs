@@ -9,7 +9,7 @@ internal abstract class FuzzTarget(string name)
     public static IReadOnlyList<FuzzTarget> All { get; } =
     [
         new JaasTarget(), new PropertiesTarget(), new JksTarget(), new PemTarget(), new NameTarget(), new RulesTarget(), new Re2Target(), new JuteTarget(),
-        new ProtobufTarget(), SchemaTarget.Avro, SchemaTarget.Json, new AvroRecordTarget(),
+        new ProtobufTarget(), SchemaTarget.Avro, SchemaTarget.Json, new AvroRecordTarget(), new ManifestTarget(),
     ];
 
     public string Name => name;

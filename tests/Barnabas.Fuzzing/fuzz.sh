@@ -15,7 +15,7 @@ dotnet build tests/Barnabas.Fuzzing --verbosity quiet -p:Optimize=true
 [ -x "$work/tools/sharpfuzz" ] || dotnet tool install SharpFuzz.CommandLine --version 2.3.0 --tool-path "$work/tools"
 plain=artifacts/bin/Barnabas.Fuzzing/debug
 cp -R $plain/. "$build"
-for assembly in Protocol Network Raft Coordination ZooKeeper Schemas Broker; do "$work/tools/sharpfuzz" "$build/Barnabas.$assembly.dll"; done
+for assembly in Protocol Network Storage Raft Coordination ZooKeeper Schemas Broker; do "$work/tools/sharpfuzz" "$build/Barnabas.$assembly.dll"; done
 
 targets=${*:2}
 export AFL_SKIP_BIN_CHECK=1 AFL_SKIP_CPUFREQ=1 AFL_NO_UI=1 AFL_NO_AFFINITY=1 AFL_AUTORESUME=1 AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES=1 AFL_MAP_SIZE=65536
