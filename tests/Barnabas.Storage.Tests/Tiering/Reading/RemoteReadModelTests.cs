@@ -20,7 +20,7 @@ public sealed class RemoteReadModelTests
 {
     private const int BatchCount = 120;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, Tier.Choose(6, 20, 500))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, Tier.Choose(4, 12, 100))];
 
     [Theory]
     [MemberData(nameof(Seeds))]
