@@ -13,4 +13,10 @@ if (args is ["schemas"])
     return;
 }
 
+if (args is ["tiering", .. var options])
+{
+    Environment.ExitCode = await TieringCosts.RunAsync(options);
+    return;
+}
+
 BenchmarkSwitcher.FromAssembly(typeof(ScenarioBenchmark).Assembly).Run(args);
