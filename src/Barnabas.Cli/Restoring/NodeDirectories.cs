@@ -46,12 +46,14 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
             string? owner = MetaProperties.Read(Disk, path)?.ClusterId;
             if (owner is not null && owner == clusterId)
             {
-                return $"{path} has already been restored or formatted for cluster {owner}. Start the node, or empty its directories to restore it again.";
+                return $"{path} has already been restored or formatted for cluster {owner}. "
+                    + "Start the node, or empty its directories to restore it again.";
             }
 
             if (owner is not null || DirectoryContents.Read(Disk, path, null) is { HasOtherData: true } or { HasMetadataLog: true })
             {
-                return $"{path} holds data{(owner is null ? "" : $" of cluster {owner}")}. A restore needs empty directories: move the data away, or change log.dirs.";
+                string whose = owner is null ? "" : $" of cluster {owner}";
+                return $"{path} holds data{whose}. A restore needs empty directories: move the data away, or change log.dirs.";
             }
         }
 
@@ -62,7 +64,8 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
     public void Fill(RestorePlan plan, FirstQuorum quorum, CancellationToken cancellation)
     {
         Disk.EnsureDirectory(_metadata);
-        using IDisposable held = Disk.TryLock(Path.Combine(_metadata, LockFile)) ?? throw new IOException($"Another restore is filling {_metadata}.");
+        using IDisposable held = Disk.TryLock(Path.Combine(_metadata, LockFile))
+            ?? throw new IOException($"Another restore is filling {_metadata}.");
 
         // Reading the store may have taken minutes.
         if (FindError(plan.Cluster.ClusterId) is { } error)
@@ -82,7 +85,7 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
             MetadataDirectory = _metadata,
             ClusterId = plan.Cluster.ClusterId,
             NodeId = node.NodeId,
-            BootstrapRecords = [.. RestoredMetadata.Features(plan.Cluster).Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
+            BootstrapRecords = [.. RestoredMetadata.Features(plan.Cluster).Select(Encode)],
             InitialVoters = quorum.Voters,
         });
         if (quorum.HasMetadata)
@@ -98,6 +101,8 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
         Disk.DeleteFile(Marker);
         new LogSyncer(Disk, _metadata).SyncDirectory(_metadata);
     }
+
+    private static ReadOnlyMemory<byte> Encode(VersionedRecord record) => MetadataRecordCodec.Encode(record);
 
     private static void Require(ErrorCode error, PartitionLog log, string? reason = null)
     {
@@ -121,7 +126,8 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
                 SizeInBytes = 0,
                 MaxTimestampMs = -1,
             };
-            Require(log.RestartAfter(segment, new SegmentEndState(last.ProducerSnapshot, last.LeaderEpochs), planned.Start, leaderEpoch: null), log);
+            var state = new SegmentEndState(last.ProducerSnapshot, last.LeaderEpochs);
+            Require(log.RestartAfter(segment, state, planned.Start, leaderEpoch: null), log);
         }
         else if (planned.LocalStart > 0)
         {
@@ -137,7 +143,8 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
         log.UpdateHighWatermark(log.LogEndOffset);
     }
 
-    private string[] Unfinished() => Disk.FileExists(Marker) ? Disk.ReadText(Marker).Split('\n', StringSplitOptions.RemoveEmptyEntries) : [];
+    private string[] Unfinished() =>
+        Disk.FileExists(Marker) ? Disk.ReadText(Marker).Split('\n', StringSplitOptions.RemoveEmptyEntries) : [];
 
     /// <summary>Spares what an empty directory may have had: hidden files, and directories that are no logs, such as lost+found.</summary>
     private void Empty(string directory)
@@ -161,21 +168,20 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
         Disk.EnsureDirectory(directory);
         VoterSetState voters = quorum.Voters is null ? VoterSetState.Static : Snapshot.Read(Disk, formatted, default).Voters;
         OffsetAndEpoch id = RestoredMetadata.SnapshotId;
-        using (var writer = new SnapshotWriter(Disk, directory, SnapshotFileName.Of(id), id, storage.Now, voters, storage.Now))
+        using var writer = new SnapshotWriter(Disk, directory, SnapshotFileName.Of(id), id, storage.Now, voters, storage.Now);
+        foreach (VersionedRecord record in RestoredMetadata.Of(plan.Cluster).Concat(quorum.Credentials))
         {
-            foreach (VersionedRecord record in RestoredMetadata.Of(plan.Cluster).Concat(quorum.Credentials))
-            {
-                writer.Append(MetadataRecordCodec.Encode(record));
-            }
-
-            writer.Freeze();
+            writer.Append(Encode(record));
         }
+
+        writer.Freeze();
     }
 
     private void WriteLogs(RestorePlan plan, CancellationToken cancellation)
     {
         IOException? failure = null;
-        var options = new LogManagerOptions { LogDirectories = node.LogDirs, Context = storage with { OnDirectoryFailure = (_, cause) => failure ??= cause } };
+        StorageContext watched = storage with { OnDirectoryFailure = (_, cause) => failure ??= cause };
+        var options = new LogManagerOptions { LogDirectories = node.LogDirs, Context = watched };
         using var logs = LogManager.Open(options);
         var topics = plan.Cluster.Topics.ToDictionary(static topic => topic.Id);
         foreach (var ofTopic in plan.Logs.GroupBy(static planned => planned.TopicId))
@@ -192,7 +198,9 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
         logs.Shutdown(RestoredMetadata.BrokerEpoch);
 
         // A shutdown only logs a full disk, and leaves out the marker.
-        if (logs.Directories.FirstOrDefault(directory => !directory.IsOnline || !CleanShutdownFile.Exists(Disk, directory.DirectoryPath)) is { } failed)
+        LogDirectory? failed = logs.Directories.FirstOrDefault(
+            directory => !directory.IsOnline || !CleanShutdownFile.Exists(Disk, directory.DirectoryPath));
+        if (failed is not null)
         {
             throw failure ?? new IOException($"{failed.DirectoryPath} is full, or has failed.");
         }

@@ -11,7 +11,8 @@ namespace Barnabas.Cli.Restoring;
 /// <param name="History">The epochs of the restored records.</param>
 /// <param name="Report">For the operator.</param>
 /// <param name="Aborted">The transactions that are open at the end of the restored records.</param>
-internal sealed record PartitionPlan(PlannedLog Log, int LeaderEpoch, EpochHistory History, PartitionReport Report, IReadOnlyList<AbortReport> Aborted);
+internal sealed record PartitionPlan(
+    PlannedLog Log, int LeaderEpoch, EpochHistory History, PartitionReport Report, IReadOnlyList<AbortReport> Aborted);
 
 /// <summary>Decides where a partition of a restored cluster begins and ends. Pure.</summary>
 internal static class PartitionPlanner
@@ -32,7 +33,8 @@ internal static class PartitionPlanner
     /// <param name="committed">The highest offset that a group has committed.</param>
     /// <param name="stored">Null if it has no segment.</param>
     /// <param name="nowMs">The time of the abort markers.</param>
-    public static PartitionPlan Plan(SavedTopic topic, int index, IReadOnlyList<SavedPosition> positions, long committed, StoredPartition? stored, long nowMs)
+    public static PartitionPlan Plan(
+        SavedTopic topic, int index, IReadOnlyList<SavedPosition> positions, long committed, StoredPartition? stored, long nowMs)
     {
         // After an unclean election, the start of an earlier epoch may lie above records that were written later.
         long oldStart = positions.MaxBy(static position => (position.LeaderEpoch, position.Start))?.Start ?? 0;
@@ -61,7 +63,8 @@ internal static class PartitionPlanner
         holes.RemoveAll(hole => hole.End <= start);
         ProducerStateEntry[] open =
         [
-            .. stored.Producers.Where(static producer => producer.CurrentTransactionFirstOffset >= 0).OrderBy(static producer => producer.ProducerId),
+            .. stored.Producers.Where(static producer => producer.CurrentTransactionFirstOffset >= 0)
+                .OrderBy(static producer => producer.ProducerId),
         ];
         var log = new PlannedLog(topic.Id, index, start, end, [.. open.Select((producer, i) => Abort(producer, end + i, epoch, nowMs))])
         {
@@ -100,11 +103,12 @@ internal static class PartitionPlanner
     }
 
     /// <summary>The marker has a higher producer epoch, which fences the producer if it is still running.</summary>
-    private static byte[] Abort(ProducerStateEntry producer, long offset, int leaderEpoch, long nowMs) => ControlRecords.EndTransactionBatch(
-        new EndTransactionMarker(ControlRecordType.Abort, Math.Max(0, producer.CoordinatorEpoch)),
-        producer.ProducerId,
-        (short)Math.Min(producer.Epoch + 1, short.MaxValue),
-        nowMs,
-        offset,
-        leaderEpoch);
+    private static byte[] Abort(ProducerStateEntry producer, long offset, int leaderEpoch, long nowMs) =>
+        ControlRecords.EndTransactionBatch(
+            new EndTransactionMarker(ControlRecordType.Abort, Math.Max(0, producer.CoordinatorEpoch)),
+            producer.ProducerId,
+            (short)Math.Min(producer.Epoch + 1, short.MaxValue),
+            nowMs,
+            offset,
+            leaderEpoch);
 }

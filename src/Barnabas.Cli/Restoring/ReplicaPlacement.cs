@@ -2,7 +2,7 @@ using Barnabas.Broker.Backups;
 
 namespace Barnabas.Cli.Restoring;
 
-/// <summary>Leaves each replica on its broker if the new cluster has that one, and gives the others to the emptiest. Used for one plan.</summary>
+/// <summary>Leaves each replica on its broker, or gives it to the emptiest if that one is gone. Used for one plan.</summary>
 internal sealed class ReplicaPlacement
 {
     private readonly Dictionary<int, int> _load;

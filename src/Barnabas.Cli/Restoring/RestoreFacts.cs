@@ -31,7 +31,10 @@ internal sealed record RestoreFacts(ClusterBackup Cluster)
 
 /// <summary>A partition's segments, and the state at the end of the one that <see cref="PartitionPlanner.Last"/> has chosen.</summary>
 internal sealed record StoredPartition(
-    IReadOnlyList<RemoteSegment> Segments, SegmentEndState EndState, IReadOnlyList<EpochEntry> Epochs, IReadOnlyList<ProducerStateEntry> Producers);
+    IReadOnlyList<RemoteSegment> Segments,
+    SegmentEndState EndState,
+    IReadOnlyList<EpochEntry> Epochs,
+    IReadOnlyList<ProducerStateEntry> Producers);
 
 /// <summary>What the operator and the caller choose.</summary>
 /// <param name="ClusterId">The id of the new cluster.</param>

@@ -32,7 +32,8 @@ internal sealed record PlannedLog(Guid TopicId, int Partition, long Start, long 
     public LastSegment? After { get; init; }
 }
 
-internal sealed record LastSegment(Guid Id, long StartOffset, IReadOnlyList<EpochEntry> Epochs, byte[] ProducerSnapshot, byte[] LeaderEpochs);
+internal sealed record LastSegment(
+    Guid Id, long StartOffset, IReadOnlyList<EpochEntry> Epochs, byte[] ProducerSnapshot, byte[] LeaderEpochs);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

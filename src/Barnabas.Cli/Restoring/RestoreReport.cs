@@ -26,7 +26,8 @@ internal sealed record RestoreReport
 /// <param name="End">Abort markers come after it.</param>
 /// <param name="Holes">Ranges that no segment holds.</param>
 /// <param name="Lost">How many of the offsets that the partition is known to have had do not come back.</param>
-internal sealed record PartitionReport(string Topic, int Partition, bool IsTiered, long Start, long End, IReadOnlyList<Hole> Holes, long Lost);
+internal sealed record PartitionReport(
+    string Topic, int Partition, bool IsTiered, long Start, long End, IReadOnlyList<Hole> Holes, long Lost);
 
 /// <summary><paramref name="End"/> is exclusive.</summary>
 internal sealed record Hole(long Start, long End);

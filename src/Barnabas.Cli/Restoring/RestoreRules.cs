@@ -34,19 +34,23 @@ internal static class RestoreRules
             return null;
         }
 
-        return $"Cluster {clusterId} seems to be running: its broker {latest.BrokerId} wrote to the store at {RestoreText.Time(latest.WrittenAtMs)}. "
+        return $"Cluster {clusterId} seems to be running: its broker {latest.BrokerId} "
+            + $"wrote to the store at {RestoreText.Time(latest.WrittenAtMs)}. "
             + $"Stop all its nodes, and wait until {RestoreText.Time(SilentFrom(latest))} or add --force.{(isRestored ? " " + join : "")}";
     }
 
     /// <summary>A plan is out of date for a node once that has run, and for a controller once the quorum has.</summary>
     public static string? WhyTooLate(string clusterId, IReadOnlyList<Heartbeat> heartbeats, BrokerConfiguration node) =>
         heartbeats.Any(beat => beat.BrokerId == node.NodeId || !node.IsBroker)
-            ? $"Cluster {clusterId} has already run{(node.IsBroker ? $" with broker {node.NodeId}" : "")}. If only this node lacks its data, prepare it "
+            ? $"Cluster {clusterId} has already run{(node.IsBroker ? $" with broker {node.NodeId}" : "")}. "
+                + "If only this node lacks its data, prepare it "
                 + "with barnabas storage format, and it copies from the others. If all nodes do, restore with a new --cluster-id."
             : null;
 
-    public static string? WhyNoMember(ClusterBackup cluster, BrokerConfiguration node) => node.IsBroker && !cluster.Brokers.Contains(node.NodeId)
-        ? $"This is broker {node.NodeId}, but the replicas belong on {RestoreText.Brokers(cluster.Brokers)}. Set node.id to one of those, or name "
+    public static string? WhyNoMember(ClusterBackup cluster, BrokerConfiguration node) =>
+        node.IsBroker && !cluster.Brokers.Contains(node.NodeId)
+        ? $"This is broker {node.NodeId}, but the replicas belong on {RestoreText.Brokers(cluster.Brokers)}. "
+            + "Set node.id to one of those, or name "
             + "all brokers of the new cluster with --brokers."
         : null;
 
@@ -70,7 +74,8 @@ internal static class RestoreRules
         HashSet<Guid> ids = [];
         foreach (SavedTopic topic in cluster.Topics)
         {
-            if (TopicName.Fault(topic.Name) is not null || topic.Name == TopicName.ClusterMetadata || !names.Add(topic.Name) || !ids.Add(topic.Id))
+            bool isValid = TopicName.Fault(topic.Name) is null && topic.Name != TopicName.ClusterMetadata;
+            if (!isValid || !names.Add(topic.Name) || !ids.Add(topic.Id))
             {
                 return $"The topic '{topic.Name}' has an invalid name, or the name or the id of another.";
             }

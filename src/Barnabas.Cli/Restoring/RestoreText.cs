@@ -26,7 +26,8 @@ internal static class RestoreText
         }
 
         RestoreReport report = plan.Report;
-        results.Tell($"The backup of cluster {plan.OldClusterId} is from {Time(plan.BackedUpAtMs)}. Losses after that time are not counted.");
+        string time = Time(plan.BackedUpAtMs);
+        results.Tell($"The backup of cluster {plan.OldClusterId} is from {time}. Losses after that time are not counted.");
         results.Show(Partitions(report), writer => WriteEach(writer, report.Partitions.Select(Describe)));
         if (report.Aborted.Count > 0)
         {
@@ -66,7 +67,8 @@ internal static class RestoreText
     [
         .. from partition in report.Partitions
            from hole in partition.Holes
-           select $"{partition.Topic}-{partition.Partition} has no segment for offsets {Range(hole.Start, hole.End)}, and consumers stop there. "
+           select $"{partition.Topic}-{partition.Partition} has no segment for offsets {Range(hole.Start, hole.End)}, "
+               + "and consumers stop there. "
                + $"To give up the records before the hole, delete them up to offset {hole.End}.",
         .. report.Warnings,
     ];
@@ -82,7 +84,8 @@ internal static class RestoreText
     }
 
     private static string Describe(AbortReport open) =>
-        $"{open.Topic}-{open.Partition}: the transaction of producer {open.ProducerId} from offset {open.FirstOffset} is aborted, although it may have committed";
+        $"{open.Topic}-{open.Partition}: the transaction of producer {open.ProducerId} from offset {open.FirstOffset} "
+        + "is aborted, although it may have committed";
 
     private static string Describe(OffsetReport offset) =>
         $"{offset.Topic}-{offset.Partition}: group {offset.Group} moves from offset {offset.Committed} to {offset.Restored}";
@@ -91,7 +94,8 @@ internal static class RestoreText
     {
         RestoreReport report = plan.Report;
         var listing = new Listing(
-            "Restore", "Old Cluster Id", "Backup Time", "Brokers", "Partitions", "Aborted", "Offsets", "Schemas", "Subjects", "Acls", "Quotas", "Warnings", "Refusals");
+            "Restore", "Old Cluster Id", "Backup Time", "Brokers", "Partitions", "Aborted", "Offsets",
+            "Schemas", "Subjects", "Acls", "Quotas", "Warnings", "Refusals");
         return listing.Add(
             plan.OldClusterId,
             plan.BackedUpAtMs < 0 ? null : plan.BackedUpAtMs,
@@ -112,7 +116,8 @@ internal static class RestoreText
         var listing = new Listing("Partitions", "Topic", "Partition", "Tiered", "Start", "End", "Lost", "Holes");
         foreach (PartitionReport one in report.Partitions)
         {
-            listing.Add(one.Topic, one.Partition, one.IsTiered, one.Start, one.End, one.Lost, one.Holes.Select(static hole => Range(hole.Start, hole.End)).ToArray());
+            string[] holes = [.. one.Holes.Select(static hole => Range(hole.Start, hole.End))];
+            listing.Add(one.Topic, one.Partition, one.IsTiered, one.Start, one.End, one.Lost, holes);
         }
 
         return listing;

@@ -21,7 +21,8 @@ internal sealed class RestoreTool : Tool
 {
     internal override string Name => "restore";
 
-    internal override string Summary => "Rebuilds a lost cluster from its remote store. Run it on each new node, in place of storage format.";
+    internal override string Summary =>
+        "Rebuilds a lost cluster from its remote store. Run it on each new node, in place of storage format.";
 
     internal override string[] Examples =>
     [
@@ -29,22 +30,27 @@ internal sealed class RestoreTool : Tool
         "--config config/server.properties --cluster-id tUhPDcXgTYqq51kyxS8Cjg",
     ];
 
-    internal override IEnumerable<Option> Options => [Config, ClusterId, DryRun, Force, Brokers, From, .. Cluster.Quorums, Cluster.AddScram];
+    internal override IEnumerable<Option> Options =>
+        [Config, ClusterId, DryRun, Force, Brokers, From, .. Cluster.Quorums, Cluster.AddScram];
 
     private NewClusterFlags Cluster { get; } = new();
 
-    private Option<string?> Config { get; } = Flags.Text("--config", "file", "The node's configuration, which names the store and the empty directories.");
+    private Option<string?> Config { get; } =
+        Flags.Text("--config", "file", "The node's configuration, which names the store and the empty directories.");
 
     private Option<string?> ClusterId { get; } =
         Flags.Text("--cluster-id", "id", "A new id for the cluster, the same on all nodes; storage random-uuid generates one.");
 
-    private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Says what would be restored and what would be lost, and changes nothing.");
+    private Option<bool> DryRun { get; } =
+        Flags.Switch("--dry-run", "Says what would be restored and what would be lost, and changes nothing.");
 
     private Option<bool> Force { get; } = Flags.Switch("--force", "Takes over the store although its cluster seems to be running.");
 
-    private Option<string?> Brokers { get; } = Flags.Text("--brokers", "id,...", "The brokers of the new cluster (default: the same ids as in the old one).");
+    private Option<string?> Brokers { get; } =
+        Flags.Text("--brokers", "id,...", "The brokers of the new cluster (default: the same ids as in the old one).");
 
-    private Option<string?> From { get; } = Flags.Text("--from", "backup", "The id of the backup (default: that of the cluster that owns the store).");
+    private Option<string?> From { get; } =
+        Flags.Text("--from", "backup", "The id of the backup (default: that of the cluster that owns the store).");
 
     internal override async Task<int> RunAsync(Invocation run)
     {
@@ -70,9 +76,11 @@ internal sealed class RestoreTool : Tool
         {
             throw new ToolException(failure.Message, failure);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException or RaftStorageException)
+        catch (Exception failure)
+            when (failure is IOException or UnauthorizedAccessException or InvalidDataException or RaftStorageException)
         {
-            throw new ToolException([$"The log directories cannot be restored: {failure.Message}", "Fix that, and run the same command again."], failure);
+            throw new ToolException(
+                [$"The log directories cannot be restored: {failure.Message}", "Fix that, and run the same command again."], failure);
         }
     }
 
@@ -80,7 +88,8 @@ internal sealed class RestoreTool : Tool
     {
         if (node.ZooKeeper.IsMode || node.ZooKeeper.IsMigrating)
         {
-            throw new ToolException("A restored cluster runs in KRaft mode. Remove zookeeper.connect from the configuration, and set process.roles.");
+            throw new ToolException(
+                "A restored cluster runs in KRaft mode. Remove zookeeper.connect from the configuration, and set process.roles.");
         }
 
         var settings = RemoteStoreSettings.Read(node);
@@ -96,7 +105,9 @@ internal sealed class RestoreTool : Tool
             return null;
         }
 
-        return KafkaUuid.TryParse(text, out Guid id) ? id : throw new UsageException($"--from is '{text}', but the id of a backup has {KafkaUuid.TextLength} characters.");
+        return KafkaUuid.TryParse(text, out Guid id)
+            ? id
+            : throw new UsageException($"--from is '{text}', but the id of a backup has {KafkaUuid.TextLength} characters.");
     }
 
     private static int[]? BrokersOf(string? text) => text?.Split(',', StringSplitOptions.TrimEntries)
@@ -118,7 +129,8 @@ internal sealed class RestoreTool : Tool
             throw new ToolException(occupied);
         }
 
-        using IObjectStore store = ObjectStoreFactory.Open(address, new StoreContext(Threads.System, run.Context.Time) { ExpectsObjects = static () => true });
+        var context = new StoreContext(Threads.System, run.Context.Time) { ExpectsObjects = static () => true };
+        using IObjectStore store = ObjectStoreFactory.Open(address, context);
         var takeover = new StoreTakeover(new RemoteSegments(store, address.KeyPrefix), request, run.Context, run.Cancellation);
         RestorePlan plan = await takeover.RunAsync().ConfigureAwait(false);
         if (quorum is null)
@@ -128,11 +140,14 @@ internal sealed class RestoreTool : Tool
             return;
         }
 
-        directories.Fill(plan, quorum with { Credentials = Cluster.Credentials(run, RestoredMetadata.VersionOf(plan.Cluster)) }, run.Cancellation);
+        quorum = quorum with { Credentials = Cluster.Credentials(run, RestoredMetadata.VersionOf(plan.Cluster)) };
+        directories.Fill(plan, quorum, run.Cancellation);
         RestoreText.Show(run.Results, plan, []);
         run.Results.Tell($"Node {node.NodeId} is restored for cluster {plan.Cluster.ClusterId}. Start it when all nodes are.");
     }
 
     private FirstQuorum QuorumOf(Invocation run, BrokerConfiguration node) =>
-        new(node.IsController && !run.Has(Cluster.NoInitialControllers), Cluster.VotersOf(run, node), Cluster.Credentials(run, MetadataVersion.Latest));
+        new(HasMetadata: node.IsController && !run.Has(Cluster.NoInitialControllers),
+            Cluster.VotersOf(run, node),
+            Cluster.Credentials(run, MetadataVersion.Latest));
 }

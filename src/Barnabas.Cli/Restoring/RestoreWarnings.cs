@@ -11,7 +11,10 @@ internal static class RestoreWarnings
     public static long BackedUpAtMs(IReadOnlyList<Heartbeat> heartbeats)
     {
         long latest = heartbeats.Select(static beat => beat.WrittenAtMs).DefaultIfEmpty().Max();
-        return heartbeats.Where(beat => RestoreRules.IsRecent(beat, latest)).Select(static beat => beat.BackedUpAtMs).DefaultIfEmpty(-1).Min();
+        return heartbeats.Where(beat => RestoreRules.IsRecent(beat, latest))
+            .Select(static beat => beat.BackedUpAtMs)
+            .DefaultIfEmpty(-1)
+            .Min();
     }
 
     public static IEnumerable<string> Of(RestoreFacts facts, ClusterBackup restored)
@@ -29,7 +32,8 @@ internal static class RestoreWarnings
 
         if (facts.Offsets.Count(static shard => shard is null) is > 0 and int missing)
         {
-            yield return $"{missing} of the {facts.Offsets.Count} partitions of {TopicName.ConsumerOffsets} have no backup, so their groups lose their offsets.";
+            yield return $"{missing} of the {facts.Offsets.Count} partitions of {TopicName.ConsumerOffsets} have no backup, "
+                + "so their groups lose their offsets.";
         }
 
         if (facts.Schemas is null && old.Topics.Any(static topic => topic.Name == InternalTopicSettings.Schemas))
@@ -39,17 +43,20 @@ internal static class RestoreWarnings
 
         if (old.Topics.Any(topic => topic.Partitions.Any(partition => partition.Replicas.Count > restored.Brokers.Count)))
         {
-            yield return $"Some partitions get fewer replicas than they had, because the new cluster has {RestoreText.Count(restored.Brokers.Count, "broker")}.";
+            yield return $"Some partitions get fewer replicas than they had, "
+                + $"because the new cluster has {RestoreText.Count(restored.Brokers.Count, "broker")}.";
         }
 
         if (facts.IncompleteSegments > 0)
         {
-            yield return $"The store keeps {RestoreText.Count(facts.IncompleteSegments, "segment")} whose upload or deletion had not finished. The restore ignores that.";
+            string segments = RestoreText.Count(facts.IncompleteSegments, "segment");
+            yield return $"The restore ignores {segments} with missing objects, as an unfinished upload or deletion leaves.";
         }
 
         foreach (string prefix in facts.UnknownPrefixes)
         {
-            yield return $"{prefix} belongs to no tiered partition in the backup. It was deleted, or is newer than the backup. Its objects stay in the store.";
+            yield return $"{prefix} belongs to no tiered partition in the backup. "
+                + "It was deleted, or is newer than the backup. Its objects stay in the store.";
         }
     }
 }

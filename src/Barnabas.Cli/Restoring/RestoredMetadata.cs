@@ -12,7 +12,7 @@ namespace Barnabas.Cli.Restoring;
 /// <summary>Makes the metadata of a cluster whose brokers have all stopped cleanly. Pure.</summary>
 internal static class RestoredMetadata
 {
-    /// <summary>In each broker's registration and in its clean-shutdown marker. A broker without that marker is not elected cleanly.</summary>
+    /// <summary>In each broker's registration and its clean-shutdown marker. No broker is eligible without that marker.</summary>
     public const long BrokerEpoch = 1;
 
     /// <summary>The offset of a registration is the broker's next epoch, so the log goes on above <see cref="BrokerEpoch"/>.</summary>
@@ -24,7 +24,8 @@ internal static class RestoredMetadata
         orderby feature.Key != FeatureName.MetadataVersion
         select new VersionedRecord(new FeatureLevelRecord { Name = feature.Key, FeatureLevel = feature.Value }, 0);
 
-    public static MetadataVersion VersionOf(ClusterBackup cluster) => MetadataVersion.FromLevel(cluster.Features[FeatureName.MetadataVersion]);
+    public static MetadataVersion VersionOf(ClusterBackup cluster) =>
+        MetadataVersion.FromLevel(cluster.Features[FeatureName.MetadataVersion]);
 
     public static IEnumerable<VersionedRecord> Of(ClusterBackup cluster)
     {
@@ -34,7 +35,8 @@ internal static class RestoredMetadata
         var hosts = cluster.Topics.SelectMany(static topic => topic.Partitions).SelectMany(static partition => partition.Replicas);
         foreach (int id in hosts.Distinct().Order())
         {
-            records.Add(new VersionedRecord(new RegisterBrokerRecord { BrokerId = id, BrokerEpoch = BrokerEpoch, Fenced = true }, version.RegisterBrokerRecordVersion));
+            var broker = new RegisterBrokerRecord { BrokerId = id, BrokerEpoch = BrokerEpoch, Fenced = true };
+            records.Add(new VersionedRecord(broker, version.RegisterBrokerRecordVersion));
         }
 
         foreach (SavedTopic topic in cluster.Topics)
@@ -47,10 +49,12 @@ internal static class RestoredMetadata
 
         records.AddRange(Settings(ConfigResourceType.Broker, "", cluster.BrokerSettings));
         records.AddRange(cluster.GroupSettings.SelectMany(static group => Settings(ConfigResourceType.Group, group.Name, group.Values)));
-        records.AddRange(cluster.ClientMetrics.SelectMany(static metrics => Settings(ConfigResourceType.ClientMetrics, metrics.Name, metrics.Values)));
+        records.AddRange(cluster.ClientMetrics.SelectMany(
+            static metrics => Settings(ConfigResourceType.ClientMetrics, metrics.Name, metrics.Values)));
         records.AddRange(cluster.Quotas.SelectMany(Quotas));
         records.AddRange(cluster.Acls.Select(Acl));
-        records.Add(new VersionedRecord(new ProducerIdsRecord { BrokerId = -1, BrokerEpoch = -1, NextProducerId = cluster.NextProducerId }, 0));
+        var producerIds = new ProducerIdsRecord { BrokerId = -1, BrokerEpoch = -1, NextProducerId = cluster.NextProducerId };
+        records.Add(new VersionedRecord(producerIds, 0));
         return records;
     }
 
@@ -71,13 +75,19 @@ internal static class RestoredMetadata
         };
     }
 
-    private static IEnumerable<VersionedRecord> Settings(ConfigResourceType type, string name, IReadOnlyDictionary<string, string> values) =>
-        values.Select(value => new VersionedRecord(new ConfigRecord { ResourceType = (sbyte)type, ResourceName = name, Name = value.Key, Value = value.Value }, 0));
+    private static IEnumerable<VersionedRecord> Settings(
+        ConfigResourceType type, string name, IReadOnlyDictionary<string, string> values) =>
+        values.Select(value => new VersionedRecord(
+            new ConfigRecord { ResourceType = (sbyte)type, ResourceName = name, Name = value.Key, Value = value.Value }, 0));
 
     private static IEnumerable<VersionedRecord> Quotas(SavedQuota quota) => quota.Values.Select(value => new VersionedRecord(
         new ClientQuotaRecord
         {
-            Entity = [.. quota.Entity.Select(static part => new ClientQuotaRecord.EntityData { EntityType = part.Type, EntityName = part.Name })],
+            Entity =
+            [
+                .. from part in quota.Entity
+                   select new ClientQuotaRecord.EntityData { EntityType = part.Type, EntityName = part.Name },
+            ],
             Key = value.Key,
             Value = value.Value,
         },

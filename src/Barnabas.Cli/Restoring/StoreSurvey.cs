@@ -41,14 +41,17 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         return [.. ids.Order()];
     }
 
-    public async Task<bool> ExistsAsync(string key) => await ListAsync(key).ContainsAsync(key, cancellationToken: cancellation).ConfigureAwait(false);
+    public async Task<bool> ExistsAsync(string key) =>
+        await ListAsync(key).ContainsAsync(key, cancellationToken: cancellation).ConfigureAwait(false);
 
-    public Task<List<Heartbeat>> ReadHeartbeatsAsync(BackupStore backup) => ReadAllAsync(backup, BackupStore.Heartbeats, BackupJson.Default.Heartbeat);
+    public Task<List<Heartbeat>> ReadHeartbeatsAsync(BackupStore backup) =>
+        ReadAllAsync(backup, BackupStore.Heartbeats, BackupJson.Default.Heartbeat);
 
     /// <summary>Returns null if there is no such backup.</summary>
     public async Task<RestoreFacts?> ReadAsync(BackupStore backup)
     {
-        if (await backup.ReadAsync(BackupStore.Cluster, BackupJson.Default.ClusterBackup, cancellation).ConfigureAwait(false) is not { } cluster)
+        var cluster = await backup.ReadAsync(BackupStore.Cluster, BackupJson.Default.ClusterBackup, cancellation).ConfigureAwait(false);
+        if (cluster is null)
         {
             return null;
         }
@@ -68,7 +71,8 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         };
         if (facts.Positions.FirstOrDefault(static one => one.Start < 0 || one.End < 0 || one.LeaderEpoch >= int.MaxValue / 2) is { } odd)
         {
-            throw backup.Unreadable(BackupStore.Positions, $"Partition {odd.Partition} of topic {KafkaUuid.ToText(odd.TopicId)} has an impossible offset or epoch.");
+            string partition = $"Partition {odd.Partition} of topic {KafkaUuid.ToText(odd.TopicId)}";
+            throw backup.Unreadable(BackupStore.Positions, $"{partition} has an impossible offset or epoch.");
         }
 
         return await WithSegmentsAsync(facts).ConfigureAwait(false);
@@ -83,7 +87,10 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
 
         var shards = new OffsetsBackup?[topic.Partitions.Count];
         await Parallel.ForAsync(0, shards.Length, Concurrently, async (i, token) =>
-            shards[i] = await backup.ReadAsync(BackupStore.OffsetsOf(topic.Id, i), BackupJson.Default.OffsetsBackup, token).ConfigureAwait(false)).ConfigureAwait(false);
+        {
+            string name = BackupStore.OffsetsOf(topic.Id, i);
+            shards[i] = await backup.ReadAsync(name, BackupJson.Default.OffsetsBackup, token).ConfigureAwait(false);
+        }).ConfigureAwait(false);
         return shards;
     }
 
@@ -188,7 +195,8 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
     }
 
     private ObjectStoreException Damaged(string key, string reason) =>
-        new(StoreFault.Unreadable, $"{key} in {Store.Location} is damaged: {reason}. To restore without that segment, move the object away.");
+        new(StoreFault.Unreadable,
+            $"{key} in {Store.Location} is damaged: {reason}. To restore without that segment, move the object away.");
 
     private async Task<List<T>> ReadAllAsync<T>(BackupStore backup, string folder, JsonTypeInfo<T> type)
         where T : BackupDocument
@@ -197,7 +205,8 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         await foreach (string key in ListAsync(backup.KeyOf(folder)).ConfigureAwait(false))
         {
             string name = key[backup.KeyOf("").Length..];
-            if (name.EndsWith(".json", StringComparison.Ordinal) && await backup.ReadAsync(name, type, cancellation).ConfigureAwait(false) is { } document)
+            if (name.EndsWith(".json", StringComparison.Ordinal)
+                && await backup.ReadAsync(name, type, cancellation).ConfigureAwait(false) is { } document)
             {
                 documents.Add(document);
             }

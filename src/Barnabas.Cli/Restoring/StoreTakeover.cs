@@ -86,11 +86,13 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
             }
         }
 
-        throw new ToolException($"{StoreClaims.Key} in {Store.Location} keeps changing. Stop all other clusters and restores that use this store.");
+        throw new ToolException(
+            $"{StoreClaims.Key} in {Store.Location} keeps changing. Stop all other clusters and restores that use this store.");
     }
 
     private static string MustBeNew(string clusterId) =>
-        $"{clusterId} is the id of the old cluster, whose nodes must never be able to join the new one. Take a new id from barnabas storage random-uuid.";
+        $"{clusterId} is the id of the old cluster, whose nodes must never be able to join the new one. "
+        + "Take a new id from barnabas storage random-uuid.";
 
     private async Task<RestorePlan> JoinAsync(StoreOwner owner)
     {
@@ -106,7 +108,8 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         bool isPlanned = (request.Brokers ?? plan.Cluster.Brokers).ToHashSet().SetEquals(plan.Cluster.Brokers);
         if (!isPlanned || RestoreRules.WhyNoMember(plan.Cluster, request.Node) is not null)
         {
-            Refuse($"Cluster {owner.ClusterId} was planned for {RestoreText.Brokers(plan.Cluster.Brokers)}. Prepare a further broker with barnabas "
+            Refuse($"Cluster {owner.ClusterId} was planned for {RestoreText.Brokers(plan.Cluster.Brokers)}. "
+                + "Prepare a further broker with barnabas "
                 + "storage format. To plan for other brokers, start over with a new --cluster-id, --brokers and --force.");
         }
 
@@ -138,7 +141,8 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         if (facts.UnknownPrefixes.Count > 0 && await DescribeBackupsAsync(except: source).ConfigureAwait(false) is [_, ..] others)
         {
             RestoreReport report = restoration.Plan.Report;
-            report = report with { Warnings = [.. report.Warnings, .. others.Select(static other => $"The store has another backup: {other}.")] };
+            var hints = others.Select(static other => $"The store has another backup: {other}.");
+            report = report with { Warnings = [.. report.Warnings, .. hints] };
             return restoration with { Plan = restoration.Plan with { Report = report } };
         }
 
@@ -149,9 +153,11 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         ? only
         : throw await ChooseAsync($"No cluster owns {Store.Location}.").ConfigureAwait(false);
 
-    private async Task<ToolException> ChooseAsync(string reason) => await DescribeBackupsAsync(except: null).ConfigureAwait(false) is [_, ..] backups
+    private async Task<ToolException> ChooseAsync(string reason) =>
+        await DescribeBackupsAsync(except: null).ConfigureAwait(false) is [_, ..] backups
         ? new ToolException([$"{reason} Choose one of these backups:", .. backups.Select(static backup => $"  {backup}")])
-        : new ToolException($"{reason} It has nothing to restore below {BackupStore.Root}. Check the bucket and the prefix in the configuration.");
+        : new ToolException(
+            $"{reason} It has nothing to restore below {BackupStore.Root}. Check the bucket and the prefix in the configuration.");
 
     private async Task<List<string>> DescribeBackupsAsync(Guid? except)
     {
@@ -159,7 +165,9 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         foreach (Guid id in (await _survey.ListBackupsAsync().ConfigureAwait(false)).Where(id => id != except))
         {
             var heartbeats = await _survey.ReadHeartbeatsAsync(new BackupStore(Store, id)).ConfigureAwait(false);
-            string age = heartbeats.Count == 0 ? "never ran" : $"last ran at {RestoreText.Time(heartbeats.Max(static beat => beat.WrittenAtMs))}";
+            string age = heartbeats.Count == 0
+                ? "never ran"
+                : $"last ran at {RestoreText.Time(heartbeats.Max(static beat => beat.WrittenAtMs))}";
             lines.Add($"--from {KafkaUuid.ToText(id)}, whose cluster {age}");
         }
 
@@ -172,7 +180,8 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         List<string> names = [];
         ClusterBackup cluster = restoration.Plan.Cluster;
         await PutAsync(RestorePlan.Name, restoration.Plan, PlanJson.Default.RestorePlan).ConfigureAwait(false);
-        await PutAsync($"{BackupStore.Positions}restored.json", restoration.Positions, BackupJson.Default.PositionsBackup).ConfigureAwait(false);
+        await PutAsync($"{BackupStore.Positions}restored.json", restoration.Positions, BackupJson.Default.PositionsBackup)
+            .ConfigureAwait(false);
         for (int i = 0; i < restoration.Offsets.Count; i++)
         {
             string name = BackupStore.OffsetsOf(IdOf(TopicName.ConsumerOffsets), i);
@@ -181,7 +190,8 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
 
         if (restoration.Schemas is { } schemas)
         {
-            await PutAsync(BackupStore.SchemasOf(IdOf(InternalTopicSettings.Schemas)), schemas, BackupJson.Default.SchemasBackup).ConfigureAwait(false);
+            string name = BackupStore.SchemasOf(IdOf(InternalTopicSettings.Schemas));
+            await PutAsync(name, schemas, BackupJson.Default.SchemasBackup).ConfigureAwait(false);
         }
 
         await PutAsync(BackupStore.Cluster, cluster, BackupJson.Default.ClusterBackup).ConfigureAwait(false);

@@ -45,7 +45,11 @@ internal static class BackupContents
             Topics = topics,
             BrokerSettings = defaults,
             GroupSettings = groups,
-            ClientMetrics = [.. Resources(ConfigResourceType.ClientMetrics).Select(one => new SavedSettings(one.Name, image.Configurations.Of(one)))],
+            ClientMetrics =
+            [
+                .. from resource in Resources(ConfigResourceType.ClientMetrics)
+                   select new SavedSettings(resource.Name, image.Configurations.Of(resource)),
+            ],
             Acls = [.. AclsOf(image.Acls)],
             Quotas = [.. QuotasOf(image.ClientQuotas)],
             Omitted = [.. omitted],
@@ -101,7 +105,8 @@ internal static class BackupContents
     }
 
     /// <summary>A restored cluster has no moves under way, so nothing would ever remove their throttles and journal entries.</summary>
-    private static bool IsOfMove(string key) => key.EndsWith(ThrottledReplicas, StringComparison.Ordinal) || JournalEntry.Parse(key) is not null;
+    private static bool IsOfMove(string key) =>
+        key.EndsWith(ThrottledReplicas, StringComparison.Ordinal) || JournalEntry.Parse(key) is not null;
 
     private static SavedPartition Save(PartitionRegistration partition) =>
         new(partition.Replicas.RemoveRange(partition.RemovingReplicas), partition.LeaderEpoch);
@@ -113,7 +118,8 @@ internal static class BackupContents
     private static IEnumerable<SavedAcl> AclsOf(AclsImage acls) =>
         from acl in acls.Entries.Values
         orderby acl.Id
-        select new SavedAcl(acl.Id, acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.PermissionType);
+        select new SavedAcl(
+            acl.Id, acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.PermissionType);
 
     private static IEnumerable<SavedQuota> QuotasOf(ClientQuotasImage quotas) =>
         from quota in quotas.Entities

@@ -33,7 +33,7 @@ internal sealed partial class BackupJson : JsonSerializerContext
         return JsonSerializer.Deserialize(json, type)!;
     }
 
-    /// <summary>The version comes first, because nothing else is known about another one. The serializer would accept null in a list.</summary>
+    /// <summary>Checks the version before all else. Also refuses null, which the serializer would accept in a list.</summary>
     private static void Check(ReadOnlySpan<byte> json)
     {
         var reader = new Utf8JsonReader(json);
@@ -41,7 +41,8 @@ internal sealed partial class BackupJson : JsonSerializerContext
         long? firstNull = null;
         while (reader.Read())
         {
-            if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals("version"u8) && reader.Read())
+            if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 }
+                && reader.ValueTextEquals("version"u8) && reader.Read())
             {
                 version = reader.TokenType == JsonTokenType.Number && reader.TryGetInt32(out int number) ? number : null;
             }
@@ -58,7 +59,8 @@ internal sealed partial class BackupJson : JsonSerializerContext
 
         if (version != BackupDocument.CurrentVersion)
         {
-            throw new NotSupportedException($"Its format has version {version}, and this release reads version {BackupDocument.CurrentVersion}.");
+            throw new NotSupportedException(
+                $"Its format has version {version}, and this release reads version {BackupDocument.CurrentVersion}.");
         }
 
         if (firstNull is not null)
@@ -75,5 +77,6 @@ internal sealed class KafkaUuidConverter : JsonConverter<Guid>
             ? id
             : throw new JsonException($"The id at byte {reader.TokenStartIndex} is not {KafkaUuid.TextLength} characters of base64url.");
 
-    public override void Write(Utf8JsonWriter writer, Guid value, JsonSerializerOptions options) => writer.WriteStringValue(KafkaUuid.ToText(value));
+    public override void Write(Utf8JsonWriter writer, Guid value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(KafkaUuid.ToText(value));
 }

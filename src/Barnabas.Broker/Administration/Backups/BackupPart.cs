@@ -34,7 +34,8 @@ internal sealed partial class BackupPart : BackgroundPart, IMetadataPublisher
     private bool _isUrgent;
     private long _backedUpAtMs = -1;
 
-    public BackupPart(NodeContext node, MetadataPart metadata, RemoteTier tier, PartitionTable partitions, AskGroups groups, DiskThreads disk)
+    public BackupPart(
+        NodeContext node, MetadataPart metadata, RemoteTier tier, PartitionTable partitions, AskGroups groups, DiskThreads disk)
         : base(node.NewTasks(node.Logging.CreateLogger<BackupPart>()))
     {
         _node = node;
@@ -66,7 +67,8 @@ internal sealed partial class BackupPart : BackgroundPart, IMetadataPublisher
 
     private static bool HasOtherTopics(MetadataChange change) => change.Delta.Topics is { } topics
         && (topics.DeletedTopics.Count > 0
-            || topics.ChangedTopics.Keys.Any(id => topics.Image.Find(id)?.Partitions.Length != change.Image.Topics.Find(id)?.Partitions.Length));
+            || topics.ChangedTopics.Keys.Any(
+                id => topics.Image.Find(id)?.Partitions.Length != change.Image.Topics.Find(id)?.Partitions.Length));
 
     private async Task RunAsync()
     {
@@ -155,6 +157,8 @@ internal sealed partial class BackupPart : BackgroundPart, IMetadataPublisher
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The backup for barnabas restore is out of date, and the broker keeps trying: {Reason}")]
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The backup for barnabas restore is out of date, and the broker keeps trying: {Reason}")]
     private partial void LogFailed(string reason);
 }

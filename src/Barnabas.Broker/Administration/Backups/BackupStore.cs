@@ -57,7 +57,7 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
         }
     }
 
-    /// <summary>Writes an object unless it is up to date. Returns false if a later writer has written it, or another came between.</summary>
+    /// <summary>Writes an object unless it is up to date. Returns false if a later writer has it, or one came between.</summary>
     public async Task<bool> WriteAsync<T>(string name, T document, JsonTypeInfo<T> type, CancellationToken cancellation)
         where T : BackupDocument
     {
@@ -101,7 +101,8 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
         byte[] content = JsonSerializer.SerializeToUtf8Bytes(document, type);
         return content.Length <= MaxObjectBytes
             ? content
-            : throw new ObjectStoreException(StoreFault.Unreadable, $"{KeyOf(name)} would have {content.Length} bytes, but the limit is {MaxObjectBytes}.");
+            : throw new ObjectStoreException(
+                StoreFault.Unreadable, $"{KeyOf(name)} would have {content.Length} bytes, but the limit is {MaxObjectBytes}.");
     }
 
     /// <summary>Every version begins with the epoch. A damaged object has none, so any writer repairs it.</summary>
@@ -114,7 +115,8 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
             {
                 if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals("writerEpoch"u8))
                 {
-                    return reader.Read() && reader.TokenType == JsonTokenType.Number && reader.TryGetInt64(out long epoch) ? epoch : long.MinValue;
+                    bool isNumber = reader.Read() && reader.TokenType == JsonTokenType.Number;
+                    return isNumber && reader.TryGetInt64(out long epoch) ? epoch : long.MinValue;
                 }
             }
 

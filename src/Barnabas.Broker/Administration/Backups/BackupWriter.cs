@@ -41,7 +41,10 @@ internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, 
         }
 
         return IfChangedAsync(backup, BackupStore.Cluster, image with { Provenance = MetadataProvenance.Empty }, name =>
-            backup.WriteAsync(name, BackupContents.OfCluster(image, clusterId, first.LeaderEpoch), BackupJson.Default.ClusterBackup, tasks.Stopping));
+        {
+            ClusterBackup document = BackupContents.OfCluster(image, clusterId, first.LeaderEpoch);
+            return backup.WriteAsync(name, document, BackupJson.Default.ClusterBackup, tasks.Stopping);
+        });
     }
 
     /// <summary>Followers count too, so that a partition whose leader changes is always in some broker's object.</summary>
@@ -54,7 +57,8 @@ internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, 
                from partition in topic.Hosted
                where partition.HighWatermark > 0
                orderby topic.Id, partition.Id.Partition
-               select new SavedPosition(topic.Id, partition.Id.Partition, partition.LeaderEpoch, partition.Log.LogStartOffset, partition.HighWatermark),
+               select new SavedPosition(
+                   topic.Id, partition.Id.Partition, partition.LeaderEpoch, partition.Log.LogStartOffset, partition.HighWatermark),
         ];
         var document = new PositionsBackup { WriterEpoch = brokerEpoch, Positions = positions };
         return IfChangedAsync(backup, BackupStore.PositionsOf(brokerId), new PositionsState(positions), name =>
@@ -152,8 +156,10 @@ internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, 
     /// <summary>Returns null if the coordinator is loading, has moved, or cannot commit.</summary>
     private async Task<List<SavedOffsets>?> ReadOffsetsAsync(int partition)
     {
-        var asked = groups(partition, static (shard, decision, reply) => decision.Reply(reply, BackupContents.OfOffsets(shard.Offsets, decision.Topics)));
-        await ((Task)asked.WaitAsync(CoordinatorTimeout, tasks.Time, tasks.Stopping)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var asked = groups(partition, static (shard, decision, reply) =>
+            decision.Reply(reply, BackupContents.OfOffsets(shard.Offsets, decision.Topics)));
+        Task answered = asked.WaitAsync(CoordinatorTimeout, tasks.Time, tasks.Stopping);
+        await answered.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // Encoding must not run on the coordinator's thread.
         await tasks.Threads.Yield().ConfigureAwait(false);

@@ -28,7 +28,8 @@ internal sealed record ClusterBackup : BackupDocument
     public required IReadOnlyList<string> Omitted { get; init; }
 }
 
-internal sealed record SavedTopic(string Name, Guid Id, IReadOnlyDictionary<string, string> Settings, IReadOnlyList<SavedPartition> Partitions);
+internal sealed record SavedTopic(
+    string Name, Guid Id, IReadOnlyDictionary<string, string> Settings, IReadOnlyList<SavedPartition> Partitions);
 
 internal sealed record SavedPartition(IReadOnlyList<int> Replicas, int LeaderEpoch);
 
@@ -36,7 +37,8 @@ internal sealed record SavedSettings(string Name, IReadOnlyDictionary<string, st
 
 /// <summary>The numbers are those of the protocol.</summary>
 internal sealed record SavedAcl(
-    Guid Id, sbyte ResourceType, string ResourceName, sbyte PatternType, string Principal, string Host, sbyte Operation, sbyte PermissionType);
+    Guid Id, sbyte ResourceType, string ResourceName, sbyte PatternType,
+    string Principal, string Host, sbyte Operation, sbyte PermissionType);
 
 internal sealed record SavedQuota(IReadOnlyList<SavedQuotaEntity> Entity, IReadOnlyDictionary<string, double> Values);
 
