@@ -1,3 +1,4 @@
+using Barnabas.Broker.Backups;
 using Barnabas.Simulation.Nodes.Records;
 using Barnabas.Simulation.Nodes.Transactions;
 
@@ -62,6 +63,7 @@ internal sealed class TieringRun
         properties["remote.log.manager.task.interval.ms"] = $"{random.Next(300, 1500)}";
         properties["rlmm.config.remote.log.metadata.topic.num.partitions"] = "2";
         properties["barnabas.remote.storage.sweep.interval.ms"] = "10000";
+        properties["barnabas.remote.storage.backup.interval.ms"] = "3000";
         properties["follower.fetch.last.tiered.offset.enable"] = $"{random.Next(2) == 0}";
     }
 
@@ -88,7 +90,9 @@ internal sealed class TieringRun
         Settle();
         ReadBack();
         int objects = SegmentObjects().Count();
+        AwaitBackup(hasTopic: true);
         DeleteTopics();
+        AwaitBackup(hasTopic: false);
         string work = $"{_writers.Sum(static writer => writer.Acknowledged)} records, {objects} objects, {_readers.Sum(static reader => reader.RemoteReads)} remote reads";
         return new Outcome(seed, _world.Trace.Hash, work, _settings.Features, _world.Failure ?? _transactions?.Failure);
     }
@@ -140,6 +144,19 @@ internal sealed class TieringRun
             _world.Fail($"All tiered topics are deleted, but the store still has {SegmentObjects().Count()} of their objects, such as {SegmentObjects().First()}.");
         }
     }
+
+    private void AwaitBackup(bool hasTopic)
+    {
+        if (!_world.Poll(Recovery, () => BackedUpTopics()?.Contains(TopicPlan.Lasting) == hasTopic))
+        {
+            _world.Fail($"Without any more trouble, the backup {(hasTopic ? "lacks" : "still has")} the topic {TopicPlan.Lasting}.");
+        }
+    }
+
+    private IEnumerable<string>? BackedUpTopics() =>
+        _store.Store.Keys.SingleOrDefault(static key => key.EndsWith(BackupStore.Cluster, StringComparison.Ordinal)) is { } key
+            ? BackupJson.Parse(_store.Store[key], BackupJson.Default.ClusterBackup).Topics.Select(static topic => topic.Name)
+            : null;
 
     private IEnumerable<string> SegmentObjects() => _store.Store.Keys.Where(static key => !key.StartsWith("_barnabas/", StringComparison.Ordinal));
 }
