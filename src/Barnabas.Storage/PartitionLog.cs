@@ -362,6 +362,9 @@ public sealed class PartitionLog
     /// <summary>Applies new settings. If they say that the log is not tiered, its start rises to the local start.</summary>
     public void UpdateConfig(LogConfig config) => _retention.Configure(config);
 
+    /// <summary>Makes provisional settings final, without tiering, unless others have replaced them.</summary>
+    internal void EndTiering(LogConfig provisional) => _retention.EndTiering(provisional);
+
     /// <inheritdoc cref="LogFlusher.OnCheckpointsLowered"/>
     internal void OnCheckpointsLowered(TimeSpan timeout) => _flusher.OnCheckpointsLowered(timeout);
 

@@ -99,7 +99,7 @@ public sealed record LogConfig
     /// <summary>Null unless <c>remote.storage.enable</c> is set. Retention then counts both tiers.</summary>
     internal TieringConfig? Tiering { get; init; }
 
-    /// <summary>Whether these settings only stand in for the topic's, which are not known. Retention then removes nothing above the log start.</summary>
+    /// <summary>Whether these settings only stand in for the topic's, which are not known for certain. Retention then removes nothing above the log start.</summary>
     internal bool IsProvisional { get; init; }
 
     /// <summary>Whether the log may start below its first segment.</summary>

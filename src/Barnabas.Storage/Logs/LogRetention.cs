@@ -11,7 +11,7 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
     public void Configure(LogConfig config)
     {
         LogConfig before = state.Config;
-        if (before.IsProvisional == config.IsProvisional && before.MayBeTiered == config.MayBeTiered)
+        if (!before.IsProvisional && !config.IsProvisional && before.MayBeTiered == config.MayBeTiered)
         {
             state.Config = config;
             return;
@@ -25,6 +25,18 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
                 AdvanceLogStart(config.MayBeTiered ? 0 : state.LocalStart);
                 state.NoteStart();
             });
+        }
+    }
+
+    /// <inheritdoc cref="PartitionLog.EndTiering"/>
+    public void EndTiering(LogConfig provisional)
+    {
+        lock (state.AppendLock)
+        {
+            if (ReferenceEquals(state.Config, provisional))
+            {
+                Configure(provisional with { Tiering = null, IsProvisional = false });
+            }
         }
     }
 

@@ -175,6 +175,23 @@ public sealed class TwoStartsTests
         tieredAgain.CloseHandles();
     }
 
+    [Theory]
+    [InlineData(false, 20)]
+    [InlineData(true, 0)]
+    public void Confirmation_ends_tiering_unless_it_has_returned(bool hasReturned, long start)
+    {
+        using LogFixture fixture = TieredLogSteps.WithTwoRemoteSegments();
+        LogConfig provisional = TieredLogSteps.Config with { IsProvisional = true };
+        fixture.Log.UpdateConfig(provisional);
+        fixture.Upload(20, 30, AllEpochs[2]);
+        Assert.Equal(0, fixture.Expire());
+        fixture.Log.UpdateConfig(hasReturned ? TieredLogSteps.Config : provisional);
+
+        fixture.Log.EndTiering(provisional);
+
+        Assert.Equal((start, 20), fixture.Log.Starts());
+    }
+
     /// <summary>Apache Kafka and earlier releases delete the notes.</summary>
     [Theory]
     [InlineData(true, 12, "0\n2\n2 12\n3 20\n")]

@@ -117,7 +117,10 @@ public sealed partial class Partition
     /// </summary>
     public void Configure(LogConfig config, int minInSyncReplicas)
     {
-        ChangeLog(log => log.UpdateConfig(config));
+        // Tiering ends only when the controller confirms that it is still off. Metadata that lags could otherwise give up records from after its return.
+        ChangeLog(log => log.UpdateConfig(config.Tiering is null && Tier is not null && log.Config.Tiering is { } tiering
+            ? config with { Tiering = tiering with { IsCopyDisabled = true }, IsProvisional = true }
+            : config));
         _leadership.RequireInSync(minInSyncReplicas);
     }
 

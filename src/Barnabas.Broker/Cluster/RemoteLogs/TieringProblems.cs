@@ -16,6 +16,7 @@ internal enum TieringWork
     Upload,
     Deletion,
     Sweep,
+    SwitchOff,
     Read,
 }
 
@@ -100,6 +101,7 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
         TieringWork.Upload => "uploading",
         TieringWork.Deletion => "deleting",
         TieringWork.Sweep => "sweeping",
+        TieringWork.SwitchOff => "switching it off",
         _ => "reading",
     };
 

@@ -24,7 +24,8 @@ internal sealed class RemoteRestarts(LeaderOffsets leader, Func<bool> skipsUploa
     public async Task<ErrorCode> StepAsync(Partition partition, FollowedPartition followed)
     {
         // The leader may have received the topic's settings before this broker.
-        if (partition.Tier is not { } tier || partition.Log.Config.Tiering is null || followed.Lookup is { Work.IsCompleted: false })
+        if (partition.Tier is not { } tier || partition.Log.Config is { Tiering: null } or { IsProvisional: true }
+            || followed.Lookup is { Work.IsCompleted: false })
         {
             return NotYet;
         }

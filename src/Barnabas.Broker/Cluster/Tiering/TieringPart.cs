@@ -6,6 +6,8 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.RemoteLogs;
+using Barnabas.Metadata.Images;
+using Barnabas.Storage;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;
@@ -36,6 +38,7 @@ internal sealed class TieringPart : BackgroundPart
     private readonly RemoteMetadataTopic _topic;
     private readonly Func<Task> _createTopic;
     private readonly TieringContext _context;
+    private readonly MetadataBarrier _cluster;
     private readonly StoreSweeper _sweeper;
     private volatile Dictionary<Partition, TieredLeader> _leaders = [];
 
@@ -53,7 +56,8 @@ internal sealed class TieringPart : BackgroundPart
         ILogger logger = node.Logging.CreateLogger<RemoteTier>();
         var transfers = new SegmentTransfers(node, _tier, Tasks);
         _context = new TieringContext(_tier, transfers, disk, Tasks, happened => happened.Report(logger, node.History.Add));
-        _sweeper = new StoreSweeper(node, _tier, transfers, new MetadataBarrier(cluster, Tasks), Tasks);
+        _cluster = new MetadataBarrier(cluster, Tasks);
+        _sweeper = new StoreSweeper(node, _tier, transfers, _cluster, Tasks);
         Report = new TieringReport(node, _tier, transfers, () => _leaders.Values);
         node.History.TieringStatus = Report.EventsOf;
     }
@@ -65,6 +69,7 @@ internal sealed class TieringPart : BackgroundPart
         Tasks.StartLoop("checking the remote store", () => RepeatAsync(TieringWork.Setup, CheckStoreAsync));
         Tasks.StartLoop("following the metadata of remote segments", () => RepeatAsync(TieringWork.Metadata, RefreshAllAsync));
         Tasks.StartLoop("tiering the partitions", TierAsync);
+        Tasks.StartLoop("switching tiering off", () => RepeatAsync(TieringWork.SwitchOff, SwitchOffAsync));
         Tasks.StartLoop("sweeping the remote store", SweepAsync);
         return Task.CompletedTask;
     }
@@ -146,6 +151,33 @@ internal sealed class TieringPart : BackgroundPart
             {
                 leader.Start();
             }
+        }
+    }
+
+    /// <summary>See <see cref="Partition.Configure"/>. Settings that newer metadata has replaced are left alone.</summary>
+    private async Task SwitchOffAsync()
+    {
+        (Partition Replica, LogConfig Config)[] waiting =
+        [
+            .. _partitions.Topics.SelectMany(static topic => topic.Hosted)
+                .Select(static replica => (replica, replica.Log.Config))
+                .Where(static entry => entry.Config.IsProvisional),
+        ];
+        if (waiting.Length == 0)
+        {
+            return;
+        }
+
+        MetadataImage latest = await _cluster.LatestAsync().ConfigureAwait(false) ?? throw new ObjectStoreException(
+            StoreFault.Unavailable, $"No controller confirms the settings of {waiting[0].Replica.Id}. With ACLs, the brokers need Describe on the cluster.");
+        bool IsOff(Partition replica) => !_node.Current.Value.ForTopic(latest.Configurations.OfTopic(replica.Id.Topic)).IsTiered;
+        foreach ((Partition replica, LogConfig config) in waiting.Where(entry => IsOff(entry.Replica)))
+        {
+            await _context.Disk.Run(() =>
+            {
+                replica.ChangeLog(log => log.EndTiering(config));
+                return true;
+            }).ConfigureAwait(false);
         }
     }
 
