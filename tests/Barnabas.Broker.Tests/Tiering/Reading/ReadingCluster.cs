@@ -29,9 +29,7 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
     {
         ["barnabas.remote.storage.url"] = "file:///store",
         [MaxWaitKey] = $"{LongPollMs}",
-        ["remote.log.manager.task.interval.ms"] = "50",
-        ["log.retention.check.interval.ms"] = "50",
-        ["log.initial.task.delay.ms"] = "0",
+        ["remote.log.manager.task.interval.ms"] = "30",
         ["rlmm.config.remote.log.metadata.topic.num.partitions"] = "1",
         ["offsets.topic.num.partitions"] = "1",
         ["transaction.state.log.num.partitions"] = "1",
@@ -84,6 +82,13 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
         Assert.Equal(ErrorCode.None, partition.Append(batch.ToArray()).ErrorCode);
     }
 
+    /// <summary>Applies the local retention itself, which the broker does at most once a second.</summary>
+    public static Task UntilLocalStartAsync(Partition partition, long offset) => QuorumSite.UntilAsync(() =>
+    {
+        partition.Log.DeleteOldSegments(now: 0);
+        return partition.Log.LocalLogStartOffset == offset;
+    });
+
     public static FetchResponse.PartitionData DataOf(FetchResponse response, string topic) =>
         Assert.Single(response.Responses, one => one.Topic == topic).Partitions[0];
 
@@ -98,7 +103,7 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
         }
 
         Append(partition, 2);
-        await QuorumSite.UntilAsync(() => partition is { Log.LocalLogStartOffset: 6, HighWatermark: 8 });
+        await UntilLocalStartAsync(partition, 6);
         return partition;
     }
 

@@ -6,7 +6,9 @@ using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Testing;
@@ -96,7 +98,7 @@ public sealed class RemoteFetchTests(ReadingCluster site)
     }
 
     [Fact]
-    public async Task Retries_do_not_flood_a_failing_store()
+    public async Task A_failure_is_reported_and_retries_do_not_flood_the_store()
     {
         var partition = await site.FillAsync("flood");
         site.Make("flood", StoreOutcome.Fail);
@@ -109,6 +111,8 @@ public sealed class RemoteFetchTests(ReadingCluster site)
         }
 
         Assert.InRange(site.Downloads["flood"] - before, 0, 50);
+        var why = site.Leader.Monitor.History.Find(new HistoryQuery(HistoryKind.Topic, "flood"));
+        Assert.Contains(why, static happened => happened.Text.Contains("failed, as the test asked", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -142,7 +146,7 @@ public sealed class RemoteFetchTests(ReadingCluster site)
         await QuorumSite.UntilAsync(() => partition.Log.LogEndOffset == 6);
         partition.Log.Roll();
         await late.AbortTransactionAsync();
-        await QuorumSite.UntilAsync(() => partition.Log.LocalLogStartOffset == 6);
+        await UntilLocalStartAsync(partition, 6);
 
         var committed = await site.FetchAsync("aborted", 0, LongPollMs, isolation: 1);
         Assert.Equal("early late", ValuesOf(committed));
@@ -169,7 +173,9 @@ public sealed class RemoteFetchTests(ReadingCluster site)
         leader.Log.Roll();
         follower!.Log.Roll();
         Append(leader, 1);
-        await QuorumSite.UntilAsync(() => leader is { HighWatermark: 3, Log.LocalLogStartOffset: 2 } && follower.Log.LocalLogStartOffset == 2);
+        await QuorumSite.UntilAsync(() => leader.HighWatermark == 3);
+        await UntilLocalStartAsync(leader, 2);
+        await UntilLocalStartAsync(follower, 2);
 
         Assert.Equal("v0 v1", ValuesOf(await site.FetchAsync("followed", 0, LongPollMs, broker: 2)));
 
@@ -222,16 +228,42 @@ public sealed class RemoteFetchTests(ReadingCluster site)
     }
 
     [Fact]
-    public async Task A_consumer_reads_both_tiers_over_TLS_right_after_a_restart()
+    public async Task A_read_goes_on_locally_if_compaction_has_emptied_the_end_of_the_last_remote_segment()
     {
-        await using var cluster = await KafkaCluster.StartAsync(
-            new KafkaClusterOptions { Configuration = Settings, ObjectStore = new SimulatedStore(), SecurityProtocol = SecurityProtocol.Ssl });
+        const long Next = 5_000_000_000;
+        var partition = await site.CreateAsync("gap", [1], [.. Tiered, ("segment.ms", $"{long.MaxValue}")]);
+        Append(partition, 2);
+
+        // A follower begins a segment after a gap that is too large for its index.
+        using var later = new RecordBatchBuilder(new() { BaseOffset = Next, PartitionLeaderEpoch = 0 });
+        later.Append(1000, "k"u8.ToArray(), "later"u8.ToArray());
+        partition.Log.Follow(0);
+        Assert.Equal(ErrorCode.None, partition.Log.AppendAsFollower(later.ToArray(), 0).ErrorCode);
+        Assert.Equal(Next, partition.Log.ActiveSegmentBaseOffset);
+        partition.Log.BeginLeaderEpoch(0);
+        Append(partition, 1);
+        await UntilLocalStartAsync(partition, Next);
+
+        Assert.Equal($"later v{Next + 1}", ValuesOf(await site.FetchAsync("gap", 100, LongPollMs)));
+    }
+
+    [Theory]
+    [InlineData(SecurityProtocol.Ssl, "1000000000")]
+    [InlineData(SecurityProtocol.Plaintext, "0")]
+    public async Task A_consumer_reads_both_tiers_right_after_a_restart(SecurityProtocol protocol, string cacheBytes)
+    {
+        await using var cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions
+        {
+            Configuration = new Dictionary<string, string>(Settings) { ["barnabas.remote.storage.cache.bytes"] = cacheBytes },
+            ObjectStore = new SimulatedStore(),
+            SecurityProtocol = protocol,
+        });
         await cluster.CreateTopicAsync("tls", 1, Tiered);
         Assert.Equal(ErrorCode.None, cluster.Broker.Partitions.Find("tls", 0, out var partition));
         Append(partition!, 20_000);
         partition!.Log.Roll();
         Append(partition, 1);
-        await QuorumSite.UntilAsync(() => partition.Log.LocalLogStartOffset > 0);
+        await UntilLocalStartAsync(partition, 20_000);
         await cluster.RestartAsync();
 
         await using var consumer = cluster.CreateConsumer<string, string>();

@@ -83,7 +83,7 @@ public sealed class RemoteSharingTests(ReadingCluster site)
         Append(partition, 1);
         partition.Log.Roll();
         await producer.AbortTransactionAsync();
-        await QuorumSite.UntilAsync(() => partition.Log.LocalLogStartOffset == 2);
+        await UntilLocalStartAsync(partition, 2);
         await using var connection = await site.ConnectAsync();
 
         var member = await JoinAsync(partition, connection, (Reset, "earliest"), ("share.isolation.level", "read_committed"));
@@ -121,7 +121,7 @@ public sealed class RemoteSharingTests(ReadingCluster site)
         long end = partition.Log.LogEndOffset;
         partition.Log.Roll();
         Append(partition, 1);
-        await QuorumSite.UntilAsync(() => partition.Log.LocalLogStartOffset == end);
+        await UntilLocalStartAsync(partition, end);
     }
 
     /// <summary>Does what the group coordinator does before it assigns a partition.</summary>
