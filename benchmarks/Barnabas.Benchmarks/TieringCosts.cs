@@ -22,6 +22,9 @@ internal sealed class TieringCosts(KafkaCluster cluster, IObjectStore store, int
     private static readonly TimeProvider Time = TimeProvider.System;
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(5);
 
+    /// <summary>Its idle threads end after 10 seconds.</summary>
+    private static readonly TimeSpan StoppedBrokerLifetime = TimeSpan.FromSeconds(11);
+
     public static async Task<int> RunAsync(string[] args)
     {
         Dictionary<string, int> sizes = new() { ["--megabytes"] = 1024, ["--seconds"] = 5, ["--segments"] = 100_000, ["--rounds"] = 3 };
@@ -240,7 +243,11 @@ internal sealed class TieringCosts(KafkaCluster cluster, IObjectStore store, int
             }
         }
 
-        double[] before = await MediansAsync(() => RestartAsync(-1), MegabytesAsync);
+        double[] before = await MediansAsync(() => RestartAsync(-1));
+
+        // Without a restart in between, because a broker that has stopped stays in memory for a while.
+        await Task.Delay(StoppedBrokerLifetime, Time);
+        long bytes = -GC.GetTotalMemory(forceFullCollection: true);
         PartitionLog log = cluster.Broker.Partitions.FindTopic("many", Guid.Empty)!.Find(0)!.Log!;
         await using (var writer = await PartitionCalls.ConnectAsync(cluster, RemoteMetadataRecords.Topic))
         {
@@ -250,11 +257,15 @@ internal sealed class TieringCosts(KafkaCluster cluster, IObjectStore store, int
             }
         }
 
-        double[] after = await MediansAsync(() => RestartAsync(segments - 1), MegabytesAsync);
-        Print($"added to a start by {segments} remote segments, s", after[0] - before[0]);
-        Print("their memory, MB", after[1] - before[1]);
+        await using (var calls = await PartitionCalls.ConnectAsync(cluster, "many"))
+        {
+            await UntilAsync(calls, ListOffsetsTimestamp.LatestTiered, segments - 1);
+        }
 
-        static Task<double> MegabytesAsync() => Task.FromResult(GC.GetTotalMemory(forceFullCollection: true) / 1e6);
+        bytes += GC.GetTotalMemory(forceFullCollection: true);
+        double[] after = await MediansAsync(() => RestartAsync(segments - 1));
+        Print($"added to a start by {segments} remote segments, s", after[0] - before[0]);
+        Print("their memory, MB", bytes / 1e6);
     }
 
     private static byte[] MetadataOf(PartitionLog log, int[] offsets)

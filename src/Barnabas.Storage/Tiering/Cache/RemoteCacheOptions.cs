@@ -29,7 +29,8 @@ internal sealed record RemoteCacheOptions
 
     public int MaxDownloads { get; init; } = 8;
 
-    public int MaxWaitingDownloads { get; init; } = 256;
+    /// <summary>A consumer that starts at the beginning of a topic needs a download for each partition at once.</summary>
+    public int MaxWaitingDownloads { get; init; } = 2048;
 
     /// <summary>The limit for downloads, and for everything that is cached in memory. A small memory budget lowers it.</summary>
     public long MaxMemoryBytes { get; init; } = 64 << 20;

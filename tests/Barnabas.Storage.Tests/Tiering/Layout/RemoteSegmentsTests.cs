@@ -105,8 +105,26 @@ public sealed class RemoteSegmentsTests
     }
 
     [Fact]
-    public void Variable_chunk_index_that_Aivens_plugin_has_encoded_is_decoded() =>
-        Assert.Equal([10, 20, 30], CompressedChunks.DecodeSizes(Convert.FromBase64String("KLUv/SAPeQAAAAAAAwAAAAoBAAoAAAAe"), 3));
+    public void Manifest_of_a_compressed_segment_is_read_as_Aivens_plugin_wrote_it_on_Kafka_4_4()
+    {
+        ReadOnlySpan<byte> json = """
+            {"version":"1","chunkIndex":{"type":"variable","originalChunkSize":100000,"originalFileSize":350000,
+            "transformedChunks":"KLUv/SAWsQAAAAAABAAAASwDARBEAAAAAYVzAAAABw=="},
+            "segmentIndexes":{"offset":{"position":0,"size":2},"timestamp":{"position":2,"size":0},
+            "producerSnapshot":{"position":2,"size":3},"leaderEpoch":{"position":5,"size":4},"transaction":null},"compression":true,
+            "remoteLogSegmentMetadata":{"remoteLogSegmentId":{"topicIdPartition":{"topicId":"lZ6vvmajTWKDBUTV6SQAtQ",
+            "topicPartition":{"topic":"my-orders.v2","partition":42}},"id":"-dh9f8BMS4anaUnD8KW_Wg"},
+            "startOffset":1234,"endOffset":2000,"maxTimestampMs":1000000000,"brokerId":2,"eventTimestampMs":2000000000,
+            "segmentLeaderEpochs":{"9":1234,"10":1500},"txnIdxEmpty":false}}
+            """u8;
+
+        CompressedChunks chunks = ManifestReader.Read(json.ToArray()).Compression!;
+
+        Assert.Equal([70_000, 300, 99_999, 7], Enumerable.Range(0, 4).Select(i => chunks.StoredRange(i * 100_000, 1).Length));
+        Assert.Equal(
+            Segment with { SizeInBytes = 350_000, TxnIndexEmpty = true },
+            ManifestReader.ReadSegment(json.ToArray()) with { Epochs = Segment.Epochs });
+    }
 
     [Fact]
     public void Fixed_chunk_index_of_a_compressed_segment_gives_the_stored_ranges()
