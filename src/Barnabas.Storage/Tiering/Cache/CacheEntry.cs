@@ -23,7 +23,9 @@ internal sealed class CacheEntry
 
     public CacheSource Source { get; }
 
-    /// <summary>Completes when there is content or a <see cref="Failure"/>. It never fails, because nobody may be waiting.</summary>
+    /// <summary>
+    /// Completes when there is content or a <see cref="Failure"/>. It never fails, because nobody may be waiting.
+    /// </summary>
     public Completion Done { get; }
 
     /// <summary>When it got its content or its failure, on the monotonic clock. Null until then.</summary>

@@ -11,10 +11,14 @@ namespace Barnabas.Storage.Tiering.Cache;
 /// </summary>
 internal sealed partial class CacheFiles(RemoteCacheOptions options, Threads threads, TimeProvider time, ILogger logger)
 {
-    /// <summary>The only directory beside the partitions' that Apache Kafka and our earlier releases accept in a log directory.</summary>
+    /// <summary>
+    /// The only directory beside the partitions' that Apache Kafka and our earlier releases accept in a log directory.
+    /// </summary>
     public const string DirectoryName = "remote-log-index-cache";
 
-    /// <summary>Apache Kafka deletes the files with this ending. With any other unknown name, its broker would not start.</summary>
+    /// <summary>
+    /// Apache Kafka deletes the files with this ending. With any other unknown name, its broker would not start.
+    /// </summary>
     public const string Suffix = ".tmp";
 
     public static readonly TimeSpan FailureBackoff = TimeSpan.FromSeconds(30);
@@ -23,6 +27,9 @@ internal sealed partial class CacheFiles(RemoteCacheOptions options, Threads thr
     private const int PartOfFreeSpace = 4;
     private const long MaxMargin = 1L << 30;
     private const int MarginPartOfVolume = 10;
+
+    /// <summary>Every log directory that is in use has this file.</summary>
+    private const string IdentityFile = "meta.properties";
 
     private readonly Action<Action> _post = threads.Pool("remote cache", static () => 1);
     private readonly Lock _gate = new();
@@ -125,10 +132,10 @@ internal sealed partial class CacheFiles(RemoteCacheOptions options, Threads thr
         string logDirectory = LogDirectory;
         string directory = Path.Combine(logDirectory, DirectoryName);
 
-        // Creating the log directory too would put it on the wrong volume, if its own is not mounted.
-        if (!options.Disk.DirectoryExists(logDirectory))
+        // A mount point without its disk must stay empty, or the next start would take it for a directory with data.
+        if (!options.Disk.FileExists(Path.Combine(logDirectory, IdentityFile)))
         {
-            throw new DirectoryNotFoundException($"{logDirectory} does not exist.");
+            throw new FileNotFoundException($"It has no {IdentityFile}, so its disk may not be mounted.");
         }
 
         if (!options.Disk.DirectoryExists(directory))

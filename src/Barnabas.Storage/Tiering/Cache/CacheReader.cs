@@ -4,14 +4,18 @@ using Barnabas.Threading;
 
 namespace Barnabas.Storage.Tiering.Cache;
 
-/// <summary>Copies bytes out of the cache, and downloads them again if their file fails. Never blocks its caller. Thread-safe.</summary>
+/// <summary>
+/// Copies bytes out of the cache, and downloads them again if their file fails. Never blocks its caller. Thread-safe.
+/// </summary>
 internal sealed class CacheReader(RemoteCache cache, Threads threads, TimeProvider time)
 {
     private const int MaxThreads = 4;
 
     public RemoteCache Cache => cache;
 
-    /// <summary>For reads of files that have left the page cache. They are not the node's, so a cache that hangs delays no log.</summary>
+    /// <summary>
+    /// For reads of files that have left the page cache. They are not the node's, so a cache that hangs delays no log.
+    /// </summary>
     public DiskThreads Threads { get; } = new(threads, "remote reads", static () => MaxThreads);
 
     /// <summary>Fills <paramref name="destination"/> from a position, one chunk at a time.</summary>
@@ -28,7 +32,8 @@ internal sealed class CacheReader(RemoteCache cache, Threads threads, TimeProvid
     }
 
     /// <summary>Fills <paramref name="destination"/> from a single chunk, and returns that chunk pinned.</summary>
-    public async ValueTask<CacheEntry> CopyAndPinAsync(CachedObject from, long position, Memory<byte> destination, CacheAccess access)
+    public async ValueTask<CacheEntry> CopyAndPinAsync(
+        CachedObject from, long position, Memory<byte> destination, CacheAccess access)
     {
         int offset = (int)(position - from.StartOfChunk(position));
         while (true)
@@ -61,7 +66,9 @@ internal sealed class CacheReader(RemoteCache cache, Threads threads, TimeProvid
         }
     }
 
-    /// <summary>Forgets the chunks of a range that has failed a check. Returns whether another read would download any of them.</summary>
+    /// <summary>
+    /// Forgets the chunks of a range that has failed a check. Returns whether another read would download any of them.
+    /// </summary>
     public bool Distrust(CachedObject of, long position, long length) =>
         of.Chunks(position, length).Count(chunk => cache.Distrust(chunk.Key)) > 0;
 

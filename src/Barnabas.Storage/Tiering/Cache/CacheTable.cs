@@ -59,7 +59,9 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
         return Waiting < options.MaxWaitingDownloads;
     }
 
-    /// <summary>What is read ahead may take half of the cache. With more, many readers would evict each other's unread chunks.</summary>
+    /// <summary>
+    /// What is read ahead may take half of the cache. With more, many readers would evict each other's unread chunks.
+    /// </summary>
     public bool MayReadAhead(int length, long diskLimit) =>
         Waiting < options.MaxWaitingDownloads && _unreadBytes + length <= Math.Max(diskLimit, maxMemory) / 2;
 

@@ -1,6 +1,8 @@
 namespace Barnabas.Storage.Tiering.Cache;
 
-/// <summary>A run of bytes that is downloaded and cached in chunks of equal size: a segment, or one of its indexes. Immutable.</summary>
+/// <summary>
+/// A run of bytes that is downloaded and cached in chunks of equal size: a segment, or one of its indexes. Immutable.
+/// </summary>
 /// <param name="Key">The key of its object.</param>
 /// <param name="Length">The number of its bytes.</param>
 /// <param name="ChunkBytes">The size of every chunk but the last.</param>
@@ -11,7 +13,8 @@ internal sealed record CachedObject(string Key, int Length, int ChunkBytes, Func
 
     public long EndOfChunk(long position) => Math.Min(StartOfChunk(position) + ChunkBytes, Length);
 
-    public CacheSource ChunkAt(long position) => SourceOf(StartOfChunk(position), (int)(EndOfChunk(position) - StartOfChunk(position)));
+    public CacheSource ChunkAt(long position) =>
+        SourceOf(StartOfChunk(position), (int)(EndOfChunk(position) - StartOfChunk(position)));
 
     /// <summary>The chunks that hold a range.</summary>
     public IEnumerable<CacheSource> Chunks(long position, long length)

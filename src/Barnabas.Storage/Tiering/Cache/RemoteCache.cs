@@ -119,7 +119,9 @@ internal sealed class RemoteCache : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts a download that no reader waits for yet, if there is room. Returns the parsed object if it is there already.</summary>
+    /// <summary>
+    /// Starts a download that no reader waits for yet, if there is room. Returns the parsed object if it is there already.
+    /// </summary>
     public object? ReadAhead(CacheSource source)
     {
         lock (_gate)
@@ -166,7 +168,9 @@ internal sealed class RemoteCache : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the downloads and deletes the files. Records that were handed out stay readable until they are disposed.</summary>
+    /// <summary>
+    /// Ends the downloads and deletes the files. Records that were handed out stay readable until they are disposed.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         Task[] downloads;
@@ -308,7 +312,8 @@ internal sealed class RemoteCache : IAsyncDisposable
         catch (Exception cause)
         {
             failure = _stopping.IsCancellationRequested ? Stopped() : cause as ObjectStoreException;
-            failure ??= new ObjectStoreException(StoreFault.Unavailable, $"Cannot download {source.Key.Object}: {cause.Message}", cause);
+            failure ??= new ObjectStoreException(
+                StoreFault.Unavailable, $"Cannot download {source.Key.Object}: {cause.Message}", cause);
         }
 
         lock (_gate)

@@ -7,10 +7,14 @@ internal sealed record RemoteCacheOptions
 {
     public const long DefaultMaxBytes = 1L << 30;
 
-    /// <summary>The files lie in one of these directories, and in the next one after a failure. With none, there are no files.</summary>
+    /// <summary>
+    /// The files lie in one of these directories, and in the next one after a failure. With none, there are no files.
+    /// </summary>
     public IReadOnlyList<string> LogDirectories { get; init; } = [];
 
-    /// <summary>The disk without the node's watch and reserve, so that the cache cannot make a log directory count as failed.</summary>
+    /// <summary>
+    /// The disk without the node's watch and reserve, so that the cache cannot make a log directory count as failed.
+    /// </summary>
     public IDisk Disk { get; init; } = FileDisk.Instance;
 
     /// <summary>The limit for all files. The cache takes less if the disk is filling up.</summary>
@@ -32,7 +36,9 @@ internal sealed record RemoteCacheOptions
     /// <summary>A consumer that starts at the beginning of a topic needs a download for each partition at once.</summary>
     public int MaxWaitingDownloads { get; init; } = 2048;
 
-    /// <summary>The limit for downloads, and for everything that is cached in memory. A small memory budget lowers it.</summary>
+    /// <summary>
+    /// The limit for downloads, and for everything that is cached in memory. A small memory budget lowers it.
+    /// </summary>
     public long MaxMemoryBytes { get; init; } = 64 << 20;
 
     /// <summary>Receives the size of each download, on any thread.</summary>

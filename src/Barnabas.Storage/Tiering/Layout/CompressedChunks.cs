@@ -3,7 +3,9 @@ using Barnabas.Protocol.Records;
 
 namespace Barnabas.Storage.Tiering.Layout;
 
-/// <summary>A log object that Aiven's plug-in has cut into chunks of equal size, each stored as a zstd frame. Immutable.</summary>
+/// <summary>
+/// A log object that Aiven's plug-in has cut into chunks of equal size, each stored as a zstd frame. Immutable.
+/// </summary>
 internal sealed class CompressedChunks
 {
     public const int MaxCount = 1 << 20;

@@ -13,7 +13,9 @@ namespace Barnabas.Storage.Tiering.Layout;
 /// </summary>
 internal static class ManifestWriter
 {
-    /// <summary>Aiven's plug-in downloads and caches our segments in pieces of this size, which is the one that it recommends.</summary>
+    /// <summary>
+    /// Aiven's plug-in downloads and caches our segments in pieces of this size, which is the one that it recommends.
+    /// </summary>
     private const int ChunkBytes = 4 << 20;
 
     /// <summary>The parts of the indexes object, in order.</summary>

@@ -11,7 +11,9 @@ namespace Barnabas.Storage.Tiering.Layout;
 /// <param name="keyPrefix">That prefix, to compare it with the one that a segment may have recorded.</param>
 internal sealed class RemoteSegments(IObjectStore store, string keyPrefix = "")
 {
-    /// <summary>The limit for an index that is read in one piece. It holds a snapshot of nearly three million producers.</summary>
+    /// <summary>
+    /// The limit for an index that is read in one piece. It holds a snapshot of nearly three million producers.
+    /// </summary>
     public const int MaxIndexBytes = 128 << 20;
 
     public IObjectStore Store => store;
@@ -47,7 +49,9 @@ internal sealed class RemoteSegments(IObjectStore store, string keyPrefix = "")
         await store.PutAsync(KeyOf(segment, ObjectSuffix.Manifest), manifest, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes the manifest first, so a segment that is half deleted does not look complete. May be repeated.</summary>
+    /// <summary>
+    /// Deletes the manifest first, so a segment that is half deleted does not look complete. May be repeated.
+    /// </summary>
     public async Task DeleteAsync(RemoteSegment segment, CancellationToken cancellation)
     {
         await store.DeleteAsync(KeyOf(segment, ObjectSuffix.Manifest), cancellation).ConfigureAwait(false);

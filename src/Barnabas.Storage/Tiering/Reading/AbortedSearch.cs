@@ -16,7 +16,9 @@ internal sealed class AbortedSearch(ReadContext context)
     private const int MaxPartitions = 4096;
     private const int MaxSpansOfPartition = 4;
 
-    /// <summary>What earlier searches have found free of markers, newest first. It spares each fetch the way to the end.</summary>
+    /// <summary>
+    /// What earlier searches have found free of markers, newest first. It spares each fetch the way to the end.
+    /// </summary>
     private readonly Dictionary<RemotePartition, List<QuietSpan>> _quiet = [];
 
     public async ValueTask<RemoteAborted> RunAsync(RemoteLog log, EpochHistory history, long from, long to, CacheAccess access)
@@ -50,8 +52,7 @@ internal sealed class AbortedSearch(ReadContext context)
             }
             else
             {
-                int epoch = segment.Epochs.Last(entry => entry.StartOffset < range.End).Epoch;
-                NoteQuiet(segment.Partition, new QuietSpan(quietStart, range.End, epoch));
+                NoteQuiet(segment.Partition, new QuietSpan(quietStart, range.End, history.EpochOf(range.End - 1)));
             }
 
             offset = range.End;
@@ -100,7 +101,8 @@ internal sealed class AbortedSearch(ReadContext context)
                     if (!TryParse(buffer.AsSpan(at, Size), previous, segment.EndOffset, out AbortedTransaction aborted))
                     {
                         context.Reader.Distrust(index, position, Size);
-                        throw context.Segments.Unreadable(index.Key, $"entry {position / Size} of its aborted transactions is damaged");
+                        string reason = $"entry {position / Size} of its aborted transactions is damaged";
+                        throw context.Segments.Unreadable(index.Key, reason);
                     }
 
                     previous = aborted.LastOffset;
@@ -133,7 +135,8 @@ internal sealed class AbortedSearch(ReadContext context)
     {
         lock (_quiet)
         {
-            return _quiet.GetValueOrDefault(partition)?.Find(span => span.Start <= offset && offset < span.End && span.IsOf(history));
+            return _quiet.GetValueOrDefault(partition)
+                ?.Find(span => span.Start <= offset && offset < span.End && span.IsOf(history));
         }
     }
 
@@ -164,7 +167,9 @@ internal sealed class AbortedSearch(ReadContext context)
     /// <summary>The markers that count in one segment, and the end of the records that were read.</summary>
     private readonly record struct Wanted(long FirstMarker, long MarkersEnd, long RecordsEnd);
 
-    /// <summary>Offsets without an abort marker. That is true for ever, of every log that has the epoch at the last of them.</summary>
+    /// <summary>
+    /// Offsets without an abort marker. That is true for ever, of every log that has the epoch at the last of them.
+    /// </summary>
     private sealed record QuietSpan(long Start, long End, int LastEpoch)
     {
         public bool IsOf(EpochHistory history) => history.RangeOf(LastEpoch) is var (start, end) && start < End && End <= end;

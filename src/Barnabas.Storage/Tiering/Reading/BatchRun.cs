@@ -3,7 +3,9 @@ using Barnabas.Storage.Tiering.Cache;
 
 namespace Barnabas.Storage.Tiering.Reading;
 
-/// <summary>Where a batch starts in its segment, and an offset that is below all of its own: the last one of the batch before it.</summary>
+/// <summary>
+/// Where a batch starts in its segment, and an offset that is below all of its own: the last one of the batch before it.
+/// </summary>
 internal readonly record struct BatchPlace(long Position, long PreviousOffset)
 {
     public BatchPlace After(in BatchFrame batch) => new(Position + batch.Size, batch.LastOffset);
@@ -37,7 +39,9 @@ internal sealed class BatchRun(CacheReader reader, LeasedBuffer buffer, BatchPla
 
     public Memory<byte> From(BatchPlace place) => Bytes[(int)(place.Position - Start.Position)..];
 
-    /// <summary>Returns the batches up to a place. They take over the file if there is one, because that frees the memory.</summary>
+    /// <summary>
+    /// Returns the batches up to a place. They take over the file if there is one, because that frees the memory.
+    /// </summary>
     public RemoteRecords Take(BatchPlace end)
     {
         int length = (int)(end.Position - Start.Position);

@@ -27,7 +27,8 @@ internal sealed class ReadContext(
     /// <summary>For decompression, which is too slow for a network thread. They never wait for a disk.</summary>
     public DiskThreads Decoding { get; } = new(threads, "remote decoding", static () => DecodingThreads);
 
-    public CacheSource ManifestOf(RemoteSegment segment) => SegmentObjects.SourceOf(segment, segments, options.ChunkBytes, Decoding);
+    public CacheSource ManifestOf(RemoteSegment segment) =>
+        SegmentObjects.SourceOf(segment, segments, options.ChunkBytes, Decoding);
 
     public async ValueTask<SegmentObjects> OpenAsync(RemoteSegment segment, CacheAccess access)
     {
@@ -37,7 +38,9 @@ internal sealed class ReadContext(
         return objects;
     }
 
-    /// <summary>Called with the number of each step of a search, so that a long one leaves the network thread and can be cancelled.</summary>
+    /// <summary>
+    /// Called with the number of each step of a search, so that a long one leaves the network thread and can be cancelled.
+    /// </summary>
     public ValueTask StepAsync(int step, CacheAccess access)
     {
         if (step % StepsAtOnce != StepsAtOnce - 1)

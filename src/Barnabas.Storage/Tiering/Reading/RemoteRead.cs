@@ -9,7 +9,9 @@ namespace Barnabas.Storage.Tiering.Reading;
 /// <param name="MinOneBatch">Whether the first batch may exceed that limit.</param>
 internal readonly record struct RemoteRead(long Offset, long MaxOffset, int MaxBytes, bool MinOneBatch)
 {
-    /// <summary>Whose share of the memory budget holds the records, if they are returned in memory. Null for the node's.</summary>
+    /// <summary>
+    /// Whose share of the memory budget holds the records, if they are returned in memory. Null for the node's.
+    /// </summary>
     /// <seealso cref="MemoryOwners"/>
     public string? MemoryOwner { get; init; }
 }

@@ -6,7 +6,9 @@ internal readonly record struct RemoteReadResult
     /// <summary>Whole batches of one segment, with checked CRCs. Null if there are none.</summary>
     public RemoteRecords? Records { get; init; }
 
-    /// <summary>Where the next read starts. It may have advanced without records, over offsets that compaction has emptied.</summary>
+    /// <summary>
+    /// Where the next read starts. It may have advanced without records, over offsets that compaction has emptied.
+    /// </summary>
     public long NextOffset { get; init; }
 
     /// <summary>Whether any of the batches is transactional. If none is, aborted transactions do not concern them.</summary>

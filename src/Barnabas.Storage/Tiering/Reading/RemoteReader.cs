@@ -27,7 +27,12 @@ internal sealed class RemoteReader : IAsyncDisposable
 
     /// <summary>Starts to delete the cache files of earlier runs, in the background.</summary>
     public RemoteReader(
-        RemoteSegments segments, RemoteCacheOptions options, MemoryBudget memory, Threads threads, TimeProvider time, ILogger logger)
+        RemoteSegments segments,
+        RemoteCacheOptions options,
+        MemoryBudget memory,
+        Threads threads,
+        TimeProvider time,
+        ILogger logger)
     {
         _cache = new RemoteCache(options, memory, threads, time, logger);
         _context = new ReadContext(segments, options, new CacheReader(_cache, threads, time), memory, threads);
@@ -35,23 +40,27 @@ internal sealed class RemoteReader : IAsyncDisposable
         _aborted = new AbortedSearch(_context);
     }
 
-    public RemoteCacheCounters Counters => _cache.Counters with { Hits = Volatile.Read(ref _hits), Misses = Volatile.Read(ref _misses) };
+    public RemoteCacheCounters Counters =>
+        _cache.Counters with { Hits = Volatile.Read(ref _hits), Misses = Volatile.Read(ref _misses) };
 
-    /// <summary>Reads batches of the history's records. A read ends with its segment, and soon after the end of a chunk.</summary>
+    /// <summary>
+    /// Reads batches of the history's records. A read ends with its segment, and soon after the end of a chunk.
+    /// </summary>
     public Task<RemoteReadResult> ReadAsync(RemoteLog log, EpochHistory history, RemoteRead read, CancellationToken cancellation) =>
         WaitAsync(access => ReadAsync(log, history, read, access), cancellation);
 
-    /// <summary>Succeeds if everything is cached. Otherwise <see cref="ReadAsync(RemoteLog, EpochHistory, RemoteRead, CancellationToken)"/> waits, or says why it fails.</summary>
+    /// <summary>Succeeds if everything is cached. Otherwise only the read that waits can tell why.</summary>
     public bool TryRead(RemoteLog log, EpochHistory history, RemoteRead read, out RemoteReadResult result) =>
         Try(access => ReadAsync(log, history, read, access), out result);
 
-    /// <summary>Finds the aborted transactions that overlap the offsets from <paramref name="fromOffset"/> to below <paramref name="toOffset"/>.</summary>
+    /// <summary>Finds the aborted transactions that overlap a range of offsets, whose end is exclusive.</summary>
     public Task<RemoteAborted> AbortedTransactionsAsync(
         RemoteLog log, EpochHistory history, long fromOffset, long toOffset, CancellationToken cancellation) =>
         WaitAsync(access => _aborted.RunAsync(log, history, fromOffset, toOffset, access), cancellation);
 
     /// <summary>Like <see cref="AbortedTransactionsAsync"/>, but succeeds only if everything is cached.</summary>
-    public bool TryAbortedTransactions(RemoteLog log, EpochHistory history, long fromOffset, long toOffset, out RemoteAborted result) =>
+    public bool TryAbortedTransactions(
+        RemoteLog log, EpochHistory history, long fromOffset, long toOffset, out RemoteAborted result) =>
         Try(access => _aborted.RunAsync(log, history, fromOffset, toOffset, access), out result);
 
     /// <summary>
@@ -60,12 +69,16 @@ internal sealed class RemoteReader : IAsyncDisposable
     /// </summary>
     public Task<TimestampOffset> FindTimestampAsync(
         RemoteLog log, EpochHistory history, long timestamp, long startOffset, long endOffset, CancellationToken cancellation) =>
-        WaitAsync(access => new TimestampSearch(_context, timestamp, access).RunAsync(log, history, startOffset, endOffset), cancellation);
+        WaitAsync(
+            access => new TimestampSearch(_context, timestamp, access).RunAsync(log, history, startOffset, endOffset),
+            cancellation);
 
     /// <inheritdoc cref="RemoteCache.DisposeAsync"/>
     public ValueTask DisposeAsync() => _cache.DisposeAsync();
 
-    /// <summary>Returns the place after the batches that end below an offset, and whether any of them is transactional.</summary>
+    /// <summary>
+    /// Returns the place after the batches that end below an offset, and whether any of them is transactional.
+    /// </summary>
     private static (BatchPlace End, bool HasTransactions) Below(BatchRun run, long maxOffset)
     {
         BatchPlace end = run.Start;
@@ -138,7 +151,9 @@ internal sealed class RemoteReader : IAsyncDisposable
         SegmentObjects objects = await _context.OpenAsync(segment, access).ConfigureAwait(false);
         var reader = new SegmentReader(_context, segment, objects, access, read.MemoryOwner ?? MemoryOwners.Node);
         ReadEnd? earlier = _sequential.Find(segment.Partition, read.Offset);
-        BatchPlace place = earlier?.Segment.Id == segment.Id ? earlier.Place : await reader.SeekAsync(read.Offset).ConfigureAwait(false);
+        BatchPlace place = earlier?.Segment.Id == segment.Id
+            ? earlier.Place
+            : await reader.SeekAsync(read.Offset).ConfigureAwait(false);
 
         // A single read, such as the console's, downloads no more than it needs.
         if (earlier is not null || (read.Offset > segment.StartOffset && !access.HasMissed))
@@ -156,9 +171,8 @@ internal sealed class RemoteReader : IAsyncDisposable
         if (first.LastOffset >= range.End)
         {
             // Another history goes on from here. It can only begin between two batches.
-            return first.BaseOffset >= range.End
-                ? null
-                : throw _context.Segments.Unreadable(objects.Log.Key, $"the batch at offset {first.BaseOffset} lies across the end of its epoch");
+            string reason = $"the batch at offset {first.BaseOffset} lies across the end of its epoch";
+            return first.BaseOffset >= range.End ? null : throw _context.Segments.Unreadable(objects.Log.Key, reason);
         }
 
         if (first.LastOffset >= read.MaxOffset || (first.Size > read.MaxBytes && !read.MinOneBatch))
@@ -168,6 +182,11 @@ internal sealed class RemoteReader : IAsyncDisposable
 
         (BatchPlace end, bool hasTransactions) = Below(run, Math.Min(range.End, read.MaxOffset));
         _sequential.Remember(new ReadEnd(segment, end));
-        return new RemoteReadResult { Records = run.Take(end), NextOffset = end.PreviousOffset + 1, HasTransactions = hasTransactions };
+        return new RemoteReadResult
+        {
+            Records = run.Take(end),
+            NextOffset = end.PreviousOffset + 1,
+            HasTransactions = hasTransactions,
+        };
     }
 }

@@ -36,7 +36,9 @@ internal sealed class RemoteRecords : FileRegionSource
 
     public override int Length { get; }
 
-    /// <summary>Returns a part of the range, which takes over the bytes. Disposing this instance has no effect afterwards.</summary>
+    /// <summary>
+    /// Returns a part of the range, which takes over the bytes. Disposing this instance has no effect afterwards.
+    /// </summary>
     public RemoteRecords Narrow(int offset, int length)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)offset + (long)(uint)length, Length);

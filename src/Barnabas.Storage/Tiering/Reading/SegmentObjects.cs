@@ -6,8 +6,11 @@ using Barnabas.Storage.Tiering.Layout;
 
 namespace Barnabas.Storage.Tiering.Reading;
 
-/// <summary>The parts of a remote segment that readers use. The cache keeps it as the parsed form of the manifest. Immutable.</summary>
-internal sealed record SegmentObjects(CachedObject Log, CachedObject OffsetIndex, CachedObject TimeIndex, CachedObject TransactionIndex)
+/// <summary>
+/// The parts of a remote segment that readers use. The cache keeps it as the parsed form of the manifest. Immutable.
+/// </summary>
+internal sealed record SegmentObjects(
+    CachedObject Log, CachedObject OffsetIndex, CachedObject TimeIndex, CachedObject TransactionIndex)
 {
     /// <summary>Nearly all manifests are far smaller.</summary>
     private const int ManifestWorkBytes = 16 << 10;

@@ -10,7 +10,8 @@ namespace Barnabas.Storage.Tiering.Reading;
 /// Reads the batches of one remote segment, for one read or search. Every batch is checked each time that it is read, so
 /// damage shows whether it happened in the store, on the way or in the cache. An index only proposes where to start.
 /// </summary>
-internal sealed class SegmentReader(ReadContext context, RemoteSegment segment, SegmentObjects objects, CacheAccess access, string owner)
+internal sealed class SegmentReader(
+    ReadContext context, RemoteSegment segment, SegmentObjects objects, CacheAccess access, string owner)
 {
     /// <summary>Kafka's default is an index entry every 4 KiB.</summary>
     private const int SeekBytes = 16 << 10;
@@ -55,7 +56,9 @@ internal sealed class SegmentReader(ReadContext context, RemoteSegment segment, 
         return place;
     }
 
-    /// <summary>Returns the batch at a place and as many more as fit, up to the end of the chunk in which the first one ends.</summary>
+    /// <summary>
+    /// Returns the batch at a place and as many more as fit, up to the end of the chunk in which the first one ends.
+    /// </summary>
     /// <exception cref="ObjectStoreException">The first batch is damaged, or cannot be downloaded.</exception>
     public async ValueTask<BatchRun> ReadAsync(BatchPlace place, int maxBytes)
     {
@@ -79,7 +82,9 @@ internal sealed class SegmentReader(ReadContext context, RemoteSegment segment, 
         }
     }
 
-    /// <summary>Returns the last entry of an index whose key, its first field, is below a value. Returns -1 if there is none.</summary>
+    /// <summary>
+    /// Returns the last entry of an index whose key, its first field, is below a value. Returns -1 if there is none.
+    /// </summary>
     public async ValueTask<int> LastEntryBelowAsync(CachedObject index, int entrySize, long value)
     {
         int low = -1;
@@ -103,14 +108,16 @@ internal sealed class SegmentReader(ReadContext context, RemoteSegment segment, 
     /// <summary>An entry of either index: a relative offset and a position, or a timestamp and a relative offset.</summary>
     public async ValueTask<(long Key, int Value)> EntryAsync(CachedObject index, int entrySize, int slot)
     {
-        await context.Reader.CopyAsync(index, (long)slot * entrySize, _scratch.AsMemory(0, entrySize), access).ConfigureAwait(false);
+        Memory<byte> entry = _scratch.AsMemory(0, entrySize);
+        await context.Reader.CopyAsync(index, (long)slot * entrySize, entry, access).ConfigureAwait(false);
         long key = entrySize == OffsetIndex.EntrySize
             ? BinaryPrimitives.ReadInt32BigEndian(_scratch)
             : BinaryPrimitives.ReadInt64BigEndian(_scratch);
         return (key, BinaryPrimitives.ReadInt32BigEndian(_scratch.AsSpan(entrySize - sizeof(int))));
     }
 
-    private static InvalidDataException Damaged(BatchPlace place, string fault) => new($"the batch at position {place.Position} {fault}");
+    private static InvalidDataException Damaged(BatchPlace place, string fault) =>
+        new($"the batch at position {place.Position} {fault}");
 
     /// <summary>
     /// Returns the place after an intact batch that ends below the offset. Any such batch will do, so a damaged index costs
@@ -124,9 +131,15 @@ internal sealed class SegmentReader(ReadContext context, RemoteSegment segment, 
         {
             (_, int position) = await EntryAsync(index, OffsetIndex.EntrySize, (int)slot).ConfigureAwait(false);
             BatchPlace place = First with { Position = position };
+            if (position <= 0 || IsEnd(place))
+            {
+                continue;
+            }
+
             try
             {
-                if (position > 0 && !IsEnd(place) && await FrameAtAsync(place).ConfigureAwait(false) is var batch && batch.LastOffset < offset)
+                BatchFrame batch = await FrameAtAsync(place).ConfigureAwait(false);
+                if (batch.LastOffset < offset)
                 {
                     using BatchRun run = await ReadCheckedAsync(place, batch, 0).ConfigureAwait(false);
                     return run.End;

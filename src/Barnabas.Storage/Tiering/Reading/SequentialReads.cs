@@ -4,7 +4,9 @@ using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.Storage.Tiering.Reading;
 
-/// <summary>Remembers where recent reads have ended, so that the next ones need no index, and reads ahead of them. Thread-safe.</summary>
+/// <summary>
+/// Remembers where recent reads have ended, so that the next ones need no index, and reads ahead of them. Thread-safe.
+/// </summary>
 internal sealed class SequentialReads(ReadContext context)
 {
     private const int Slots = 4096;

@@ -25,11 +25,11 @@ internal sealed class TimestampSearch(ReadContext context, long timestamp, Cache
             // To skip what is unknown would answer with a later record, and its reader would miss the ones before.
             RemoteRange range = log.Find(offset, history) ?? throw new ObjectStoreException(
                 StoreFault.Unavailable, $"No known remote segment has offset {offset}, so a search by time cannot pass it.");
+            long end = Math.Min(range.End, endOffset);
             if (range.Segment.MaxTimestampMs >= timestamp
-                && await InSegmentAsync(range.Segment, offset, Math.Min(range.End, endOffset)).ConfigureAwait(false) is var (found, time))
+                && await InSegmentAsync(range.Segment, offset, end).ConfigureAwait(false) is var (found, time))
             {
-                int epoch = range.Segment.Epochs.Last(entry => entry.StartOffset <= found).Epoch;
-                return new TimestampOffset(ErrorCode.None, found, time, epoch);
+                return new TimestampOffset(ErrorCode.None, found, time, history.EpochOf(found));
             }
 
             offset = range.End;
@@ -42,7 +42,8 @@ internal sealed class TimestampSearch(ReadContext context, long timestamp, Cache
     {
         SegmentObjects objects = await context.OpenAsync(segment, access).ConfigureAwait(false);
         var reader = new SegmentReader(context, segment, objects, access, MemoryOwners.Node);
-        BatchPlace place = await IndexedPlaceAsync(reader, from).ConfigureAwait(false) ?? await reader.SeekAsync(from).ConfigureAwait(false);
+        BatchPlace place = await IndexedPlaceAsync(reader, from).ConfigureAwait(false)
+            ?? await reader.SeekAsync(from).ConfigureAwait(false);
         for (int step = 0; !reader.IsEnd(place) && place.PreviousOffset + 1 < to; step++)
         {
             await context.StepAsync(step, access).ConfigureAwait(false);
@@ -50,8 +51,9 @@ internal sealed class TimestampSearch(ReadContext context, long timestamp, Cache
             while (place != run.End)
             {
                 BatchFrame batch = run.FrameAt(place);
+                Memory<byte> bytes = run.From(place)[..(int)batch.Size];
                 if (batch.MaxTimestamp >= timestamp
-                    && await InBatchAsync(objects.Log.Key, run.From(place)[..(int)batch.Size], batch, from).ConfigureAwait(false) is { } found)
+                    && await InBatchAsync(objects.Log.Key, bytes, batch, from).ConfigureAwait(false) is { } found)
                 {
                     return found.Offset < to ? found : null;
                 }
@@ -80,7 +82,9 @@ internal sealed class TimestampSearch(ReadContext context, long timestamp, Cache
                 return null;
             }
 
-            if (time >= timestamp || offset > reader.Segment.EndOffset || !await IsBeforeNextAsync(reader, slot, relative).ConfigureAwait(false))
+            if (time >= timestamp
+                || offset > reader.Segment.EndOffset
+                || !await IsBeforeNextAsync(reader, slot, relative).ConfigureAwait(false))
             {
                 continue;
             }
@@ -104,15 +108,18 @@ internal sealed class TimestampSearch(ReadContext context, long timestamp, Cache
             && relativeOffset <= (await reader.EntryAsync(index, TimeIndex.EntrySize, (int)slot + 1).ConfigureAwait(false)).Value;
     }
 
-    private async Task<(long Offset, long Timestamp)?> InBatchAsync(string key, ReadOnlyMemory<byte> bytes, BatchFrame batch, long from)
+    private async Task<(long Offset, long Timestamp)?> InBatchAsync(
+        string key, ReadOnlyMemory<byte> bytes, BatchFrame batch, long from)
     {
         try
         {
-            return await context.Decoding.Run(() => batch.IsLegacy ? InMessages(bytes, from) : InRecords(bytes, from)).ConfigureAwait(false);
+            return await context.Decoding.Run(() => batch.IsLegacy ? InMessages(bytes, from) : InRecords(bytes, from))
+                .ConfigureAwait(false);
         }
         catch (InvalidRecordsException failure)
         {
-            throw context.Segments.Unreadable(key, $"the batch at offset {batch.BaseOffset} is invalid ({failure.Message})", failure);
+            string reason = $"the batch at offset {batch.BaseOffset} is invalid ({failure.Message})";
+            throw context.Segments.Unreadable(key, reason, failure);
         }
     }
 

@@ -26,6 +26,7 @@ internal sealed class ReaderBench : IDisposable
     {
         // With a context, continuations would move to the thread pool.
         SynchronizationContext.SetSynchronizationContext(null);
+        File.WriteAllText(Path.Combine(_directory.Path, "meta.properties"), "");
         Store = new SimulatedStore(Threads, Clock);
         Segments = new RemoteSegments(Store);
         Memory = new MemoryBudget(budget, Threads, Clock);

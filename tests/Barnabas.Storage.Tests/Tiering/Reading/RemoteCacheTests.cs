@@ -234,6 +234,21 @@ public sealed class RemoteCacheTests
     }
 
     [Fact]
+    public void Mount_point_without_its_disk_stays_empty_and_the_next_directory_is_used()
+    {
+        using var empty = new TempDirectory();
+        using var bench = new ReaderBench(options => options with { LogDirectories = [empty.Path, .. options.LogDirectories] });
+        bench.Upload(Log);
+
+        Assert.Equal(Log[0], bench.Read(0));
+        Assert.Equal(Log[8], bench.Read(8));
+        bench.Pass(CacheFiles.FailureBackoff + TimeSpan.FromSeconds(1));
+
+        Assert.Empty(Directory.GetFileSystemEntries(empty.Path));
+        Assert.NotEmpty(bench.CacheFiles);
+    }
+
+    [Fact]
     public void Disk_that_hangs_stops_no_read()
     {
         using var bench = new ReaderBench(static options => options with { MaxMemoryBytes = 16 * Chunk });

@@ -148,6 +148,17 @@ public sealed class RemoteReaderTests
     }
 
     [Fact]
+    public void Search_by_time_knows_the_epoch_below_the_log_start_of_the_uploader()
+    {
+        using var bench = new ReaderBench();
+        RemoteSegment segment = bench.Upload(Log);
+        bench.Replace(segment, segment with { Epochs = [new EpochEntry(3, 20)] });
+        bench.History = new EpochHistory([new EpochEntry(1, 0), new EpochEntry(3, 10)], 40);
+
+        Assert.Equal([1, 3], [bench.Find(9, 0, 40).LeaderEpoch, bench.Find(10, 0, 40).LeaderEpoch]);
+    }
+
+    [Fact]
     public void Object_that_is_too_short_or_missing_is_named()
     {
         using var bench = new ReaderBench();
