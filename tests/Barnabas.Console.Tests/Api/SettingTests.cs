@@ -30,6 +30,7 @@ public sealed class SettingTests(Shop shop)
         Assert.Equal((true, 10), await PreviewAsync(site, "broker", "1", "log.retention.bytes", "0"));
         Assert.Equal((false, 0), await PreviewAsync(site, "broker", "1", "log.retention.bytes", "2000000"));
         Assert.Equal((true, 0), await PreviewAsync(site, "topic", "own", "retention.bytes", null));
+        Assert.DoesNotContain("closed segments", $"{await site.CallAsync("GET topic/config?topic=own")}");
     }
 
     [Fact]

@@ -194,7 +194,7 @@ internal static class TopicConfigs
 
     public static readonly ConfigKey<bool> RemoteStorageEnable =
         Theme.Boolean("remote.storage.enable", Medium, ClusterWide).Default(false).ActedOn()
-            .Doc("Upload closed segments to the remote store, so that the brokers need to keep only the newest.");
+            .Doc("Upload older records to the remote store, so that the brokers need to keep only the newest.");
 
     public static readonly ConfigKey<long> RetentionBytes =
         Theme.Long("retention.bytes", Medium, ClusterWide).Default(-1).From(LogsConfigs.LogRetentionBytes).ActedOn()
