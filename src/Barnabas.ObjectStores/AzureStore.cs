@@ -19,7 +19,7 @@ internal sealed class AzureStore : CloudStore
     private readonly Lazy<BlobContainerClient> _container;
 
     public AzureStore(AzureAddress address, StoreContext context)
-        : base(address, address.Endpoint, address.Proxy, context)
+        : base(address, address.Proxy, context)
     {
         _address = address;
         _container = new Lazy<BlobContainerClient>(CreateClient, LazyThreadSafetyMode.PublicationOnly);

@@ -25,7 +25,7 @@ internal abstract class CloudStore : IObjectStore
 
     private readonly PartBuffers _buffers;
 
-    protected CloudStore(StoreAddress address, Uri? endpoint, StoreProxy? proxy, StoreContext context)
+    protected CloudStore(StoreAddress address, StoreProxy? proxy, StoreContext context)
     {
         Location = address.BucketLocation;
         Time = context.Time;
@@ -38,8 +38,7 @@ internal abstract class CloudStore : IObjectStore
 
             // The addresses behind a store's name change.
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-            UseProxy = proxy is not null || endpoint is not { IsLoopback: true },
-            Proxy = proxy is null ? null : Socks(proxy),
+            Proxy = proxy is null ? new SystemProxy() : Socks(proxy),
         };
         Http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
     }
@@ -259,4 +258,14 @@ internal abstract class CloudStore : IObjectStore
     }
 
     private ObjectStoreException Failure(StoreFault fault, string action, string reason) => new(fault, $"Could not {action} in {Location}: {reason}");
+
+    /// <summary>The proxy of the environment, which by itself would also get the requests to this machine.</summary>
+    private sealed class SystemProxy : IWebProxy
+    {
+        public ICredentials? Credentials { get; set; } = HttpClient.DefaultProxy.Credentials;
+
+        public Uri? GetProxy(Uri destination) => HttpClient.DefaultProxy.GetProxy(destination);
+
+        public bool IsBypassed(Uri host) => host.IsLoopback || HttpClient.DefaultProxy.IsBypassed(host);
+    }
 }

@@ -21,7 +21,7 @@ internal sealed class S3Store : CloudStore
     private readonly Lazy<AmazonS3Client> _client;
 
     public S3Store(S3Address address, StoreContext context)
-        : base(address, address.Endpoint, address.Proxy, context)
+        : base(address, address.Proxy, context)
     {
         _address = address;
         _storageClass = address.StorageClass is { } name ? S3StorageClass.FindValue(name) : null;

@@ -22,7 +22,7 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
     {
         using IObjectStore store = await OpenAsync();
 
-        (string log, string map) = await TieredBroker.RoundTripAsync(server.BrokerSettings(Prefix));
+        (string log, string map) = await RoundTripAsync();
 
         Assert.Contains(await KeysAsync(store, "orders-"), static key => key.EndsWith(".rsm-manifest", StringComparison.Ordinal));
         Assert.DoesNotContain(server.Credentials[SecretName], log);
@@ -135,6 +135,8 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
         Assert.NotNull((await store.ListAsync("", null, default)).Continuation);
         Assert.Equal(keys, await KeysAsync(store, ""));
     }
+
+    private protected virtual Task<(string Log, string Map)> RoundTripAsync() => TieredBroker.RoundTripAsync(server.BrokerSettings(Prefix));
 
     private protected override Task<IObjectStore> OpenAsync() => OpenAsync(server.Url(Prefix));
 

@@ -90,4 +90,11 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
         Task WriteAsync(string secret) => File.WriteAllLinesAsync(
             path, [$"rsm.config.storage.aws.access.key.id={SeaweedFs.AccessKey}", $"rsm.config.storage.aws.secret.access.key = {secret}"]);
     }
+
+    /// <summary>With the URL as the only key. The SDK looks at the environment before any other source.</summary>
+    private protected override Task<(string Log, string Map)> RoundTripAsync() => TieredBroker.RoundTripAsync(
+        [("barnabas.remote.storage.url", _server.Url(Prefix))],
+        $"AWS_ACCESS_KEY_ID={SeaweedFs.AccessKey}",
+        $"AWS_SECRET_ACCESS_KEY={SeaweedFs.SecretKey}",
+        "AWS_SESSION_TOKEN=");
 }

@@ -17,7 +17,7 @@ internal static class TieredBroker
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(2);
 
     /// <summary>Writes records, and reads them once they have left the local disk. Returns the broker's log and its memory map.</summary>
-    public static async Task<(string Log, string Map)> RoundTripAsync((string Key, string Value)[] store)
+    public static async Task<(string Log, string Map)> RoundTripAsync((string Key, string Value)[] store, params string[] environment)
     {
         (string, string)[] settings =
         [
@@ -28,7 +28,8 @@ internal static class TieredBroker
             ("log.initial.task.delay.ms", "0"),
             ("log.retention.check.interval.ms", "100"),
         ];
-        await using BrokerProcess broker = await BrokerProcess.StartAsync(BrokerKind.Barnabas, settings);
+        await using BrokerProcess broker = new(BrokerKind.Barnabas, null, settings) { Command = ["env", .. environment, BrokerProcess.Executable()] };
+        await broker.StartAsync();
         await using var admin = new AdminClient(new() { BootstrapServers = broker.Bootstrap });
         var configs = new Dictionary<string, string> { ["remote.storage.enable"] = "true", ["segment.bytes"] = "1048576", ["local.retention.ms"] = "200" };
         (await admin.CreateTopicsAsync([new NewTopic(Partition.Topic, 1, 1) { Configs = configs.ToImmutableDictionary() }])).EnsureSuccess();
