@@ -2,6 +2,7 @@ using Barnabas.Interop.Tests.Clusters;
 using Barnabas.Interop.Tests.Differential;
 using Barnabas.Interop.Tests.Durability;
 using Barnabas.Interop.Tests.Queues;
+using Barnabas.Interop.Tests.Tiering;
 using Barnabas.Interop.Tests.ZooKeeperMode;
 using Xunit.Sdk;
 using Xunit.v3;
@@ -16,7 +17,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     private static readonly Type[] Long =
     [
         typeof(ApacheAnswersTests), typeof(SharedDirectoryTests), typeof(ReplicationTests), typeof(MixedClusterTests), typeof(RestartTests),
-        typeof(MixedQueueTests), typeof(MigrationTests), typeof(MixedBrokersTests), typeof(SharedSettingsTests),
+        typeof(ApacheTieringTests), typeof(MixedQueueTests), typeof(MigrationTests), typeof(MixedBrokersTests), typeof(SharedSettingsTests),
         typeof(SecuredCollection), typeof(CutOffTests), typeof(ExactlyOnceTests),
     ];
 

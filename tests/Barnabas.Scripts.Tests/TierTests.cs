@@ -70,8 +70,8 @@ public sealed class TierTests : IDisposable
 
     [Theory]
     [InlineData("--storm", "")]
-    [InlineData("--all --install", "kubernetes-helm")]
-    [InlineData("--storm --install", "kubernetes-helm kubernetes-server etcd")]
+    [InlineData("--all --install", "kubernetes-helm seaweedfs")]
+    [InlineData("--storm --install", "kubernetes-helm seaweedfs kubernetes-server etcd")]
     public void Only_the_storm_installs_the_servers_of_Kubernetes(string arguments, string packages)
     {
         Assert.Contains("NOT INSTALLED: absent-helm", _repository.Test(arguments).Output);

@@ -60,5 +60,6 @@ public sealed class RemoteStoreSettingsTests
     private static RemoteStoreSettings Read(params string[] lines) => RemoteStoreSettings.Read(Parse(lines));
 
     private static BrokerConfiguration Parse(params string[] lines) =>
-        BrokerConfiguration.Parse(lines.Select(static line => line.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]));
+        BrokerConfiguration.Parse(
+            lines.Append("node.id=1").Select(static line => line.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]));
 }

@@ -35,7 +35,7 @@ internal static class TieredStorageConfigs
             .Doc("Class that stores segments in remote storage.");
 
     public static readonly ConfigKey<string?> RemoteLogStorageManagerClassPath =
-        Theme.String("remote.log.storage.manager.class.path", Medium)
+        Theme.String("remote.log.storage.manager.class.path", Medium).NotNeeded("the stores are built in")
             .Doc("Class path of the remote storage class.");
 
     public static readonly ConfigKey<string> RemoteLogStorageManagerImplPrefix =
@@ -50,7 +50,7 @@ internal static class TieredStorageConfigs
             .Doc("Class that stores the metadata of remote segments.");
 
     public static readonly ConfigKey<string?> RemoteLogMetadataManagerClassPath =
-        Theme.String("remote.log.metadata.manager.class.path", Medium)
+        Theme.String("remote.log.metadata.manager.class.path", Medium).NotNeeded("the metadata manager is built in")
             .Doc("Class path of the remote metadata class.");
 
     public static readonly ConfigKey<string> RemoteLogMetadataManagerImplPrefix =
@@ -61,6 +61,7 @@ internal static class TieredStorageConfigs
     public static readonly ConfigKey<string?> RemoteLogMetadataManagerListenerName =
         Theme.String("remote.log.metadata.manager.listener.name", Medium)
             .Must(new TextConstraint(EmptyAllowed: false, NullAllowed: true))
+            .NotNeeded("brokers reach the metadata topic through the inter-broker listener")
             .Doc("Listener that the remote metadata class connects to.");
 
     public static readonly ConfigKey<int> RemoteLogMetadataCustomMetadataMaxBytes =
