@@ -44,6 +44,12 @@ internal sealed class LogMaintenance(
         bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || expiration;
         Try("Checking the free space", directory.Room.Check);
 
+        if (retention)
+        {
+            // Names hash differently in each process, and a simulation has to repeat the deletions in the same order.
+            logs = logs.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal);
+        }
+
         bool hasVoids = false;
         foreach (PartitionLog log in mayHaveWork ? logs : [])
         {
