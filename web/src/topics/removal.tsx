@@ -20,6 +20,7 @@ function Loss({ topic: { name, records, groups }, policy }: Props) {
             </p>
             <Notice tone="warn">
                 {name === "_schemas" && "This topic holds the schema registry. Without it, records that name a schema cannot be decoded."}
+                {name === "__remote_log_metadata" && "This topic lists the segments in the remote store. Without it, their records cannot be read."}
             </Notice>
         </>
     );
