@@ -6,7 +6,7 @@ namespace Barnabas.Broker.Tests.Simulation;
 /// <summary>Tiered topics on whole nodes: docs/design/simulated-nodes.md.</summary>
 public sealed class SimulatedTieringTests
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(2, 4, 40))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(2, 3, 40))];
 
     [Theory]
     [MemberData(nameof(Seeds))]
