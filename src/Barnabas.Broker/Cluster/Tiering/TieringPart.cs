@@ -9,7 +9,6 @@ using Barnabas.Broker.RemoteLogs;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;

@@ -52,7 +52,7 @@ internal sealed class TieringReport(NodeContext node, RemoteTier tier, SegmentTr
         instruments.Total(Prefix + "remotefetchbytes", "Bytes downloaded from the remote store.", () => tier.Reader.Counters.DownloadedBytes);
         instruments.Total(Prefix + "remotefetcherrors", "Reads of remote records that failed.", () => tier.Problems.FailuresOf(TieringWork.Read));
         instruments.Gauge("barnabas.remote.storage.failing", "1 while any work of tiered storage fails.", () => Problem is null ? 0 : 1);
-        instruments.Gauge("barnabas.remote.storage.cache.bytes", "Bytes of remote records cached on the disk.", () => tier.Reader.Counters.DiskBytes);
+        instruments.Gauge("barnabas.remote.storage.cached.bytes", "Bytes of remote records cached on the disk.", () => tier.Reader.Counters.DiskBytes);
         instruments.Total("barnabas.remote.storage.cache.hits", "Reads of remote records that needed no download.", () => tier.Reader.Counters.Hits);
         instruments.Total("barnabas.remote.storage.cache.misses", "Reads of remote records that needed a download.", () => tier.Reader.Counters.Misses);
     }
