@@ -40,7 +40,7 @@ internal abstract class CloudStore : IObjectStore
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
             Proxy = proxy is null ? new SystemProxy() : Socks(proxy),
         };
-        Http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        Http = new HttpClient(new DetachingHandler(handler)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     public string Location { get; }

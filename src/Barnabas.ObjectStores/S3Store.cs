@@ -20,6 +20,13 @@ internal sealed class S3Store : CloudStore
     private readonly S3StorageClass? _storageClass;
     private readonly Lazy<AmazonS3Client> _client;
 
+    /// <summary>To assume a role, the SDK makes a client of its own, which needs the handler too.</summary>
+    static S3Store()
+    {
+        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
+        AWSConfigs.HttpClientFactory = new SharedClient(new HttpClient(new DetachingHandler(handler)));
+    }
+
     public S3Store(S3Address address, StoreContext context)
         : base(address, address.Proxy, context)
     {

@@ -24,6 +24,9 @@ internal sealed class Relay : IAsyncDisposable
     /// <summary>How many of the replacements have not been used yet.</summary>
     public int Pending => _replacements.Count;
 
+    /// <summary>Whether XML arrives byte by byte. Over a real network too, a body comes after its headers.</summary>
+    public bool Trickles { get; init; }
+
     public void LoseNext() => _replacements.Enqueue("");
 
     /// <summary>Each of the <paramref name="headers"/> ends with a line break.</summary>
@@ -60,6 +63,7 @@ internal sealed class Relay : IAsyncDisposable
     private async Task RelayAsync(TcpClient accepted, int serverPort)
     {
         using TcpClient client = accepted;
+        client.NoDelay = true;
         using var server = new TcpClient();
         await server.ConnectAsync(IPAddress.Loopback, serverPort, _stop.Token);
         await Task.WhenAny(client.GetStream().CopyToAsync(server.GetStream(), _stop.Token), RespondAsync(server.GetStream(), client.GetStream()));
@@ -77,7 +81,11 @@ internal sealed class Relay : IAsyncDisposable
                 return;
             }
 
-            await client.WriteAsync(buffer.AsMemory(0, read), _stop.Token);
+            int piece = Trickles && buffer.AsSpan(0, read).IndexOf("<?xml"u8) >= 0 ? 1 : read;
+            for (int sent = 0; sent < read; sent += piece)
+            {
+                await client.WriteAsync(buffer.AsMemory(sent, piece), _stop.Token);
+            }
         }
     }
 }

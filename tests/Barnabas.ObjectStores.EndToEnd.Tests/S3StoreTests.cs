@@ -1,6 +1,7 @@
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Amazon.SecurityToken;
 using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.ObjectStores.EndToEnd.Tests;
@@ -72,6 +73,37 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
         relay.ReplaceNext(206, "012", "Content-Range: bytes 0-9/10\r\n", length: 10);
 
         await FailsAsync(StoreFault.Unavailable, store.ReadAsync("key", 0, new byte[10], default));
+    }
+
+    /// <summary>Only the executable completes socket operations on the polling thread, which the SDK's blocking reads would stop.</summary>
+    [Fact]
+    public async Task The_executable_survives_responses_that_arrive_in_pieces()
+    {
+        await _server.StartAsync();
+        await using var relay = new Relay(_server.Port) { Trickles = true };
+
+        (string log, _) = await TieredBroker.RoundTripAsync(_server.BrokerSettings(Prefix, relay.Port));
+
+        Assert.DoesNotContain("did not respond", log);
+    }
+
+    [Fact]
+    public async Task A_listing_is_bounded_in_bytes()
+    {
+        await using var relay = new Relay(_server.Port);
+        using IObjectStore store = await OpenAsync(relay);
+
+        relay.ReplaceNext(200, "<ListBucketResult>", length: int.MaxValue);
+
+        Assert.Contains("buffer", await FailsAsync(StoreFault.Unavailable, store.ListAsync("", null, default)));
+    }
+
+    [Fact]
+    public async Task The_client_that_assumes_a_role_is_made_like_ours()
+    {
+        using IObjectStore store = await OpenAsync();
+
+        Assert.Equal(typeof(S3Store), new AmazonSecurityTokenServiceConfig().HttpClientFactory?.GetType().DeclaringType);
     }
 
     [Fact]

@@ -32,8 +32,8 @@ public abstract class StoreServer : IAsyncDisposable
     public abstract string Url(string prefix, string bucket = Bucket, int? port = null);
 
     /// <summary>The keys of a broker that tiers below a prefix.</summary>
-    public (string Key, string Value)[] BrokerSettings(string prefix) =>
-        [("barnabas.remote.storage.url", Url(prefix)), .. Credentials.Select(static pair => ($"rsm.config.{pair.Key}", pair.Value))];
+    public (string Key, string Value)[] BrokerSettings(string prefix, int? port = null) =>
+        [("barnabas.remote.storage.url", Url(prefix, port: port)), .. Credentials.Select(static pair => ($"rsm.config.{pair.Key}", pair.Value))];
 
     /// <summary>Skips the test if the server is not installed.</summary>
     public Task StartAsync()
