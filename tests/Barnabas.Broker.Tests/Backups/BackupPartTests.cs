@@ -6,6 +6,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Storage.Tests.Support;
+using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Testing.Disks;
 using Microsoft.Extensions.Logging;
 using TopicPartition = Barnabas.Client.TopicPartition;
@@ -24,7 +25,7 @@ public sealed class BackupPartTests : ILoggerFactory, ILogger
     public BackupPartTests() => _store.Outcome = (call, key) =>
     {
         _calls.Enqueue($"{call} {key}");
-        return _isFailing ? StoreOutcome.Fail : StoreOutcome.Succeed;
+        return _isFailing && key.Contains("/backups/") ? StoreOutcome.Fail : StoreOutcome.Succeed;
     };
 
     [Fact]
@@ -66,8 +67,27 @@ public sealed class BackupPartTests : ILoggerFactory, ILogger
         _calls.Clear();
         _log.Clear();
         await using KafkaBroker empty = await StartAsync();
-        await Poll.UntilAsync("a warning", Bound, () => _log.Any(line => IsWarning(line) && line.Contains("belongs to")));
+        await Poll.UntilAsync("a warning", Bound, () => _log.Any(static line => line.Contains("belongs to")));
         Assert.DoesNotContain(_calls, static call => call.Contains("Put "));
+    }
+
+    /// <summary>A cluster that starts from an old copy of its disks has lower epochs than its backup.</summary>
+    [Fact]
+    public async Task An_object_that_cannot_be_replaced_is_reported_until_it_can()
+    {
+        await using KafkaBroker broker = await StartAsync();
+        await using var admin = new AdminClient(new AdminOptions { BootstrapServers = $"127.0.0.1:{broker.Listeners[0].Port}" });
+        await RoundsAsync(2);
+        string key = Assert.Single(_store.Keys, static key => key.EndsWith("/cluster.json"));
+        await _store.PutAsync(key, ObjectContent.Of("""{"version":1,"writerEpoch":77}"""u8.ToArray()), CancellationToken.None);
+
+        (await admin.CreateTopicsAsync([new NewTopic("orders", 1, 1)])).EnsureSuccess();
+        await Poll.UntilAsync("a warning", Bound, () => _log.Any(line => IsWarning(line) && line.Contains(key)));
+        Assert.Contains("backing up", broker.Monitor.Impairment);
+
+        await _store.DeleteAsync(key, CancellationToken.None);
+        await UntilSavedAsync("\"orders\"");
+        await Poll.UntilAsync("the recovery", Bound, () => broker.Monitor.Impairment is null);
     }
 
     ILogger ILoggerFactory.CreateLogger(string categoryName) => this;
@@ -83,7 +103,7 @@ public sealed class BackupPartTests : ILoggerFactory, ILogger
 
     public void Dispose() => _store.Dispose();
 
-    private static bool IsWarning(string line) => line.StartsWith("The backup for barnabas restore is out of date");
+    private static bool IsWarning(string line) => line.StartsWith("Tiered storage: backing up for barnabas restore fails");
 
     private static async Task CommitAsync(AdminClient admin, long offset) => (await admin.AlterConsumerGroupOffsetsAsync(
         "billing", new Dictionary<TopicPartition, OffsetAndMetadata> { [new("orders", 0)] = new(offset) })).EnsureSuccess();

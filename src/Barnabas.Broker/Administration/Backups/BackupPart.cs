@@ -5,7 +5,6 @@ using Barnabas.Broker.Parts;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata.Images;
-using Barnabas.Protocol.Diagnostics;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;
@@ -17,8 +16,11 @@ namespace Barnabas.Broker.Backups;
 /// Keeps what <c>barnabas restore</c> needs in the remote store, while this cluster owns it. One loop does all the work, and
 /// nothing waits for it.
 /// </summary>
-internal sealed partial class BackupPart : BackgroundPart, IMetadataPublisher
+internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
 {
+    /// <summary>A leader may be changing, so this many incomplete rounds in a row are not reported.</summary>
+    private const int QuietRounds = 2;
+
     /// <summary>New and deleted topics do not wait for the interval, because a restore would lose or revive them.</summary>
     private static readonly TimeSpan MaxTick = TimeSpan.FromSeconds(5);
 
@@ -29,10 +31,10 @@ internal sealed partial class BackupPart : BackgroundPart, IMetadataPublisher
     private readonly RemoteTier _tier;
     private readonly BackupWriter _writer;
     private readonly TimeSpan _interval;
-    private readonly OnceAMinute _warnings;
-    private readonly ILogger _logger;
     private bool _isUrgent;
     private long _backedUpAtMs = -1;
+    private int _incompleteRounds;
+    private ObjectStoreException? _failure;
 
     public BackupPart(
         NodeContext node, MetadataPart metadata, RemoteTier tier, PartitionTable partitions, AskGroups groups, DiskThreads disk)
@@ -43,8 +45,6 @@ internal sealed partial class BackupPart : BackgroundPart, IMetadataPublisher
         _tier = tier;
         _writer = new BackupWriter(partitions, groups, disk, Tasks);
         _interval = TimeSpan.FromMilliseconds(node.Configuration.Get(TieredStorageConfigs.RemoteStorageBackupIntervalMs));
-        _warnings = new OnceAMinute(node.Time);
-        _logger = node.Logging.CreateLogger<BackupPart>();
     }
 
     public override IEnumerable<IMetadataPublisher> Subscribers => [this];
@@ -89,30 +89,32 @@ internal sealed partial class BackupPart : BackgroundPart, IMetadataPublisher
                 _writer.Forget();
             }
 
+            bool isDue = lastRound is not { } last || _node.Time.GetElapsedTime(last) >= _interval;
+            if (!(isDue || Volatile.Read(ref _isUrgent)) || !await IsOwnerAsync().ConfigureAwait(false))
+            {
+                continue;
+            }
+
             var backup = new BackupStore(_tier.Store, topic.Id);
-            bool isUrgent = Interlocked.Exchange(ref _isUrgent, false);
-            if (lastRound is not { } last || _node.Time.GetElapsedTime(last) >= _interval)
+            if (isDue)
             {
                 lastRound = _node.Time.GetTimestamp();
                 await BackUpAsync(backup).ConfigureAwait(false);
             }
-            else if (isUrgent && await IsOwnerAsync().ConfigureAwait(false))
+            else
             {
-                await TryAsync(() => WriteClusterAsync(backup)).ConfigureAwait(false);
+                await WriteClusterAsync(backup).ConfigureAwait(false);
             }
         }
     }
 
     private async Task BackUpAsync(BackupStore backup)
     {
-        if (!await IsOwnerAsync().ConfigureAwait(false))
-        {
-            return;
-        }
-
+        _failure = null;
+        _writer.Skipped = null;
         long beganMs = NowMs;
         long epoch = _metadata.Own.Epoch;
-        bool isComplete = await TryAsync(() => WriteClusterAsync(backup)).ConfigureAwait(false);
+        bool isComplete = await WriteClusterAsync(backup).ConfigureAwait(false);
         isComplete &= await TryAsync(() => _writer.WriteSchemasAsync(backup, InternalTopicSettings.Schemas)).ConfigureAwait(false);
         isComplete &= await TryAsync(() => _writer.WriteOffsetsAsync(backup)).ConfigureAwait(false);
         isComplete &= await TryAsync(() => _writer.WritePositionsAsync(backup, _node.Id, epoch)).ConfigureAwait(false);
@@ -125,18 +127,42 @@ internal sealed partial class BackupPart : BackgroundPart, IMetadataPublisher
             IntervalMs = (long)_interval.TotalMilliseconds,
             BackedUpAtMs = _backedUpAtMs,
         };
-        string name = BackupStore.HeartbeatOf(_node.Id);
-        await TryAsync(() => backup.WriteAsync(name, heartbeat, BackupJson.Default.Heartbeat, Tasks.Stopping)).ConfigureAwait(false);
+        isComplete &= await TryAsync(() => _writer.WriteHeartbeatAsync(backup, heartbeat)).ConfigureAwait(false);
+        Report(isComplete);
     }
 
-    private Task<bool> WriteClusterAsync(BackupStore backup) =>
-        _writer.WriteClusterAsync(backup, _metadata.Image(), _node.Identity.ClusterId, _node.Id);
-
-    private Task<bool> IsOwnerAsync() => TryAsync(async () =>
+    /// <summary>After a failure the next tick tries again.</summary>
+    private async Task<bool> WriteClusterAsync(BackupStore backup)
     {
-        await _tier.Claim.RequireAsync(Tasks.Stopping).ConfigureAwait(false);
-        return true;
-    });
+        Interlocked.Exchange(ref _isUrgent, false);
+        bool isWritten = await TryAsync(() => _writer.WriteClusterAsync(backup, _metadata.Image(), _node.Identity.ClusterId, _node.Id))
+            .ConfigureAwait(false);
+        if (!isWritten)
+        {
+            Volatile.Write(ref _isUrgent, true);
+        }
+
+        return isWritten;
+    }
+
+    private void Report(bool isComplete)
+    {
+        _incompleteRounds = isComplete ? 0 : _incompleteRounds + 1;
+        if (isComplete)
+        {
+            _tier.Problems.OnSucceeded(TieringWork.Backup, partition: null);
+        }
+        else if (_incompleteRounds > QuietRounds && !Tasks.IsStopping)
+        {
+            var failure = _failure ?? new ObjectStoreException(StoreFault.Unavailable, WhySkipped());
+            _tier.Problems.OnFailed(TieringWork.Backup, partition: null, failure);
+        }
+    }
+
+    private string WhySkipped() => _writer.Skipped is { } key
+        ? $"{key} in {_tier.Store.Location} stays out of date. If the cluster was started from an old copy of its disks, delete that object. "
+            + "Otherwise check that the internal topics are in sync, and that the store honours If-Match."
+        : $"{RemoteMetadataRecords.Topic}-0 has no leader, or that of {InternalTopicSettings.Schemas} lacks replicas in sync.";
 
     private async Task<bool> TryAsync(Func<Task<bool>> step)
     {
@@ -148,17 +174,15 @@ internal sealed partial class BackupPart : BackgroundPart, IMetadataPublisher
         }
         catch (ObjectStoreException failure)
         {
-            if (!Tasks.IsStopping && _warnings.TryPass())
-            {
-                LogFailed(failure.Message);
-            }
-
+            _failure = failure;
             return false;
         }
     }
 
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The backup for barnabas restore is out of date, and the broker keeps trying: {Reason}")]
-    private partial void LogFailed(string reason);
+    /// <summary>The tier checks the claim too, and reports if it fails.</summary>
+    private Task<bool> IsOwnerAsync() => TryAsync(async () =>
+    {
+        await _tier.Claim.RequireAsync(Tasks.Stopping).ConfigureAwait(false);
+        return true;
+    });
 }

@@ -28,6 +28,9 @@ internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, 
     /// <summary>For each key, a value that tells which state the object was written from.</summary>
     private readonly Dictionary<string, object> _written = [];
 
+    /// <summary>The key of the last object that was left out of date without an exception. The caller resets it.</summary>
+    public string? Skipped { get; set; }
+
     /// <summary>Makes the next round compare each object with the store, where somebody may have deleted it.</summary>
     public void Forget() => _written.Clear();
 
@@ -35,9 +38,11 @@ internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, 
     public Task<bool> WriteClusterAsync(BackupStore backup, MetadataImage image, string clusterId, int brokerId)
     {
         // The epoch comes from the same image, so a later epoch always goes with later metadata.
-        if (image.Topics.Partition(backup.Id, 0) is not { } first || first.Leader != brokerId)
+        PartitionRegistration? first = image.Topics.Partition(backup.Id, 0);
+        if (first?.Leader != brokerId)
         {
-            return Task.FromResult(true);
+            // Without a leader nobody writes it, so no broker may call the backup complete.
+            return Task.FromResult(first is { Leader: not PartitionRegistration.NoLeader });
         }
 
         return IfChangedAsync(backup, BackupStore.Cluster, image with { Provenance = MetadataProvenance.Empty }, name =>
@@ -64,6 +69,10 @@ internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, 
         return IfChangedAsync(backup, BackupStore.PositionsOf(brokerId), new PositionsState(positions), name =>
             backup.WriteAsync(name, document, BackupJson.Default.PositionsBackup, tasks.Stopping));
     }
+
+    public Task<bool> WriteHeartbeatAsync(BackupStore backup, Heartbeat heartbeat) =>
+        IfChangedAsync(backup, BackupStore.HeartbeatOf(heartbeat.BrokerId), heartbeat, name =>
+            backup.WriteAsync(name, heartbeat, BackupJson.Default.Heartbeat, tasks.Stopping));
 
     public async Task<bool> WriteOffsetsAsync(BackupStore backup)
     {
@@ -179,6 +188,7 @@ internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, 
         _written.Remove(key);
         if (!await write(name).ConfigureAwait(false))
         {
+            Skipped = key;
             return false;
         }
 

@@ -17,6 +17,7 @@ internal enum TieringWork
     Deletion,
     Sweep,
     SwitchOff,
+    Backup,
     Read,
 }
 
@@ -102,6 +103,7 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
         TieringWork.Deletion => "deleting",
         TieringWork.Sweep => "sweeping",
         TieringWork.SwitchOff => "switching it off",
+        TieringWork.Backup => "backing up for barnabas restore",
         _ => "reading",
     };
 
