@@ -8,22 +8,31 @@ namespace Barnabas.Cli.Restoring;
 /// <summary>Everything that the store knows about a lost cluster. Immutable.</summary>
 internal sealed record RestoreFacts(ClusterBackup Cluster)
 {
+    /// <summary>The id of the backup.</summary>
+    public Guid Id { get; init; }
+
     public IReadOnlyList<Heartbeat> Heartbeats { get; init; } = [];
 
     /// <summary>Those of all brokers, so a partition has several.</summary>
     public IReadOnlyList<SavedPosition> Positions { get; init; } = [];
+
+    /// <summary>The brokers whose positions are not in the backup.</summary>
+    public IReadOnlyList<int> BrokersWithoutPositions { get; init; } = [];
 
     /// <summary>For each partition of <c>__consumer_offsets</c>; null if it has no backup.</summary>
     public IReadOnlyList<OffsetsBackup?> Offsets { get; init; } = [];
 
     public SchemasBackup? Schemas { get; init; }
 
-    /// <summary>The partitions of the backup's tiered topics that have a segment with all three objects.</summary>
+    /// <summary>The partitions of the backup's tiered topics that have a segment whose objects are whole.</summary>
     public IReadOnlyDictionary<(Guid TopicId, int Partition), StoredPartition> Stored { get; init; } =
         new Dictionary<(Guid TopicId, int Partition), StoredPartition>();
 
-    /// <summary>How many segments of those topics lack an object.</summary>
+    /// <summary>How many segments of those topics have no manifest.</summary>
     public int IncompleteSegments { get; init; }
+
+    /// <summary>The keys of the objects that are missing, or shorter than their manifest says.</summary>
+    public IReadOnlyList<string> DamagedObjects { get; init; } = [];
 
     /// <summary>The key prefixes of the other segments.</summary>
     public IReadOnlyList<string> UnknownPrefixes { get; init; } = [];

@@ -13,6 +13,12 @@ internal sealed record RestorePlan : BackupDocument
     /// <summary>The name of its object in the new cluster's backup.</summary>
     public const string Name = "restore-plan.json";
 
+    /// <summary>The positions in that backup, which stand for those of all brokers.</summary>
+    public const string PositionsName = $"{BackupStore.Positions}restored.json";
+
+    /// <summary>The id of the backup that it was made from.</summary>
+    public required Guid Source { get; init; }
+
     public required string OldClusterId { get; init; }
 
     /// <summary>The oldest of the brokers' last complete backups; -1 if that is unknown.</summary>

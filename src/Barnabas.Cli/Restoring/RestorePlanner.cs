@@ -83,6 +83,7 @@ internal sealed class RestorePlanner
         var plan = new RestorePlan
         {
             WriterEpoch = FirstWriter,
+            Source = _facts.Id,
             OldClusterId = _facts.Cluster.ClusterId,
             BackedUpAtMs = RestoreWarnings.BackedUpAtMs(_facts.Heartbeats),
             Cluster = cluster,

@@ -36,6 +36,12 @@ internal static class RestoreWarnings
                 + "so their groups lose their offsets.";
         }
 
+        if (old.Topics.SelectMany(static topic => topic.Partitions).Any(one => one.Replicas.All(facts.BrokersWithoutPositions.Contains)))
+        {
+            yield return $"The backup does not say where the logs of {RestoreText.Brokers(facts.BrokersWithoutPositions)} began and ended. "
+                + "So deleted records may come back, and more may be lost than is counted.";
+        }
+
         if (facts.Schemas is null && old.Topics.Any(static topic => topic.Name == InternalTopicSettings.Schemas))
         {
             yield return $"{InternalTopicSettings.Schemas} has no backup, so all schemas are lost.";
@@ -50,7 +56,12 @@ internal static class RestoreWarnings
         if (facts.IncompleteSegments > 0)
         {
             string segments = RestoreText.Count(facts.IncompleteSegments, "segment");
-            yield return $"The restore ignores {segments} with missing objects, as an unfinished upload or deletion leaves.";
+            yield return $"The restore ignores {segments} without a manifest, as an unfinished upload or deletion leaves.";
+        }
+
+        foreach (string key in facts.DamagedObjects)
+        {
+            yield return $"{key} is missing or cut short, so the restore ignores its segment. If you have a copy, put it back first.";
         }
 
         foreach (string prefix in facts.UnknownPrefixes)

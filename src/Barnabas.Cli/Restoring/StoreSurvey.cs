@@ -30,7 +30,7 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
     public async Task<List<Guid>> ListBackupsAsync()
     {
         List<Guid> ids = [];
-        await foreach (string key in ListAsync(BackupStore.Root).ConfigureAwait(false))
+        await foreach (string key in KeysAsync(BackupStore.Root).ConfigureAwait(false))
         {
             if (key[BackupStore.Root.Length..].Split('/') is [var name, BackupStore.Cluster] && KafkaUuid.TryParse(name, out Guid id))
             {
@@ -42,10 +42,10 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
     }
 
     public async Task<bool> ExistsAsync(string key) =>
-        await ListAsync(key).ContainsAsync(key, cancellationToken: cancellation).ConfigureAwait(false);
+        await KeysAsync(key).ContainsAsync(key, cancellationToken: cancellation).ConfigureAwait(false);
 
-    public Task<List<Heartbeat>> ReadHeartbeatsAsync(BackupStore backup) =>
-        ReadAllAsync(backup, BackupStore.Heartbeats, BackupJson.Default.Heartbeat);
+    public async Task<List<Heartbeat>> ReadHeartbeatsAsync(BackupStore backup) =>
+        [.. (await ReadAllAsync(backup, BackupStore.Heartbeats, BackupJson.Default.Heartbeat).ConfigureAwait(false)).Values];
 
     /// <summary>Returns null if there is no such backup.</summary>
     public async Task<RestoreFacts?> ReadAsync(BackupStore backup)
@@ -64,8 +64,12 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         var positions = await ReadAllAsync(backup, BackupStore.Positions, BackupJson.Default.PositionsBackup).ConfigureAwait(false);
         var facts = new RestoreFacts(cluster)
         {
+            Id = backup.Id,
             Heartbeats = await ReadHeartbeatsAsync(backup).ConfigureAwait(false),
-            Positions = [.. positions.SelectMany(static broker => broker.Positions)],
+            Positions = [.. positions.Values.SelectMany(static broker => broker.Positions)],
+            BrokersWithoutPositions = positions.ContainsKey(RestorePlan.PositionsName)
+                ? []
+                : [.. cluster.Brokers.Where(id => !positions.ContainsKey(BackupStore.PositionsOf(id)))],
             Offsets = await ReadOffsetsAsync(backup, cluster).ConfigureAwait(false),
             Schemas = await ReadSchemasAsync(backup, cluster).ConfigureAwait(false),
         };
@@ -111,11 +115,11 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
     private async Task<RestoreFacts> WithSegmentsAsync(RestoreFacts facts)
     {
         var tiered = facts.Cluster.Topics.Where(RestorePlanner.IsTiered).ToDictionary(static topic => topic.Id);
-        Dictionary<SegmentKey, int> objects = [];
+        Dictionary<SegmentKey, long> sizes = [];
         SortedSet<string> unknown = new(StringComparer.Ordinal);
-        await foreach (string name in ListAsync("").ConfigureAwait(false))
+        await foreach (ListedObject listed in ListAsync("").ConfigureAwait(false))
         {
-            if (!ObjectKeys.TryParse(name, out SegmentKey key))
+            if (!ObjectKeys.TryParse(listed.Key, out SegmentKey key))
             {
                 continue;
             }
@@ -131,18 +135,30 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
             }
             else
             {
-                SegmentKey manifest = key with { Suffix = ObjectSuffix.Manifest };
-                objects[manifest] = objects.GetValueOrDefault(manifest) | BitOf(key.Suffix);
+                // Each parsed key has its own copy of the name.
+                sizes[key with { Partition = partition with { Topic = topic.Name } }] = listed.Size;
             }
         }
 
-        int whole = BitOf(ObjectSuffix.Log) | BitOf(ObjectSuffix.Indexes) | BitOf(ObjectSuffix.Manifest);
         ConcurrentBag<RemoteSegment> complete = [];
-        await Parallel.ForEachAsync(objects.Where(pair => pair.Value == whole), Concurrently, async (pair, token) =>
+        ConcurrentBag<string> damaged = [];
+        var manifests = sizes.Keys.Where(static key => key.Suffix == ObjectSuffix.Manifest);
+        await Parallel.ForEachAsync(manifests, Concurrently, async (key, token) =>
         {
-            if (await ReadManifestAsync(pair.Key, token).ConfigureAwait(false) is { } segment)
+            if (await ReadManifestAsync(key, token).ConfigureAwait(false) is not var (segment, layout))
+            {
+                return;
+            }
+
+            string? cut = IfShorter(key with { Suffix = ObjectSuffix.Log }, layout.StoredLogBytes)
+                ?? IfShorter(key with { Suffix = ObjectSuffix.Indexes }, layout.StoredIndexBytes);
+            if (cut is null)
             {
                 complete.Add(segment);
+            }
+            else
+            {
+                damaged.Add(cut);
             }
         }).ConfigureAwait(false);
 
@@ -150,21 +166,23 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         var partitions = complete.GroupBy(static segment => (segment.Partition.TopicId, segment.Partition.Partition));
         await Parallel.ForEachAsync(partitions, Concurrently, async (partition, token) =>
             stored[partition.Key] = await ReadEndAsync(partition, token).ConfigureAwait(false)).ConfigureAwait(false);
-        return facts with { Stored = stored, IncompleteSegments = objects.Count - complete.Count, UnknownPrefixes = [.. unknown] };
+        return facts with
+        {
+            Stored = stored,
+            IncompleteSegments = sizes.Keys.DistinctBy(static key => key.SegmentId).Count() - complete.Count - damaged.Count,
+            DamagedObjects = [.. damaged.Order(StringComparer.Ordinal)],
+            UnknownPrefixes = [.. unknown],
+        };
 
-        static int BitOf(ObjectSuffix suffix) => 1 << (int)suffix;
+        string? IfShorter(SegmentKey key, long bytes) => sizes.GetValueOrDefault(key, -1) < bytes ? ObjectKeys.Of(key) : null;
     }
 
     /// <summary>Returns null if the segment has expired since the listing, as in a dry run beside a running cluster.</summary>
-    private async Task<RemoteSegment?> ReadManifestAsync(SegmentKey key, CancellationToken token)
+    private async Task<(RemoteSegment, SegmentManifest)?> ReadManifestAsync(SegmentKey key, CancellationToken token)
     {
-        string name = ObjectKeys.Of(key);
         try
         {
-            RemoteSegment segment = await segments.ReadManifestAsync(name, token).ConfigureAwait(false);
-            return segment.Epochs.IsEmpty || ObjectKeys.Of(segment, ObjectSuffix.Manifest) != name
-                ? throw Damaged(name, "it has no leader epochs, or describes another segment")
-                : segment;
+            return await segments.ReadManifestAsync(ObjectKeys.Of(key), token).ConfigureAwait(false);
         }
         catch (ObjectStoreException failure) when (failure.Fault == StoreFault.NoSuchObject)
         {
@@ -198,24 +216,26 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         new(StoreFault.Unreadable,
             $"{key} in {Store.Location} is damaged: {reason}. To restore without that segment, move the object away.");
 
-    private async Task<List<T>> ReadAllAsync<T>(BackupStore backup, string folder, JsonTypeInfo<T> type)
+    private async Task<Dictionary<string, T>> ReadAllAsync<T>(BackupStore backup, string folder, JsonTypeInfo<T> type)
         where T : BackupDocument
     {
-        List<T> documents = [];
-        await foreach (string key in ListAsync(backup.KeyOf(folder)).ConfigureAwait(false))
+        Dictionary<string, T> documents = [];
+        await foreach (string key in KeysAsync(backup.KeyOf(folder)).ConfigureAwait(false))
         {
             string name = key[backup.KeyOf("").Length..];
             if (name.EndsWith(".json", StringComparison.Ordinal)
                 && await backup.ReadAsync(name, type, cancellation).ConfigureAwait(false) is { } document)
             {
-                documents.Add(document);
+                documents[name] = document;
             }
         }
 
         return documents;
     }
 
-    private async IAsyncEnumerable<string> ListAsync(string prefix)
+    private IAsyncEnumerable<string> KeysAsync(string prefix) => ListAsync(prefix).Select(static listed => listed.Key);
+
+    private async IAsyncEnumerable<ListedObject> ListAsync(string prefix)
     {
         string? continuation = null;
         do
@@ -223,7 +243,7 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
             ObjectPage page = await Store.ListAsync(prefix, continuation, cancellation).ConfigureAwait(false);
             foreach (ListedObject listed in page.Objects)
             {
-                yield return listed.Key;
+                yield return listed;
             }
 
             continuation = page.Continuation;

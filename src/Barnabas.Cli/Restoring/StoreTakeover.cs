@@ -55,8 +55,8 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
                 return await JoinAsync(owner).ConfigureAwait(false);
             }
 
-            Guid source = request.From ?? owner?.MetadataTopicId ?? await FindOnlyBackupAsync().ConfigureAwait(false);
-            foreach (Guid id in new[] { source, owner?.MetadataTopicId ?? source }.Distinct())
+            Guid source = request.From ?? await FindSourceAsync(owner).ConfigureAwait(false);
+            foreach (Guid id in new[] { owner?.MetadataTopicId ?? source, source }.Distinct())
             {
                 await RequireStoppedAsync(new BackupStore(Store, id), id == owner?.MetadataTopicId ? owner : null).ConfigureAwait(false);
             }
@@ -105,6 +105,12 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         }
 
         Refuse(RestoreRules.WhyTooLate(owner.ClusterId, await _survey.ReadHeartbeatsAsync(backup).ConfigureAwait(false), request.Node));
+        if (request.From is { } from && from != plan.Source)
+        {
+            Refuse($"Cluster {owner.ClusterId} was planned from backup {KafkaUuid.ToText(plan.Source)}. "
+                + "To use another, start over with a new --cluster-id, --from and --force.");
+        }
+
         bool isPlanned = (request.Brokers ?? plan.Cluster.Brokers).ToHashSet().SetEquals(plan.Cluster.Brokers);
         if (!isPlanned || RestoreRules.WhyNoMember(plan.Cluster, request.Node) is not null)
         {
@@ -149,6 +155,28 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         return restoration;
     }
 
+    /// <summary>
+    /// A restored cluster that has never run knows less than the backup that it was planned from: it may have fewer replicas,
+    /// and lack segments that have been put back since. So starting over begins at that backup again.
+    /// </summary>
+    private async Task<Guid> FindSourceAsync(StoreOwner? owner)
+    {
+        if (owner is null)
+        {
+            return await FindOnlyBackupAsync().ConfigureAwait(false);
+        }
+
+        var backup = new BackupStore(Store, owner.MetadataTopicId);
+        if (await _survey.ReadHeartbeatsAsync(backup).ConfigureAwait(false) is []
+            && await backup.ReadAsync(RestorePlan.Name, PlanJson.Default.RestorePlan, cancellation).ConfigureAwait(false) is { } plan
+            && await _survey.ExistsAsync(new BackupStore(Store, plan.Source).KeyOf(BackupStore.Cluster)).ConfigureAwait(false))
+        {
+            return plan.Source;
+        }
+
+        return backup.Id;
+    }
+
     private async Task<Guid> FindOnlyBackupAsync() => await _survey.ListBackupsAsync().ConfigureAwait(false) is [var only]
         ? only
         : throw await ChooseAsync($"No cluster owns {Store.Location}.").ConfigureAwait(false);
@@ -180,8 +208,7 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         List<string> names = [];
         ClusterBackup cluster = restoration.Plan.Cluster;
         await PutAsync(RestorePlan.Name, restoration.Plan, PlanJson.Default.RestorePlan).ConfigureAwait(false);
-        await PutAsync($"{BackupStore.Positions}restored.json", restoration.Positions, BackupJson.Default.PositionsBackup)
-            .ConfigureAwait(false);
+        await PutAsync(RestorePlan.PositionsName, restoration.Positions, BackupJson.Default.PositionsBackup).ConfigureAwait(false);
         for (int i = 0; i < restoration.Offsets.Count; i++)
         {
             string name = BackupStore.OffsetsOf(IdOf(TopicName.ConsumerOffsets), i);

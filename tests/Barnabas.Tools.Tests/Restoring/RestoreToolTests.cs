@@ -28,7 +28,7 @@ public sealed class RestoreToolTests
         // The same command after a second disaster would bring back the state of the first.
         await site.RestoreAllAsync("new");
         await site.Kafka.StartAgainAsync();
-        await site.UntilPromisedAsync("a heartbeat", static now => now.GetProperty("backupTime").ValueKind == JsonValueKind.Number);
+        await site.UntilPromisedAsync("a heartbeat", static now => now.GetProperty("oldClusterId").GetString() == "new");
         await site.LoseDisksAsync();
         Assert.Contains("has already run with broker 1", (await site.RestoreAsync(1, "--cluster-id new --force")).Failed().Error);
     }
@@ -48,8 +48,29 @@ public sealed class RestoreToolTests
         (await site.RestoreAsync(1, "--cluster-id new")).Succeeded();
         Assert.Contains("has already been restored", (await site.RestoreAsync(1, "--cluster-id new")).Failed().Error);
 
-        // The disk is lost again before the new cluster has written a backup of its own.
+        // The disk is lost again before the new cluster has written a backup of its own, and the old backup is gone.
+        Directory.Delete(Assert.Single(Directory.GetDirectories(Path.Combine(site.Store, "_barnabas", "backups")), HasRun), recursive: true);
         await site.LoseDisksAsync();
+        await site.RestoreAllAsync("newer");
+        await site.Kafka.StartAgainAsync();
+        Assert.Equal(Uploaded, await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task Starting_over_brings_back_what_the_first_attempt_lacked()
+    {
+        await using var site = await StartAsync();
+        await site.LoseDisksAsync();
+        string first = Assert.Single(Directory.GetFiles(site.Store, $"{0:D20}-*.log", SearchOption.AllDirectories));
+        byte[] intact = File.ReadAllBytes(first);
+        File.WriteAllBytes(first, intact[..^1]);
+        string report = (await site.RestoreAsync(1, "--cluster-id new --force")).Succeeded().Out;
+        Assert.Contains("orders-0: offsets 1 to 2 come back", report);
+        Assert.Contains($"{Path.GetFileName(first)} is missing or cut short", report);
+
+        Directory.Delete(site.Kafka.DataDirectory, recursive: true);
+        File.WriteAllBytes(first, intact);
+        Assert.Contains("was planned from backup", (await site.RestoreAsync(1, "--cluster-id new --from tUhPDcXgTYqq51kyxS8Cjg")).Failed().Error);
         await site.RestoreAllAsync("newer");
         await site.Kafka.StartAgainAsync();
         Assert.Equal(Uploaded, await site.ReadAsync(Orders));
@@ -94,6 +115,10 @@ public sealed class RestoreToolTests
             Assert.DoesNotContain("\nx", output);
         }
 
+        Assert.DoesNotContain("began and ended", plain);
+        Directory.Delete(Assert.Single(Directory.GetDirectories(site.Store, "positions", SearchOption.AllDirectories)), recursive: true);
+        Assert.Contains("where the logs of broker 1 began and ended", (await site.RestoreAsync(1, "--dry-run")).Succeeded().Out);
+
         string cluster = Assert.Single(Directory.GetFiles(site.Store, "cluster.json", SearchOption.AllDirectories));
         File.WriteAllText(cluster, """{"version":2,"everything":null}""");
         Assert.Matches("cluster.json in .* version 2, and this release reads version 1", (await site.RestoreAsync(1, "--dry-run")).Failed().Error);
@@ -101,6 +126,8 @@ public sealed class RestoreToolTests
         Directory.Delete(site.Store, recursive: true);
         Assert.Contains("does not exist", (await site.RestoreAsync(1, "--dry-run")).Failed().Error);
     }
+
+    private static bool HasRun(string backup) => Directory.Exists(Path.Combine(backup, "heartbeats"));
 
     private static async Task<LostCluster> StartAsync()
     {

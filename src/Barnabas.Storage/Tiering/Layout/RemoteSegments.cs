@@ -75,13 +75,13 @@ internal sealed class RemoteSegments(IObjectStore store, string keyPrefix = "")
         return await ReadIndexAsync(segment, manifest.TransactionIndex, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the segment that the manifest under a standard key describes, as a finished one.</summary>
-    public async Task<RemoteSegment> ReadManifestAsync(string key, CancellationToken cancellation)
+    /// <summary>Returns the segment that the manifest under a standard key describes, as a finished one, and its layout.</summary>
+    public async Task<(RemoteSegment Segment, SegmentManifest Layout)> ReadManifestAsync(string key, CancellationToken cancellation)
     {
         ReadOnlyMemory<byte> json = await GetManifestAsync(key, cancellation).ConfigureAwait(false);
         RemoteSegment segment = Parse(key, () => ManifestReader.ReadSegment(json));
         return ObjectKeys.TryParse(key, out _) && ObjectKeys.Of(segment, ObjectSuffix.Manifest) == key
-            ? segment
+            ? (segment, ManifestReader.Read(json))
             : throw Unreadable(key, "it describes another segment than its key does");
     }
 

@@ -19,6 +19,13 @@ internal sealed record SegmentManifest
 
     /// <summary>Empty if the segment has no abort markers.</summary>
     public required IndexRange TransactionIndex { get; init; }
+
+    /// <summary>The size of the log object.</summary>
+    public long StoredLogBytes => Compression?.StoredRange(0, LogBytes).Length ?? LogBytes;
+
+    /// <summary>The size of the indexes object.</summary>
+    public long StoredIndexBytes =>
+        new[] { OffsetIndex, TimeIndex, ProducerSnapshot, LeaderEpochs, TransactionIndex }.Max(static index => index.Position + index.Size);
 }
 
 /// <summary>Where an index lies in the indexes object.</summary>

@@ -94,9 +94,10 @@ public sealed class RemoteSegmentsTests
         _store[$"{Stem}.rsm-manifest"] = Encoding.UTF8.GetBytes(Manifest);
         _store[$"{Stem}.indexes"] = "oopppeeeeaaaaa"u8.ToArray();
 
-        RemoteSegment read = await _segments.ReadManifestAsync($"{Stem}.rsm-manifest", Cancellation);
+        (RemoteSegment read, SegmentManifest layout) = await _segments.ReadManifestAsync($"{Stem}.rsm-manifest", Cancellation);
         SegmentEndState state = await _segments.ReadEndStateAsync(Segment, Cancellation);
 
+        Assert.Equal((Segment.SizeInBytes, 14), (layout.StoredLogBytes, layout.StoredIndexBytes));
         Assert.Equal(Segment.Epochs.AsEnumerable(), read.Epochs);
         Assert.Equal(Segment, read with { Epochs = Segment.Epochs });
         Assert.Equal("ppp"u8, state.ProducerSnapshot.Span);
