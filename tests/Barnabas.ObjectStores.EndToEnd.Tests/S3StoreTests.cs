@@ -70,7 +70,7 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
         await using var relay = new Relay(_server.Port);
         using IObjectStore store = await OpenAsync(relay);
 
-        relay.ReplaceNext(206, "012", "Content-Range: bytes 0-9/10\r\n", length: 10);
+        relay.ReplaceNext(206, "012", "ETag: \"1\"\r\nContent-Range: bytes 0-9/10\r\n", length: 10);
 
         await FailsAsync(StoreFault.Unavailable, store.ReadAsync("key", 0, new byte[10], default));
     }
@@ -90,12 +90,15 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
     [Fact]
     public async Task A_listing_is_bounded_in_bytes()
     {
+        await _server.StartAsync();
         await using var relay = new Relay(_server.Port);
-        using IObjectStore store = await OpenAsync(relay);
+        using var http = new HttpClient(new DetachingHandler(new SocketsHttpHandler { UseProxy = false }));
+        var listing = new Uri($"http://127.0.0.1:{relay.Port}/");
 
-        relay.ReplaceNext(200, "<ListBucketResult>", length: int.MaxValue);
+        relay.ReplaceNext(200, "<ListBucketResult>", length: 1 << 30);
 
-        Assert.Contains("buffer", await FailsAsync(StoreFault.Unavailable, store.ListAsync("", null, default)));
+        var failure = await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync(listing, HttpCompletionOption.ResponseHeadersRead));
+        Assert.Equal(HttpRequestError.ConfigurationLimitExceeded, failure.HttpRequestError);
     }
 
     [Fact]
