@@ -19,7 +19,7 @@ internal static class SegmentLeases
         {
             LogSegment segment = segments[i];
             long next = i + 1 < segments.Count ? segments[i + 1].BaseOffset : state.LogEndOffset;
-            listed[i] = new LocalSegment(segment.BaseOffset, next, segment.Size, segment.LargestTimestamp, segment.LastModified);
+            listed[i] = new LocalSegment(segment.BaseOffset, next, segment.Size, segment.LargestTimestamp);
         }
 
         return listed;

@@ -4,6 +4,5 @@ namespace Barnabas.Storage.Segments;
 /// <param name="BaseOffset">Its first offset.</param>
 /// <param name="NextOffset">The base offset of the next segment, or the log end offset.</param>
 /// <param name="Size">Its bytes.</param>
-/// <param name="LargestTimestamp">The largest timestamp of its records or, if they have none, <paramref name="LastModified"/>.</param>
-/// <param name="LastModified">When its file was last written, in milliseconds since the epoch.</param>
-internal readonly record struct LocalSegment(long BaseOffset, long NextOffset, int Size, long LargestTimestamp, long LastModified);
+/// <param name="LargestTimestamp">The largest timestamp of its records or, if they have none, when its file was last written.</param>
+internal readonly record struct LocalSegment(long BaseOffset, long NextOffset, int Size, long LargestTimestamp);

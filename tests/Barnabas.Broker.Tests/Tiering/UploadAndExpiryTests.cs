@@ -1,5 +1,6 @@
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;
@@ -83,6 +84,23 @@ public sealed class UploadAndExpiryTests
         await site.UntilLocalStartAsync(Topic, 6);
         await UntilAsync(() => site.SegmentKeys.Count == 6 && site.Broker.Monitor.Impairment is null);
         Assert.Equal(0, site.Metric(Metrics + "remotecopylagbytes"));
+    }
+
+    [Fact]
+    public async Task Segment_of_old_message_formats_is_reported_and_not_uploaded_again_and_again()
+    {
+        await using var site = await TieredSite.StartAsync();
+        await site.CreateTopicAsync(Topic, "remote.storage.enable=false", "local.retention.bytes=500");
+        await site.ProduceAsync(Topic, 9);
+        site.LogOf(Topic)!.Epochs.Replace([new EpochEntry(0, 4)]);
+
+        Assert.Null(await site.AlterAsync(Topic, "remote.storage.enable=true"));
+
+        await site.UntilLoggedAsync("give it up with kafka-delete-records.sh and offset 3");
+        Assert.Empty(site.SegmentKeys);
+        site.LogOf(Topic)!.DeleteRecords(3);
+        await site.UntilLocalStartAsync(Topic, 6);
+        Assert.Equal([3], StartsIn(site));
     }
 
     [Fact]

@@ -46,6 +46,21 @@ public sealed class TieringPlanTests
         Assert.Equal(0, UploadPlan.Next(log, now: 0)?.BaseOffset);
     }
 
+    /// <summary>A replica that has copied a compacted log knows no epoch before the first record that was left.</summary>
+    [Fact]
+    public void Segment_that_agrees_at_the_first_known_epoch_covers_the_offsets_before_it()
+    {
+        TieredLog Compacted() => Log(localStart: 0, 100, 200) with { History = new([new(1, 5)], 300) };
+        Record(0, 4, epoch: 1);
+        Record(0, 99, epoch: 0);
+        Assert.Null(Compacted().Remote.Find(0, Compacted().History));
+
+        Record(0, 99, epoch: 1);
+
+        Assert.Equal(100, UploadPlan.Next(Compacted(), now: 0)?.BaseOffset);
+        Assert.Null(ExpiryPlan.FirstGap(Compacted() with { LocalStart = 100 }));
+    }
+
     [Fact]
     public void New_leader_uploads_its_own_segment_that_the_store_has_in_part()
     {
@@ -172,7 +187,7 @@ public sealed class TieringPlanTests
             Config = new LogConfig { RetentionMs = -1, Tiering = new TieringConfig() },
             Remote = _state.LogOf(Partition),
             History = new EpochHistory([new EpochEntry(0, 0)], bounds[^1]),
-            Local = [.. bounds.Zip(bounds[1..], static (start, next) => new LocalSegment(start, next, (int)(next - start), next - 1, 0))],
+            Local = [.. bounds.Zip(bounds[1..], static (start, next) => new LocalSegment(start, next, (int)(next - start), next - 1))],
             LogStart = 0,
             LocalStart = localStart,
             StableEnd = bounds[^1],

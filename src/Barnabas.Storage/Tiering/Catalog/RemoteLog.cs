@@ -57,15 +57,16 @@ internal sealed record RemoteLog
     /// <summary>Returns a segment with the history's record at an offset, a whole one if there is any. Null if there is none.</summary>
     public RemoteRange? Find(long offset, EpochHistory history)
     {
-        if (offset < history.Start)
-        {
-            return null;
-        }
-
         RemoteRange? part = null;
         foreach (RemoteSegment segment in Containing(offset))
         {
             var range = new RemoteRange(segment, history.AgreedEnd(segment));
+            if (range.End <= history.Start)
+            {
+                // No epoch was compared. One that agrees also vouches for the offsets before the first known epoch, as in a log that was compacted.
+                continue;
+            }
+
             if (range.IsWhole)
             {
                 return range;
