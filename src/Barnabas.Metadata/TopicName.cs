@@ -12,6 +12,8 @@ public static class TopicName
     public const string ShareGroupState = "__share_group_state";
     public const string ClusterMetadata = "__cluster_metadata";
 
+    internal const string RemoteLogMetadata = "__remote_log_metadata";
+
     private const int MaxLength = 249;
 
     private static readonly SearchValues<char> LegalCharacters =

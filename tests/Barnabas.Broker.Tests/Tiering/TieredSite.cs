@@ -75,7 +75,8 @@ internal sealed class TieredSite : IAsyncDisposable
     public static string ValueAt(long offset) => $"{offset}".PadRight(200, '.');
 
     /// <summary>Starts a broker, on the disk that it had before unless that is to be lost.</summary>
-    public async Task<KafkaBroker> StartBrokerAsync(int id, bool losesDisk = false, Func<BrokerOptions, BrokerOptions>? adjust = null)
+    public async Task<KafkaBroker> StartBrokerAsync(
+        int id, bool losesDisk = false, Func<BrokerOptions, BrokerOptions>? adjust = null, params string[] settings)
     {
         if (losesDisk || !_disks.ContainsKey(id))
         {
@@ -88,7 +89,7 @@ internal sealed class TieredSite : IAsyncDisposable
             return adjust?.Invoke(options) ?? options;
         }
 
-        return _brokers[id] = await Quorum.StartBrokerAsync(id, adjust: Adjust, settings: _settings);
+        return _brokers[id] = await Quorum.StartBrokerAsync(id, adjust: Adjust, settings: [.. settings, .. _settings]);
     }
 
     public async Task StopBrokerAsync(int id)

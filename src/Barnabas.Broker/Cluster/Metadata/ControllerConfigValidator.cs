@@ -68,11 +68,7 @@ public sealed class ControllerConfigValidator(BrokerConfiguration configuration)
 
         bool allowsTiering = TieredTopicRules.AllowsTiering(configuration);
         string? error = TopicConfigurationRules.Validate(values.ToDictionary(v => v.Key, v => (string?)v.Value), allowsTiering);
-        if (error is null && allowsTiering)
-        {
-            error = TieredTopicRules.Validate(name, configuration.ForTopic(values), configuration.ForTopic(before).IsTiered);
-        }
-
+        error ??= TieredTopicRules.Validate(name, configuration.ForTopic(values), configuration.ForTopic(before).IsTiered);
         if (error is not null)
         {
             return new ApiError(ErrorCode.InvalidConfig, error);

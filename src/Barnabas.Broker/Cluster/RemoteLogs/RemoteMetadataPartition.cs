@@ -127,7 +127,7 @@ internal sealed class RemoteMetadataPartition
             StartOver(0);
         }
 
-        if (topic is not null && topic.Partitions.Length < _owner.Partitions.Count)
+        if (topic is not null && topic.Partitions.Length != _owner.Partitions.Count)
         {
             throw WrongPartitionCount($"It has {topic.Partitions.Length} partitions");
         }

@@ -39,6 +39,7 @@ internal sealed class TieringPart : BackgroundPart
     private readonly TieringContext _context;
     private readonly MetadataBarrier _cluster;
     private readonly StoreSweeper _sweeper;
+    private readonly SharedStoreCheck _sharing;
     private volatile Dictionary<Partition, TieredLeader> _leaders = [];
 
     public TieringPart(
@@ -57,6 +58,7 @@ internal sealed class TieringPart : BackgroundPart
         _context = new TieringContext(_tier, transfers, disk, Tasks, happened => happened.Report(logger, node.History.Add));
         _cluster = new MetadataBarrier(cluster, Tasks);
         _sweeper = new StoreSweeper(node, _tier, transfers, _cluster, Tasks);
+        _sharing = new SharedStoreCheck(_tier);
         Report = new TieringReport(node, _tier, transfers, () => _leaders.Values);
         node.History.TieringStatus = Report.EventsOf;
     }
@@ -115,6 +117,7 @@ internal sealed class TieringPart : BackgroundPart
         }
 
         await _tier.Claim.RequireAsync(Tasks.Stopping).ConfigureAwait(false);
+        await _sharing.RunAsync(Tasks.Stopping).ConfigureAwait(false);
     }
 
     private Task RefreshAllAsync() => Task.WhenAll(_tier.Metadata.Partitions.Select(partition => partition.RefreshAsync(Tasks.Stopping)));

@@ -21,7 +21,7 @@ internal static class TieredTopicRules
     /// <summary>The brokers read these topics from their own disks.</summary>
     public static bool MustStayLocal(string topic) => TopicName.IsInternal(topic) || topic is RemoteMetadataRecords.Topic or "_schemas";
 
-    /// <summary>Returns the first error, or null. For a controller that <see cref="AllowsTiering"/>.</summary>
+    /// <summary>Returns the first error, or null. Also for a controller without a store, because its brokers may have one.</summary>
     public static string? Validate(string name, TopicConfiguration topic, bool wasTiered)
     {
         if (!topic.IsTiered)

@@ -47,6 +47,11 @@ internal sealed class PartitionControl(ReplicaAssignment assignment)
             return new ApiError(ErrorCode.InvalidPartitions, $"Topic already has {current} partition(s).");
         }
 
+        if (topic.Name == TopicName.RemoteLogMetadata)
+        {
+            return new ApiError(ErrorCode.InvalidPartitions, $"{topic.Name} must keep its {current} partitions, or the brokers would not find their remote segments.");
+        }
+
         if (request.Count < current)
         {
             return new ApiError(
