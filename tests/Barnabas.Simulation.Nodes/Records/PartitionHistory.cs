@@ -64,12 +64,10 @@ internal sealed class PartitionHistory(TopicPlan topic)
             return $"starts at {start}, but only the records below {MayStartAt} were deleted";
         }
 
-        // Where remote segments overlap, the leader estimates their bytes from their offsets.
-        long keptBytes = topic.LocalRetentionMs is null ? topic.RetentionBytes : topic.RetentionBytes * 4 / 5;
         foreach (Batch batch in _committed.Values.Where(batch => batch.LastOffset >= MayStartAt && batch.BaseOffset < start))
         {
             bool isOld = topic.RetentionMs >= 0 && nowMs - batch.MaxTimestamp > topic.RetentionMs;
-            if (!isOld && (topic.RetentionBytes < 0 || _sizes.Where(size => size.Key > batch.BaseOffset).Sum(static size => size.Value) < keptBytes))
+            if (!isOld && (topic.RetentionBytes < 0 || _sizes.Where(size => size.Key > batch.BaseOffset).Sum(static size => size.Value) < topic.RetentionBytes))
             {
                 return $"starts at {start}, but retention does not cover {batch} at {nowMs}";
             }

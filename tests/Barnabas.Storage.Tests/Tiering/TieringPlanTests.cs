@@ -90,11 +90,10 @@ public sealed class TieringPlanTests
     /// <summary>KAFKA-20732, and the overlaps that a change of the leader leaves.</summary>
     [Theory]
     [InlineData(400, 0)]
-    [InlineData(301, 0)]
-    [InlineData(300, 100)]
-    [InlineData(250, 150)]
+    [InlineData(201, 0)]
+    [InlineData(200, 200)]
     [InlineData(0, 300)]
-    public void Size_counts_each_record_once(long retentionBytes, long start)
+    public void Size_counts_no_record_twice_and_nothing_that_it_would_have_to_estimate(long retentionBytes, long start)
     {
         Record(0, 99);
         Record(50, 149);

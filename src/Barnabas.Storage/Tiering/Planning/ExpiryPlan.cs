@@ -100,7 +100,10 @@ internal static class ExpiryPlan
     private static long NextAvailable(TieredLog log, long offset) =>
         Math.Min(log.Remote.NextAvailable(offset, log.History) ?? long.MaxValue, Math.Max(log.LocalStart, offset));
 
-    /// <summary>The log from an offset on, without overlaps: remote segments where there are any, and local ones otherwise.</summary>
+    /// <summary>
+    /// The log from an offset on, without overlaps: remote segments where there are any, and local ones otherwise. The size of a
+    /// part of a segment is unknown. It counts as nothing, because any estimate could delete records that retention covers.
+    /// </summary>
     private static IEnumerable<Piece> Pieces(TieredLog log, long offset)
     {
         int local = 0;
@@ -114,7 +117,7 @@ internal static class ExpiryPlan
             Piece piece;
             if (log.Remote.Find(offset, log.History) is { Segment: var remote } range)
             {
-                long bytes = Share(remote.SizeInBytes, range.End - offset, remote.EndOffset + 1 - remote.StartOffset);
+                long bytes = range.IsWhole && remote.StartOffset == offset ? remote.SizeInBytes : 0;
                 piece = new Piece(range.End, bytes, remote.MaxTimestampMs, MayExpire: true);
             }
             else if (offset < log.LocalStart)
@@ -125,7 +128,7 @@ internal static class ExpiryPlan
             else if (local < log.Local.Count)
             {
                 var segment = log.Local[local];
-                long bytes = Share(segment.Size, segment.NextOffset - offset, segment.NextOffset - segment.BaseOffset);
+                long bytes = segment.BaseOffset == offset ? segment.Size : 0;
                 piece = new Piece(segment.NextOffset, bytes, segment.LargestTimestamp, MayExpire: local < log.Local.Count - 1);
             }
             else
@@ -137,10 +140,6 @@ internal static class ExpiryPlan
             offset = piece.End;
         }
     }
-
-    /// <summary>Estimates the bytes of some of a segment's offsets.</summary>
-    private static long Share(int bytes, long offsets, long allOffsets) =>
-        offsets >= allOffsets ? bytes : (long)((double)bytes * offsets / allOffsets);
 
     private readonly record struct Piece(long End, long Bytes, long Timestamp, bool MayExpire);
 }
