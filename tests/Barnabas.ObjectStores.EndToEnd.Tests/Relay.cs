@@ -24,8 +24,8 @@ internal sealed class Relay : IAsyncDisposable
     /// <summary>How many of the replacements have not been used yet.</summary>
     public int Pending => _replacements.Count;
 
-    /// <summary>Whether XML arrives byte by byte. Over a real network too, a body comes after its headers.</summary>
-    public bool Trickles { get; init; }
+    /// <summary>How long after its headers an XML body arrives. On loopback both would come together.</summary>
+    public TimeSpan XmlLatency { get; init; }
 
     public void LoseNext() => _replacements.Enqueue("");
 
@@ -81,11 +81,14 @@ internal sealed class Relay : IAsyncDisposable
                 return;
             }
 
-            int piece = Trickles && buffer.AsSpan(0, read).IndexOf("<?xml"u8) >= 0 ? 1 : read;
-            for (int sent = 0; sent < read; sent += piece)
+            int xml = Math.Max(0, buffer.AsSpan(0, read).IndexOf("<?xml"u8));
+            if (xml > 0)
             {
-                await client.WriteAsync(buffer.AsMemory(sent, piece), _stop.Token);
+                await client.WriteAsync(buffer.AsMemory(0, xml), _stop.Token);
+                await Task.Delay(XmlLatency, _stop.Token);
             }
+
+            await client.WriteAsync(buffer.AsMemory(xml..read), _stop.Token);
         }
     }
 }

@@ -80,11 +80,16 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
     public async Task The_executable_survives_responses_that_arrive_in_pieces()
     {
         await _server.StartAsync();
-        await using var relay = new Relay(_server.Port) { Trickles = true };
+        await using var relay = new Relay(_server.Port) { XmlLatency = TimeSpan.FromMilliseconds(500) };
+        using var directory = new TemporaryDirectory();
+        string file = Path.Combine(directory.Path, "server.properties");
+        (string Key, string Value)[] settings =
+            [("node.id", "1"), ("log.dirs", Path.Combine(directory.Path, "data")), .. _server.BrokerSettings(Prefix, relay.Port)];
+        await File.WriteAllLinesAsync(file, settings.Select(static setting => $"{setting.Key}={setting.Value}"));
 
-        (string log, _) = await TieredBroker.RoundTripAsync(_server.BrokerSettings(Prefix, relay.Port));
+        ToolResult result = await Tool.RunAsync(BrokerProcess.Executable(), ["restore", "--config", file, "--dry-run"]);
 
-        Assert.DoesNotContain("did not respond", log);
+        Assert.Contains("It has nothing to restore", result.Error);
     }
 
     [Fact]
