@@ -119,6 +119,7 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
                 + "storage format. To plan for other brokers, start over with a new --cluster-id, --brokers and --force.");
         }
 
+        Refuse(RestoredRetention.WhyShorter(plan.Cluster, request.Node));
         return plan;
     }
 
@@ -142,17 +143,18 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         Refuse(facts.Cluster.ClusterId == target.ClusterId ? MustBeNew(target.ClusterId) : null);
         Restoration restoration = RestorePlanner.Plan(facts, target);
         Refuse(RestoreRules.WhyNoMember(restoration.Plan.Cluster, request.Node));
+        Refuse(RestoredRetention.WhyShorter(restoration.Plan.Cluster, request.Node));
+        RestorePlan plan = restoration.Plan;
+        List<string> warnings = [.. plan.Report.Warnings, .. RestoredRetention.Warnings(facts, plan, request.Node, target.NowMs)];
 
         // After somebody has deleted the claim, the owner may be an empty cluster, and the data in another backup.
-        if (facts.UnknownPrefixes.Count > 0 && await DescribeBackupsAsync(except: source).ConfigureAwait(false) is [_, ..] others)
+        if (facts.UnknownPrefixes.Count > 0)
         {
-            RestoreReport report = restoration.Plan.Report;
-            var hints = others.Select(static other => $"The store has another backup: {other}.");
-            report = report with { Warnings = [.. report.Warnings, .. hints] };
-            return restoration with { Plan = restoration.Plan with { Report = report } };
+            List<string> others = await DescribeBackupsAsync(except: source).ConfigureAwait(false);
+            warnings.AddRange(others.Select(static other => $"The store has another backup: {other}."));
         }
 
-        return restoration;
+        return restoration with { Plan = plan with { Report = plan.Report with { Warnings = warnings } } };
     }
 
     /// <summary>

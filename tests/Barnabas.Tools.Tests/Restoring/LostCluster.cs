@@ -99,11 +99,12 @@ internal sealed class LostCluster : IAsyncDisposable
         }
     }
 
-    public Task<ToolResult> RestoreAsync(int node, string flags, bool isTerminal = false)
+    public Task<ToolResult> RestoreAsync(int node, string flags, bool isTerminal = false, string moreSettings = "")
     {
         string file = Path.Combine(_directory.Path, $"{node}.properties");
         var properties = NodeProperties.Of(node, _options, 0, Kafka.Node(node).DataDirectory, null);
         File.WriteAllLines(file, properties.Select(static pair => $"{pair.Key}={pair.Value.Replace(@"\", @"\\")}"));
+        File.AppendAllText(file, moreSettings);
         return OurTool.RunAsync("restore", ["--config", file, .. OurTool.Words(flags)], isTerminal: isTerminal);
     }
 

@@ -127,6 +127,25 @@ public sealed class RestoreToolTests
         Assert.Contains("does not exist", (await site.RestoreAsync(1, "--dry-run")).Failed().Error);
     }
 
+    [Fact]
+    public async Task A_broker_that_would_delete_more_than_the_old_cluster_is_refused()
+    {
+        const string Shorter = "log.retention.ms=1\nlog.retention.bytes=5";
+        const string Fix = "Add 'log.retention.ms=-1' and 'log.retention.bytes=-1'";
+        await using var site = await StartAsync();
+        await site.LoseDisksAsync();
+        string[] objects = site.Objects();
+        Assert.Contains(Fix, (await site.RestoreAsync(1, "--cluster-id new --force", moreSettings: Shorter)).Failed().Error);
+        Assert.Equal(objects, site.Objects());
+        string promise = (await site.RestoreAsync(1, "--dry-run", moreSettings: Shorter)).Succeeded().Out;
+        Assert.Contains("Retention deletes 3 offsets of orders", promise);
+
+        // So is one that finds the plan of another node.
+        Assert.DoesNotContain("Retention", (await site.RestoreAsync(1, "--cluster-id new --force")).Succeeded().Out);
+        Directory.Delete(site.Kafka.DataDirectory, recursive: true);
+        Assert.Contains(Fix, (await site.RestoreAsync(1, "--cluster-id new", moreSettings: Shorter)).Failed().Error);
+    }
+
     private static bool HasRun(string backup) => Directory.Exists(Path.Combine(backup, "heartbeats"));
 
     private static async Task<LostCluster> StartAsync()

@@ -135,7 +135,9 @@ internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
     private async Task<bool> WriteClusterAsync(BackupStore backup)
     {
         Interlocked.Exchange(ref _isUrgent, false);
-        bool isWritten = await TryAsync(() => _writer.WriteClusterAsync(backup, _metadata.Image(), _node.Identity.ClusterId, _node.Id))
+        var retention = SavedRetention.Of(_node.Current.Value.TopicDefaults.Log);
+        bool isWritten = await TryAsync(
+            () => _writer.WriteClusterAsync(backup, _metadata.Image(), retention, _node.Identity.ClusterId, _node.Id))
             .ConfigureAwait(false);
         if (!isWritten)
         {

@@ -35,7 +35,8 @@ internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, 
     public void Forget() => _written.Clear();
 
     /// <summary>The writer is the leader of the first partition of <c>__remote_log_metadata</c>.</summary>
-    public Task<bool> WriteClusterAsync(BackupStore backup, MetadataImage image, string clusterId, int brokerId)
+    public Task<bool> WriteClusterAsync(
+        BackupStore backup, MetadataImage image, SavedRetention retention, string clusterId, int brokerId)
     {
         // The epoch comes from the same image, so a later epoch always goes with later metadata.
         PartitionRegistration? first = image.Topics.Partition(backup.Id, 0);
@@ -45,9 +46,9 @@ internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, 
             return Task.FromResult(first is { Leader: not PartitionRegistration.NoLeader });
         }
 
-        return IfChangedAsync(backup, BackupStore.Cluster, image with { Provenance = MetadataProvenance.Empty }, name =>
+        return IfChangedAsync(backup, BackupStore.Cluster, (image with { Provenance = MetadataProvenance.Empty }, retention), name =>
         {
-            ClusterBackup document = BackupContents.OfCluster(image, clusterId, first.LeaderEpoch);
+            var document = BackupContents.OfCluster(image, clusterId, first.LeaderEpoch) with { DefaultRetention = retention };
             return backup.WriteAsync(name, document, BackupJson.Default.ClusterBackup, tasks.Stopping);
         });
     }

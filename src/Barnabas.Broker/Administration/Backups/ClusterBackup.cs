@@ -1,3 +1,5 @@
+using Barnabas.Storage;
+
 namespace Barnabas.Broker.Backups;
 
 /// <summary>The cluster's metadata without its secrets. Immutable.</summary>
@@ -16,6 +18,9 @@ internal sealed record ClusterBackup : BackupDocument
     /// <summary>The dynamic defaults of all brokers.</summary>
     public required IReadOnlyDictionary<string, string> BrokerSettings { get; init; }
 
+    /// <summary>What topics inherit on the writer. It may come from a configuration file, which is lost with its machine.</summary>
+    public SavedRetention? DefaultRetention { get; init; }
+
     public required IReadOnlyList<SavedSettings> GroupSettings { get; init; }
 
     public required IReadOnlyList<SavedSettings> ClientMetrics { get; init; }
@@ -26,6 +31,13 @@ internal sealed record ClusterBackup : BackupDocument
 
     /// <summary>Names what was left out, in words for the operator.</summary>
     public required IReadOnlyList<string> Omitted { get; init; }
+}
+
+/// <summary>A negative limit is none. The limits apply only if the cleanup policy <paramref name="Deletes"/>.</summary>
+internal sealed record SavedRetention(long Ms, long Bytes, bool Deletes)
+{
+    public static SavedRetention Of(LogConfig log) =>
+        new(log.RetentionMs, log.RetentionBytes, log.CleanupPolicy.HasFlag(CleanupPolicy.Delete));
 }
 
 internal sealed record SavedTopic(
