@@ -124,7 +124,8 @@ internal sealed class BrokerParts
         {
             Func<Task> createTopic = () => topics.Creation.CreateAsync([RemoteMetadataRecords.Topic]);
             tiering = parts.Add(new TieringPart(node, links, remote, quorum, replication.Partitions, context.Threads, createTopic));
-            parts.Add(new BackupPart(node, metadata, remote.Tier, replication.Partitions, groups.Coordinator.AskAsync, context.Threads));
+            parts.Add(new BackupPart(
+                node, metadata, remote.Tier, replication.Partitions, groups.Coordinator.AskAsync, shares!.Coordinator.AskAsync, context.Threads));
         }
 
         if (node.Configuration.ZooKeeper.Endpoint is { } address)

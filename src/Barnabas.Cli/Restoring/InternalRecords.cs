@@ -1,8 +1,12 @@
+using System.Collections.Immutable;
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Schemas;
+using Barnabas.Coordination.Assignors;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Groups.Offsets;
+using Barnabas.Coordination.Groups.Shares;
 using Barnabas.Coordination.Runtime;
+using Barnabas.Coordination.ShareState;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 using Barnabas.Schemas.Registry;
@@ -19,6 +23,9 @@ internal static class InternalRecords
 {
     /// <summary>Records and clients may have the ids of schemas that were registered after the backup.</summary>
     public const int SchemaIdGap = 10_000;
+
+    /// <summary>The epoch of a new share group, and of its state, after an operator has set its offsets.</summary>
+    private const int ShareEpoch = 2;
 
     private const int BatchBytes = 256 * 1024;
     private const int MaxUncompressedBytes = 256 << 20;
@@ -42,12 +49,34 @@ internal static class InternalRecords
             TopicId = topic.Id,
             RecordOffset = -1,
         };
-        CoordinatorRecord record = OffsetRecords.Commit(new OffsetKey(group, topic.Name, saved.Partition), offset);
-        using var key = new MessageWriter();
-        using var value = new MessageWriter();
-        GroupRecordTypes.Codec.EncodeKey(record, key);
-        CoordinatorRecordCodec.EncodeValue(record, value);
-        return new PlannedRecord(key.WrittenMemory.ToArray(), value.WrittenMemory.ToArray());
+        return Encode(GroupRecordTypes.Codec, OffsetRecords.Commit(new OffsetKey(group, topic.Name, saved.Partition), offset));
+    }
+
+    /// <summary>Tells the group coordinator which partitions have state. Otherwise it would initialize them again.</summary>
+    public static IEnumerable<PlannedRecord> OfShareGroup(string group, IEnumerable<SavedOffsets> starts, Func<Guid, string> nameOf)
+    {
+        var partitions = Assignment.Of(
+            starts.Select(static saved => (saved.TopicId, saved.Offsets.Select(static start => start.Partition))));
+        StatePartitions state = StatePartitions.None with
+        {
+            Initialized = partitions,
+            Names = partitions.Topics.ToImmutableDictionary(static topic => topic.TopicId, topic => nameOf(topic.TopicId)),
+        };
+        yield return Encode(GroupRecordTypes.Codec, ShareRecords.Epoch(group, ShareEpoch, metadataHash: 0));
+        yield return Encode(GroupRecordTypes.Codec, ShareRecords.State(group, state));
+    }
+
+    public static PlannedRecord OfSharePartition(SharePartitionKey key, long startOffset, long nowMs)
+    {
+        var state = new ShareSnapshot
+        {
+            StateEpoch = ShareEpoch,
+            StartOffset = startOffset,
+            DeliveryCompleteCount = startOffset < 0 ? -1 : 0,
+            CreatedMs = nowMs,
+            WrittenMs = nowMs,
+        };
+        return Encode(ShareStateRecords.Codec, ShareStateRecords.Snapshot(key, state));
     }
 
     /// <summary>Returns the committed records of <c>_schemas</c>, followed by markers that leave a gap in the ids.</summary>
@@ -108,5 +137,14 @@ internal static class InternalRecords
         }
 
         return batches;
+    }
+
+    private static PlannedRecord Encode(CoordinatorRecordCodec codec, CoordinatorRecord record)
+    {
+        using var key = new MessageWriter();
+        using var value = new MessageWriter();
+        codec.EncodeKey(record, key);
+        CoordinatorRecordCodec.EncodeValue(record, value);
+        return new PlannedRecord(key.WrittenMemory.ToArray(), value.WrittenMemory.ToArray());
     }
 }

@@ -22,6 +22,9 @@ internal sealed record RestoreFacts(ClusterBackup Cluster)
     /// <summary>For each partition of <c>__consumer_offsets</c>; null if it has no backup.</summary>
     public IReadOnlyList<OffsetsBackup?> Offsets { get; init; } = [];
 
+    /// <summary>The same for <c>__share_group_state</c>.</summary>
+    public IReadOnlyList<OffsetsBackup?> Queues { get; init; } = [];
+
     public SchemasBackup? Schemas { get; init; }
 
     /// <summary>The partitions of the backup's tiered topics that have a segment whose objects are whole.</summary>

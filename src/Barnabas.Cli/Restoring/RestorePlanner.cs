@@ -2,6 +2,7 @@ using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Topics;
 using Barnabas.Coordination.Groups;
+using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata;
 using Barnabas.Schemas.Registry;
 using Barnabas.Storage.Tiering.Catalog;
@@ -12,9 +13,14 @@ namespace Barnabas.Cli.Restoring;
 /// <param name="Plan">Also has the metadata of the backup.</param>
 /// <param name="Positions">Where the partitions begin and end.</param>
 /// <param name="Offsets">For each partition of <c>__consumer_offsets</c>.</param>
+/// <param name="Queues">For each partition of <c>__share_group_state</c>.</param>
 /// <param name="Schemas">Null without <c>_schemas</c>.</param>
 internal sealed record Restoration(
-    RestorePlan Plan, PositionsBackup Positions, IReadOnlyList<OffsetsBackup> Offsets, SchemasBackup? Schemas);
+    RestorePlan Plan,
+    PositionsBackup Positions,
+    IReadOnlyList<OffsetsBackup> Offsets,
+    IReadOnlyList<OffsetsBackup> Queues,
+    SchemasBackup? Schemas);
 
 /// <summary>Decides what a restored cluster starts with. <see cref="Plan"/> is pure; an instance holds its steps' results.</summary>
 internal sealed class RestorePlanner
@@ -36,9 +42,8 @@ internal sealed class RestorePlanner
         _facts = facts;
         _target = target;
 
-        // These coordinators create their topics again. Their old state would describe records that are lost.
-        var kept = facts.Cluster.Topics.Where(static topic => topic.Name is not (TopicName.TransactionState or TopicName.ShareGroupState));
-        foreach (SavedTopic topic in kept)
+        // The transaction coordinator creates its topic again. Its old state would describe records that are lost.
+        foreach (SavedTopic topic in facts.Cluster.Topics.Where(static topic => topic.Name != TopicName.TransactionState))
         {
             Guid id = topic.Name == RemoteMetadataRecords.Topic ? target.MetadataTopicId : topic.Id;
             _topics[id] = topic with { Id = id };
@@ -54,7 +59,7 @@ internal sealed class RestorePlanner
 
     /// <summary>The restore writes these topics anew, from offset 0.</summary>
     private static bool IsOwn(string topic) =>
-        topic is TopicName.ConsumerOffsets or InternalTopicSettings.Schemas or RemoteMetadataRecords.Topic;
+        topic is TopicName.ConsumerOffsets or TopicName.ShareGroupState or InternalTopicSettings.Schemas or RemoteMetadataRecords.Topic;
 
     private static SavedPosition PositionOf(PartitionPlan partition) =>
         new(partition.Log.TopicId, partition.Log.Partition, partition.LeaderEpoch, partition.Log.Start, partition.Log.LocalStart);
@@ -76,7 +81,8 @@ internal sealed class RestorePlanner
     {
         PlanPartitions();
         PlanCatalog();
-        OffsetsBackup[] offsets = PlanOffsets();
+        OffsetsBackup[] queues = PlanQueues();
+        OffsetsBackup[] offsets = PlanOffsets(queues);
         (SchemasBackup? schemas, RegistryState registry) = PlanSchemas();
         ClusterBackup cluster = PlanCluster();
         PartitionPlan[] ofUsers = [.. _partitions.Values.Where(static partition => !IsOwn(partition.Report.Topic))];
@@ -99,13 +105,13 @@ internal sealed class RestorePlanner
             },
         };
         var positions = new PositionsBackup { WriterEpoch = FirstWriter, Positions = [.. ofUsers.Select(PositionOf)] };
-        return new Restoration(plan, positions, offsets, schemas);
+        return new Restoration(plan, positions, offsets, queues, schemas);
     }
 
     private void PlanPartitions()
     {
         var positions = _facts.Positions.ToLookup(static position => (position.TopicId, position.Partition));
-        var committed = OldOffsets
+        var committed = OldOffsets.Concat(_facts.Queues.SelectMany(static shard => shard?.Groups ?? []))
             .SelectMany(static saved => saved.Offsets, static (saved, offset) => (Key: (saved.TopicId, offset.Partition), offset.Offset))
             .ToLookup(static pair => pair.Key, static pair => pair.Offset);
         foreach (SavedTopic topic in _topics.Values)
@@ -134,7 +140,34 @@ internal sealed class RestorePlanner
         }
     }
 
-    private OffsetsBackup[] PlanOffsets()
+    /// <summary>The topic keeps its number of partitions, so each share partition stays in its shard.</summary>
+    private OffsetsBackup[] PlanQueues()
+    {
+        if (Find(TopicName.ShareGroupState) is not { } topic)
+        {
+            return [];
+        }
+
+        // A deleted share group may have left state behind, and a consumer group may have taken its id.
+        HashSet<string> taken = [.. OldOffsets.Select(static saved => saved.Group)];
+        var shards = new OffsetsBackup[_facts.Queues.Count];
+        for (int index = 0; index < shards.Length; index++)
+        {
+            var kept = from saved in _facts.Queues[index]?.Groups ?? []
+                       where _topics.ContainsKey(saved.TopicId) && !taken.Contains(saved.Group)
+                       select Restore(saved);
+            shards[index] = new OffsetsBackup { WriterEpoch = FirstWriter, Groups = [.. kept] };
+            var records = from saved in shards[index].Groups
+                          from start in saved.Offsets
+                          let key = new SharePartitionKey(saved.Group, saved.TopicId, start.Partition)
+                          select InternalRecords.OfSharePartition(key, start.Offset, _target.NowMs);
+            Fill(topic, index, records);
+        }
+
+        return shards;
+    }
+
+    private OffsetsBackup[] PlanOffsets(OffsetsBackup[] queues)
     {
         if (Find(TopicName.ConsumerOffsets) is not { } topic)
         {
@@ -145,6 +178,9 @@ internal sealed class RestorePlanner
             .OrderBy(static saved => saved.Group, StringComparer.Ordinal)
             .Select(Restore)
             .ToLookup(saved => CoordinatorPartition.Of(saved.Group, topic.Partitions.Count));
+        var shareGroups = queues.SelectMany(static shard => shard.Groups)
+            .GroupBy(static saved => saved.Group)
+            .ToLookup(starts => CoordinatorPartition.Of(starts.Key, topic.Partitions.Count));
         var shards = new OffsetsBackup[topic.Partitions.Count];
         for (int index = 0; index < shards.Length; index++)
         {
@@ -152,7 +188,9 @@ internal sealed class RestorePlanner
             var records = from saved in byCoordinator[index]
                           from offset in saved.Offsets
                           select InternalRecords.OfOffset(saved.Group, _topics[saved.TopicId], offset, _target.NowMs);
-            Fill(topic, index, records);
+            var ofQueues = shareGroups[index].SelectMany(
+                starts => InternalRecords.OfShareGroup(starts.Key, starts, id => _topics[id].Name));
+            Fill(topic, index, records.Concat(ofQueues));
         }
 
         return shards;

@@ -25,15 +25,13 @@ internal static class RestoreWarnings
             yield return $"The backup leaves out {omitted}.";
         }
 
-        if (old.Topics.Any(static topic => topic.Name == TopicName.ShareGroupState))
+        foreach (var (topic, shards) in new[] { (TopicName.ConsumerOffsets, facts.Offsets), (TopicName.ShareGroupState, facts.Queues) })
         {
-            yield return "Share groups lose their positions, and start where share.auto.offset.reset says.";
-        }
-
-        if (facts.Offsets.Count(static shard => shard is null) is > 0 and int missing)
-        {
-            yield return $"{missing} of the {facts.Offsets.Count} partitions of {TopicName.ConsumerOffsets} have no backup, "
-                + "so their groups lose their offsets.";
+            if (shards.Count(static shard => shard is null) is > 0 and int missing)
+            {
+                yield return $"{missing} of the {shards.Count} partitions of {topic} have no backup, "
+                    + "so their groups lose their offsets.";
+            }
         }
 
         if (old.Topics.SelectMany(static topic => topic.Partitions).Any(one => one.Replicas.All(facts.BrokersWithoutPositions.Contains)))

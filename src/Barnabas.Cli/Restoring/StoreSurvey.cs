@@ -70,7 +70,8 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
             BrokersWithoutPositions = positions.ContainsKey(RestorePlan.PositionsName)
                 ? []
                 : [.. cluster.Brokers.Where(id => !positions.ContainsKey(BackupStore.PositionsOf(id)))],
-            Offsets = await ReadOffsetsAsync(backup, cluster).ConfigureAwait(false),
+            Offsets = await ReadOffsetsAsync(backup, cluster, TopicName.ConsumerOffsets).ConfigureAwait(false),
+            Queues = await ReadOffsetsAsync(backup, cluster, TopicName.ShareGroupState).ConfigureAwait(false),
             Schemas = await ReadSchemasAsync(backup, cluster).ConfigureAwait(false),
         };
         if (facts.Positions.FirstOrDefault(static one => one.Start < 0 || one.End < 0 || one.LeaderEpoch >= int.MaxValue / 2) is { } odd)
@@ -82,9 +83,9 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         return await WithSegmentsAsync(facts).ConfigureAwait(false);
     }
 
-    private async Task<OffsetsBackup?[]> ReadOffsetsAsync(BackupStore backup, ClusterBackup cluster)
+    private async Task<OffsetsBackup?[]> ReadOffsetsAsync(BackupStore backup, ClusterBackup cluster, string topicName)
     {
-        if (cluster.Topics.FirstOrDefault(static topic => topic.Name == TopicName.ConsumerOffsets) is not { } topic)
+        if (cluster.Topics.FirstOrDefault(topic => topic.Name == topicName) is not { } topic)
         {
             return [];
         }

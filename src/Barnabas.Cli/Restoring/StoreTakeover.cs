@@ -211,12 +211,8 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         ClusterBackup cluster = restoration.Plan.Cluster;
         await PutAsync(RestorePlan.Name, restoration.Plan, PlanJson.Default.RestorePlan).ConfigureAwait(false);
         await PutAsync(RestorePlan.PositionsName, restoration.Positions, BackupJson.Default.PositionsBackup).ConfigureAwait(false);
-        for (int i = 0; i < restoration.Offsets.Count; i++)
-        {
-            string name = BackupStore.OffsetsOf(IdOf(TopicName.ConsumerOffsets), i);
-            await PutAsync(name, restoration.Offsets[i], BackupJson.Default.OffsetsBackup).ConfigureAwait(false);
-        }
-
+        await PutShardsAsync(TopicName.ConsumerOffsets, restoration.Offsets).ConfigureAwait(false);
+        await PutShardsAsync(TopicName.ShareGroupState, restoration.Queues).ConfigureAwait(false);
         if (restoration.Schemas is { } schemas)
         {
             string name = BackupStore.SchemasOf(IdOf(InternalTopicSettings.Schemas));
@@ -227,6 +223,14 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         return names;
 
         Guid IdOf(string topic) => cluster.Topics.First(saved => saved.Name == topic).Id;
+
+        async Task PutShardsAsync(string topic, IReadOnlyList<OffsetsBackup> shards)
+        {
+            for (int i = 0; i < shards.Count; i++)
+            {
+                await PutAsync(BackupStore.OffsetsOf(IdOf(topic), i), shards[i], BackupJson.Default.OffsetsBackup).ConfigureAwait(false);
+            }
+        }
 
         Task PutAsync<T>(string name, T document, JsonTypeInfo<T> type)
             where T : BackupDocument

@@ -75,6 +75,21 @@ internal sealed class LostCluster : IAsyncDisposable
         return records;
     }
 
+    /// <summary>Returns the keys of the next records of a queue, in order.</summary>
+    public async Task<List<string>> WorkAsync(string group, string topic, int count)
+    {
+        using var bound = new CancellationTokenSource(Bound);
+        await using var consumer = Kafka.CreateShareConsumer<string, string>(group);
+        consumer.Subscribe([topic]);
+        List<string> keys = [];
+        while (keys.Count < count)
+        {
+            keys.AddRange((await consumer.PollAsync(Bound, bound.Token)).Select(static record => record.Key));
+        }
+
+        return [.. keys.Order(StringComparer.Ordinal)];
+    }
+
     public async Task<long> EndAsync(TopicPartition partition)
     {
         await using var consumer = Kafka.CreateConsumer<string, string>();

@@ -146,6 +146,26 @@ public sealed class RestoreToolTests
         Assert.Contains(Fix, (await site.RestoreAsync(1, "--cluster-id new", moreSettings: Shorter)).Failed().Error);
     }
 
+    [Fact]
+    public async Task A_queue_keeps_its_backlog_and_skips_no_new_record()
+    {
+        await using var site = await StartAsync();
+        foreach (var (group, start) in new[] { ("behind", 1), ("ahead", 4) })
+        {
+            var starts = new Dictionary<TopicPartition, long> { [Orders] = start };
+            (await site.Kafka.Admin.AlterShareGroupOffsetsAsync(group, starts)).EnsureSuccess();
+        }
+
+        await site.UntilPromisedAsync("the start offsets", static now => now.GetProperty("offsets").GetArrayLength() == 2);
+        await site.LoseDisksAsync();
+        await site.RestoreAllAsync("new");
+        await site.Kafka.StartAgainAsync();
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, "b3");
+        Assert.Equal(["a1", "a2", "b3"], await site.WorkAsync("behind", "orders", 3));
+        Assert.Equal(["b3"], await site.WorkAsync("ahead", "orders", 1));
+    }
+
     private static bool HasRun(string backup) => Directory.Exists(Path.Combine(backup, "heartbeats"));
 
     private static async Task<LostCluster> StartAsync()

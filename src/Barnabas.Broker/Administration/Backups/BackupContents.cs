@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Barnabas.Broker.Configuration;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Offsets;
+using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
 
@@ -103,6 +104,16 @@ internal static class BackupContents
 
         return saved;
     }
+
+    /// <summary>Copies the start offsets of a shard's share partitions. Call it on the shard's loop.</summary>
+    public static List<SavedOffsets> OfQueues(ShareStateShard shard) =>
+    [
+        .. from start in shard.StartOffsets
+               .OrderBy(static start => start.Key.GroupId, StringComparer.Ordinal)
+               .ThenBy(static start => (start.Key.TopicId, start.Key.Partition))
+           group new SavedOffset(start.Key.Partition, start.Offset, -1, "") by (start.Key.GroupId, start.Key.TopicId) into topic
+           select new SavedOffsets(topic.Key.GroupId, topic.Key.TopicId, [.. topic]),
+    ];
 
     /// <summary>A restored cluster has no moves under way, so nothing would ever remove their throttles and journal entries.</summary>
     private static bool IsOfMove(string key) =>

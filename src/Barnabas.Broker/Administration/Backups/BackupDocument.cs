@@ -38,7 +38,9 @@ internal sealed record PositionsBackup : BackupDocument
 /// <summary>A replica's log start offset and high watermark.</summary>
 internal sealed record SavedPosition(Guid TopicId, int Partition, int LeaderEpoch, long Start, long End);
 
-/// <summary>The committed offsets in one partition of <c>__consumer_offsets</c>.</summary>
+/// <summary>
+/// The committed offsets in one partition of <c>__consumer_offsets</c>, or the start offsets in one of <c>__share_group_state</c>.
+/// </summary>
 internal sealed record OffsetsBackup : BackupDocument
 {
     public required IReadOnlyList<SavedOffsets> Groups { get; init; }

@@ -4,6 +4,8 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Topics;
+using Barnabas.Coordination.Groups;
+using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tiering.Catalog;
@@ -37,13 +39,19 @@ internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
     private ObjectStoreException? _failure;
 
     public BackupPart(
-        NodeContext node, MetadataPart metadata, RemoteTier tier, PartitionTable partitions, AskGroups groups, DiskThreads disk)
+        NodeContext node,
+        MetadataPart metadata,
+        RemoteTier tier,
+        PartitionTable partitions,
+        AskShard<GroupShard> groups,
+        AskShard<ShareStateShard> queues,
+        DiskThreads disk)
         : base(node.NewTasks(node.Logging.CreateLogger<BackupPart>()))
     {
         _node = node;
         _metadata = metadata;
         _tier = tier;
-        _writer = new BackupWriter(partitions, groups, disk, Tasks);
+        _writer = new BackupWriter(partitions, groups, queues, disk, Tasks);
         _interval = TimeSpan.FromMilliseconds(node.Configuration.Get(TieredStorageConfigs.RemoteStorageBackupIntervalMs));
     }
 
@@ -117,6 +125,7 @@ internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
         bool isComplete = await WriteClusterAsync(backup).ConfigureAwait(false);
         isComplete &= await TryAsync(() => _writer.WriteSchemasAsync(backup, InternalTopicSettings.Schemas)).ConfigureAwait(false);
         isComplete &= await TryAsync(() => _writer.WriteOffsetsAsync(backup)).ConfigureAwait(false);
+        isComplete &= await TryAsync(() => _writer.WriteQueuesAsync(backup)).ConfigureAwait(false);
         isComplete &= await TryAsync(() => _writer.WritePositionsAsync(backup, _node.Id, epoch)).ConfigureAwait(false);
         _backedUpAtMs = isComplete ? beganMs : _backedUpAtMs;
         var heartbeat = new Heartbeat

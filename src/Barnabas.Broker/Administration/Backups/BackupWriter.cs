@@ -2,6 +2,7 @@ using Barnabas.Broker.Background;
 using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Runtime;
+using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -10,15 +11,16 @@ using Barnabas.Storage.Disk;
 
 namespace Barnabas.Broker.Backups;
 
-/// <summary>Sends a request to the group coordinator of a partition of <c>__consumer_offsets</c>.</summary>
-internal delegate Task<CoordinatorAnswer<List<SavedOffsets>>> AskGroups(
-    int partition, Action<GroupShard, Decision, PendingReply<List<SavedOffsets>>> request);
+/// <summary>Sends a request to the coordinator of a partition of an internal topic.</summary>
+internal delegate Task<CoordinatorAnswer<List<SavedOffsets>>> AskShard<TShard>(
+    int partition, Action<TShard, Decision, PendingReply<List<SavedOffsets>>> request);
 
 /// <summary>
 /// Writes this broker's objects of a backup, if they have changed. Each object has one writer, the leader of a partition or the
 /// broker that it describes. Each method returns false if its objects may still be out of date. Owned by one task.
 /// </summary>
-internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, DiskThreads disk, NodeTasks tasks)
+internal sealed class BackupWriter(
+    PartitionTable partitions, AskShard<GroupShard> groups, AskShard<ShareStateShard> queues, DiskThreads disk, NodeTasks tasks)
 {
     private const int PageBytes = 1024 * 1024;
 
@@ -75,26 +77,11 @@ internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, 
         IfChangedAsync(backup, BackupStore.HeartbeatOf(heartbeat.BrokerId), heartbeat, name =>
             backup.WriteAsync(name, heartbeat, BackupJson.Default.Heartbeat, tasks.Stopping));
 
-    public async Task<bool> WriteOffsetsAsync(BackupStore backup)
-    {
-        bool isComplete = true;
-        foreach (var (partition, role) in Led(TopicName.ConsumerOffsets))
-        {
-            string name = BackupStore.OffsetsOf(partition.TopicId, partition.Id.Partition);
-            isComplete &= await IfChangedAsync(backup, name, (role.LeaderEpoch, partition.HighWatermark), async _ =>
-            {
-                if (await ReadOffsetsAsync(partition.Id.Partition).ConfigureAwait(false) is not { } offsets || partition.Role != role)
-                {
-                    return false;
-                }
+    public Task<bool> WriteOffsetsAsync(BackupStore backup) => WriteShardsAsync(backup, TopicName.ConsumerOffsets, index =>
+        groups(index, static (shard, decision, reply) => decision.Reply(reply, BackupContents.OfOffsets(shard.Offsets, decision.Topics))));
 
-                var document = new OffsetsBackup { WriterEpoch = role.LeaderEpoch, Groups = offsets };
-                return await backup.WriteAsync(name, document, BackupJson.Default.OffsetsBackup, tasks.Stopping).ConfigureAwait(false);
-            }).ConfigureAwait(false);
-        }
-
-        return isComplete;
-    }
+    public Task<bool> WriteQueuesAsync(BackupStore backup) => WriteShardsAsync(backup, TopicName.ShareGroupState, index =>
+        queues(index, static (shard, decision, reply) => decision.Reply(reply, BackupContents.OfQueues(shard))));
 
     public Task<bool> WriteSchemasAsync(BackupStore backup, string topic)
     {
@@ -163,11 +150,31 @@ internal sealed class BackupWriter(PartitionTable partitions, AskGroups groups, 
            select (partition, role),
     ];
 
-    /// <summary>Returns null if the coordinator is loading, has moved, or cannot commit.</summary>
-    private async Task<List<SavedOffsets>?> ReadOffsetsAsync(int partition)
+    private async Task<bool> WriteShardsAsync(
+        BackupStore backup, string topic, Func<int, Task<CoordinatorAnswer<List<SavedOffsets>>>> ask)
     {
-        var asked = groups(partition, static (shard, decision, reply) =>
-            decision.Reply(reply, BackupContents.OfOffsets(shard.Offsets, decision.Topics)));
+        bool isComplete = true;
+        foreach (var (partition, role) in Led(topic))
+        {
+            string name = BackupStore.OffsetsOf(partition.TopicId, partition.Id.Partition);
+            isComplete &= await IfChangedAsync(backup, name, (role.LeaderEpoch, partition.HighWatermark), async _ =>
+            {
+                if (await OffsetsAsync(ask(partition.Id.Partition)).ConfigureAwait(false) is not { } offsets || partition.Role != role)
+                {
+                    return false;
+                }
+
+                var document = new OffsetsBackup { WriterEpoch = role.LeaderEpoch, Groups = offsets };
+                return await backup.WriteAsync(name, document, BackupJson.Default.OffsetsBackup, tasks.Stopping).ConfigureAwait(false);
+            }).ConfigureAwait(false);
+        }
+
+        return isComplete;
+    }
+
+    /// <summary>Returns null if the coordinator is loading, has moved, or cannot commit.</summary>
+    private async Task<List<SavedOffsets>?> OffsetsAsync(Task<CoordinatorAnswer<List<SavedOffsets>>> asked)
+    {
         Task answered = asked.WaitAsync(CoordinatorTimeout, tasks.Time, tasks.Stopping);
         await answered.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
