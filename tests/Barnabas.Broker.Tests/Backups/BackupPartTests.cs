@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
+using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Testing.Disks;
@@ -90,6 +92,31 @@ public sealed class BackupPartTests : ILoggerFactory, ILogger
         await Poll.UntilAsync("the recovery", Bound, () => broker.Monitor.Impairment is null);
     }
 
+    /// <summary>As after a start on empty disks, under controllers that have survived.</summary>
+    [Fact]
+    public async Task An_empty_replica_keeps_its_saved_position()
+    {
+        var disk = new MemoryDisk(TimeProvider.System);
+        Guid orders;
+        await using (KafkaBroker broker = await StartAsync(disk))
+        {
+            await using var admin = new AdminClient(new AdminOptions { BootstrapServers = $"127.0.0.1:{broker.Listeners[0].Port}" });
+            (await admin.CreateTopicsAsync([new NewTopic("orders", 1, 1)])).EnsureSuccess();
+            await UntilSavedAsync("\"orders\"");
+            await RoundsAsync(1);
+            orders = broker.Image.Topics.Find("orders")!.Id;
+        }
+
+        string key = Assert.Single(_store.Keys, static key => key.Contains("/positions/"));
+        var backup = new BackupStore(_store, KafkaUuid.Parse(key.Split('/')[2]));
+        var kept = new SavedPosition(orders, 0, 0, 5, 40);
+        var saved = new PositionsBackup { WriterEpoch = 0, Positions = [kept, kept with { TopicId = Guid.AllBitsSet }] };
+        await backup.CreateAsync(BackupStore.PositionsOf(1), saved, BackupJson.Default.PositionsBackup, default);
+        await using KafkaBroker again = await StartAsync(disk);
+        await RoundsAsync(2);
+        Assert.Equal([kept], BackupJson.Parse(_store[key], BackupJson.Default.PositionsBackup).Positions);
+    }
+
     ILogger ILoggerFactory.CreateLogger(string categoryName) => this;
 
     void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
@@ -119,7 +146,7 @@ public sealed class BackupPartTests : ILoggerFactory, ILogger
         int Rounds() => _calls.Count(static call => call.StartsWith("TryPut ") && call.Contains("/heartbeats/"));
     }
 
-    private Task<KafkaBroker> StartAsync() => KafkaBroker.StartAsync(new BrokerOptions
+    private Task<KafkaBroker> StartAsync(MemoryDisk? disk = null) => KafkaBroker.StartAsync(new BrokerOptions
     {
         Configuration = BrokerConfiguration.Parse(new Dictionary<string, string>
         {
@@ -134,7 +161,7 @@ public sealed class BackupPartTests : ILoggerFactory, ILogger
             ["rlmm.config.remote.log.metadata.topic.num.partitions"] = "1",
         }),
         ClusterId = "tUhPDcXgTYqq51kyxS8Cjg",
-        Disk = new MemoryDisk(TimeProvider.System),
+        Disk = disk ?? new MemoryDisk(TimeProvider.System),
         ObjectStore = _store,
         Logging = this,
     });

@@ -72,6 +72,16 @@ internal static class BackupContents
         }
     }
 
+    /// <summary>A replica that has lost its disk keeps its saved position, because that is when a restore needs it.</summary>
+    public static List<SavedPosition> OfPositions(
+        IEnumerable<SavedPosition> current, IEnumerable<SavedPosition> saved, TopicsImage topics, int brokerId)
+    {
+        var assigned = saved.Where(position => topics.Partition(position.TopicId, position.Partition)?.Replicas.Contains(brokerId) == true);
+        return [.. current.UnionBy(assigned, KeyOf).OrderBy(KeyOf)];
+
+        static (Guid, int) KeyOf(SavedPosition position) => (position.TopicId, position.Partition);
+    }
+
     /// <summary>Copies a shard's offsets, without those of deleted topics. Call it on the shard's loop.</summary>
     public static List<SavedOffsets> OfOffsets(GroupOffsets offsets, ITopicCatalog topics)
     {

@@ -25,7 +25,7 @@ internal sealed record Heartbeat : BackupDocument
 
     public required long IntervalMs { get; init; }
 
-    /// <summary>When the broker's last complete backup began; -1 if it has had none since its start.</summary>
+    /// <summary>When the broker's last complete backup began; -1 if it has had none.</summary>
     public required long BackedUpAtMs { get; init; }
 }
 

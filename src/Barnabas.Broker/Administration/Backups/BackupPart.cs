@@ -126,7 +126,8 @@ internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
         isComplete &= await TryAsync(() => _writer.WriteSchemasAsync(backup, InternalTopicSettings.Schemas)).ConfigureAwait(false);
         isComplete &= await TryAsync(() => _writer.WriteOffsetsAsync(backup)).ConfigureAwait(false);
         isComplete &= await TryAsync(() => _writer.WriteQueuesAsync(backup)).ConfigureAwait(false);
-        isComplete &= await TryAsync(() => _writer.WritePositionsAsync(backup, _node.Id, epoch)).ConfigureAwait(false);
+        isComplete &= await TryAsync(() => _writer.WritePositionsAsync(backup, _metadata.Image().Topics, _node.Id, epoch))
+            .ConfigureAwait(false);
         _backedUpAtMs = isComplete ? beganMs : _backedUpAtMs;
         var heartbeat = new Heartbeat
         {

@@ -57,6 +57,20 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
         }
     }
 
+    /// <summary>For a writer that builds on its earlier object. Also returns null for a damaged one, which it will replace.</summary>
+    public async Task<T?> ReadIfIntactAsync<T>(string name, JsonTypeInfo<T> type, CancellationToken cancellation)
+        where T : BackupDocument
+    {
+        try
+        {
+            return await ReadAsync(name, type, cancellation).ConfigureAwait(false);
+        }
+        catch (ObjectStoreException failure) when (failure.Fault == StoreFault.Unreadable)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Writes an object unless it is up to date. Returns false if a later writer has it, or one came between.</summary>
     public async Task<bool> WriteAsync<T>(string name, T document, JsonTypeInfo<T> type, CancellationToken cancellation)
         where T : BackupDocument

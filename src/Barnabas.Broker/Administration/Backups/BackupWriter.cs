@@ -56,7 +56,7 @@ internal sealed class BackupWriter(
     }
 
     /// <summary>Followers count too, so that a partition whose leader changes is always in some broker's object.</summary>
-    public Task<bool> WritePositionsAsync(BackupStore backup, int brokerId, long brokerEpoch)
+    public Task<bool> WritePositionsAsync(BackupStore backup, TopicsImage topics, int brokerId, long brokerEpoch)
     {
         SavedPosition[] positions =
         [
@@ -68,14 +68,28 @@ internal sealed class BackupWriter(
                select new SavedPosition(
                    topic.Id, partition.Id.Partition, partition.LeaderEpoch, partition.Log.LogStartOffset, partition.HighWatermark),
         ];
-        var document = new PositionsBackup { WriterEpoch = brokerEpoch, Positions = positions };
-        return IfChangedAsync(backup, BackupStore.PositionsOf(brokerId), new PositionsState(positions), name =>
-            backup.WriteAsync(name, document, BackupJson.Default.PositionsBackup, tasks.Stopping));
+        return IfChangedAsync(backup, BackupStore.PositionsOf(brokerId), new PositionsState(positions), async name =>
+        {
+            var saved = await backup.ReadIfIntactAsync(name, BackupJson.Default.PositionsBackup, tasks.Stopping).ConfigureAwait(false);
+            var document = new PositionsBackup
+            {
+                WriterEpoch = brokerEpoch,
+                Positions = BackupContents.OfPositions(positions, saved?.Positions ?? [], topics, brokerId),
+            };
+            return await backup.WriteAsync(name, document, BackupJson.Default.PositionsBackup, tasks.Stopping).ConfigureAwait(false);
+        });
     }
 
+    /// <summary>Until a broker has completed a backup, the time of the one before its start still counts.</summary>
     public Task<bool> WriteHeartbeatAsync(BackupStore backup, Heartbeat heartbeat) =>
-        IfChangedAsync(backup, BackupStore.HeartbeatOf(heartbeat.BrokerId), heartbeat, name =>
-            backup.WriteAsync(name, heartbeat, BackupJson.Default.Heartbeat, tasks.Stopping));
+        IfChangedAsync(backup, BackupStore.HeartbeatOf(heartbeat.BrokerId), heartbeat, async name =>
+        {
+            Heartbeat? saved = heartbeat.BackedUpAtMs < 0
+                ? await backup.ReadIfIntactAsync(name, BackupJson.Default.Heartbeat, tasks.Stopping).ConfigureAwait(false)
+                : null;
+            Heartbeat document = heartbeat with { BackedUpAtMs = (saved ?? heartbeat).BackedUpAtMs };
+            return await backup.WriteAsync(name, document, BackupJson.Default.Heartbeat, tasks.Stopping).ConfigureAwait(false);
+        });
 
     public Task<bool> WriteOffsetsAsync(BackupStore backup) => WriteShardsAsync(backup, TopicName.ConsumerOffsets, index =>
         groups(index, static (shard, decision, reply) => decision.Reply(reply, BackupContents.OfOffsets(shard.Offsets, decision.Topics))));
