@@ -41,6 +41,20 @@ internal sealed record PlannedLog(Guid TopicId, int Partition, long Start, long 
 internal sealed record LastSegment(
     Guid Id, long StartOffset, IReadOnlyList<EpochEntry> Epochs, byte[] ProducerSnapshot, byte[] LeaderEpochs);
 
+/// <summary>What the first controller was restored with. It comes from flags that a broker, which may make the plan, lacks.</summary>
+internal sealed record RestoredQuorum : BackupDocument
+{
+    public const string Name = "restore-quorum.json";
+
+    public required IReadOnlyList<int> Voters { get; init; }
+
+    /// <summary>The name in each SCRAM credential.</summary>
+    public required IReadOnlyList<string> Users { get; init; }
+
+    public override string ToString() =>
+        $"the voters [{string.Join(", ", Voters)}] and the SCRAM users [{string.Join(", ", Users)}]";
+}
+
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
@@ -50,4 +64,5 @@ internal sealed record LastSegment(
     GenerationMode = JsonSourceGenerationMode.Metadata,
     Converters = [typeof(KafkaUuidConverter)])]
 [JsonSerializable(typeof(RestorePlan))]
+[JsonSerializable(typeof(RestoredQuorum))]
 internal sealed partial class PlanJson : JsonSerializerContext;

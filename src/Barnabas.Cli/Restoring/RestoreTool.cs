@@ -141,13 +141,18 @@ internal sealed class RestoreTool : Tool
         }
 
         quorum = quorum with { Credentials = Cluster.Credentials(run, RestoredMetadata.VersionOf(plan.Cluster)) };
+        if (quorum.HasMetadata)
+        {
+            await takeover.RequireSameQuorumAsync(plan, quorum).ConfigureAwait(false);
+        }
+
         directories.Fill(plan, quorum, run.Cancellation);
         RestoreText.Show(run.Results, plan, []);
         run.Results.Tell($"Node {node.NodeId} is restored for cluster {plan.Cluster.ClusterId}. Start it when all nodes are.");
     }
 
     private FirstQuorum QuorumOf(Invocation run, BrokerConfiguration node) =>
-        new(HasMetadata: node.IsController && !run.Has(Cluster.NoInitialControllers),
+        new(HasMetadata: node.IsController && (node.QuorumVoters.Count > 0 || !run.Has(Cluster.NoInitialControllers)),
             Cluster.VotersOf(run, node),
             Cluster.Credentials(run, MetadataVersion.Latest));
 }

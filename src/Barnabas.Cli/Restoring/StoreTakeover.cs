@@ -3,7 +3,9 @@ using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata;
+using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Claims;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;
@@ -88,6 +90,31 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
 
         throw new ToolException(
             $"{StoreClaims.Key} in {Store.Location} keeps changing. Stop all other clusters and restores that use this store.");
+    }
+
+    /// <summary>
+    /// Each controller writes its own snapshot, which the quorum never compares. With other users they would disagree for good.
+    /// With other voters they would be two clusters that both hold the claim.
+    /// </summary>
+    public async Task RequireSameQuorumAsync(RestorePlan plan, FirstQuorum quorum)
+    {
+        var voters = quorum.Voters?.Select(static voter => voter.Id) ?? request.Node.QuorumVoters.Select(static voter => voter.Id);
+        var users = quorum.Credentials.Select(static record => ((UserScramCredentialRecord)record.Message).Name);
+        var own = new RestoredQuorum
+        {
+            WriterEpoch = plan.WriterEpoch,
+            Voters = [.. voters.DefaultIfEmpty(request.Node.NodeId).Order()],
+            Users = [.. users.Order(StringComparer.Ordinal)],
+        };
+        var backup = new BackupStore(Store, plan.Cluster.Topics.First(static topic => topic.Name == RemoteMetadataRecords.Topic).Id);
+        RestoredQuorum first = await backup.GetOrCreateAsync(RestoredQuorum.Name, own, PlanJson.Default.RestoredQuorum, cancellation)
+            .ConfigureAwait(false);
+        if (!first.Voters.SequenceEqual(own.Voters) || !first.Users.SequenceEqual(own.Users))
+        {
+            Refuse($"The first controller was restored with {first}, but this one has {own}. Give all the same --add-scram and "
+                + "voters; after --standalone, the others need --no-initial-controllers. "
+                + "To change the first, start over with a new --cluster-id and --force.");
+        }
     }
 
     private static string MustBeNew(string clusterId) =>

@@ -166,6 +166,29 @@ public sealed class RestoreToolTests
         Assert.Equal(["b3"], await site.WorkAsync("ahead", "orders", 1));
     }
 
+    [Fact]
+    public async Task All_controllers_get_the_same_voters_users_and_metadata()
+    {
+        const string Flags = "--cluster-id new --force --brokers 1,2";
+        const string User = "--add-scram SCRAM-SHA-256=[name=alice,password=secret]";
+        const string Voter = """
+            process.roles=broker,controller
+            controller.quorum.voters=1@127.0.0.1:9093
+            controller.listener.names=CONTROLLER
+            listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:9093
+            """;
+        await using var site = await StartAsync();
+        await site.LoseDisksAsync();
+
+        // As in storage format, this flag means nothing to a configured voter.
+        (await site.RestoreAsync(1, $"{Flags} {User} --no-initial-controllers", moreSettings: Voter)).Succeeded();
+        Assert.Single(Directory.GetFiles(site.Kafka.DataDirectory, "*2-*1.checkpoint", SearchOption.AllDirectories));
+        Directory.Delete(site.Kafka.DataDirectory, recursive: true);
+        Assert.Contains("users [alice], but this one", (await site.RestoreAsync(1, Flags)).Failed().Error);
+        string error = (await site.RestoreAsync(1, $"{Flags} {User}", moreSettings: "node.id=2")).Failed().Error;
+        Assert.Contains("this one has the voters [2]", error);
+    }
+
     private static bool HasRun(string backup) => Directory.Exists(Path.Combine(backup, "heartbeats"));
 
     private static async Task<LostCluster> StartAsync()

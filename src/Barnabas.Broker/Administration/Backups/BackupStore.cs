@@ -91,6 +91,15 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
     public Task CreateAsync<T>(string name, T document, JsonTypeInfo<T> type, CancellationToken cancellation)
         where T : BackupDocument => store.PutAsync(KeyOf(name), ObjectContent.Of(Encode(name, document, type)), cancellation);
 
+    /// <summary>Writes an object unless it exists. Returns the one that counts.</summary>
+    public async Task<T> GetOrCreateAsync<T>(string name, T document, JsonTypeInfo<T> type, CancellationToken cancellation)
+        where T : BackupDocument
+    {
+        await store.TryPutAsync(KeyOf(name), Encode(name, document, type), null, cancellation).ConfigureAwait(false);
+        return await ReadAsync(name, type, cancellation).ConfigureAwait(false)
+            ?? throw Unreadable(name, "Another node is writing it. Run the same command again.");
+    }
+
     public ObjectStoreException Unreadable(string name, string reason, Exception? cause = null) =>
         new(StoreFault.Unreadable, $"{KeyOf(name)} in {store.Location} cannot be read. {reason}", cause);
 
