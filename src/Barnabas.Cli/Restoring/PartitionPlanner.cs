@@ -24,8 +24,14 @@ internal static class PartitionPlanner
     /// Chooses the segment whose history counts. After an unclean election it may end before others, whose records the
     /// cluster had given up.
     /// </summary>
-    public static RemoteSegment Last(IEnumerable<RemoteSegment> segments) =>
-        segments.MaxBy(static segment => (segment.Epochs[^1].Epoch, segment.EndOffset, segment.Id))!;
+    /// <param name="segments">Those of one partition.</param>
+    /// <param name="restoredAt">
+    /// Where an earlier restore has ended the partition. An old broker may have uploaded more, but the restored cluster has
+    /// given those offsets to other records, and aborted the transactions that end there.
+    /// </param>
+    public static RemoteSegment? Last(IEnumerable<RemoteSegment> segments, SavedPosition? restoredAt) => segments
+        .Where(segment => restoredAt is null || segment.EndOffset < restoredAt.End || segment.Epochs[^1].Epoch >= restoredAt.LeaderEpoch)
+        .MaxBy(static segment => (segment.Epochs[^1].Epoch, segment.EndOffset, segment.Id));
 
     /// <param name="topic">The topic in the backup.</param>
     /// <param name="index">The partition.</param>
@@ -39,7 +45,7 @@ internal static class PartitionPlanner
         // After an unclean election, the start of an earlier epoch may lie above records that were written later.
         long oldStart = positions.MaxBy(static position => (position.LeaderEpoch, position.Start))?.Start ?? 0;
         long oldEnd = positions.Select(static position => position.End).Append(committed).Append(oldStart).Max();
-        RemoteSegment? last = stored is null ? null : Last(stored.Segments);
+        RemoteSegment? last = stored?.Last;
         int epoch = EpochGap + positions.Select(static position => position.LeaderEpoch)
             .Append(topic.Partitions[index].LeaderEpoch)
             .Append(last?.Epochs[^1].Epoch ?? 0)

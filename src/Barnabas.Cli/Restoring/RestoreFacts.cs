@@ -46,7 +46,10 @@ internal sealed record StoredPartition(
     IReadOnlyList<RemoteSegment> Segments,
     SegmentEndState EndState,
     IReadOnlyList<EpochEntry> Epochs,
-    IReadOnlyList<ProducerStateEntry> Producers);
+    IReadOnlyList<ProducerStateEntry> Producers)
+{
+    public RemoteSegment Last { get; init; } = PartitionPlanner.Last(Segments, restoredAt: null)!;
+}
 
 /// <summary>What the operator and the caller choose.</summary>
 /// <param name="ClusterId">The id of the new cluster.</param>

@@ -101,7 +101,7 @@ internal sealed class RestorePlanner
                 Offsets = _offsetReports,
                 Schemas = registry.SchemaCount,
                 Subjects = registry.SubjectCount,
-                Warnings = [.. RestoreWarnings.Of(_facts, cluster)],
+                Warnings = [.. RestoreWarnings.Of(_facts, cluster), .. RestoreWarnings.OfOtherHistories(_facts, ofUsers)],
             },
         };
         var positions = new PositionsBackup { WriterEpoch = FirstWriter, Positions = [.. ofUsers.Select(PositionOf)] };

@@ -17,6 +17,14 @@ internal static class RestoreWarnings
             .Min();
     }
 
+    public static IEnumerable<string> OfOtherHistories(RestoreFacts facts, IEnumerable<PartitionPlan> partitions) =>
+        from partition in partitions
+        let segments = facts.Stored.GetValueOrDefault((partition.Log.TopicId, partition.Log.Partition))?.Segments ?? []
+        let count = segments.Count(one => one.EndOffset >= partition.Log.Start && partition.History.AgreedEnd(one) <= one.EndOffset)
+        where count > 0
+        select $"{partition.Report.Topic}-{partition.Log.Partition} has {RestoreText.Count(count, "segment")} with records that an "
+            + "unclean election or an earlier restore gave up. Those do not come back.";
+
     public static IEnumerable<string> Of(RestoreFacts facts, ClusterBackup restored)
     {
         ClusterBackup old = facts.Cluster;
@@ -38,6 +46,12 @@ internal static class RestoreWarnings
         {
             yield return $"The backup does not say where the logs of {RestoreText.Brokers(facts.BrokersWithoutPositions)} began and ended. "
                 + "So deleted records may come back, and more may be lost than is counted.";
+        }
+
+        if (UploadersWithoutBackup(facts) is [_, ..] uploaders)
+        {
+            yield return $"The store has segments of {RestoreText.Brokers(uploaders)}, but no backup from their time, so topics, "
+                + "settings and offsets may be older than it seems. Apache Kafka writes no backup and ignores a restore: stop it first.";
         }
 
         if (facts.Schemas is null && old.Topics.Any(static topic => topic.Name == InternalTopicSettings.Schemas))
@@ -68,4 +82,15 @@ internal static class RestoreWarnings
                 + "It was deleted, or is newer than the backup. Its objects stay in the store.";
         }
     }
+
+    private static int[] UploadersWithoutBackup(RestoreFacts facts) =>
+    [
+        .. from segment in facts.Stored.Values.SelectMany(static stored => stored.Segments)
+           group segment.EventTimestampMs by segment.BrokerId into uploads
+           let beat = facts.Heartbeats.FirstOrDefault(beat => beat.BrokerId == uploads.Key)
+           where facts.Cluster.Brokers.Contains(uploads.Key)
+           where beat is null ? facts.BrokersWithoutPositions.Contains(uploads.Key) : !RestoreRules.IsRecent(beat, uploads.Max())
+           orderby uploads.Key
+           select uploads.Key,
+    ];
 }

@@ -80,7 +80,9 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
             throw backup.Unreadable(BackupStore.Positions, $"{partition} has an impossible offset or epoch.");
         }
 
-        return await WithSegmentsAsync(facts).ConfigureAwait(false);
+        // Until a restored cluster has run, it has used no offset again.
+        var restored = facts.Heartbeats.Count > 0 ? positions.GetValueOrDefault(RestorePlan.PositionsName) : null;
+        return await WithSegmentsAsync(facts, restored?.Positions ?? []).ConfigureAwait(false);
     }
 
     private async Task<OffsetsBackup?[]> ReadOffsetsAsync(BackupStore backup, ClusterBackup cluster, string topicName)
@@ -113,7 +115,7 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
             : schemas;
     }
 
-    private async Task<RestoreFacts> WithSegmentsAsync(RestoreFacts facts)
+    private async Task<RestoreFacts> WithSegmentsAsync(RestoreFacts facts, IReadOnlyList<SavedPosition> restored)
     {
         var tiered = facts.Cluster.Topics.Where(RestorePlanner.IsTiered).ToDictionary(static topic => topic.Id);
         Dictionary<SegmentKey, long> sizes = [];
@@ -165,8 +167,14 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
 
         ConcurrentDictionary<(Guid TopicId, int Partition), StoredPartition> stored = [];
         var partitions = complete.GroupBy(static segment => (segment.Partition.TopicId, segment.Partition.Partition));
+        var restoredAt = restored.ToLookup(static position => (position.TopicId, position.Partition));
         await Parallel.ForEachAsync(partitions, Concurrently, async (partition, token) =>
-            stored[partition.Key] = await ReadEndAsync(partition, token).ConfigureAwait(false)).ConfigureAwait(false);
+        {
+            if (PartitionPlanner.Last(partition, restoredAt[partition.Key].FirstOrDefault()) is { } last)
+            {
+                stored[partition.Key] = await ReadEndAsync(partition, last, token).ConfigureAwait(false);
+            }
+        }).ConfigureAwait(false);
         return facts with
         {
             Stored = stored,
@@ -191,10 +199,9 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         }
     }
 
-    private async Task<StoredPartition> ReadEndAsync(IEnumerable<RemoteSegment> all, CancellationToken token)
+    private async Task<StoredPartition> ReadEndAsync(IEnumerable<RemoteSegment> all, RemoteSegment last, CancellationToken token)
     {
         RemoteSegment[] sorted = [.. all.OrderBy(static segment => (segment.StartOffset, segment.Id))];
-        RemoteSegment last = PartitionPlanner.Last(sorted);
         SegmentEndState state = await segments.ReadEndStateAsync(last, token).ConfigureAwait(false);
         string name = ObjectKeys.Of(last, ObjectSuffix.Indexes);
         List<ProducerStateEntry> producers = [];
@@ -205,7 +212,8 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
 
         try
         {
-            return new StoredPartition(sorted, state, CheckpointFile.ParseEpochs(state.LeaderEpochs.Span, "its epoch index"), producers);
+            var epochs = CheckpointFile.ParseEpochs(state.LeaderEpochs.Span, "its epoch index");
+            return new StoredPartition(sorted, state, epochs, producers) { Last = last };
         }
         catch (InvalidDataException failure)
         {

@@ -57,6 +57,7 @@ public sealed class RestorePlannerTests
         RestorePlan plan = Plan(Facts([(0, 0), (7, 60)], Segment(0, 99, (0, 0)), Segment(100, 499, (0, 100)), Segment(60, 119, (7, 60))));
         Assert.Equal((0, 120, 0), Summary(plan));
         Assert.Empty(plan.Report.Partitions[0].Holes);
+        Assert.Contains(plan.Report.Warnings, static warning => warning.StartsWith("orders-0 has 2 segments with records"));
         Assert.Equal(1007, plan.Cluster.Topics[0].Partitions[0].LeaderEpoch);
     }
 
@@ -207,6 +208,17 @@ public sealed class RestorePlannerTests
     {
         Assert.Null(RestoreRules.WhyUnusable(Cluster));
         Assert.Contains("'../x' has an invalid name", RestoreRules.WhyUnusable(Cluster with { Topics = [Topic("../x", Orders)] }));
+    }
+
+    [Theory]
+    [InlineData(1_100_000, false)]
+    [InlineData(1_300_000, true)]
+    public void A_broker_that_uploads_without_backing_up_is_reported(long uploadedAtMs, bool isReported)
+    {
+        var beat = new Heartbeat { WriterEpoch = 1, BrokerId = 2, WrittenAtMs = 1_000_000, IntervalMs = 60_000, BackedUpAtMs = 1 };
+        RemoteSegment segment = Segment(0, 99, (0, 0)) with { BrokerId = 2, EventTimestampMs = uploadedAtMs };
+        RestorePlan plan = Plan(Facts([(0, 0)], segment) with { Heartbeats = [beat] });
+        Assert.Equal(isReported, plan.Report.Warnings.Any(static warning => warning.Contains("segments of broker 2")));
     }
 
     private static Guid IdOf(int number) => new(number, 1, 1, new byte[8]);

@@ -189,6 +189,22 @@ public sealed class RestoreToolTests
         Assert.Contains("this one has the voters [2]", error);
     }
 
+    [Fact]
+    public async Task What_an_old_broker_uploads_after_a_restore_is_not_part_of_the_next()
+    {
+        await using var site = await StartAsync();
+        await site.LoseDisksAsync();
+        string late = Assert.Single(Directory.GetFiles(site.Store, $"{2:D20}-*.rsm-manifest", SearchOption.AllDirectories));
+        File.Move(late, late + ".later");
+        await site.RestoreAllAsync("new");
+        File.Move(late + ".later", late);
+        await site.Kafka.StartAgainAsync();
+        await site.UntilPromisedAsync("a heartbeat", static now => now.GetProperty("oldClusterId").GetString() == "new");
+        string promise = (await site.RestoreAsync(1, "--dry-run")).Succeeded().Out;
+        Assert.Contains("orders-0: offsets 0 to 1 come back", promise);
+        Assert.Contains("orders-0 has 1 segment with records that", promise);
+    }
+
     private static bool HasRun(string backup) => Directory.Exists(Path.Combine(backup, "heartbeats"));
 
     private static async Task<LostCluster> StartAsync()
