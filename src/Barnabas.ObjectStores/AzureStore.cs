@@ -49,12 +49,12 @@ internal sealed class AzureStore : CloudStore
         }
     }
 
-    protected override async Task<string?> WriteIdOfAsync(string key, CancellationToken cancellation)
+    protected override async Task<LastWrite?> LastWriteOfAsync(string key, CancellationToken cancellation)
     {
         try
         {
             BlobProperties properties = await Blob(key).GetPropertiesAsync(cancellationToken: cancellation).ConfigureAwait(false);
-            return properties.Metadata.TryGetValue(WriteIdName, out string? id) ? id : null;
+            return new LastWrite(properties.ETag.ToString("H"), properties.Metadata.TryGetValue(WriteIdName, out string? id) ? id : null);
         }
         catch (RequestFailedException failure) when (failure.ErrorCode == "BlobNotFound")
         {

@@ -20,6 +20,7 @@ internal abstract class CloudStore : IObjectStore
     /// <summary>The metadata in which a conditional write leaves a random id.</summary>
     protected const string WriteIdName = "barnabaswrite";
 
+    private const string NotStored = "the server reported success, but does not have what was sent. Check any proxy in between.";
     private const int MaxReasonLength = 300;
     private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(10);
 
@@ -63,36 +64,55 @@ internal abstract class CloudStore : IObjectStore
         if (content.Length <= PartBuffers.PartBytes)
         {
             ArraySegment<byte> whole = await _buffers.ReadAsync(content, 0, cancellation).ConfigureAwait(false);
-            await _buffers.SendAsync(whole, body => CallAsync(action, () => PutWholeAsync(key, body, cancellation), cancellation)).ConfigureAwait(false);
-            return;
+            await _buffers.SendAsync(whole, body => CallAsync(action, () => PutWholeAsync(key, body, cancellation), cancellation))
+                .ConfigureAwait(false);
+        }
+        else
+        {
+            await PutInPartsAsync(action, key, content, cancellation).ConfigureAwait(false);
         }
 
-        int parts = (int)((content.Length - 1) / PartBuffers.PartBytes) + 1;
-        IPartedUpload upload = await CallAsync(action, () => BeginUploadAsync(key, parts, cancellation), cancellation).ConfigureAwait(false);
-        try
+        // The caller will delete its own copy. A proxy's maintenance page has the status 200 too, and a policy may allow
+        // writing an object but not reading it.
+        if (!await EndsAtAsync(key, content.Length, cancellation).ConfigureAwait(false))
         {
-            await SendPartsAsync(action, upload, content, parts, cancellation).ConfigureAwait(false);
-            await CallAsync(action, () => upload.CommitAsync(cancellation), cancellation).ConfigureAwait(false);
-        }
-        catch
-        {
-            // The caller needs the first failure. If this fails too, deleting the key removes the parts.
-            using var timeout = new CancellationTokenSource(AbortTimeout, Time);
-            await CallAsync(action, () => upload.AbortAsync(timeout.Token), timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw;
+            throw Failure(StoreFault.Unavailable, action, NotStored);
         }
     }
 
     public Task<bool> TryPutAsync(string key, ReadOnlyMemory<byte> content, string? expectedVersion, CancellationToken cancellation)
     {
-        return CallAsync($"write {key}", WriteAsync, cancellation);
+        string action = $"write {key}";
+        string writeId = RandomNumberGenerator.GetHexString(32);
+        return CallAsync(action, () => WriteAsync(expectedVersion), cancellation);
 
-        // If a response is lost, the SDK repeats the request, and the condition fails on the object that the first one wrote.
-        async Task<bool> WriteAsync()
+        // The object decides, not the response. If that is lost, the SDK repeats the request, and the condition fails on
+        // the object that the first one wrote.
+        async Task<bool> WriteAsync(string? condition)
         {
-            string writeId = RandomNumberGenerator.GetHexString(32);
-            return await PutIfAsync(key, content.ToArray(), expectedVersion, writeId, cancellation).ConfigureAwait(false)
-                || await WriteIdOfAsync(key, cancellation).ConfigureAwait(false) == writeId;
+            bool isAccepted = await PutIfAsync(key, content.ToArray(), condition, writeId, cancellation).ConfigureAwait(false);
+            LastWrite? last = await LastWriteOfAsync(key, cancellation).ConfigureAwait(false);
+            if (last?.Id == writeId)
+            {
+                return true;
+            }
+
+            bool hasChanged = last?.Version != expectedVersion;
+            if (isAccepted)
+            {
+                bool hasLaterWriter = hasChanged && last?.Id is not null;
+                return hasLaterWriter ? true : throw Failure(StoreFault.Unavailable, action, NotStored);
+            }
+
+            if (hasChanged)
+            {
+                return false;
+            }
+
+            // Some releases of Ceph match a version only without its quotes.
+            return condition is ['"', .. string bare, '"']
+                ? await WriteAsync(bare).ConfigureAwait(false)
+                : throw Failure(StoreFault.Unavailable, action, "the server refused a condition that holds. It must support conditional writes.");
         }
     }
 
@@ -107,6 +127,11 @@ internal abstract class CloudStore : IObjectStore
             if (download is null)
             {
                 return null;
+            }
+
+            if (string.IsNullOrEmpty(download.Version))
+            {
+                throw Failure(StoreFault.Unavailable, action, "the response has no ETag. Check the endpoint, and any proxy in between.");
             }
 
             if (download.Length < 0 || download.Length > maxBytes)
@@ -170,8 +195,8 @@ internal abstract class CloudStore : IObjectStore
     /// <summary>Returns false if the condition failed.</summary>
     protected abstract Task<bool> PutIfAsync(string key, byte[] content, string? expectedVersion, string writeId, CancellationToken cancellation);
 
-    /// <summary>Returns null if the object does not exist, or has no such id.</summary>
-    protected abstract Task<string?> WriteIdOfAsync(string key, CancellationToken cancellation);
+    /// <summary>Returns null if the object does not exist.</summary>
+    protected abstract Task<LastWrite?> LastWriteOfAsync(string key, CancellationToken cancellation);
 
     /// <summary>Returns null only if the store itself says that its bucket lacks the object.</summary>
     protected abstract Task<Download?> DownloadAsync(string key, (long Position, int Length)? range, CancellationToken cancellation);
@@ -189,6 +214,37 @@ internal abstract class CloudStore : IObjectStore
     {
         Credentials = proxy.User is null ? null : new NetworkCredential(proxy.User, proxy.Password),
     };
+
+    private async Task<bool> EndsAtAsync(string key, long length, CancellationToken cancellation)
+    {
+        long last = Math.Max(length - 1, 0);
+        try
+        {
+            return last + await ReadAsync(key, last, new byte[2], cancellation).ConfigureAwait(false) == length;
+        }
+        catch (ObjectStoreException failure) when (failure.Fault == StoreFault.NoSuchObject)
+        {
+            return false;
+        }
+    }
+
+    private async Task PutInPartsAsync(string action, string key, ObjectContent content, CancellationToken cancellation)
+    {
+        int parts = (int)((content.Length - 1) / PartBuffers.PartBytes) + 1;
+        IPartedUpload upload = await CallAsync(action, () => BeginUploadAsync(key, parts, cancellation), cancellation).ConfigureAwait(false);
+        try
+        {
+            await SendPartsAsync(action, upload, content, parts, cancellation).ConfigureAwait(false);
+            await CallAsync(action, () => upload.CommitAsync(cancellation), cancellation).ConfigureAwait(false);
+        }
+        catch
+        {
+            // The caller needs the first failure. If this fails too, deleting the key removes the parts.
+            using var timeout = new CancellationTokenSource(AbortTimeout, Time);
+            await CallAsync(action, () => upload.AbortAsync(timeout.Token), timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
 
     private async Task SendPartsAsync(string action, IPartedUpload upload, ObjectContent content, int parts, CancellationToken cancellation)
     {
@@ -258,6 +314,9 @@ internal abstract class CloudStore : IObjectStore
     }
 
     private ObjectStoreException Failure(StoreFault fault, string action, string reason) => new(fault, $"Could not {action} in {Location}: {reason}");
+
+    /// <summary>An object's version, and its <see cref="WriteIdName"/> if a conditional write made it.</summary>
+    protected sealed record LastWrite(string Version, string? Id);
 
     /// <summary>The proxy of the environment, which by itself would also get the requests to this machine.</summary>
     private sealed class SystemProxy : IWebProxy

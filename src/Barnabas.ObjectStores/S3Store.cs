@@ -90,11 +90,12 @@ internal sealed class S3Store : CloudStore
         }
     }
 
-    protected override async Task<string?> WriteIdOfAsync(string key, CancellationToken cancellation)
+    protected override async Task<LastWrite?> LastWriteOfAsync(string key, CancellationToken cancellation)
     {
         try
         {
-            return (await Client.GetObjectMetadataAsync(Bucket, key, cancellation).ConfigureAwait(false)).Metadata[WriteIdName];
+            GetObjectMetadataResponse response = await Client.GetObjectMetadataAsync(Bucket, key, cancellation).ConfigureAwait(false);
+            return new LastWrite(response.ETag, response.Metadata[WriteIdName]);
         }
         catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.NotFound)
         {
@@ -153,9 +154,10 @@ internal sealed class S3Store : CloudStore
         {
             await AbortUploadsAsync(key, cancellation).ConfigureAwait(false);
         }
-        catch (AmazonS3Exception failure) when (failure.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotImplemented)
+        catch (AmazonS3Exception failure) when ((int)failure.StatusCode is (>= 400 and <= 405) or 501)
         {
-            // Policies written for Aiven's plug-in do not allow this listing. They rely on a lifecycle rule, and expiry must go on.
+            // Policies written for Aiven's plug-in do not allow this listing, and some servers lack it. Expiry must go on,
+            // so the parts are left to a lifecycle rule.
         }
     }
 

@@ -96,8 +96,26 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
         await FailsAsync(StoreFault.Unavailable, store.DeleteAsync("other", default));
         relay.ReplaceNext(200, "<html>Welcome</html>");
         await FailsAsync(StoreFault.Unavailable, store.ListAsync("", null, default));
+        relay.ReplaceNext(200, "<html>Welcome</html>");
+        await FailsAsync(StoreFault.Unavailable, store.GetAsync("key", 100, default));
         relay.ReplaceNext(200, "0123456789", "ETag: \"1\"\r\n");
         await FailsAsync(StoreFault.Unavailable, store.ReadAsync("key", 5, new byte[20], default));
+    }
+
+    [Theory]
+    [InlineData("PUT", 200)]
+    [InlineData("PUT", 201)]
+    [InlineData("", 200)]
+    public async Task A_write_that_only_a_proxy_has_accepted_fails(string method, int status)
+    {
+        await using var relay = new Relay(server.Port);
+        using IObjectStore store = await OpenAsync(relay);
+        string page = Relay.Response(status, "<html>Back soon</html>", "ETag: \"1\"\r\n");
+
+        relay.Intercept = head => head.StartsWith(method, StringComparison.Ordinal) ? page : null;
+
+        await FailsAsync(StoreFault.Unavailable, PutAsync(store, "key", "text"));
+        await FailsAsync(StoreFault.Unavailable, store.TryPutAsync("owner", "one"u8.ToArray(), null, default));
     }
 
     [Fact]

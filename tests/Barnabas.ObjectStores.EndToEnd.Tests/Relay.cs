@@ -5,7 +5,10 @@ using System.Text;
 
 namespace Barnabas.ObjectStores.EndToEnd.Tests;
 
-/// <summary>Stands between a client and a server on 127.0.0.1. Every request takes effect, but its response can be replaced or lost.</summary>
+/// <summary>
+/// Stands between a client and a server on 127.0.0.1. A request takes effect even if its response is replaced or lost, unless it is
+/// intercepted.
+/// </summary>
 internal sealed class Relay : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -27,15 +30,25 @@ internal sealed class Relay : IAsyncDisposable
     /// <summary>How long after its headers an XML body arrives. On loopback both would come together.</summary>
     public TimeSpan XmlLatency { get; init; }
 
-    public void LoseNext() => _replacements.Enqueue("");
+    /// <summary>Gets the head of each request. If it returns a response, the server never sees that request.</summary>
+    public Func<string, string?> Intercept { get; set; } = static _ => null;
 
     /// <summary>Each of the <paramref name="headers"/> ends with a line break.</summary>
-    public void ReplaceNext(int status, string body, string headers = "", int? length = null) =>
-        _replacements.Enqueue($"HTTP/1.1 {status} Replaced\r\n{headers}Content-Length: {length ?? body.Length}\r\nConnection: close\r\n\r\n{body}");
+    public static string Response(int status, string body, string headers = "", int? length = null) =>
+        $"HTTP/1.1 {status} Replaced\r\n{headers}Content-Length: {length ?? body.Length}\r\nConnection: close\r\n\r\n{body}";
 
     /// <summary>An error in the form of both S3 and Azure.</summary>
-    public void RefuseNext(int status, string code, string headers = "") => ReplaceNext(
-        status, $"<Error><Code>{code}</Code><Message>Refused.</Message></Error>", $"Content-Type: application/xml\r\nx-ms-error-code: {code}\r\n{headers}");
+    public static string Refusal(int status, string code, string message = "Refused.", string headers = "") => Response(
+        status,
+        $"<Error><Code>{code}</Code><Message>{WebUtility.HtmlEncode(message)}</Message></Error>",
+        $"Content-Type: application/xml\r\nx-ms-error-code: {code}\r\n{headers}");
+
+    public void LoseNext() => _replacements.Enqueue("");
+
+    public void ReplaceNext(int status, string body, string headers = "", int? length = null) =>
+        _replacements.Enqueue(Response(status, body, headers, length));
+
+    public void RefuseNext(int status, string code, string headers = "") => _replacements.Enqueue(Refusal(status, code, headers: headers));
 
     public async ValueTask DisposeAsync()
     {
@@ -66,7 +79,24 @@ internal sealed class Relay : IAsyncDisposable
         client.NoDelay = true;
         using var server = new TcpClient();
         await server.ConnectAsync(IPAddress.Loopback, serverPort, _stop.Token);
-        await Task.WhenAny(client.GetStream().CopyToAsync(server.GetStream(), _stop.Token), RespondAsync(server.GetStream(), client.GetStream()));
+        await Task.WhenAny(ForwardAsync(client.GetStream(), server.GetStream()), RespondAsync(server.GetStream(), client.GetStream()));
+    }
+
+    private async Task ForwardAsync(NetworkStream client, NetworkStream server)
+    {
+        byte[] buffer = new byte[64 << 10];
+        while (await client.ReadAsync(buffer, _stop.Token) is > 0 and int read)
+        {
+            bool beginsRequest = buffer.AsSpan(0, read).IndexOf(" HTTP/1.1\r\n"u8) > 0;
+            if (beginsRequest && Intercept(Encoding.ASCII.GetString(buffer, 0, read)) is { } response)
+            {
+                await client.WriteAsync(Encoding.ASCII.GetBytes(response), _stop.Token);
+                await client.CopyToAsync(Stream.Null, _stop.Token);
+                return;
+            }
+
+            await server.WriteAsync(buffer.AsMemory(0, read), _stop.Token);
+        }
     }
 
     private async Task RespondAsync(NetworkStream server, NetworkStream client)

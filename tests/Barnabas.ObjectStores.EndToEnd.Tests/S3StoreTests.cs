@@ -65,6 +65,39 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
     }
 
     [Fact]
+    public async Task A_refused_condition_that_holds_is_not_taken_for_another_writer()
+    {
+        await using var relay = new Relay(_server.Port);
+        using IObjectStore store = await OpenAsync(relay);
+        await PutAsync(store, "owner", "one");
+        string version = (await store.GetAsync("owner", 10, default))!.Version;
+
+        Refuse("If-Match:");
+        await FailsAsync(StoreFault.Unavailable, store.TryPutAsync("owner", "two"u8.ToArray(), version, default));
+
+        // As Ceph does.
+        Refuse("If-Match: \"");
+        Assert.True(await store.TryPutAsync("owner", "two"u8.ToArray(), version, default));
+        Assert.False(await store.TryPutAsync("owner", "three"u8.ToArray(), version, default));
+        Assert.Equal("two", await TextAsync(store, "owner"));
+
+        void Refuse(string header) => relay.Intercept = head => head.Contains(header) ? Relay.Refusal(412, "PreconditionFailed") : null;
+    }
+
+    [Fact]
+    public async Task Deleting_works_on_a_server_that_lists_no_uploads()
+    {
+        await using var relay = new Relay(_server.Port);
+        using IObjectStore store = await OpenAsync(relay);
+        await PutAsync(store, "key", "x");
+        relay.Intercept = static head => head.Contains("uploads") ? Relay.Refusal(405, "MethodNotAllowed") : null;
+
+        await store.DeleteAsync("key", default);
+
+        Assert.Null(await TextAsync(store, "key"));
+    }
+
+    [Fact]
     public async Task A_body_that_breaks_off_is_not_the_end_of_the_object()
     {
         await using var relay = new Relay(_server.Port);
