@@ -25,8 +25,8 @@ internal sealed class AzureStore : CloudStore
         _container = new Lazy<BlobContainerClient>(CreateClient, LazyThreadSafetyMode.PublicationOnly);
     }
 
-    protected override Task PutWholeAsync(string key, Stream body, CancellationToken cancellation) =>
-        Blob(key).UploadAsync(body, new BlobUploadOptions(), cancellation);
+    protected override Task PutWholeAsync(string key, PartBody body, CancellationToken cancellation) =>
+        Blob(key).UploadAsync(body, new BlobUploadOptions { ProgressHandler = body }, cancellation);
 
     protected override Task<IPartedUpload> BeginUploadAsync(string key, int parts, CancellationToken cancellation) =>
         Task.FromResult<IPartedUpload>(new BlockUpload(Blob(key), parts));
@@ -139,6 +139,7 @@ internal sealed class AzureStore : CloudStore
         var options = new BlobClientOptions(BlobClientOptions.ServiceVersion.V2023_11_03) { Transport = new HttpClientTransport(Http) };
         options.Retry.MaxRetries = MaxRetries;
         options.Retry.Delay = TimeSpan.FromMilliseconds(200);
+        options.Retry.NetworkTimeout = Timeout.InfiniteTimeSpan;
         options.TransferValidation.Upload.ChecksumAlgorithm = StorageChecksumAlgorithm.MD5;
         try
         {

@@ -63,7 +63,7 @@ internal abstract class CloudStore : IObjectStore
 
         if (content.Length <= PartBuffers.PartBytes)
         {
-            ArraySegment<byte> whole = await _buffers.ReadAsync(content, 0, cancellation).ConfigureAwait(false);
+            PartBody whole = await _buffers.ReadAsync(content, 0, [], cancellation).ConfigureAwait(false);
             await _buffers.SendAsync(whole, body => CallAsync(action, () => PutWholeAsync(key, body, cancellation), cancellation))
                 .ConfigureAwait(false);
         }
@@ -188,7 +188,7 @@ internal abstract class CloudStore : IObjectStore
         return line.TrimEnd('.', ' ');
     }
 
-    protected abstract Task PutWholeAsync(string key, Stream body, CancellationToken cancellation);
+    protected abstract Task PutWholeAsync(string key, PartBody body, CancellationToken cancellation);
 
     protected abstract Task<IPartedUpload> BeginUploadAsync(string key, int parts, CancellationToken cancellation);
 
@@ -260,7 +260,7 @@ internal abstract class CloudStore : IObjectStore
                 }
 
                 int index = next;
-                ArraySegment<byte> part = await _buffers.ReadAsync(content, (long)index * PartBuffers.PartBytes, stop.Token).ConfigureAwait(false);
+                PartBody part = await _buffers.ReadAsync(content, (long)index * PartBuffers.PartBytes, sending, stop.Token).ConfigureAwait(false);
                 sending.Enqueue(_buffers.SendAsync(part, body => CallAsync(action, () => upload.SendAsync(index, body, stop.Token), stop.Token)));
             }
 

@@ -15,19 +15,26 @@ internal sealed class PartBuffers(long maxBytes)
     private readonly SemaphoreSlim _free = new((int)Math.Max(1, maxBytes / PartBytes));
 
     /// <summary>Waits for memory, and fills it with the part that begins at a position. Pass the result to <see cref="SendAsync"/>.</summary>
-    public async Task<ArraySegment<byte>> ReadAsync(ObjectContent content, long position, CancellationToken cancellation)
+    public async Task<PartBody> ReadAsync(ObjectContent content, long position, IEnumerable<Task> sending, CancellationToken cancellation)
     {
         int length = (int)Math.Min(PartBytes, content.Length - position);
         if (length > MaxUncountedBytes)
         {
-            await _free.WaitAsync(cancellation).ConfigureAwait(false);
+            // The deadline runs while this upload is sending, because its own parts may be those that hang.
+            Task turn = _free.WaitAsync(cancellation);
+            foreach (Task part in sending)
+            {
+                await Task.WhenAny(turn, part).ConfigureAwait(false);
+            }
+
+            await content.WaitForTurnAsync(turn).ConfigureAwait(false);
         }
 
         try
         {
-            var part = new ArraySegment<byte>(SharedArrays.Rent(length), 0, length);
-            await content.ReadAsync(position, part, cancellation).ConfigureAwait(false);
-            return part;
+            byte[] array = SharedArrays.Rent(length);
+            await content.ReadAsync(position, array.AsMemory(0, length), cancellation).ConfigureAwait(false);
+            return new PartBody(array, length, content);
         }
         catch
         {
@@ -37,14 +44,14 @@ internal sealed class PartBuffers(long maxBytes)
     }
 
     /// <summary>Sends a part and frees its memory.</summary>
-    public async Task SendAsync(ArraySegment<byte> part, Func<MemoryStream, Task> send)
+    public async Task SendAsync(PartBody part, Func<PartBody, Task> send)
     {
         try
         {
-            await send(new MemoryStream(part.Array!, 0, part.Count, writable: false)).ConfigureAwait(false);
+            await send(part).ConfigureAwait(false);
 
             // Not after a failure, when the connection may still be reading the array.
-            SharedArrays.Return(part.Array!);
+            SharedArrays.Return(part.Array);
         }
         finally
         {

@@ -51,7 +51,7 @@ internal sealed class S3Store : CloudStore
         base.Dispose();
     }
 
-    protected override Task PutWholeAsync(string key, Stream body, CancellationToken cancellation)
+    protected override Task PutWholeAsync(string key, PartBody body, CancellationToken cancellation)
     {
         PutObjectRequest request = PutRequest(key, body);
         request.StorageClass = _storageClass;

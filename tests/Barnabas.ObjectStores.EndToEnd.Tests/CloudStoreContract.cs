@@ -1,6 +1,7 @@
 using Barnabas.Storage.Tests.Tiering.Stores;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Threading;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.ObjectStores.EndToEnd.Tests;
 
@@ -119,10 +120,11 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
     }
 
     [Fact]
-    public async Task Uploads_share_their_memory()
+    public async Task Uploads_share_their_memory_and_may_wait_for_it()
     {
         await server.StartAsync();
-        var context = new StoreContext(Threads.System, TimeProvider.System) { MaxUploadBytes = PartBuffers.PartBytes };
+        var clock = new FakeTimeProvider();
+        var context = new StoreContext(Threads.System, clock) { MaxUploadBytes = PartBuffers.PartBytes };
         using IObjectStore store = ObjectStoreFactory.Open(StoreAddress.Parse(server.Url(Prefix), server.Credentials), context);
         var first = new HeldContent();
         var second = new HeldContent();
@@ -132,11 +134,34 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
         Assert.True(first.IsAsked);
         Assert.False(second.IsAsked);
 
+        clock.Advance(TimedStore.UploadTimeout * 2);
         first.Ready.SetException(new EndOfStreamException());
         second.Ready.SetResult();
         await Assert.ThrowsAsync<EndOfStreamException>(() => uploads[0]);
         await uploads[1];
         Assert.Equal(["manifest", "second"], await KeysAsync(store, ""));
+    }
+
+    [Fact]
+    public async Task An_upload_whose_own_part_hangs_with_all_the_memory_times_out()
+    {
+        await server.StartAsync();
+        await using var relay = new Relay(server.Port);
+        relay.Intercept = static head => head.StartsWith("PUT", StringComparison.Ordinal) ? "" : null;
+        var clock = new FakeTimeProvider();
+        var context = new StoreContext(Threads.System, clock) { MaxUploadBytes = PartBuffers.PartBytes };
+        StoreAddress address = StoreAddress.Parse(server.Url(Prefix, port: relay.Port), server.Credentials);
+        using IObjectStore store = ObjectStoreFactory.Open(address, context);
+
+        Task upload = store.PutAsync("key", ObjectContent.Of(new byte[LargeLength]), default);
+        await relay.Intercepted.WaitAsync(TimeSpan.FromMinutes(1));
+        await Poll.UntilAsync("the upload has ended", TimeSpan.FromMinutes(1), () =>
+        {
+            clock.Advance(TimedStore.UploadTimeout);
+            return Task.FromResult(upload.IsCompleted);
+        });
+
+        Assert.Contains("did not respond", await FailsAsync(StoreFault.Unavailable, upload));
     }
 
     [Fact]

@@ -14,6 +14,7 @@ internal sealed class Relay : IAsyncDisposable
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentQueue<string> _replacements = new();
+    private readonly TaskCompletionSource _intercepted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task _accepting;
 
     public Relay(int serverPort)
@@ -32,6 +33,8 @@ internal sealed class Relay : IAsyncDisposable
 
     /// <summary>Gets the head of each request. If it returns a response, the server never sees that request.</summary>
     public Func<string, string?> Intercept { get; set; } = static _ => null;
+
+    public Task Intercepted => _intercepted.Task;
 
     /// <summary>Each of the <paramref name="headers"/> ends with a line break.</summary>
     public static string Response(int status, string body, string headers = "", int? length = null) =>
@@ -90,6 +93,7 @@ internal sealed class Relay : IAsyncDisposable
             bool beginsRequest = buffer.AsSpan(0, read).IndexOf(" HTTP/1.1\r\n"u8) > 0;
             if (beginsRequest && Intercept(Encoding.ASCII.GetString(buffer, 0, read)) is { } response)
             {
+                _intercepted.TrySetResult();
                 await client.WriteAsync(Encoding.ASCII.GetBytes(response), _stop.Token);
                 await client.CopyToAsync(Stream.Null, _stop.Token);
                 return;

@@ -10,6 +10,14 @@ internal abstract class ObjectContent
     /// <summary>Fills all of <paramref name="destination"/>, without waiting on the calling thread.</summary>
     public abstract ValueTask ReadAsync(long position, Memory<byte> destination, CancellationToken cancellation);
 
+    /// <summary>Called by a store while it sends bytes that it has read earlier.</summary>
+    public virtual void OnProgress()
+    {
+    }
+
+    /// <summary>Waits for other uploads, which does not count against this one's deadline.</summary>
+    public virtual Task WaitForTurnAsync(Task turn) => turn;
+
     private sealed class InMemory(ReadOnlyMemory<byte> bytes) : ObjectContent
     {
         public override long Length => bytes.Length;

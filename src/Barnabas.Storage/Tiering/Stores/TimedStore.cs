@@ -13,7 +13,7 @@ internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvid
     /// <summary>For a call that transfers little.</summary>
     public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long an upload may go without asking for more content. Its total time has no limit.</summary>
+    /// <summary>How long an upload may go without reading or sending content. Its total time has no limit.</summary>
     public static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>How much memory abandoned calls may hold before new calls fail at once.</summary>
@@ -140,13 +140,13 @@ internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvid
         }
     }
 
-    /// <summary>The end of one call's wait. Its clock stands still while the store waits for the caller's content.</summary>
+    /// <summary>The end of one call's wait. Its clock stands still while the store waits for content or for its turn.</summary>
     private sealed class Deadline : IDisposable
     {
         private readonly Lock _lock = new();
         private readonly Completion _ended;
         private readonly ITimer _timer;
-        private int _reads;
+        private int _pauses;
         private bool _isOver;
         private volatile bool _hasRefusedContent;
 
@@ -176,18 +176,28 @@ internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvid
             _ended.Complete();
         }
 
-        public void CountReads(int change)
+        /// <summary>Begins a pause with 1, ends one with -1, or only restarts the clock. Returns false if it is too late.</summary>
+        public bool TryRestart(int pauses)
         {
             lock (_lock)
             {
                 if (_isOver)
                 {
-                    _hasRefusedContent = true;
-                    throw new OperationCanceledException("The upload was abandoned.");
+                    return false;
                 }
 
-                _reads += change;
-                _timer.Change(_reads > 0 ? Never : Timeout, Never);
+                _pauses += pauses;
+                _timer.Change(_pauses > 0 ? Never : Timeout, Never);
+                return true;
+            }
+        }
+
+        public void CountReads(int change)
+        {
+            if (!TryRestart(change))
+            {
+                _hasRefusedContent = true;
+                throw new OperationCanceledException("The upload was abandoned.");
             }
         }
 
@@ -206,6 +216,21 @@ internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvid
     private sealed class WatchedContent(ObjectContent content, Deadline deadline) : ObjectContent
     {
         public override long Length { get; } = content.Length;
+
+        public override void OnProgress() => deadline.TryRestart(0);
+
+        public override async Task WaitForTurnAsync(Task turn)
+        {
+            deadline.TryRestart(1);
+            try
+            {
+                await turn.ConfigureAwait(false);
+            }
+            finally
+            {
+                deadline.TryRestart(-1);
+            }
+        }
 
         public override async ValueTask ReadAsync(long position, Memory<byte> destination, CancellationToken cancellation)
         {

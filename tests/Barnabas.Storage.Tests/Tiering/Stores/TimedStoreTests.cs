@@ -82,6 +82,8 @@ public sealed class TimedStoreTests
         for (int part = 0; part < 5; part++)
         {
             _clock.Advance(TimedStore.UploadTimeout * 0.9);
+            slow.Content.OnProgress();
+            _clock.Advance(TimedStore.UploadTimeout * 0.9);
             await slow.Content.ReadAsync(0, new byte[1], default);
         }
 
