@@ -323,7 +323,9 @@ internal abstract class CloudStore : IObjectStore
     {
         public ICredentials? Credentials { get; set; } = HttpClient.DefaultProxy.Credentials;
 
-        public Uri? GetProxy(Uri destination) => HttpClient.DefaultProxy.GetProxy(destination);
+        /// <summary>Without the password, because errors quote this URL.</summary>
+        public Uri? GetProxy(Uri destination) =>
+            HttpClient.DefaultProxy.GetProxy(destination) is { } proxy ? new UriBuilder(proxy) { UserName = "", Password = "" }.Uri : null;
 
         public bool IsBypassed(Uri host) => host.IsLoopback || HttpClient.DefaultProxy.IsBypassed(host);
     }

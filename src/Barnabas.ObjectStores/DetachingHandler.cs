@@ -21,6 +21,11 @@ internal sealed class DetachingHandler(HttpMessageHandler inner) : DelegatingHan
                 await response.Content.LoadIntoBufferAsync(MaxBufferedBytes, cancellationToken).ConfigureAwait(false);
             }
 
+            if (!response.IsSuccessStatusCode)
+            {
+                await EchoedSecrets.HideAsync(request, response, cancellationToken).ConfigureAwait(false);
+            }
+
             return response;
         }
         catch

@@ -53,6 +53,25 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
     }
 
     [Fact]
+    public async Task A_token_that_the_server_quotes_is_not_shown()
+    {
+        await using var relay = new Relay(server.Port);
+        var login = new Dictionary<string, string>(server.Credentials)
+        {
+            ["storage.aws.session.token"] = "hunter2+x",
+            ["storage.azure.account.key"] = "",
+            ["storage.azure.sas.token"] = "sv=1&sig=hunter2%2Bx",
+        };
+        using IObjectStore store = await OpenAsync(server.Url(Prefix, port: relay.Port), login);
+        relay.Intercept = static head => Relay.Refusal(400, "Bad", head.Split("\r\n").Single(static line => line.Contains("hunter2")));
+
+        string failure = await FailsAsync(StoreFault.Unavailable, store.GetAsync("key", 10, default));
+
+        Assert.Contains("[hidden]", failure);
+        Assert.DoesNotContain("hunter2", failure);
+    }
+
+    [Fact]
     public async Task A_conditional_write_whose_response_was_lost_has_won()
     {
         await using var relay = new Relay(server.Port);

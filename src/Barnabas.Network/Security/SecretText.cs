@@ -20,6 +20,7 @@ internal static partial class SecretText
         | (?<=://) [^/?\#\s]+ (?=@)
         | (?<=[?&] [\w.-]{0,40} (password|secret|token|key|sig|signature) =) [^&\s]+
         | (?<=(?<![?&] [\w.-]{0,40}) (password|passphrase|secret|secret\.key|master\.key|jaas\.config|superDigest) [ ]? =) (?!\[hidden\]) .+
+        | (?<=(secret\.access\.key|session\.token|account\.key|sas\.token|connection\.string) [ ]? =) (?!\[hidden\]) .+
         | (?<=PRIVATE [ ] KEY-----) (?!\[hidden\]) .+
         """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.Singleline | RegexOptions.ExplicitCapture)]

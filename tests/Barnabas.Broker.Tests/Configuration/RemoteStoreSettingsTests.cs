@@ -57,6 +57,22 @@ public sealed class RemoteStoreSettingsTests
         Assert.DoesNotContain("hunter2", error);
     }
 
+    [Theory]
+    [InlineData("aws.secret.access.key")]
+    [InlineData("aws.session.token")]
+    [InlineData("azure.account.key")]
+    [InlineData("azure.sas.token")]
+    [InlineData("azure.connection.string")]
+    public void A_secret_that_a_backslash_has_joined_to_the_url_is_neither_used_nor_shown(string key)
+    {
+        BrokerConfiguration configuration = Parse($"barnabas.remote.storage.url={Root}rsm.config.storage.{key}=hunter2");
+
+        string? reason = RemoteStoreSettings.Read(configuration).Unsupported;
+
+        Assert.Contains("backslash", reason);
+        Assert.DoesNotContain("hunter2", reason + string.Concat(configuration.Describe().Select(static entry => entry.Value)));
+    }
+
     private static RemoteStoreSettings Read(params string[] lines) => RemoteStoreSettings.Read(Parse(lines));
 
     private static BrokerConfiguration Parse(params string[] lines) =>

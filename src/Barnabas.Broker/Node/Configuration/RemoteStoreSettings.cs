@@ -32,12 +32,24 @@ internal sealed record RemoteStoreSettings(StoreAddress? Address, string? Unsupp
         try
         {
             StoreAddress address = url.Length > 0 ? StoreAddress.Parse(url, pluginKeys) : StoreAddress.FromPluginKeys(pluginKeys);
-            return ObjectStoreFactory.ErrorOf(address) is { } missing ? new RemoteStoreSettings(null, missing) : new RemoteStoreSettings(address, null);
+            return ErrorOf(address) is { } reason ? new RemoteStoreSettings(null, reason) : new RemoteStoreSettings(address, null);
         }
         catch (FormatException failure)
         {
             return new RemoteStoreSettings(null, $"in the keys {prefix}*, {failure.Message}");
         }
+    }
+
+    private static string? ErrorOf(StoreAddress address)
+    {
+        // These texts appear in messages, and the prefix in every key.
+        string shown = $"{address} {(address as S3Address)?.CredentialsFile}".TrimEnd();
+        if (SecretText.Redact(shown) is var redacted && redacted != shown)
+        {
+            return $"{redacted} contains a secret; a backslash at the end of a line joins it with the next";
+        }
+
+        return ObjectStoreFactory.ErrorOf(address);
     }
 
     private static string? ErrorOfClasses(BrokerConfiguration configuration, bool hasUrl)
