@@ -1,6 +1,7 @@
 using System.IO.Enumeration;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Storage.Tiering.Stores;
@@ -10,12 +11,15 @@ namespace Barnabas.Storage.Tiering.Stores;
 /// share needs other calls than a log directory: opening without the right to write, deleting a directory only if it is empty, and
 /// one kind of lock, since NFS makes the two kinds conflict. Thread-safe.
 /// </summary>
-internal sealed class StoreDirectory(string root, StoreContext context)
+internal sealed partial class StoreDirectory(string root, StoreContext context)
 {
     /// <summary>Holds the lock and unfinished uploads, and shows that the share is mounted. It is never deleted.</summary>
     public const string OwnDirectory = ".barnabas-store";
 
     public const int MaxPageSize = 5000;
+
+    /// <summary>A volume's root has it even when it is empty, and only the superuser may read it.</summary>
+    private const string LostAndFound = "lost+found";
 
     private const int MaxRenames = 10;
     private const string UploadSuffix = ".upload";
@@ -85,7 +89,7 @@ internal sealed class StoreDirectory(string root, StoreContext context)
     public ObjectPage List(string prefix, string? after)
     {
         StoreKeys.CheckedPrefix(prefix, Root);
-        List<ListedObject> objects = [.. Walk("", prefix, after ?? "").Take(MaxPageSize)];
+        List<ListedObject> objects = [.. Walk("", Folded(prefix), Folded(after ?? "")).Take(MaxPageSize)];
         CheckRoot();
         return new ObjectPage(objects, objects.Count == MaxPageSize ? objects[^1].Key : null);
     }
@@ -124,6 +128,19 @@ internal sealed class StoreDirectory(string root, StoreContext context)
         }
     }
 
+    /// <summary>
+    /// A topic's name and id may exceed the 255 characters of a file name. The rest then goes one level down, after a plus.
+    /// </summary>
+    private static string Folded(string key) => FullName().Replace(key, "$0/+");
+
+    private static string Unfolded(string path) => Fold().Replace(path, "");
+
+    [GeneratedRegex("(?<![^/])[^/]{255}(?=[^/])")]
+    private static partial Regex FullName();
+
+    [GeneratedRegex(@"/\+(?<=[^/]{255}/\+)")]
+    private static partial Regex Fold();
+
     private static void Sync(string directory) => new LogSyncer(FileDisk.Instance, directory).SyncDirectory(directory);
 
     private string PathOf(string key)
@@ -134,7 +151,7 @@ internal sealed class StoreDirectory(string root, StoreContext context)
         bool isRewritten = OperatingSystem.IsWindows() && key.Split('/').Any(static part => part[^1] is '.' or ' ' || part.Contains(':'));
         return isRewritten || key.Split('/')[0].Equals(OwnDirectory, StringComparison.OrdinalIgnoreCase)
             ? throw new ObjectStoreException(StoreFault.Unreadable, $"'{key}' cannot be the name of a file in {Root}.")
-            : Path.Join(Root, key.Replace('/', Path.DirectorySeparatorChar));
+            : Path.Join(Root, Folded(key).Replace('/', Path.DirectorySeparatorChar));
     }
 
     /// <summary>
@@ -156,7 +173,7 @@ internal sealed class StoreDirectory(string root, StoreContext context)
             throw new ObjectStoreException(StoreFault.NoSuchBucket, $"The directory {Root} does not exist. Mount its share, or create it.");
         }
 
-        if (wasMarked || (context.ExpectsObjects() && !Directory.EnumerateDirectories(Root).Any()))
+        if (wasMarked || (context.ExpectsObjects() && Directory.EnumerateDirectories(Root).All(static path => Path.GetFileName(path) == LostAndFound)))
         {
             throw new ObjectStoreException(
                 StoreFault.NoSuchBucket,
@@ -231,10 +248,24 @@ internal sealed class StoreDirectory(string root, StoreContext context)
                     yield return listed;
                 }
             }
-            else if (new FileInfo(Path.Join(Root, key)) is { Exists: true } file)
+            else if (Describe(key) is { } listed)
             {
-                yield return new ListedObject(key, file.Length, new DateTimeOffset(file.LastWriteTimeUtc).ToUnixTimeMilliseconds());
+                yield return listed;
             }
+        }
+    }
+
+    /// <summary>Not with <see cref="FileInfo.Exists"/>, which takes a failure of the share for a missing file.</summary>
+    private ListedObject? Describe(string folded)
+    {
+        try
+        {
+            var file = new FileInfo(Path.Join(Root, folded));
+            return new ListedObject(Unfolded(folded), file.Length, new DateTimeOffset(file.LastWriteTimeUtc).ToUnixTimeMilliseconds());
+        }
+        catch (IOException failure) when (failure is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
         }
     }
 
@@ -254,8 +285,7 @@ internal sealed class StoreDirectory(string root, StoreContext context)
             return [];
         }
 
-        // A volume's root has lost+found, which only the superuser may read.
-        bool IsWanted(string key) => key is not ($"{OwnDirectory}/" or "lost+found/")
+        bool IsWanted(string key) => key is not ($"{OwnDirectory}/" or $"{LostAndFound}/")
             && (key.StartsWith(prefix, StringComparison.Ordinal) || Contains(key, prefix))
             && (string.CompareOrdinal(key, after) > 0 || Contains(key, after));
 

@@ -39,6 +39,35 @@ public sealed class DirectoryStoreTests : ObjectStoreContract, IDisposable
     }
 
     [Fact]
+    public async Task A_new_volume_is_no_empty_store()
+    {
+        Directory.CreateDirectory(Path.Combine(Root, "lost+found"));
+        await EveryCallFailsAsync(StoreFault.NoSuchBucket, Open(expectsObjects: true));
+    }
+
+    [Theory]
+    [InlineData(255)]
+    [InlineData(256)]
+    [InlineData(272)]
+    public async Task The_longest_topic_names_can_be_stored(int length)
+    {
+        IObjectStore store = Open();
+        string key = $"{new string('t', length)}/0/1.log";
+
+        await PutAsync(store, key, "text");
+
+        Assert.Equal("text", await TextAsync(store, key));
+        Assert.Equal(length == 255, File.Exists(Path.Combine(Root, key)));
+        foreach (string prefix in new[] { "", key[..255], key[..256], key })
+        {
+            Assert.Equal([key], await KeysAsync(store, prefix));
+        }
+
+        await store.DeleteAsync(key, default);
+        Assert.Equal([Own], Directory.GetFileSystemEntries(Root));
+    }
+
+    [Fact]
     public async Task A_directory_that_Apache_Kafka_has_filled_is_continued()
     {
         Directory.CreateDirectory(Path.Combine(Root, "orders", "0"));
