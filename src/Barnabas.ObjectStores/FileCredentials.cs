@@ -1,4 +1,5 @@
 using Amazon.Runtime;
+using Barnabas.Protocol.Configuration;
 using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.ObjectStores;
@@ -9,33 +10,34 @@ namespace Barnabas.ObjectStores;
 /// </summary>
 internal sealed class FileCredentials(string path) : AWSCredentials
 {
-    private const string Prefix = "rsm.config.storage.aws.";
+    private const string OptionalPrefix = "rsm.config.storage.";
+
+    private volatile ImmutableCredentials? _last;
 
     public override ImmutableCredentials GetCredentials()
     {
-        string[] lines = ReadLines();
-        return new ImmutableCredentials(Required("access.key.id"), Required("secret.access.key"), Find(lines, "session.token"));
-
-        string Required(string name) => Find(lines, name)
-            ?? throw new ObjectStoreException(StoreFault.AccessDenied, $"The file of credentials, {path}, lacks {Prefix}{name}.");
-    }
-
-    /// <summary>Java writes a backslash before each = in a value. No credential has a backslash of its own.</summary>
-    private static string? Find(string[] lines, string name) => lines
-        .Select(static line => line.Split(['=', ':'], 2, StringSplitOptions.TrimEntries))
-        .Where(pair => pair is [_, { Length: > 0 }] && pair[0] == Prefix + name)
-        .Select(static pair => pair[1].Replace("\\", "", StringComparison.Ordinal))
-        .LastOrDefault();
-
-    private string[] ReadLines()
-    {
         try
         {
-            return File.ReadAllLines(path);
+            ImmutableCredentials current = Read();
+            _last = current;
+            return current;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or FormatException)
         {
-            throw new ObjectStoreException(StoreFault.AccessDenied, $"Could not read the file of credentials: {failure.Message}", failure);
+            // The file may be empty or missing while it is renewed.
+            return _last ?? throw new ObjectStoreException(
+                StoreFault.AccessDenied, $"Could not read the credentials in {path}: {failure.Message}", failure);
         }
+    }
+
+    private ImmutableCredentials Read()
+    {
+        Dictionary<string, string> keys = JavaProperties.Parse(File.ReadAllBytes(path));
+        return new ImmutableCredentials(Required("aws.access.key.id"), Required("aws.secret.access.key"), Find("aws.session.token"));
+
+        string Required(string name) => Find(name) ?? throw new FormatException($"{name} is missing.");
+
+        string? Find(string name) =>
+            (keys.GetValueOrDefault(OptionalPrefix + name) ?? keys.GetValueOrDefault(name))?.Trim() is { Length: > 0 } value ? value : null;
     }
 }

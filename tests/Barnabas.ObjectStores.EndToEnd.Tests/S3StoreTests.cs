@@ -160,6 +160,11 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
         await WriteAsync(SeaweedFs.SecretKey);
         await PutAsync(store, "key", "x");
 
+        await File.WriteAllTextAsync(path, "");
+        await PutAsync(store, "key", "x");
+        await File.WriteAllTextAsync(path, "aws.access.key.id other\naws.secret.access.key=x\\\n  y");
+        Assert.Contains("key id is unknown", await FailsAsync(StoreFault.AccessDenied, PutAsync(store, "key", "x")));
+
         Task WriteAsync(string secret) => File.WriteAllLinesAsync(
             path, [$"rsm.config.storage.aws.access.key.id={SeaweedFs.AccessKey}", $"rsm.config.storage.aws.secret.access.key = {secret}"]);
     }

@@ -20,6 +20,15 @@ public sealed class RemoteStoreSettingsTests
         Assert.Equal(new RemoteStoreSettings(new DirectoryAddress(Root), null), Read($"barnabas.remote.storage.url={Root}"));
 
     [Fact]
+    public void Keys_that_are_misspelled_or_that_the_url_overrides_are_named()
+    {
+        RemoteStoreSettings settings = Read(
+            $"barnabas.remote.storage.url={Root}", "rsm.config.key.prefix=a/", "rsm.config.encryption.enable=true", "rsm.config.segment.format=kafka");
+
+        Assert.Equal("rsm.config.encryption.enable, rsm.config.key.prefix", settings.UnusedKeys);
+    }
+
+    [Fact]
     public void Aivens_keys_may_have_another_prefix()
     {
         BrokerConfiguration configuration = Parse(

@@ -14,6 +14,11 @@ public static partial class ConfigurationLog
             UnknownKeys(logger, configuration.Unknown.ForLog());
         }
 
+        if (RemoteStoreSettings.Read(configuration).UnusedKeys is { Length: > 0 } unused)
+        {
+            UnusedStoreKeys(logger, unused);
+        }
+
         if (configuration.KeysNotActedOn is { Count: > 0 } notActedOn)
         {
             KeysNotActedOn(logger, string.Join(", ", notActedOn));
@@ -74,6 +79,9 @@ public static partial class ConfigurationLog
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Unknown configuration keys, which have no effect: {Keys}")]
     private static partial void UnknownKeys(ILogger logger, string keys);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Configuration keys that have no effect on the remote store: {Keys}")]
+    private static partial void UnusedStoreKeys(ILogger logger, string keys);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Configuration keys that are set but not acted on yet: {Keys}")]
     private static partial void KeysNotActedOn(ILogger logger, string keys);

@@ -14,6 +14,9 @@ internal sealed record RemoteStoreSettings(StoreAddress? Address, string? Unsupp
 {
     public static RemoteStoreSettings None { get; } = new(null, null);
 
+    /// <summary>Lists the keys below the plug-in's prefix that have no effect on this store. Empty if there are none.</summary>
+    public string UnusedKeys { get; init; } = "";
+
     public static RemoteStoreSettings Read(BrokerConfiguration configuration)
     {
         string url = configuration.Get(TieredStorageConfigs.RemoteStorageUrl);
@@ -28,11 +31,17 @@ internal sealed record RemoteStoreSettings(StoreAddress? Address, string? Unsupp
         }
 
         string prefix = configuration.Get(TieredStorageConfigs.RemoteLogStorageManagerImplPrefix);
-        Dictionary<string, string> pluginKeys = configuration.Unknown.Below(prefix);
+        var pluginKeys = new AivenKeys(configuration.Unknown.Below(prefix));
         try
         {
-            StoreAddress address = url.Length > 0 ? StoreAddress.Parse(url, pluginKeys) : StoreAddress.FromPluginKeys(pluginKeys);
-            return ErrorOf(address) is { } reason ? new RemoteStoreSettings(null, reason) : new RemoteStoreSettings(address, null);
+            StoreAddress address = url.Length > 0 ? pluginKeys.AddLogin(StoreAddress.Parse(url)) : pluginKeys.Address();
+            if (ErrorOf(address) is { } reason)
+            {
+                return new RemoteStoreSettings(null, reason);
+            }
+
+            string unused = configuration.Unknown.ForLog(pluginKeys.Unused.Select(key => prefix + key));
+            return new RemoteStoreSettings(address, null) { UnusedKeys = unused };
         }
         catch (FormatException failure)
         {

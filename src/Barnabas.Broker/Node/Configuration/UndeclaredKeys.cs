@@ -23,7 +23,9 @@ internal readonly struct UndeclaredKeys(IReadOnlyDictionary<string, string> file
 
     private static IEnumerable<string> Declared => ConfigTable.Broker.Definitions.Select(static definition => definition.Name);
 
-    public string ForLog() => UnknownKeys.List(file, All, Declared);
+    public string ForLog() => ForLog(All);
+
+    public string ForLog(IEnumerable<string> keys) => UnknownKeys.List(file, keys, Declared);
 
     /// <summary>The keys that begin with a prefix, without it. Their values may be secrets.</summary>
     public Dictionary<string, string> Below(string prefix) => file

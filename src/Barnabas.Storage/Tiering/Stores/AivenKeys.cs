@@ -4,7 +4,7 @@ namespace Barnabas.Storage.Tiering.Stores;
 
 /// <summary>
 /// The keys of Aiven's plug-in for Apache Kafka, without their common prefix. Whatever cannot be used is a
-/// <see cref="FormatException"/> that names the key. Immutable.
+/// <see cref="FormatException"/> that names the key. Not thread-safe.
 /// </summary>
 internal sealed class AivenKeys(IReadOnlyDictionary<string, string> keys)
 {
@@ -12,6 +12,11 @@ internal sealed class AivenKeys(IReadOnlyDictionary<string, string> keys)
 
     private const string Backends = "io.aiven.kafka.tieredstorage.storage.";
     private const string SdkProviders = "software.amazon.awssdk.auth.credentials.";
+
+    private readonly HashSet<string> _used = new(StringComparer.Ordinal);
+
+    /// <summary>The keys that no call has needed so far.</summary>
+    public IEnumerable<string> Unused => keys.Keys.Except(_used);
 
     public StoreAddress Address()
     {
@@ -48,7 +53,11 @@ internal sealed class AivenKeys(IReadOnlyDictionary<string, string> keys)
         };
     }
 
-    private string? Text(string key) => keys.GetValueOrDefault(key)?.Trim() is { Length: > 0 } text ? text : null;
+    private string? Text(string key)
+    {
+        _used.Add(key);
+        return keys.GetValueOrDefault(key)?.Trim() is { Length: > 0 } text ? text : null;
+    }
 
     private bool? Flag(string key) => StoreUrl.Flag(Text(key), key);
 
@@ -66,7 +75,7 @@ internal sealed class AivenKeys(IReadOnlyDictionary<string, string> keys)
         Region = OptionalName("storage.s3.region"),
         Endpoint = Endpoint("storage.s3.endpoint.url"),
         IsPathStyle = Flag("storage.s3.path.style.access.enabled") ?? false,
-        StorageClass = OptionalName("storage.s3.storage.class"),
+        StorageClass = StoreUrl.StorageClass(Text("storage.s3.storage.class"), "storage.s3.storage.class"),
     };
 
     private AzureAddress Azure()

@@ -8,10 +8,15 @@ internal static class StoreUrl
 
     public static StoreAddress Parse(string url)
     {
+        if (url.Any(char.IsControl))
+        {
+            throw new FormatException("it has a control character; a backslash begins an escape in a properties file, so write D:/tiered");
+        }
+
         int schemeEnd = url.IndexOf("://", StringComparison.Ordinal);
         if (schemeEnd < 0)
         {
-            return Path.IsPathFullyQualified(url) && !url.Contains('\0')
+            return Path.IsPathFullyQualified(url)
                 ? new DirectoryAddress(url)
                 : throw new FormatException($"it is neither a URL nor an absolute path; {Forms}");
         }
@@ -26,7 +31,19 @@ internal static class StoreUrl
             throw new FormatException(NoSecrets);
         }
 
-        return url[..schemeEnd].ToLowerInvariant() switch
+        // A comment or a misplaced parameter would become part of the prefix, and correcting it later would hide all objects.
+        string scheme = url[..schemeEnd].ToLowerInvariant();
+        if (scheme != "file" && url.Any(static c => c == '#' || char.IsWhiteSpace(c)))
+        {
+            throw new FormatException("it has a space or #; put a comment on a line of its own, and write %20 or %23 in a prefix");
+        }
+
+        if (scheme != "file" && placeAndQuery[0].AsSpan().ContainsAny('&', ';'))
+        {
+            throw new FormatException("its parameters must begin with a question mark; in a prefix, write & as %26 and ; as %3B");
+        }
+
+        return scheme switch
         {
             "file" => Directory(host, path, query),
             "s3" => S3(host, path, Parameters(query, "region", "endpoint", "path-style", "storage-class")),
@@ -44,6 +61,10 @@ internal static class StoreUrl
             : throw new FormatException($"{what} is missing, or has other characters than letters, digits, dots and hyphens");
 
     public static string? OptionalName(string? name, string what) => name is null ? null : Name(name, what);
+
+    public static string? StorageClass(string? name, string what) => name?.ToUpperInvariant() is "GLACIER" or "DEEP_ARCHIVE"
+        ? throw new FormatException($"{what} is an archive, from which consumers cannot read; the coldest that works is GLACIER_IR")
+        : OptionalName(name, what);
 
     public static Uri? Endpoint(string? text, string what)
     {
@@ -94,7 +115,7 @@ internal static class StoreUrl
             Region = OptionalName(parameters.GetValueOrDefault("region"), "the region"),
             Endpoint = endpoint,
             IsPathStyle = Flag(parameters.GetValueOrDefault("path-style"), "path-style") ?? endpoint is not null,
-            StorageClass = OptionalName(parameters.GetValueOrDefault("storage-class"), "the storage class"),
+            StorageClass = StorageClass(parameters.GetValueOrDefault("storage-class"), "the storage class"),
         };
     }
 
