@@ -14,6 +14,9 @@ internal static class SegmentRetention
     {
         // While a log is uploaded, its leader decides about the retention of both tiers.
         bool delete = (config.CleanupPolicy & CleanupPolicy.Delete) != 0 && !config.IsProvisional && config.Tiering is not { IsCopyDisabled: false };
+
+        // Remote records would go with the first segment, and may have later timestamps. The leader expires them first.
+        bool hasRemote = config.Tiering is not null && logStartOffset < segments.First.BaseOffset;
         long excess = TotalSize(segments) - config.RetentionBytes;
         int count = 0;
         string reason = "";
@@ -28,7 +31,7 @@ internal static class SegmentRetention
             }
 
             bool tooMuch = delete && config.RetentionBytes >= 0 && excess >= segment.Size;
-            bool tooOld = delete && config.RetentionMs >= 0 && now - segment.LargestTimestamp > config.RetentionMs;
+            bool tooOld = delete && !hasRemote && config.RetentionMs >= 0 && now - segment.LargestTimestamp > config.RetentionMs;
             bool belowStart = !last && upperBound <= logStartOffset;
             if (!tooMuch && !tooOld && !belowStart)
             {

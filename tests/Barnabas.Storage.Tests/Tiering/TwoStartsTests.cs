@@ -88,13 +88,17 @@ public sealed class TwoStartsTests
         Assert.Equal(1, fixture.Expire());
     }
 
+    /// <summary>Producers choose timestamps, so the remote records may be younger than the local ones.</summary>
     [Fact]
     public void With_copying_disabled_retention_raises_the_log_start()
     {
         using LogFixture fixture = TieredLogSteps.WithTwoRemoteSegments();
         fixture.Log.UpdateConfig(TieredLogSteps.Config with { Tiering = new TieringConfig { IsCopyDisabled = true } });
+        fixture.Expire();
         Assert.Equal((0, 20), fixture.Log.Starts());
 
+        // The leader finds that the remote records have expired too.
+        fixture.Log.DeleteRecords(20);
         fixture.Expire();
 
         Assert.Equal((30, 30), fixture.Log.Starts());
