@@ -81,7 +81,8 @@ internal sealed class TransactionIndex(SegmentFile file)
                 into.Add(transaction);
             }
 
-            if (transaction.LastStableOffset >= upperBound)
+            // Apache Kafka's followers may note an offset beyond the marker, which overlooks the producer's next transaction.
+            if (Math.Min(transaction.LastStableOffset, transaction.LastOffset + 1) >= upperBound)
             {
                 return true;
             }
