@@ -133,6 +133,23 @@ public sealed class TieringPlanTests
     }
 
     [Fact]
+    public void Unclean_leader_passes_what_was_deleted_even_beyond_its_own_end()
+    {
+        Update(Record(0, 199), DeleteStarted);
+        Update(Record(200, 999), DeleteStarted);
+
+        Assert.Equal(200, ExpiryPlan.NewLogStart(Log(localStart: 200, 300), now: 0));
+    }
+
+    [Fact]
+    public void Segment_is_gone_even_if_the_start_of_its_deletion_was_not_readable()
+    {
+        Update(Record(0, 99), DeleteFinished);
+
+        Assert.True(_state.LogOf(Partition).IsEmpty);
+    }
+
+    [Fact]
     public void Deleted_copy_of_records_that_are_still_there_does_not_raise_the_start()
     {
         Record(0, 199);

@@ -128,9 +128,10 @@ internal sealed record RemoteLog
         foreach ((int epoch, long end) in Deleted)
         {
             (long epochStart, long epochEnd) = history.RangeOf(epoch);
-            if (epochStart < end && end <= epochEnd)
+            if (epochStart < end)
             {
-                deleted = Math.Max(deleted, end);
+                // After an unclean election, the epoch may end earlier in this history.
+                deleted = Math.Max(deleted, Math.Min(end, epochEnd));
             }
         }
 

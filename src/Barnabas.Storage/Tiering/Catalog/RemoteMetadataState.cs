@@ -58,8 +58,9 @@ internal sealed class RemoteMetadataState
             : throw new InvalidDataException($"Its frame version is {frame}, its type {type} and its version {version}, which is not known.");
     }
 
+    /// <summary>A state may be left out, because its record may have been unreadable.</summary>
     private static bool MayFollow(RemoteSegmentState before, RemoteSegmentState after) =>
-        after == before + 1 || (before == RemoteSegmentState.CopyStarted && after == RemoteSegmentState.DeleteStarted);
+        after > before && after <= RemoteSegmentState.DeleteFinished;
 
     private RemotePartition? Add(RemoteLogSegmentMetadataRecord record)
     {
@@ -117,7 +118,7 @@ internal sealed class RemoteMetadataState
             EventTimestampMs = record.EventTimestampMs,
             CustomMetadata = record.CustomMetadata?.ToArray() ?? before.CustomMetadata,
         };
-        if (before.State == RemoteSegmentState.CopyStarted && state == RemoteSegmentState.DeleteStarted)
+        if (before.State == RemoteSegmentState.CopyStarted && state >= RemoteSegmentState.DeleteStarted)
         {
             _abandoned.Add(after.Id);
         }
