@@ -64,8 +64,16 @@ internal sealed class SegmentTransfers(NodeContext node, RemoteTier tier, NodeTa
         RemoteMetadataPartition metadata = tier.Metadata.Of(partition);
         failed.Add(segment.Id);
         await metadata.RecordAsync([segment], RemoteSegmentState.CopyStarted, tasks.Stopping).ConfigureAwait(false);
-        SegmentFiles files = lease.Files with { Log = new PacedContent(lease.Files.Log, replica, this) };
+
+        // A single replica has no better copy, and refusing this one would only fill its disk.
+        var check = replica.IsReplicated ? new CheckedRecords(lease.Files.Log, lease.StartOffset, lease.EndOffset) : null;
+        SegmentFiles files = lease.Files with { Log = new PacedContent(check ?? lease.Files.Log, replica, this) };
         await tier.Segments.UploadAsync(segment, files, tasks.Stopping).ConfigureAwait(false);
+        if (check is not null)
+        {
+            await check.FinishAsync(tasks.Stopping).ConfigureAwait(false);
+        }
+
         failed.Remove(segment.Id);
         await metadata.RecordAsync([segment], RemoteSegmentState.CopyFinished, tasks.Stopping).ConfigureAwait(false);
         Interlocked.Increment(ref _uploadedSegments);
