@@ -98,6 +98,8 @@ internal sealed class TieredSite : IAsyncDisposable
         await broker!.StopAsync();
     }
 
+    public MemoryDisk DiskOf(int id) => _disks[id];
+
     public AdminClient NewAdmin() => ZooKeeperSite.AdminOf(Broker);
 
     /// <summary>Creates a tiered topic on all running brokers, led by the first. Each setting is <c>key=value</c>.</summary>

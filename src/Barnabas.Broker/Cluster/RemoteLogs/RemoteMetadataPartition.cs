@@ -30,6 +30,12 @@ internal sealed class RemoteMetadataPartition
     private Guid _topicId;
     private long _next;
     private volatile bool _isLoaded;
+    private int _generation;
+
+    /// <summary>The leader epoch whose log is known to have the batches that were replayed.</summary>
+    private int? _confirmedEpoch;
+    private uint? _lastCrc;
+    private bool _hasSeenDamage;
 
     public RemoteMetadataPartition(RemoteMetadata owner, int index, RemoteCatalog catalog, TieringProblems problems, NodeTasks tasks)
     {
@@ -45,7 +51,12 @@ internal sealed class RemoteMetadataPartition
 
     public bool IsLoaded => _isLoaded;
 
+    /// <summary>Changes whenever the state is dropped, after which segments may be missing.</summary>
+    public int Generation => Volatile.Read(ref _generation);
+
     public bool IsLedHere => _owner.Image?.Partition(Index)?.Leader == _owner.BrokerId;
+
+    private int? LeaderEpoch => _owner.Image?.Partition(Index)?.LeaderEpoch;
 
     private IRemoteMetadataTopic Topic => _owner.Topic ?? throw new InvalidOperationException("The node has no part that reads the topic.");
 
@@ -136,11 +147,24 @@ internal sealed class RemoteMetadataPartition
         while (!(_next >= end))
         {
             _tasks.Stopping.ThrowIfCancellationRequested();
+            int? epoch = LeaderEpoch;
             if (await Topic.ReadAsync(Index, _next).ConfigureAwait(false) is not var (batches, highWatermark))
             {
                 await ContinueAtStartAsync().ConfigureAwait(false);
                 end = null;
                 continue;
+            }
+
+            if (batches.Length > 0 && LeaderEpoch != _confirmedEpoch)
+            {
+                if (!await MayContinueAsync().ConfigureAwait(false))
+                {
+                    StartOver(0);
+                    end = null;
+                    continue;
+                }
+
+                _confirmedEpoch = epoch;
             }
 
             long before = _next;
@@ -155,6 +179,17 @@ internal sealed class RemoteMetadataPartition
 
         _isLoaded = true;
         return _next;
+    }
+
+    /// <summary>A new leader may have other records at the offsets that were read, or intact copies of damaged ones.</summary>
+    private async Task<bool> MayContinueAsync()
+    {
+        if (_lastCrc is not { } crc || await Topic.ReadAsync(Index, _next - 1).ConfigureAwait(false) is not var (batches, _))
+        {
+            return true;
+        }
+
+        return !_hasSeenDamage && batches.Length >= RecordBatchHeader.Size && new RecordBatchHeader(batches).Crc == crc;
     }
 
     private async Task ContinueAtStartAsync()
@@ -178,6 +213,9 @@ internal sealed class RemoteMetadataPartition
     {
         _isLoaded = false;
         _next = offset;
+        _lastCrc = null;
+        _hasSeenDamage = false;
+        Interlocked.Increment(ref _generation);
         lock (_gate)
         {
             foreach ((RemotePartition partition, _) in _state.Logs)
@@ -194,6 +232,15 @@ internal sealed class RemoteMetadataPartition
         var enumerator = new RecordBatchEnumerator(batches);
         while (enumerator.MoveNext())
         {
+            _lastCrc = enumerator.Current.Crc;
+            if (!RecordBatchValidator.HasValidCrc(enumerator.CurrentBytes))
+            {
+                // Its last offset may be wrong too, so only one offset is passed.
+                _hasSeenDamage = true;
+                _problems.OnSkipped(ToString(), _next++, new InvalidDataException("Its batch is damaged on the leader's disk."));
+                continue;
+            }
+
             long next = enumerator.Current.LastOffset + 1;
             if (next > _next && !enumerator.Current.Attributes.IsControl)
             {
@@ -223,7 +270,7 @@ internal sealed class RemoteMetadataPartition
         }
     }
 
-    /// <summary>Not knowing a record is like lagging behind it, which deletes nothing. Stopping there would stop tiering for good.</summary>
+    /// <summary>Stopping at an unreadable record would stop tiering for good. Leaders recover what it said from the store.</summary>
     private void ReplayRecord(long offset, ReadOnlyMemory<byte> value)
     {
         try

@@ -15,6 +15,7 @@ internal enum TieringWork
     Metadata,
     Upload,
     Deletion,
+    Recovery,
     Sweep,
     SwitchOff,
     Backup,
@@ -78,6 +79,7 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
     {
         _current.TryRemove((TieringWork.Upload, partition), out _);
         _current.TryRemove((TieringWork.Deletion, partition), out _);
+        _current.TryRemove((TieringWork.Recovery, partition), out _);
     }
 
     public void OnReadFailed(RemotePartition partition, Exception failure)
@@ -101,6 +103,7 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
         TieringWork.Metadata => "reading the list of segments",
         TieringWork.Upload => "uploading",
         TieringWork.Deletion => "deleting",
+        TieringWork.Recovery => "looking for missing segments",
         TieringWork.Sweep => "sweeping",
         TieringWork.SwitchOff => "switching it off",
         TieringWork.Backup => "backing up for barnabas restore",
@@ -140,7 +143,7 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "Tiered storage: the record at offset {Offset} of {Partition} is ignored. {Reason} If it describes a segment, this broker cannot read that segment")]
+        Message = "Tiered storage: the record at offset {Offset} of {Partition} is ignored. {Reason} A leader that misses a segment looks for it in the store")]
     private partial void LogSkipped(string partition, long offset, string reason);
 
     private sealed record Problem(StoreFault? Fault, string Message, long Timestamp);

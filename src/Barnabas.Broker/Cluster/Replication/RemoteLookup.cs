@@ -12,4 +12,7 @@ internal sealed class RemoteLookup
     public long RefreshedFor { get; set; } = -1;
 
     public (RemoteSegment Segment, SegmentEndState EndState)? Found { get; set; }
+
+    /// <summary>Committed batches from the store, the offset that they were read at, and the one after them.</summary>
+    public (byte[] Batches, long From, long To)? Copied { get; set; }
 }

@@ -2,8 +2,11 @@ using Barnabas.Broker.Background;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Reading;
 using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.Broker.Replication;
@@ -19,6 +22,7 @@ namespace Barnabas.Broker.Replication;
 internal sealed class RemoteRestarts(LeaderOffsets leader, Func<bool> skipsUploaded, NodeTasks tasks, CancellationToken stopping)
 {
     private const ErrorCode NotYet = ErrorCode.OffsetMovedToTieredStorage;
+    private const int MaxCopiedBytes = 4 << 20;
 
     /// <summary>Returns None if the partition can be fetched again.</summary>
     public async Task<ErrorCode> StepAsync(Partition partition, FollowedPartition followed)
@@ -37,6 +41,17 @@ internal sealed class RemoteRestarts(LeaderOffsets leader, Func<bool> skipsUploa
             return await RestartAsync(tier, partition, followed, segment, endState).ConfigureAwait(false);
         }
 
+        if (done?.Copied is var (batches, from, to) && from == followed.Offset)
+        {
+            var data = new FetchResponse.PartitionData
+            {
+                Records = new RecordData(batches),
+                HighWatermark = to,
+                LogStartOffset = partition.Log.LogStartOffset,
+            };
+            return FollowerLog.Take(partition, followed, data);
+        }
+
         var (error, offset) = await FirstToCopyAsync(partition, followed).ConfigureAwait(false);
         if (error != ErrorCode.None || offset <= followed.Offset)
         {
@@ -50,10 +65,39 @@ internal sealed class RemoteRestarts(LeaderOffsets leader, Func<bool> skipsUploa
             return ErrorCode.None;
         }
 
-        return await LookUpAsync(tier, partition, followed, offset, isRefreshed: done?.RefreshedFor == offset).ConfigureAwait(false);
+        return await LookUpAsync(tier, partition, followed, offset).ConfigureAwait(false)
+            ?? Refresh(tier, partition, followed, offset, isRefreshed: done?.RefreshedFor == offset);
     }
 
     private static RemotePartition RemoteOf(Partition partition) => new(partition.Id.Topic, partition.TopicId, partition.Id.Partition);
+
+    private static async Task<(byte[], long, long)> CopyAsync(
+        RemoteTier tier, RemoteLog remote, RemoteSegment segment, long from, long end, CancellationToken cancellation)
+    {
+        var history = new EpochHistory([.. segment.Epochs.Where(entry => entry.StartOffset < end)], end);
+        var read = new RemoteRead(from, end, MaxCopiedBytes, MinOneBatch: true);
+        while (true)
+        {
+            RemoteReadResult result = await tier.Reader.ReadAsync(remote, history, read, cancellation).ConfigureAwait(false);
+            using RemoteRecords? records = result.Records;
+            if (records is not null)
+            {
+                byte[] batches = new byte[records.Length];
+                await records.CopyToAsync(batches).ConfigureAwait(false);
+                return (batches, from, result.NextOffset);
+            }
+
+            if (result.NextOffset <= read.Offset)
+            {
+                throw new ObjectStoreException(
+                    StoreFault.NoSuchObject,
+                    $"The store has no records of {segment.Partition} from offset {from} to {end - 1}. This replica cannot catch up "
+                    + "before the leader's local start has moved.");
+            }
+
+            read = read with { Offset = result.NextOffset };
+        }
+    }
 
     /// <summary>An empty replica may also skip the local records that are uploaded (KIP-1023), if the leader can tell where those end.</summary>
     private async Task<(ErrorCode Error, long Offset)> FirstToCopyAsync(Partition partition, FollowedPartition followed)
@@ -68,26 +112,66 @@ internal sealed class RemoteRestarts(LeaderOffsets leader, Func<bool> skipsUploa
         return (ErrorCode.None, pending.ErrorCode == ErrorCode.None ? Math.Max(pending.Offset, local.Offset) : local.Offset);
     }
 
-    private async Task<ErrorCode> LookUpAsync(RemoteTier tier, Partition partition, FollowedPartition followed, long offset, bool isRefreshed)
+    /// <summary>Begins to get the log to an offset. Returns null if no known segment has the leader's record before it.</summary>
+    private async Task<ErrorCode?> LookUpAsync(RemoteTier tier, Partition partition, FollowedPartition followed, long offset)
     {
-        foreach (RemoteSegment segment in partition.Log.Remote?.Containing(offset - 1).Where(static segment => !segment.Epochs.IsEmpty) ?? [])
+        RemoteLog remote = partition.Log.Remote ?? RemoteLog.Empty;
+        RemoteSegment? partial = null;
+        foreach (RemoteSegment segment in remote.Containing(offset - 1))
         {
             // After an unclean election, a segment may end with records that the leader does not have.
-            int epoch = segment.Epochs[^1].Epoch;
-            var end = await leader.EndOfAsync(partition.Id, followed.LeaderEpoch, epoch).ConfigureAwait(false);
-            if (end.ErrorCode != ErrorCode.None)
-            {
-                return end.ErrorCode;
-            }
-
-            if (end.LeaderEpoch == epoch && end.EndOffset > segment.EndOffset)
+            var (error, isShared) = await IsSharedAsync(partition, followed, segment, segment.EndOffset).ConfigureAwait(false);
+            if (isShared)
             {
                 Begin(tier, partition, followed, async lookup =>
                     lookup.Found = (segment, await tier.Segments.ReadEndStateAsync(segment, stopping).ConfigureAwait(false)));
                 return NotYet;
             }
+
+            if (error == ErrorCode.None && partial is null)
+            {
+                (error, isShared) = await IsSharedAsync(partition, followed, segment, offset - 1).ConfigureAwait(false);
+                partial = isShared ? segment : null;
+            }
+
+            if (error != ErrorCode.None)
+            {
+                return error;
+            }
         }
 
+        if (partial is null)
+        {
+            return null;
+        }
+
+        // Its producer snapshot is of another history. So the log continues before it, and copies the records that agree.
+        if (partial.StartOffset > partition.Log.LogEndOffset)
+        {
+            return await LookUpAsync(tier, partition, followed, partial.StartOffset).ConfigureAwait(false);
+        }
+
+        long from = followed.Offset;
+        Begin(tier, partition, followed, async lookup =>
+            lookup.Copied = await CopyAsync(tier, remote, partial, from, offset, stopping).ConfigureAwait(false));
+        return NotYet;
+    }
+
+    /// <summary>Asks whether the leader's log has a segment's record at an offset, and so all before it.</summary>
+    private async Task<(ErrorCode Error, bool IsShared)> IsSharedAsync(
+        Partition partition, FollowedPartition followed, RemoteSegment segment, long offset)
+    {
+        if (segment.Epochs.Where(entry => entry.StartOffset <= offset).Max(static entry => (int?)entry.Epoch) is not { } epoch)
+        {
+            return (ErrorCode.None, false);
+        }
+
+        var end = await leader.EndOfAsync(partition.Id, followed.LeaderEpoch, epoch).ConfigureAwait(false);
+        return (end.ErrorCode, end.ErrorCode == ErrorCode.None && end.LeaderEpoch == epoch && end.EndOffset > offset);
+    }
+
+    private ErrorCode Refresh(RemoteTier tier, Partition partition, FollowedPartition followed, long offset, bool isRefreshed)
+    {
         if (isRefreshed)
         {
             string cause = $"The leader of {partition.Id} has no local records below offset {offset}, but {RemoteMetadataRecords.Topic} lists no segment "

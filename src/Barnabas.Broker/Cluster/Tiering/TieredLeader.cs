@@ -27,15 +27,18 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
     private int _isRunning;
     private int _uploadFailures;
     private int _passesToSkip;
-    private bool _hasLookedForGaps;
-    private volatile string? _gap;
+    private int _epochOfReportedLoss = -1;
+    private volatile TieringEvent.Gap? _gap;
+
+    /// <summary>When it last looked for gaps. That reads every segment, and no gap opens while these stay the same.</summary>
+    private (int LeaderEpoch, int CatalogGeneration)? _checked;
 
     public Partition Replica => replica;
 
     public RemotePartition Id { get; } = new(replica.Id.Topic, replica.TopicId, replica.Id.Partition);
 
     /// <summary>Describes the offsets that neither tier has, or null.</summary>
-    public string? Gap => _gap;
+    public string? Gap => _gap?.Text;
 
     public bool IsRunning => Volatile.Read(ref _isRunning) != 0;
 
@@ -81,6 +84,7 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
     {
         try
         {
+            bool mayCheck = true;
             bool mayDelete = true;
             bool mayUpload = _passesToSkip-- <= 0;
             bool hasProgressed;
@@ -90,6 +94,7 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
                 await context.Tasks.Threads.Yield().ConfigureAwait(false);
 
                 // One kind of work goes on if the other fails: credentials may allow only one.
+                mayCheck = mayCheck && await TryAsync(TieringWork.Recovery, CloseGapsAsync).ConfigureAwait(false) == true;
                 mayDelete = mayDelete && await TryAsync(TieringWork.Deletion, DeleteSomeAsync).ConfigureAwait(false) is not null;
                 bool? hasUploaded = mayUpload ? await TryAsync(TieringWork.Upload, UploadOneAsync).ConfigureAwait(false) : null;
                 mayUpload = hasUploaded is not null;
@@ -147,26 +152,67 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
             }
         }
 
-        // It looks at every segment, and a gap does not open under a leader.
-        if ((!_hasLookedForGaps || _gap is not null) && Observe() is { } expired)
-        {
-            ReportGap(ExpiryPlan.FirstGap(expired));
-        }
-
+        ReportIfBehind(log.Remote);
         return true;
     }
 
-    private void ReportGap((long From, long To)? gap)
+    /// <summary>Only committed records are uploaded, so a clean leader's epoch starts after all those of earlier leaders.</summary>
+    private void ReportIfBehind(RemoteLog remote)
     {
-        var happened = gap is var (from, to) ? new TieringEvent.Gap(replica.Id, from, to) : null;
-        if (happened is not null && happened.Text != _gap)
+        if (replica.Role is { IsLeader: true } role && role.LeaderEpoch != _epochOfReportedLoss && remote.Finished.Max is { } last
+            && last.EndOffset >= role.EpochStart && last.Epochs[^1].Epoch < role.LeaderEpoch)
         {
-            context.Report(happened);
+            _epochOfReportedLoss = role.LeaderEpoch;
+            context.Report(new TieringEvent.BehindStore(replica.Id, last.EndOffset));
+        }
+    }
+
+    /// <summary>
+    /// Returns whether the log is without gaps. The report of one advises giving up records, so it comes only after the latest
+    /// catalog and the store itself have been searched.
+    /// </summary>
+    private async Task<bool> CloseGapsAsync()
+    {
+        var current = (replica.LeaderEpoch, context.Tier.Metadata.Of(Id).Generation);
+        if (_checked == current && (_gap is null || _gap == GapIn(Observe())))
+        {
+            return _gap is null;
         }
 
-        _gap = happened?.Text;
-        _hasLookedForGaps = true;
+        TieredLog? log = Observe();
+        TieringEvent.Gap? gap = GapIn(log);
+        if (gap is not null)
+        {
+            await context.Tier.RefreshAsync(Id, context.Tasks.Stopping).ConfigureAwait(false);
+            await RecoverAsync().ConfigureAwait(false);
+            log = Observe();
+            gap = GapIn(log);
+        }
+
+        if (gap is not null && gap != _gap)
+        {
+            context.Report(gap);
+        }
+
+        _gap = gap;
+        _checked = log is null ? null : current;
+        return gap is null;
     }
+
+    private async Task RecoverAsync()
+    {
+        if (Observe() is { } log && GapIn(log) is { } gap)
+        {
+            var recovery = new SegmentRecovery(context.Tier, Id, context.Tasks.Stopping);
+            if (await recovery.RunAsync(gap.From, log.LocalStart).ConfigureAwait(false) is > 0 and int count)
+            {
+                context.Report(new TieringEvent.Recovered(replica.Id, count));
+            }
+        }
+    }
+
+    private TieringEvent.Gap? GapIn(TieredLog? log) =>
+        log is not null && ExpiryPlan.FirstGap(log) is var (from, to) ? new TieringEvent.Gap(replica.Id, from, to) : null;
 
     private IEnumerable<RemoteSegment> Deletable() => Observe() is { } log ? ExpiryPlan.Deletable(log, _failed) : [];
 

@@ -1,5 +1,6 @@
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Tiering.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Tiering;
@@ -15,6 +16,20 @@ internal static class TieringEvent
     public sealed record Expired(TopicPartition Partition, long Start) : PartitionEvent(Partition, LogLevel.Information)
     {
         public override string Text => $"retention has moved the start of the tiered log to {Start}";
+    }
+
+    public sealed record Recovered(TopicPartition Partition, int Segments) : PartitionEvent(Partition, LogLevel.Warning)
+    {
+        public override string Text =>
+            $"found {Segments} segments in the store that {RemoteMetadataRecords.Topic} had lost, and recorded them again. "
+            + "Check the retention and the replicas of that topic";
+    }
+
+    public sealed record BehindStore(TopicPartition Partition, long Last) : PartitionEvent(Partition, LogLevel.Error)
+    {
+        public override string Text =>
+            $"the store has committed records up to offset {Last} that this leader lacks, as after an unclean election or a lost "
+            + "disk. Their offsets are used again, and their objects are deleted when the log start passes them";
     }
 
     public sealed record Gap(TopicPartition Partition, long From, long To) : PartitionEvent(Partition, LogLevel.Error)

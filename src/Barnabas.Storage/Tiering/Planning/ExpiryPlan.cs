@@ -40,10 +40,10 @@ internal static class ExpiryPlan
         return start;
     }
 
-    /// <summary>Returns the first offsets above the log start that neither tier has, if there are any. Looks at every segment.</summary>
+    /// <summary>Returns the first offsets that neither tier has, although they were not deleted. Looks at every segment.</summary>
     public static (long From, long To)? FirstGap(TieredLog log)
     {
-        long offset = log.LogStart;
+        long offset = StartAfterDeleted(log);
         while (offset < log.LocalStart && log.Remote.Find(offset, log.History) is { } range)
         {
             offset = range.End;
