@@ -73,8 +73,7 @@ internal sealed class AbortedSearch(ReadContext context)
             && aborted is { ProducerId: >= 0, FirstOffset: >= 0, LastStableOffset: >= 0 }
             && aborted.FirstOffset <= aborted.LastOffset
             && aborted.LastOffset > previousMarker
-            && aborted.LastOffset <= endOffset
-            && aborted.LastStableOffset <= aborted.LastOffset + 1;
+            && aborted.LastOffset <= endOffset;
     }
 
     /// <summary>Returns the offset after the marker that ends the search, or null if it goes on.</summary>
@@ -116,7 +115,9 @@ internal sealed class AbortedSearch(ReadContext context)
                         found.Add(aborted);
                     }
 
-                    if (aborted.LastStableOffset >= wanted.RecordsEnd)
+                    // A follower of Apache Kafka takes the stable offset after all batches of a fetch, and leaves the
+                    // marker's producer out. It may then lie beyond the marker, and beyond that producer's next records.
+                    if (Math.Min(aborted.LastStableOffset, aborted.LastOffset + 1) >= wanted.RecordsEnd)
                     {
                         return aborted.LastOffset + 1;
                     }

@@ -176,7 +176,7 @@ public sealed class RemoteReaderTests
     [InlineData(0, -1, 2, 5, 6)]
     [InlineData(0, 7, 6, 5, 6)]
     [InlineData(0, 7, 2, 40, 6)]
-    [InlineData(0, 7, 2, 5, 7)]
+    [InlineData(0, 7, 2, 5, -1)]
     [InlineData(0, 0, 0, 0, 0)]
     public void Impossible_aborted_transaction_is_an_error(short version, long producer, long first, long marker, long stable)
     {
@@ -184,6 +184,17 @@ public sealed class RemoteReaderTests
         bench.Upload(Log, transactions: [.. Aborted(0, 3, 0, 1, 2), .. Aborted(version, producer, first, marker, stable)]);
 
         Assert.Contains("entry 1 of its aborted transactions is damaged", Unreadable(() => bench.Aborted(0, 10)));
+    }
+
+    [Fact]
+    public void Stable_offset_that_a_follower_of_Apache_Kafka_has_noted_beyond_its_marker_hides_no_transaction()
+    {
+        using var bench = new ReaderBench();
+
+        // One fetch had the marker of producer 7, its next record, and the first record of another producer.
+        bench.Upload(Log, transactions: [.. Aborted(0, 7, 2, 5, 7), .. Aborted(0, 7, 6, 9, 7)]);
+
+        Assert.Equal([2, 6], bench.Aborted(0, 7).Transactions.Select(static aborted => aborted.FirstOffset));
     }
 
     [Fact]
