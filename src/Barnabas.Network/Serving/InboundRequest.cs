@@ -95,6 +95,11 @@ public sealed class InboundRequest
             return;
         }
 
+        for (int i = 0; i < response.Splices.Count; i++)
+        {
+            bytes += response.Splices[i].Source.MemoryBytes;
+        }
+
         ResponseMemory = bytes;
         _owner.Responses.Completed(this, RequestOutcome.Response);
     }

@@ -329,6 +329,11 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
             return (account.Uses[(int)use] + bytes) / FetchesWeight <= free && held / PreferredWeight <= free;
         }
 
+        if (use == MemoryUse.RemoteReads && !LeavesRoomBesideRemoteReads(account, bytes))
+        {
+            return false;
+        }
+
         if (leased + bytes <= SmallBytes)
         {
             return held / smallWeight <= free;
@@ -336,6 +341,19 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
 
         bool isOnlyLarge = pool == BudgetPool.Work && account.LargeWork == (leased > SmallBytes ? 1 : 0);
         return leased + bytes <= MaxShare(use) && held / (isOnlyLarge ? PreferredWeight : OwnerWeight) <= free;
+    }
+
+    /// <summary>
+    /// Copies of remote records wait for the store and for their consumers, and must leave room for producers and for
+    /// downloads. So the owners share a part of the pool. Each may always ask for one copy, and for one large one.
+    /// </summary>
+    private bool LeavesRoomBesideRemoteReads(in Account account, long bytes)
+    {
+        const int Use = (int)MemoryUse.RemoteReads;
+        long free = (MaxShare(MemoryUse.RemoteReads) / 2) - _all.Uses[Use] - bytes;
+        return account.Uses[Use] == 0
+            || (bytes > SmallBytes && account.LargeWork == 0)
+            || (account.Uses[Use] + bytes) / OwnerWeight <= free;
     }
 
     /// <summary>Stored state may be far above its limit, and must not keep the other kinds from growing at all.</summary>

@@ -13,6 +13,7 @@ internal enum MemoryUse
     Console,
     DeadLetters,
     RemoteReads,
+    RemoteCache,
     ZooKeeper,
 
     FetchSessions,

@@ -8,4 +8,7 @@ public abstract class RecordsSource
 {
     /// <summary>The number of bytes.</summary>
     public abstract int Length { get; }
+
+    /// <summary>How many of the bytes the source keeps in memory, under a reservation of its own.</summary>
+    internal virtual int MemoryBytes => 0;
 }

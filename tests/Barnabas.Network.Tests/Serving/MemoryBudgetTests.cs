@@ -93,6 +93,25 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_peer_that_stalls_gives_up_the_records_that_their_source_keeps_in_memory()
+    {
+        using var file = new TestFile(MiB) { IsInMemory = true };
+        var processor = new ScriptedProcessor();
+        await using var server = new TestServer(processor, new SocketServerOptions { Memory = _memory }, _time);
+        using FrameClient client = server.Attach(1);
+        await client.SendAsync([1]);
+        InboundRequest request = await processor.NextAsync();
+        request.Complete(FileRegionTests.Response(file.Region(0, MiB)));
+        Assert.InRange(request.ResponseMemory, MiB, 2 * MiB);
+
+        using MemoryLease others = UseUp();
+        await Wait.UntilAsync(
+            () => Task.FromResult(_memory.TryReserve("alice", MemoryUse.Requests, MiB) is null && file.OpenRegions == 0),
+            () => _time.Advance(MemoryBudget.ShortageInterval),
+            mostMoves: 200);
+    }
+
+    [Fact]
     public async Task An_admitted_request_is_parsed_although_others_have_taken_the_last_room()
     {
         var processor = new ScriptedProcessor();
@@ -120,6 +139,7 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     [InlineData((int)MemoryUse.Fetches, (int)MemoryUse.Requests)]
     [InlineData((int)MemoryUse.Requests, (int)MemoryUse.Fetches)]
     [InlineData((int)MemoryUse.SendBuffers, (int)MemoryUse.Requests)]
+    [InlineData((int)MemoryUse.RemoteReads, (int)MemoryUse.Requests)]
     [InlineData((int)MemoryUse.FetchSessions, (int)MemoryUse.Groups)]
     public async Task One_use_leaves_its_owner_room_for_another(int full, int other)
     {

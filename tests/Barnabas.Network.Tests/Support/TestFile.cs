@@ -23,6 +23,9 @@ internal sealed class TestFile : IDisposable
 
     public int OpenRegions => Volatile.Read(ref _open);
 
+    /// <summary>Whether its ranges claim to hold their bytes in memory.</summary>
+    public bool IsInMemory { get; init; }
+
     public Counter Disposed { get; } = new();
 
     public FileRegionSource Region(long position, int length) => new TestRegion(this, position, length);
@@ -51,6 +54,8 @@ internal sealed class TestFile : IDisposable
         public override long Position { get; }
 
         public override int Length { get; }
+
+        internal override int MemoryBytes => _file.IsInMemory ? Length : 0;
 
         public override int Read(int offset, Span<byte> destination) =>
             RandomAccess.Read(_file.Handle, destination[..Math.Min(destination.Length, Length - offset)], Position + offset);

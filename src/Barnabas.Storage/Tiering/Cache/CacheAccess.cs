@@ -15,6 +15,15 @@ internal sealed class CacheAccess(bool mayWait, CancellationToken cancellation)
     /// <summary>Whether it has waited for a download.</summary>
     public bool HasMissed { get; set; }
 
+    /// <summary>The content that it could not wait for.</summary>
+    public CacheKey? Lacked { get; set; }
+
+    /// <summary>
+    /// The entry that it has used last, pinned until <see cref="RemoteCache.Release"/>. A read looks at a range many
+    /// times, and a full cache would evict it in between.
+    /// </summary>
+    public CacheEntry? Held { get; set; }
+
     /// <summary>Called before anything that waits.</summary>
     public void AnnounceWait()
     {

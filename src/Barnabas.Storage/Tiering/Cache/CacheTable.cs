@@ -14,6 +14,12 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
     /// <summary>What an entry costs beside its content. It makes the limit of memory a limit of their number too.</summary>
     public const int EntryBytes = 2048;
 
+    /// <summary>
+    /// Entries that are too small for a file keep one part in this many of the memory. Each costs a request to the store,
+    /// and a single chunk would displace thousands.
+    /// </summary>
+    private const int PartOfSmallEntries = 8;
+
     private readonly Dictionary<CacheKey, CacheEntry> _entries = [];
 
     // The downloads that wait, oldest first.
@@ -21,11 +27,14 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
     private readonly LinkedList<CacheEntry> _ahead = [];
 
     // The finished entries, least recently used first.
+    private readonly LinkedList<CacheEntry> _small = [];
     private readonly LinkedList<CacheEntry> _inMemory = [];
     private readonly LinkedList<CacheEntry> _inFiles = [];
 
     private readonly LinkedList<CacheEntry> _unwritten = [];
     private CacheEntry? _writing;
+    private int _checksOfWrite;
+    private long _smallMemory;
     private long _unreadBytes;
     private long _unreadMemory;
     private int _files;
@@ -41,7 +50,12 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
     public bool HasFileWork => _inFiles.Count > 0 || _unwritten.Count > 0;
 
     /// <summary>The entries that are not being downloaded.</summary>
-    public IEnumerable<CacheEntry> Resting => _demanded.Concat(_ahead).Concat(_inMemory).Concat(_inFiles);
+    public IEnumerable<CacheEntry> Resting => _demanded.Concat(_ahead).Concat(_small).Concat(_inMemory).Concat(_inFiles);
+
+    /// <summary>False if the write has lasted from one check to the next.</summary>
+    private bool IsWritingFast => _writing is not null && _checksOfWrite < 2;
+
+    private bool HasFewSmallEntries => _smallMemory <= maxMemory / PartOfSmallEntries;
 
     /// <summary>The size of the pooled array for so many bytes.</summary>
     public static long ArrayBytes(long length) => (long)BitOperations.RoundUpToPowerOf2((ulong)length);
@@ -76,7 +90,7 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
     public void Touch(CacheEntry entry, long now, bool isRead)
     {
         entry.UsedAt = now;
-        if (entry.Place.List == _inMemory || entry.Place.List == _inFiles)
+        if (entry.Place.List == _small || entry.Place.List == _inMemory || entry.Place.List == _inFiles)
         {
             MoveTo(entry.Place.List, entry);
         }
@@ -94,7 +108,7 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
     }
 
     /// <summary>Returns the next download that has room in memory, pinned and with that memory counted.</summary>
-    public CacheEntry? TakeDownload()
+    public CacheEntry? TakeDownload(int running)
     {
         if ((_demanded.First ?? _ahead.First)?.Value is not { } entry)
         {
@@ -107,9 +121,19 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
             return null;
         }
 
-        // A reader's download that is larger than the limit runs alone. It must not wait for a write, which may hang.
-        bool fits = Evict(_inMemory, () => MemoryBytes + bytes <= maxMemory, sparesUnread: entry.IsUnread);
-        if (!fits && (entry.IsUnread || MemoryBytes > (_writing?.MemoryBytes ?? 0)))
+        // Writes make room without dropping anything. But they may hang, so one download for a reader always goes on.
+        bool Fits() => MemoryBytes + bytes <= maxMemory;
+        if (!Fits() && IsWritingFast && (running > 0 || entry.IsUnread))
+        {
+            return null;
+        }
+
+        Evict(_small, () => Fits() || HasFewSmallEntries, sparesUnread: entry.IsUnread);
+        Evict(_inMemory, Fits, sparesUnread: entry.IsUnread);
+
+        // A reader's download that is larger than the limit runs alone.
+        bool isAlone = HasFewSmallEntries && MemoryBytes - _smallMemory <= (_writing?.MemoryBytes ?? 0);
+        if (!Fits() && (entry.IsUnread || !isAlone))
         {
             return null;
         }
@@ -126,8 +150,8 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
         SetMemory(entry, EntryBytes + bytes);
         if (!entry.IsRemoved)
         {
-            MoveTo(_inMemory, entry);
-            if (entry.Failure is null && entry.Source.Length >= Math.Max(options.MinFileBytes, 1))
+            MoveTo(IsSmall(entry) ? _small : _inMemory, entry);
+            if (entry.Failure is null && !IsSmall(entry))
             {
                 _unwritten.AddLast(entry.WritePlace);
             }
@@ -152,8 +176,12 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
         _unwritten.RemoveFirst();
         entry.Pins++;
         _writing = entry;
+        _checksOfWrite = 0;
         return entry;
     }
+
+    /// <summary>Called at intervals, so that downloads stop waiting for a write that hangs.</summary>
+    public void CheckWrite() => _checksOfWrite++;
 
     /// <summary>Takes an entry whose write has succeeded or failed.</summary>
     public void Written(CacheEntry entry)
@@ -172,7 +200,11 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
 
     public void ShrinkFiles(long diskLimit) => Evict(_inFiles, () => DiskBytes <= diskLimit, sparesUnread: false);
 
-    public void ShrinkMemory() => Evict(_inMemory, static () => false, sparesUnread: false);
+    public void ShrinkMemory()
+    {
+        Evict(_small, static () => false, sparesUnread: false);
+        Evict(_inMemory, static () => false, sparesUnread: false);
+    }
 
     public void Unpin(CacheEntry entry)
     {
@@ -195,11 +227,15 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
         FreeIfUnused(entry);
     }
 
-    private static void MoveTo(LinkedList<CacheEntry>? list, CacheEntry entry)
+    private void MoveTo(LinkedList<CacheEntry>? list, CacheEntry entry)
     {
+        _smallMemory -= entry.Place.List == _small ? entry.MemoryBytes : 0;
+        _smallMemory += list == _small ? entry.MemoryBytes : 0;
         entry.Place.List?.Remove(entry.Place);
         list?.AddLast(entry.Place);
     }
+
+    private bool IsSmall(CacheEntry entry) => entry.Source.Length < Math.Max(options.MinFileBytes, 1);
 
     /// <summary>Evicts until there is enough room. What was read ahead goes last, because it is about to be used.</summary>
     private bool Evict(LinkedList<CacheEntry> entries, Func<bool> isEnough, bool sparesUnread)

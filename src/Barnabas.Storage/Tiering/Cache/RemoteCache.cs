@@ -55,7 +55,7 @@ internal sealed class RemoteCache : IAsyncDisposable
         _threads = threads;
         _time = time;
         _files = new CacheFiles(options, threads, time, logger);
-        long maxMemory = Math.Min(options.MaxMemoryBytes, memory.MaxShare(MemoryUse.RemoteReads) / 2);
+        long maxMemory = Math.Min(options.MaxMemoryBytes, memory.MaxShare(MemoryUse.RemoteCache) / 2);
         _table = new CacheTable(options, maxMemory, _files.Delete);
         _files.Clear();
         memory.Shortage += OnShortage;
@@ -86,12 +86,13 @@ internal sealed class RemoteCache : IAsyncDisposable
         {
             if (_table.Find(source.Key) is { DoneAt: not null, Failure: null } ready)
             {
-                return Pin(ready);
+                return Pin(ready, access);
             }
 
+            access.Lacked = source.Key;
             access.AnnounceWait();
             access.HasMissed = true;
-            entry = Pin(Demand(source));
+            entry = Pin(Demand(source), access);
             StartWork();
         }
 
@@ -116,6 +117,24 @@ internal sealed class RemoteCache : IAsyncDisposable
         {
             _table.Unpin(entry);
             StartWork();
+        }
+    }
+
+    /// <summary>Called when an access ends, and before it waits for memory.</summary>
+    public void Release(CacheAccess access)
+    {
+        if (access.Held is { } held)
+        {
+            access.Held = null;
+            Unpin(held);
+        }
+    }
+
+    public bool Has(CacheKey key)
+    {
+        lock (_gate)
+        {
+            return _table.Find(key) is { DoneAt: not null, Failure: null };
         }
     }
 
@@ -222,9 +241,16 @@ internal sealed class RemoteCache : IAsyncDisposable
         return new ObjectStoreException(entry.Failure!.Fault, entry.Failure.Message, entry.Failure);
     }
 
-    private CacheEntry Pin(CacheEntry entry)
+    private CacheEntry Pin(CacheEntry entry, CacheAccess access)
     {
-        entry.Pins++;
+        // One pin is the caller's, and the other replaces that of the access.
+        entry.Pins += 2;
+        if (access.Held is { } earlier)
+        {
+            _table.Unpin(earlier);
+        }
+
+        access.Held = entry;
         _table.Touch(entry, _time.GetTimestamp(), isRead: true);
         return entry;
     }
@@ -287,9 +313,9 @@ internal sealed class RemoteCache : IAsyncDisposable
             _files.Write(unwritten.Bytes.AsMemory(0, unwritten.Source.Length), file => OnWritten(unwritten, file));
         }
 
-        while (_running.Count < _options.MaxDownloads && _table.TakeDownload() is { } entry)
+        while (_running.Count < _options.MaxDownloads && _table.TakeDownload(_running.Count) is { } entry)
         {
-            entry.Lease = _memory.Open(MemoryOwner, MemoryUse.RemoteReads);
+            entry.Lease = _memory.Open(MemoryOwner, MemoryUse.RemoteCache);
             _running.Add((entry, _threads.Run(() => DownloadAsync(entry))));
         }
     }
@@ -383,6 +409,7 @@ internal sealed class RemoteCache : IAsyncDisposable
                 _table.Remove(entry);
             }
 
+            _table.CheckWrite();
             if (_table.HasFileWork)
             {
                 Measure();

@@ -1,5 +1,4 @@
 using Barnabas.Memory;
-using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tiering.Cache;
 using Barnabas.Storage.Tiering.Stores;
 
@@ -13,14 +12,24 @@ internal sealed class LeasedBuffer(MemoryLease lease, int length) : IDisposable
     public Memory<byte> Memory => _array.AsMemory(0, length);
 
     /// <exception cref="ObjectStoreException">The budget had no room in time.</exception>
-    public static async ValueTask<LeasedBuffer> RentAsync(MemoryBudget memory, string owner, int length, CacheAccess access)
+    public static async ValueTask<LeasedBuffer> RentAsync(ReadContext context, string owner, int length, CacheAccess access)
     {
+        const MemoryUse Use = MemoryUse.RemoteReads;
+        MemoryBudget memory = context.Memory;
         MemoryLease? lease = null;
         try
         {
-            lease = access.MayWait
-                ? await memory.ReserveAsync(owner, MemoryUse.RemoteReads, length, access.Cancellation).ConfigureAwait(false)
-                : memory.TryReserve(owner, MemoryUse.RemoteReads, length) ?? throw new DiskWaitException();
+            // Ask first, because a failed attempt would count as a refusal.
+            lease = memory.HasRoom(owner, Use, length) ? memory.TryReserve(owner, Use, length) : null;
+            if (lease is null)
+            {
+                access.AnnounceWait();
+
+                // The readers that have the buffers may be waiting for the cache's memory.
+                context.Reader.Cache.Release(access);
+                lease = await memory.ReserveAsync(owner, Use, length, access.Cancellation).ConfigureAwait(false);
+            }
+
             return new LeasedBuffer(lease, length);
         }
         catch (Exception failure) when (failure is MemoryLimitException or OutOfMemoryException)

@@ -18,6 +18,14 @@ namespace Barnabas.Storage.Tiering.Reading;
 /// </summary>
 internal sealed class RemoteReader : IAsyncDisposable
 {
+    private const int MaxLacked = 16_384;
+
+    /// <summary>
+    /// What recent attempts at an offset have lacked. Each fetch tries all its waiting partitions on a network thread,
+    /// and an attempt that fails costs several exceptions.
+    /// </summary>
+    private readonly Dictionary<(Guid Segment, long Offset), CacheKey> _lacked = [];
+
     private readonly RemoteCache _cache;
     private readonly ReadContext _context;
     private readonly SequentialReads _sequential;
@@ -50,8 +58,36 @@ internal sealed class RemoteReader : IAsyncDisposable
         WaitAsync(access => ReadAsync(log, history, read, access), cancellation);
 
     /// <summary>Succeeds if everything is cached. Otherwise only the read that waits can tell why.</summary>
-    public bool TryRead(RemoteLog log, EpochHistory history, RemoteRead read, out RemoteReadResult result) =>
-        Try(access => ReadAsync(log, history, read, access), out result);
+    public bool TryRead(RemoteLog log, EpochHistory history, RemoteRead read, out RemoteReadResult result)
+    {
+        var place = (log.Find(read.Offset, history)?.Segment.Id ?? Guid.Empty, read.Offset);
+        lock (_lacked)
+        {
+            if (_lacked.TryGetValue(place, out CacheKey known) && !_cache.Has(known))
+            {
+                result = default;
+                return false;
+            }
+
+            _lacked.Remove(place);
+        }
+
+        bool isRead = Try(access => ReadAsync(log, history, read, access), out result, out CacheKey? lacked);
+        if (lacked is { } key)
+        {
+            lock (_lacked)
+            {
+                if (_lacked.Count == MaxLacked)
+                {
+                    _lacked.Clear();
+                }
+
+                _lacked[place] = key;
+            }
+        }
+
+        return isRead;
+    }
 
     /// <summary>Finds the aborted transactions that overlap a range of offsets, whose end is exclusive.</summary>
     public Task<RemoteAborted> AbortedTransactionsAsync(
@@ -61,7 +97,7 @@ internal sealed class RemoteReader : IAsyncDisposable
     /// <summary>Like <see cref="AbortedTransactionsAsync"/>, but succeeds only if everything is cached.</summary>
     public bool TryAbortedTransactions(
         RemoteLog log, EpochHistory history, long fromOffset, long toOffset, out RemoteAborted result) =>
-        Try(access => _aborted.RunAsync(log, history, fromOffset, toOffset, access), out result);
+        Try(access => _aborted.RunAsync(log, history, fromOffset, toOffset, access), out result, out _);
 
     /// <summary>
     /// Finds the first record with at least a timestamp, from <paramref name="startOffset"/> to below <paramref name="endOffset"/>.
@@ -101,16 +137,18 @@ internal sealed class RemoteReader : IAsyncDisposable
         }
         finally
         {
+            _cache.Release(access);
             Interlocked.Increment(ref access.HasMissed ? ref _misses : ref _hits);
         }
     }
 
-    private bool Try<T>(Func<CacheAccess, ValueTask<T>> work, out T? result)
+    private bool Try<T>(Func<CacheAccess, ValueTask<T>> work, out T? result, out CacheKey? lacked)
     {
+        var access = new CacheAccess(mayWait: false, CancellationToken.None);
         try
         {
             // It has completed, because it may not wait.
-            ValueTask<T> done = work(new CacheAccess(mayWait: false, CancellationToken.None));
+            ValueTask<T> done = work(access);
             result = done.IsCompleted ? done.Result : throw new InvalidOperationException("A read has waited although it may not.");
             Interlocked.Increment(ref _hits);
             return true;
@@ -119,6 +157,11 @@ internal sealed class RemoteReader : IAsyncDisposable
         {
             result = default;
             return false;
+        }
+        finally
+        {
+            _cache.Release(access);
+            lacked = access.Lacked;
         }
     }
 

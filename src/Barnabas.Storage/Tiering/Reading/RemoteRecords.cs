@@ -36,6 +36,8 @@ internal sealed class RemoteRecords : FileRegionSource
 
     public override int Length { get; }
 
+    internal override int MemoryBytes => _buffer is null ? 0 : Length;
+
     /// <summary>
     /// Returns a part of the range, which takes over the bytes. Disposing this instance has no effect afterwards.
     /// </summary>

@@ -58,6 +58,7 @@ internal sealed class SegmentReader(
 
     /// <summary>
     /// Returns the batch at a place and as many more as fit, up to the end of the chunk in which the first one ends.
+    /// A batch whose end has yet to be downloaded comes alone.
     /// </summary>
     /// <exception cref="ObjectStoreException">The first batch is damaged, or cannot be downloaded.</exception>
     public async ValueTask<BatchRun> ReadAsync(BatchPlace place, int maxBytes)
@@ -174,13 +175,15 @@ internal sealed class SegmentReader(
         long lastByte = place.Position + first.Size - 1;
         int length = (int)Math.Max(first.Size, Math.Min(maxBytes, Log.EndOfChunk(lastByte) - place.Position));
         bool isInOneChunk = lastByte < Log.EndOfChunk(place.Position);
-        if (!isInOneChunk)
+        if (!isInOneChunk && Log.ChunkAt(lastByte).Key is var last && !context.Reader.Cache.Has(last))
         {
-            // Hold no buffer while the store is awaited.
-            await context.Reader.CopyAsync(Log, lastByte, _scratch.AsMemory(0, 1), access).ConfigureAwait(false);
+            // The buffer keeps the start of the batch while the store is awaited, so it is as small as possible.
+            access.Lacked = last;
+            access.AnnounceWait();
+            length = (int)first.Size;
         }
 
-        LeasedBuffer buffer = await LeasedBuffer.RentAsync(context.Memory, owner, length, access).ConfigureAwait(false);
+        LeasedBuffer buffer = await LeasedBuffer.RentAsync(context, owner, length, access).ConfigureAwait(false);
         var run = new BatchRun(context.Reader, buffer, place);
         try
         {
