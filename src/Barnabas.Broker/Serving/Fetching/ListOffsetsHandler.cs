@@ -22,6 +22,9 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
     /// <summary>How many partitions of a request are searched in the object store at a time.</summary>
     private const int MaxRemoteSearches = 32;
 
+    /// <summary>Clients hang up at the timeout that they send. With the answers so far, they retry only the others.</summary>
+    private const double UsedPartOfTimeout = 0.9;
+
     private const int NoLeaderEpoch = -1;
     private const short FirstVersionWithLeaderEpoch = 4;
     private const short FirstVersionWithOffsetNotAvailable = 5;
@@ -130,7 +133,7 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
     {
         context.ReleaseBody();
         var reads = searches[0].Partition.RemoteReads!;
-        var limit = timeoutMs > 0 ? TimeSpan.FromMilliseconds(timeoutMs) : reads.SearchTimeout;
+        var limit = timeoutMs > 0 ? TimeSpan.FromMilliseconds(timeoutMs * UsedPartOfTimeout) : reads.SearchTimeout;
         long began = reads.Time.GetTimestamp();
         foreach (var chunk in searches.Chunk(MaxRemoteSearches))
         {
