@@ -23,6 +23,9 @@ public readonly record struct FetchLimits(int MaxBytes, int MinBytes, IsolationL
     /// <inheritdoc cref="ReadBounds.MemoryOwner"/>
     internal string? MemoryOwner { get; init; }
 
+    /// <inheritdoc cref="ReadBounds.AwaitsOtherLoad"/>
+    internal bool AwaitsOtherLoad { get; init; }
+
     /// <summary>Determines which partitions the fetcher may not read; null if it may read all.</summary>
     internal FetchRights? Rights { get; init; }
 }

@@ -11,7 +11,7 @@ internal readonly record struct PartitionRead
     /// <summary>The records are in the object store, and are being downloaded or throttled.</summary>
     public static PartitionRead Delayed => new() { AwaitsStore = true };
 
-    /// <summary>The records are in the object store, and the last attempt to read them failed. Every client retries this error.</summary>
+    /// <summary>The records are in the object store, and the last attempt to read them failed. Clients retry this error.</summary>
     public static PartitionRead Unavailable => Delayed with { Error = ErrorCode.ReplicaNotAvailable };
 
     public ErrorCode Error { get; init; }

@@ -70,6 +70,7 @@ internal static class PartitionReading
         var bounds = new ReadBounds(asked.FetchOffset, upTo, Math.Min(maxBytes, asked.MaxBytes), atLeastOneBatch, wantsAborted)
         {
             MemoryOwner = limits.MemoryOwner,
+            AwaitsOtherLoad = limits.AwaitsOtherLoad,
         };
         var read = ReadLog(partition, bounds, isFollower, out var aborted);
         long logStart = partition.Log.LogStartOffset;

@@ -10,4 +10,7 @@ internal readonly record struct ReadBounds(long From, long UpTo, int MaxBytes, b
 {
     /// <inheritdoc cref="Storage.Tiering.Reading.RemoteRead.MemoryOwner"/>
     public string? MemoryOwner { get; init; }
+
+    /// <summary>Whether the request waits for the remote records of another partition already.</summary>
+    public bool AwaitsOtherLoad { get; init; }
 }

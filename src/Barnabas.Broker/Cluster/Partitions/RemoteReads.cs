@@ -124,13 +124,17 @@ internal sealed class RemoteReads(RemoteTier tier, CurrentConfiguration configur
         }
     }
 
-    /// <summary>If too many loads are running, the reader's next attempt starts this one.</summary>
+    /// <summary>
+    /// If too many loads are running, the reader's next attempt starts this one. A reader of many partitions is woken by
+    /// each of its loads, and would take every place that becomes free. So half of them are for the first load of a request.
+    /// </summary>
     private void Start(LoadKey key, ReadBounds bounds)
     {
         var load = new Load(bounds);
+        int max = bounds.AwaitsOtherLoad ? _maxRunning / 2 : _maxRunning;
         lock (_gate)
         {
-            if (_running >= _maxRunning || !_loads.TryAdd(key, load))
+            if (_running >= max || !_loads.TryAdd(key, load))
             {
                 return;
             }

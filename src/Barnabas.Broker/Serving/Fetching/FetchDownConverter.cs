@@ -20,6 +20,9 @@ public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logge
     /// <summary>Older clients do not know KAFKA_STORAGE_ERROR, and would give up instead of looking for the new leader.</summary>
     private const short FirstVersionWithStorageError = 6;
 
+    /// <summary>Earlier clients, such as kafka-python 2.0, may throw REPLICA_NOT_AVAILABLE at the application.</summary>
+    private const short FirstVersionWithUnavailableReplicas = 11;
+
     /// <summary>The size limit of one batch's decompressed records.</summary>
     private const int MaxUnfoldedBytes = 100 * 1024 * 1024;
 
@@ -31,7 +34,8 @@ public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logge
     /// <summary>If there is no memory for the conversion, the result has no records, and the client fetches them again.</summary>
     internal FetchPartitionResult Convert(FetchPartitionResult result, FetchedPartition asked, short version, RequestMemory? memory)
     {
-        if (result.Error == ErrorCode.KafkaStorageError && version < FirstVersionWithStorageError)
+        if ((result.Error, version) is (ErrorCode.KafkaStorageError, < FirstVersionWithStorageError)
+            or (ErrorCode.ReplicaNotAvailable, < FirstVersionWithUnavailableReplicas))
         {
             return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);
         }

@@ -58,6 +58,7 @@ public sealed partial class FetchReader(PartitionTable partitions)
             {
                 // A failure of the store waits too, because clients fetch again at once.
                 remoteWaitMs = partition!.RemoteReads?.MaxWaitMs ?? int.MaxValue;
+                limits = limits with { AwaitsOtherLoad = limits.AwaitsOtherLoad || result.Error == ErrorCode.None };
             }
 
             isUrgent |= result is { Error: not ErrorCode.None, AwaitsStore: false };

@@ -23,12 +23,14 @@ internal static class ShareLogReader
     /// The range is null if there are no such batches, or if they are not there yet.
     /// </summary>
     /// <exception cref="Storage.Disk.DiskWaitException">The headers are not in memory, and this thread must not wait for the disk.</exception>
-    public static PartitionRead Read(
-        Partition partition, in ReadPlan plan, int maxBytes, bool atLeastOneBatch, string? memoryOwner, List<LogBatch> batches)
+    public static PartitionRead Read(Partition partition, in ReadPlan plan, ReadBounds bounds, List<LogBatch> batches)
     {
         var (first, last, _) = plan.Delivery!.Value;
-        maxBytes = first < partition.Log.LocalLogStartOffset ? Math.Min(maxBytes, MaxRemoteBytes) : maxBytes;
-        var bounds = new ReadBounds(first, plan.ReadableEnd, maxBytes, atLeastOneBatch, plan.SkipsAborted) { MemoryOwner = memoryOwner };
+        if (first < partition.Log.LocalLogStartOffset)
+        {
+            bounds = bounds with { MaxBytes = Math.Min(bounds.MaxBytes, MaxRemoteBytes) };
+        }
+
         while (true)
         {
             var read = RecordReader.Read(partition, bounds);

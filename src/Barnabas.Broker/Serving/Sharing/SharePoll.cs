@@ -24,6 +24,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
     private long _bytes;
     private long _emptyReads;
     private bool _hasLastDelivery;
+    private bool _awaitsLoad;
     private WaitingFetch? _wait;
 
     /// <summary>Ends the poll early once a partition waits for the object store.</summary>
@@ -178,6 +179,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
             return true;
         }
 
+        _awaitsLoad = false;
         foreach (var partition in _partitions)
         {
             bool again = partition.Deliveries is null;
@@ -258,7 +260,14 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
     {
         var batches = _batches ??= [];
         var source = partition.Leader!.Partition;
-        var read = ShareLogReader.Read(source, plan, (int)Math.Max(limits.MaxBytes - _bytes, 0), _bytes == 0, request.Memory?.Owner, batches);
+        int maxBytes = (int)Math.Max(limits.MaxBytes - _bytes, 0);
+        var bounds = new ReadBounds(plan.Delivery!.Value.First, plan.ReadableEnd, maxBytes, _bytes == 0, plan.SkipsAborted)
+        {
+            MemoryOwner = request.Memory?.Owner,
+            AwaitsOtherLoad = _awaitsLoad,
+        };
+        var read = ShareLogReader.Read(source, plan, bounds, batches);
+        _awaitsLoad |= read is { AwaitsStore: true, Error: ErrorCode.None };
         partition.StoreError = read.AwaitsStore ? read.Error : ErrorCode.None;
         if (read.AwaitsStore)
         {

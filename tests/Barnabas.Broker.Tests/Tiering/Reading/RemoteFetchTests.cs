@@ -4,6 +4,7 @@ using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Client;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
+using Barnabas.Network.Connecting;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
@@ -113,6 +114,22 @@ public sealed class RemoteFetchTests(ReadingCluster site)
         Assert.InRange(site.Downloads["flood"] - before, 0, 50);
         var why = site.Leader.Monitor.History.Find(new HistoryQuery(HistoryKind.Topic, "flood"));
         Assert.Contains(why, static happened => happened.Text.Contains("failed, as the test asked", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task An_old_client_gets_an_error_that_it_retries()
+    {
+        await site.FillAsync("python");
+        site.Make("python", StoreOutcome.Fail);
+        var error = ErrorCode.None;
+
+        await Wait.UntilAsync(async () =>
+        {
+            error = DataOf(await site.CallAsync(EmbeddedBroker.FetchRequestOf("python", 0), 4), "python").ErrorCode;
+            return error != ErrorCode.None;
+        });
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, error);
     }
 
     [Fact]
@@ -277,6 +294,37 @@ public sealed class RemoteFetchTests(ReadingCluster site)
         });
 
         Assert.Equal(Enumerable.Range(0, 20_001).Select(static offset => $"v{offset}"), values);
+    }
+
+    [Fact]
+    public async Task A_reader_of_many_partitions_leaves_loads_to_other_readers()
+    {
+        var store = new SimulatedStore();
+        await using var cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions
+        {
+            Configuration = new Dictionary<string, string>(Settings) { ["remote.log.reader.max.pending.tasks"] = "2" },
+            ObjectStore = store,
+        });
+        foreach (string topic in (string[])["slow1", "slow2", "other"])
+        {
+            await cluster.CreateTopicAsync(topic, 1, Tiered);
+            Assert.Equal(ErrorCode.None, cluster.Broker.Partitions.Find(topic, 0, out var partition));
+            Append(partition!, 1);
+            partition!.Log.Roll();
+            Append(partition, 1);
+            await UntilLocalStartAsync(partition, 1);
+        }
+
+        store.Outcome = static (_, key) => key.StartsWith("slow", StringComparison.Ordinal) ? StoreOutcome.Stall : StoreOutcome.Succeed;
+        await using var connection = await KafkaConnection.ConnectAsync(
+            "127.0.0.1", cluster.Broker.Listeners[0].Port, new(), TimeProvider.System);
+        var many = EmbeddedBroker.FetchRequestOf("slow1", 0);
+        many.Topics.AddRange(EmbeddedBroker.FetchRequestOf("slow2", 0).Topics);
+        await EmbeddedBroker.CallAsync(connection, many, 12);
+
+        var response = await EmbeddedBroker.CallAsync(connection, EmbeddedBroker.FetchRequestOf("other", 0, maxWaitMs: 20_000), 12);
+
+        Assert.Equal("v0", ValuesOf(DataOf(response, "other")));
     }
 
     private static string ValuesOf(FetchResponse.PartitionData data) =>
