@@ -195,7 +195,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         return new(this)
         {
             Phase = () => transactions.PhaseOf(number),
-            AbortIfOpen = () => AbortOpenTransactionAsync(CancellationToken.None),
+            AbortIfOpen = () => AbortOpenTransactionAsync(number, CancellationToken.None),
         };
     }
 
@@ -218,7 +218,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
 
         try
         {
-            await AbortOpenTransactionAsync(deadline.Token).ConfigureAwait(false);
+            await AbortOpenTransactionAsync(number: null, deadline.Token).ConfigureAwait(false);
             await _appender.WaitForQueuedSendsAsync(deadline.Token).ConfigureAwait(false);
             _loop.Close();
             await _loop.Ended.WaitAsync(deadline.Token).ConfigureAwait(false);
@@ -253,7 +253,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
     }
 
     /// <summary>Unblocks the consumers that would otherwise wait until the brokers abort the transaction.</summary>
-    private async Task AbortOpenTransactionAsync(CancellationToken cancellation)
+    private async Task AbortOpenTransactionAsync(long? number, CancellationToken cancellation)
     {
         if (_transactions is not { } transactions)
         {
@@ -263,7 +263,9 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         try
         {
             await transactions.WaitForEndAsync(cancellation).ConfigureAwait(false);
-            if (transactions.IsOpen)
+
+            // Whoever has awaited the commit may have begun the next transaction by now.
+            if (transactions.IsOpen && (number is null || transactions.PhaseOf(number.Value) != TransactionPhase.Ready))
             {
                 await transactions.AbortAsync(cancellation).ConfigureAwait(false);
             }
