@@ -423,7 +423,9 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             }
         }
 
-        if (followed.Failures > UsualFailures)
+        // A lookup reports its own failures. A store that is down would otherwise be logged every second for each partition.
+        bool awaitsStore = error == ErrorCode.OffsetMovedToTieredStorage && followed.Lookup is not null;
+        if (followed.Failures > UsualFailures && !awaitsStore)
         {
             partition.Report(new ReplicationEvent.FetchRefused(partition.Id, Leader, error));
         }
