@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.ObjectStores;
@@ -8,7 +9,7 @@ namespace Barnabas.ObjectStores;
 /// What S3 and Azure Blob Storage have in common. Their SDKs repeat a request that was throttled or lost its connection, with a
 /// growing backoff; <see cref="TimedStore"/> bounds the total time. Thread-safe.
 /// </summary>
-internal abstract class CloudStore : IObjectStore
+internal abstract partial class CloudStore : IObjectStore
 {
     /// <summary>S3's limit. Azure allows five times as many.</summary>
     public const int MaxParts = 10_000;
@@ -184,7 +185,9 @@ internal abstract class CloudStore : IObjectStore
     /// <summary>The first line of a text from the server or the SDK. Later lines may repeat the request, with its signature.</summary>
     public static string Shortened(string text)
     {
-        string line = string.Concat(text.TakeWhile(static character => !char.IsControl(character)).Take(MaxReasonLength));
+        // .NET quotes the URL of a proxy with its password.
+        string safe = LoginInUrl().Replace(text, "://");
+        string line = string.Concat(safe.TakeWhile(static character => !char.IsControl(character)).Take(MaxReasonLength));
         return line.TrimEnd('.', ' ');
     }
 
@@ -209,6 +212,9 @@ internal abstract class CloudStore : IObjectStore
 
     /// <summary>The cause and the remedy of a failure that the SDK reports. Null for others, such as those of the network.</summary>
     protected abstract (StoreFault Fault, string Reason)? Explain(Exception failure);
+
+    [GeneratedRegex("://[^/]*@")]
+    private static partial Regex LoginInUrl();
 
     private static WebProxy Socks(StoreProxy proxy) => new(new UriBuilder("socks5", proxy.Host, proxy.Port).Uri)
     {
@@ -323,9 +329,7 @@ internal abstract class CloudStore : IObjectStore
     {
         public ICredentials? Credentials { get; set; } = HttpClient.DefaultProxy.Credentials;
 
-        /// <summary>Without the password, because errors quote this URL.</summary>
-        public Uri? GetProxy(Uri destination) =>
-            HttpClient.DefaultProxy.GetProxy(destination) is { } proxy ? new UriBuilder(proxy) { UserName = "", Password = "" }.Uri : null;
+        public Uri? GetProxy(Uri destination) => HttpClient.DefaultProxy.GetProxy(destination);
 
         public bool IsBypassed(Uri host) => host.IsLoopback || HttpClient.DefaultProxy.IsBypassed(host);
     }

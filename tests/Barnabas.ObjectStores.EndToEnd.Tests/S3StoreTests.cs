@@ -148,6 +148,10 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
     }
 
     [Fact]
+    public void The_password_of_a_proxy_is_not_shown() =>
+        Assert.Equal("Proxy 'http://gate:3128/' failed", CloudStore.Shortened("Proxy 'http://user:hunter2@gate:3128/' failed."));
+
+    [Fact]
     public async Task A_file_of_credentials_can_be_renewed()
     {
         using var directory = new TemporaryDirectory();
