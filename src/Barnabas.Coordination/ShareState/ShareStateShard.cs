@@ -27,9 +27,8 @@ internal sealed class ShareStateShard : ICoordinatorShard
         _sweep = new(_table, settings, offset => deleteBefore(this, offset));
     }
 
-    /// <summary>The first record of each share partition that is not done with; -1 if no leader has chosen it yet.</summary>
-    public IEnumerable<(SharePartitionKey Key, long Offset)> StartOffsets =>
-        _table.Entries.Select(static entry => (entry.Key, entry.Value.State.StartOffset));
+    public IEnumerable<(SharePartitionKey Key, ShareSnapshot State)> States =>
+        _table.Entries.Select(static entry => (entry.Key, entry.Value.State));
 
     /// <summary>A decision takes one operation, because the next one has to see this one's record.</summary>
     public void Run(Decision decision, ShareStateOperation operation, PendingReply<ShareStateResult> reply) => decision.Reply(reply, operation switch

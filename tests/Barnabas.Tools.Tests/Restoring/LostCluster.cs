@@ -75,7 +75,7 @@ internal sealed class LostCluster : IAsyncDisposable
         return records;
     }
 
-    /// <summary>Returns the keys of the next records of a queue, in order.</summary>
+    /// <summary>Accepts the next records of a queue, and returns their sorted keys.</summary>
     public async Task<List<string>> WorkAsync(string group, string topic, int count)
     {
         using var bound = new CancellationTokenSource(Bound);
@@ -84,9 +84,14 @@ internal sealed class LostCluster : IAsyncDisposable
         List<string> keys = [];
         while (keys.Count < count)
         {
-            keys.AddRange((await consumer.PollAsync(Bound, bound.Token)).Select(static record => record.Key));
+            foreach (var delivery in await consumer.PollAsync(Bound, bound.Token))
+            {
+                keys.Add(delivery.Key);
+                delivery.Accept();
+            }
         }
 
+        await consumer.CommitAsync(bound.Token);
         return [.. keys.Order(StringComparer.Ordinal)];
     }
 

@@ -150,13 +150,15 @@ public sealed class RestoreToolTests
     public async Task A_queue_keeps_its_backlog_and_skips_no_new_record()
     {
         await using var site = await StartAsync();
-        foreach (var (group, start) in new[] { ("behind", 1), ("ahead", 4) })
+        foreach (var (group, start) in new[] { ("behind", 1), ("ahead", 3) })
         {
             var starts = new Dictionary<TopicPartition, long> { [Orders] = start };
             (await site.Kafka.Admin.AlterShareGroupOffsetsAsync(group, starts)).EnsureSuccess();
         }
 
-        await site.UntilPromisedAsync("the start offsets", static now => now.GetProperty("offsets").GetArrayLength() == 2);
+        Assert.Equal(["a3"], await site.WorkAsync("ahead", "orders", 1));
+        await site.UntilPromisedAsync("the start offsets", static now => now.GetProperty("offsets").EnumerateArray()
+            .Select(static row => row.GetProperty("committed").GetInt32()).Order().SequenceEqual([1, 4]));
         await site.LoseDisksAsync();
         await site.RestoreAllAsync("new");
         await site.Kafka.StartAgainAsync();

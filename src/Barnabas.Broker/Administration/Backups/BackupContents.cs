@@ -3,6 +3,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Coordination.ShareState;
+using Barnabas.Coordination.Sharing;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
 
@@ -118,12 +119,28 @@ internal static class BackupContents
     /// <summary>Copies the start offsets of a shard's share partitions. Call it on the shard's loop.</summary>
     public static List<SavedOffsets> OfQueues(ShareStateShard shard) =>
     [
-        .. from start in shard.StartOffsets
-               .OrderBy(static start => start.Key.GroupId, StringComparer.Ordinal)
-               .ThenBy(static start => (start.Key.TopicId, start.Key.Partition))
-           group new SavedOffset(start.Key.Partition, start.Offset, -1, "") by (start.Key.GroupId, start.Key.TopicId) into topic
+        .. from entry in shard.States
+               .OrderBy(static entry => entry.Key.GroupId, StringComparer.Ordinal)
+               .ThenBy(static entry => (entry.Key.TopicId, entry.Key.Partition))
+           let start = new SavedOffset(entry.Key.Partition, FirstUnfinished(entry.State), -1, "")
+           group start by (entry.Key.GroupId, entry.Key.TopicId) into topic
            select new SavedOffsets(topic.Key.GroupId, topic.Key.TopicId, [.. topic]),
     ];
+
+    /// <summary>The stored start offset is that from before the last acknowledgements.</summary>
+    private static long FirstUnfinished(ShareSnapshot state)
+    {
+        long offset = state.StartOffset;
+        foreach (StateBatch batch in state.Batches)
+        {
+            if (batch.FirstOffset == offset && (RecordState)batch.DeliveryState is RecordState.Acknowledged or RecordState.Archived)
+            {
+                offset = batch.LastOffset + 1;
+            }
+        }
+
+        return offset;
+    }
 
     /// <summary>A restored cluster has no moves under way, so nothing would ever remove their throttles and journal entries.</summary>
     private static bool IsOfMove(string key) =>
