@@ -28,6 +28,7 @@ internal sealed class LostCluster : IAsyncDisposable
                 ["barnabas.remote.storage.backup.interval.ms"] = "200",
                 ["remote.log.manager.task.interval.ms"] = "100",
                 ["rlmm.config.remote.log.metadata.topic.num.partitions"] = "3",
+                ["offsets.retention.minutes"] = "5256000",
                 ["log.initial.task.delay.ms"] = "0",
                 ["log.retention.check.interval.ms"] = "100",
             },
