@@ -1,6 +1,8 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Logs;
+using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tests.Support;
 
@@ -257,5 +259,17 @@ public sealed class TwoStartsTests
 
         Assert.Equal((0, 20), fixture.Log.Starts());
         Assert.Equal(AllEpochs[..2], fixture.Log.History.Epochs);
+    }
+
+    [Fact]
+    public void Copy_that_is_cut_below_its_local_start_gets_no_hole()
+    {
+        using LogFixture original = TieredLogSteps.WithThreeSegments();
+        using LogFixture copy = TieredLogSteps.Empty();
+        Assert.Equal(ErrorCode.None, copy.Log.Restart(new RestartPoint(LogStart: 0, Offset: 7, AllEpochs[..1], [])));
+
+        Assert.Equal(ErrorCode.None, LogCopy.Next(original.Log, copy.Log, maxBytes: 4096).Error);
+
+        Assert.Equal(LogFixture.ReadAll(original.Log).Take(10), LogFixture.ReadAll(copy.Log));
     }
 }

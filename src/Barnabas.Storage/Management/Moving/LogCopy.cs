@@ -13,6 +13,8 @@ internal static class LogCopy
     /// <summary>Copies the next batches. Returns their size in bytes; 0 if there was nothing to copy.</summary>
     public static (ErrorCode Error, int Bytes) Next(PartitionLog from, PartitionLog to, int maxBytes)
     {
+        // A copy that was loaded from disk does not know yet whether the offsets below its segments are remote or deleted.
+        to.UpdateConfig(from.Config);
         int truncations = from.Truncations;
         ErrorCode error;
         for (bool isAligned = false; !isAligned;)
@@ -40,7 +42,14 @@ internal static class LogCopy
             }
 
             ReadOnlyMemory<byte> batches = memory!.Memory[..length];
-            error = Apply(Decide(to, OutlineOf(from, to) with { NextBatch = FetchedBatches.OffsetsOfFirst(batches) }), to);
+            Alignment alignment = Decide(to, OutlineOf(from, to) with { NextBatch = FetchedBatches.OffsetsOfFirst(batches) });
+            error = Apply(alignment, to);
+            if (error == ErrorCode.None && alignment.Step == Alignment.Steps.Cut && to.LogEndOffset < alignment.Offset)
+            {
+                // A cut may drop more than it was asked to. These batches would then leave a hole.
+                return Next(from, to, maxBytes);
+            }
+
             AppendResult appended = error == ErrorCode.None ? to.AppendAsFollower(batches) : AppendResult.Failed(error, "");
             return (appended.ErrorCode, appended.SizeInBytes);
         }
@@ -55,7 +64,6 @@ internal static class LogCopy
             return from.IsFlushDue ? from.Flush() : ErrorCode.None;
         }
 
-        to.UpdateConfig(from.Config);
         return to.Restart(point);
     }
 
