@@ -15,7 +15,9 @@ internal sealed class CheckedRecords(ObjectContent content, long startOffset, lo
     private const int BufferBytes = 64 << 10;
 
     private readonly Lock _gate = new();
-    private readonly byte[] _frame = new byte[FrameBytes];
+
+    /// <summary>The current batch's header, up to its last offset.</summary>
+    private readonly byte[] _header = new byte[RecordBatchHeader.BaseTimestampOffset];
     private long _checked;
     private long _batchStart;
     private long _minOffset = startOffset;
@@ -58,15 +60,18 @@ internal sealed class CheckedRecords(ObjectContent content, long startOffset, lo
     private bool TryAdvance(ReadOnlySpan<byte> bytes)
     {
         int taken = (int)(_checked - _batchStart);
+        if (taken < _header.Length)
+        {
+            bytes[..Math.Min(bytes.Length, _header.Length - taken)].CopyTo(_header.AsSpan(taken));
+        }
+
         if (taken < FrameBytes)
         {
-            bytes = bytes[..Math.Min(bytes.Length, FrameBytes - taken)];
-            bytes.CopyTo(_frame.AsSpan(taken));
-            _checked += bytes.Length;
+            _checked += Math.Min(bytes.Length, FrameBytes - taken);
             return _checked < Length;
         }
 
-        var header = new RecordBatchHeader(_frame);
+        var header = new RecordBatchHeader(_header);
         long end = _batchStart + RecordBatchHeader.LogOverhead + header.BatchLength;
         if (end <= _checked || end > Length || header.BaseOffset < _minOffset || header.BaseOffset > endOffset)
         {
@@ -87,7 +92,13 @@ internal sealed class CheckedRecords(ObjectContent content, long startOffset, lo
             return false;
         }
 
-        _minOffset = header.BaseOffset + 1;
+        long lastOffset = header.Magic == RecordBatchHeader.CurrentMagic ? header.LastOffset : header.BaseOffset;
+        if (lastOffset > endOffset)
+        {
+            return false;
+        }
+
+        _minOffset = lastOffset + 1;
         _batchStart = end;
         _crc = 0;
         return true;

@@ -13,7 +13,7 @@ public sealed class CheckedRecordsTests
     [InlineData(1000, false)]
     public async Task Damage_is_found_however_the_store_reads(int pieceBytes, bool readsBackwards)
     {
-        byte[] segment = [.. BatchAt(10), .. BatchAt(11)];
+        byte[] segment = [.. BatchAt(8), .. BatchAt(12)];
         await UploadAsync(segment);
         for (int i = 0; i < segment.Length; i++)
         {
@@ -31,7 +31,7 @@ public sealed class CheckedRecordsTests
 
         async Task UploadAsync(byte[] bytes)
         {
-            var records = new CheckedRecords(ObjectContent.Of(bytes), startOffset: 10, endOffset: 11);
+            var records = new CheckedRecords(ObjectContent.Of(bytes), startOffset: 8, endOffset: 15);
             IEnumerable<int[]> pieces = Enumerable.Range(0, bytes.Length).Chunk(pieceBytes);
             foreach (int[] piece in readsBackwards ? pieces.Reverse() : pieces)
             {
@@ -45,7 +45,11 @@ public sealed class CheckedRecordsTests
     private static byte[] BatchAt(long offset)
     {
         using var builder = new RecordBatchBuilder(new RecordBatchOptions { BaseOffset = offset });
-        builder.Append(0, key: null, new byte[] { 1, 2, 3 });
+        for (int i = 0; i < 4; i++)
+        {
+            builder.Append(0, key: null, new byte[] { 1, 2, 3 });
+        }
+
         return builder.ToArray();
     }
 }
