@@ -47,12 +47,15 @@ public sealed class DamagedTieringTests
         Assert.Equal([0, 3], site.LogOf(Topic)!.Remote!.Finished.Select(static segment => segment.StartOffset));
     }
 
-    /// <summary>This record could still be decoded, with a wrong end offset.</summary>
-    [Fact]
-    public async Task Damaged_metadata_record_is_replaced_from_the_manifest()
+    /// <summary>The record could still be decoded, with a wrong end of the segment or at a wrong offset.</summary>
+    [Theory]
+    [InlineData(RecordBatchHeader.Size + 69)]
+    [InlineData(sizeof(long) - 2)]
+    [InlineData(RecordBatchHeader.LastOffsetDeltaOffset + 2)]
+    public async Task Damaged_metadata_record_is_replaced_from_the_manifest(int position)
     {
         await using var site = await StartWithThreeRemoteSegmentsAsync();
-        FlipByte(site, Metadata, position: RecordBatchHeader.Size + 69);
+        FlipByte(site, Metadata, position);
 
         await site.StopBrokerAsync(1);
         await site.StartBrokerAsync(1);

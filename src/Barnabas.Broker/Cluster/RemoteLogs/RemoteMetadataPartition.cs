@@ -170,7 +170,7 @@ internal sealed class RemoteMetadataPartition
             long before = _next;
             end ??= highWatermark;
             await _tasks.Threads.Yield().ConfigureAwait(false);
-            Replay(batches);
+            Replay(batches, highWatermark);
             if (_next == before && _next < end)
             {
                 throw new ObjectStoreException(StoreFault.Unavailable, $"The leader of {this} sends no records at offset {_next}.");
@@ -227,17 +227,21 @@ internal sealed class RemoteMetadataPartition
         }
     }
 
-    private void Replay(byte[] batches)
+    private void Replay(byte[] batches, long highWatermark)
     {
+        long from = _next;
+        bool hasDamage = false;
         var enumerator = new RecordBatchEnumerator(batches);
         while (enumerator.MoveNext())
         {
             _lastCrc = enumerator.Current.Crc;
-            if (!RecordBatchValidator.HasValidCrc(enumerator.CurrentBytes))
+
+            // The CRC does not cover the base offset.
+            bool isMisplaced = enumerator.Current.BaseOffset > Math.Max(_next, highWatermark);
+            if (isMisplaced || !RecordBatchValidator.HasValidCrc(enumerator.CurrentBytes))
             {
-                // Its last offset may be wrong too, so only one offset is passed.
-                _hasSeenDamage = true;
-                _problems.OnSkipped(ToString(), _next++, new InvalidDataException("Its batch is damaged on the leader's disk."));
+                hasDamage = true;
+                _problems.OnSkipped(ToString(), _next, new InvalidDataException("Its batch is damaged on the leader's disk."));
                 continue;
             }
 
@@ -248,6 +252,13 @@ internal sealed class RemoteMetadataPartition
             }
 
             _next = Math.Max(next, _next);
+        }
+
+        // A damaged batch does not tell its offsets. Unless an intact one has followed it, only one is passed.
+        _hasSeenDamage |= hasDamage;
+        if (hasDamage && _next == from && _next < highWatermark)
+        {
+            _next++;
         }
     }
 
