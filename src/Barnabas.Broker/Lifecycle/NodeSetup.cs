@@ -87,20 +87,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
             BrokerLog.NoTieredStorage(logger, unsupported);
         }
 
-        if (address is null || unsupported is not null || !configuration.IsBroker)
-        {
-            return false;
-        }
-
-        try
-        {
-            _ = RemoteMetadataSettings.Of(configuration);
-            return true;
-        }
-        catch (FormatException failure)
-        {
-            throw new BrokerStartException(failure.Message, failure);
-        }
+        return address is not null && unsupported is null && configuration.IsBroker;
     }
 
     private static void Check(BrokerOptions options, ILogger logger)

@@ -12,7 +12,7 @@ internal static partial class SecretText
     /// a value.
     /// </summary>
     public static string Redact(string text) =>
-        text.AsSpan().ContainsAny("@=") || text.Contains("-----", StringComparison.Ordinal) ? Secret().Replace(text, Hidden) : text;
+        text.AsSpan().ContainsAny("@=:") || text.Contains("-----", StringComparison.Ordinal) ? Secret().Replace(text, Hidden) : text;
 
     [GeneratedRegex(
         """
@@ -20,7 +20,7 @@ internal static partial class SecretText
         | (?<=://) [^/?\#\s]+ (?=@)
         | (?<=[?&] [\w.-]{0,40} (password|secret|token|key|sig|signature) =) [^&\s]+
         | (?<=(?<![?&] [\w.-]{0,40}) (password|passphrase|secret|secret\.key|master\.key|jaas\.config|superDigest) [ ]? =) (?!\[hidden\]) .+
-        | (?<=(secret\.access\.key|session\.token|account\.key|sas\.token|connection\.string) [ ]? =) (?!\[hidden\]) .+
+        | (?<=(secret\.access\.key|session\.token|account\.key|sas\.token|connection\.string) [ \t]{0,80} [=:]) (?!\[hidden\]) .+
         | (?<=PRIVATE [ ] KEY-----) (?!\[hidden\]) .+
         """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.Singleline | RegexOptions.ExplicitCapture)]

@@ -43,6 +43,8 @@ public sealed class RemoteStoreSettingsTests
     [InlineData("barnabas.remote.storage.url names no store", Enabled)]
     [InlineData("com.example.Tier", Enabled, "remote.log.storage.manager.class.name=com.example.Tier")]
     [InlineData("com.example.Catalog", Enabled, Aiven, "remote.log.metadata.manager.class.name=com.example.Catalog")]
+    [InlineData("factor is -1", Enabled, Aiven, "rlmm.config.remote.log.metadata.topic.replication.factor=-1")]
+    [InlineData("key=[hidden]", Enabled, Aiven, "rlmm.config.remote.log.metadata.topic.min.isr=2aws.secret.access.key=hunter2")]
     [InlineData("Google Cloud Storage", Enabled, Aiven, $"rsm.config.{Backend}gcs.GcsStorage")]
     [InlineData("encryption", "barnabas.remote.storage.url=s3://logs", "rsm.config.encryption.enabled=true")]
     [InlineData("s3://logs needs the barnabas executable", "barnabas.remote.storage.url=s3://logs")]
@@ -72,9 +74,11 @@ public sealed class RemoteStoreSettingsTests
     [InlineData("azure.account.key")]
     [InlineData("azure.sas.token")]
     [InlineData("azure.connection.string")]
-    public void A_secret_that_a_backslash_has_joined_to_the_url_is_neither_used_nor_shown(string key)
+    [InlineData("aws.secret.access.key", "   = ")]
+    [InlineData("aws.secret.access.key", ":")]
+    public void A_secret_that_a_backslash_has_joined_to_the_url_is_neither_used_nor_shown(string key, string separator = "=")
     {
-        BrokerConfiguration configuration = Parse($"barnabas.remote.storage.url={Root}rsm.config.storage.{key}=hunter2");
+        BrokerConfiguration configuration = Parse($"barnabas.remote.storage.url={Root}rsm.config.storage.{key}{separator}hunter2");
 
         string? reason = RemoteStoreSettings.Read(configuration).Unsupported;
 

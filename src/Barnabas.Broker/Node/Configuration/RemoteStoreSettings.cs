@@ -25,7 +25,7 @@ internal sealed record RemoteStoreSettings(StoreAddress? Address, string? Unsupp
             return None;
         }
 
-        if (ErrorOfClasses(configuration, hasUrl: url.Length > 0) is { } error)
+        if ((ErrorOfClasses(configuration, hasUrl: url.Length > 0) ?? ErrorOfMetadataTopic(configuration)) is { } error)
         {
             return new RemoteStoreSettings(null, SecretText.Redact(error));
         }
@@ -59,6 +59,19 @@ internal sealed record RemoteStoreSettings(StoreAddress? Address, string? Unsupp
         }
 
         return ObjectStoreFactory.ErrorOf(address);
+    }
+
+    private static string? ErrorOfMetadataTopic(BrokerConfiguration configuration)
+    {
+        try
+        {
+            _ = RemoteMetadataSettings.Of(configuration);
+            return null;
+        }
+        catch (FormatException failure)
+        {
+            return failure.Message.TrimEnd('.');
+        }
     }
 
     private static string? ErrorOfClasses(BrokerConfiguration configuration, bool hasUrl)
