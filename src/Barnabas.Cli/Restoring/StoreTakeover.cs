@@ -74,9 +74,9 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
             List<string> written = await WriteAsync(backup, restoration).ConfigureAwait(false);
             var successor = new StoreOwner(target.ClusterId, backup.Id);
 
-            // A request that the store's client has repeated is refused although it has taken effect.
-            if (await StoreClaims.TryWriteAsync(Store, successor, claim?.Version, cancellation).ConfigureAwait(false)
-                || (await StoreClaims.ReadAsync(Store, cancellation).ConfigureAwait(false))?.Owner == successor)
+            // Only reading tells who has won: a write's answer can be wrong after a retry, or come from a proxy.
+            await StoreClaims.TryWriteAsync(Store, successor, claim?.Version, cancellation).ConfigureAwait(false);
+            if ((await StoreClaims.ReadAsync(Store, cancellation).ConfigureAwait(false))?.Owner == successor)
             {
                 return restoration.Plan;
             }

@@ -84,11 +84,8 @@ internal sealed class RemoteClaim
                 await partition.RefreshAsync(_tasks.Stopping).ConfigureAwait(false);
             }
 
-            if (await StoreClaims.TryWriteAsync(_store, us, expectedVersion: null, _tasks.Stopping).ConfigureAwait(false))
-            {
-                return;
-            }
-
+            // Only reading tells who has won: a write's answer can be wrong after a retry, or come from a proxy.
+            await StoreClaims.TryWriteAsync(_store, us, expectedVersion: null, _tasks.Stopping).ConfigureAwait(false);
             found = await StoreClaims.ReadAsync(_store, _tasks.Stopping).ConfigureAwait(false);
         }
 
