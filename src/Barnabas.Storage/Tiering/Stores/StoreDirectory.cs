@@ -104,9 +104,9 @@ internal sealed partial class StoreDirectory(string root, StoreContext context)
             File.Delete(path);
             Sync(Path.GetDirectoryName(path)!);
         }
-        catch (IOException) when (!Exists(Path.GetDirectoryName(path)!))
+        catch (IOException failure) when (failure is DirectoryNotFoundException || !Exists(Path.GetDirectoryName(path)!))
         {
-            // The object went with its directory.
+            // The object went with its directory, which an upload may have created again since.
         }
 
         DeleteEmptyParents(path);
