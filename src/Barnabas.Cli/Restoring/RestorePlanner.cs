@@ -133,7 +133,10 @@ internal sealed class RestorePlanner
     private void PlanCatalog()
     {
         SavedTopic catalog = _topics[_target.MetadataTopicId];
-        var segments = _facts.Stored.OrderBy(static stored => stored.Key).SelectMany(static stored => stored.Value.Segments);
+
+        // In the order of their uploads, which Apache Kafka needs: see NestedSegments.
+        var segments = _facts.Stored.OrderBy(static stored => stored.Key)
+            .SelectMany(static stored => stored.Value.Segments.OrderBy(static segment => segment.EndOffset));
         foreach (var shard in segments.GroupBy(segment => RemoteMetadataRecords.PartitionOf(segment.Partition, catalog.Partitions.Count)))
         {
             Fill(catalog, shard.Key, shard.SelectMany(InternalRecords.OfSegment));

@@ -112,7 +112,7 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
                 state.NoteStart();
 
                 // The epochs and the producer snapshot at the new local start are durable once the segment before it is sealed.
-                long uploadedEnd = history.Remote?.UploadedEnd(state.LocalStart, history.Known) ?? state.LocalStart;
+                long uploadedEnd = history.Remote?.CoveredEnd(state.LocalStart, history.Known) ?? state.LocalStart;
                 long limit = Math.Min(uploadedEnd, Math.Min(state.Sealed, state.HighWatermark));
                 bool isAllCommitted = state.HighWatermark >= state.LogEndOffset;
                 (int count, string reason, bool mustRoll) = SegmentRetention.DeletableLocally(state.Segments, tiering, now, limit, isAllCommitted);

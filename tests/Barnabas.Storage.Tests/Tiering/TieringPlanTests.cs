@@ -142,6 +142,23 @@ public sealed class TieringPlanTests
     }
 
     [Fact]
+    public void Unclean_leader_passes_a_deleted_segment_whose_last_epoch_it_lacks()
+    {
+        RemoteSegment segment = Record(0, 999) with { Epochs = [new EpochEntry(0, 0), new EpochEntry(1, 500)], State = CopyFinished };
+        RemoteLog remote = RemoteLog.Empty.With(null, segment).With(segment, segment with { State = DeleteFinished });
+
+        Assert.Equal(200, ExpiryPlan.NewLogStart(Log(localStart: 200, 300) with { Remote = remote }, now: 0));
+    }
+
+    [Fact]
+    public void Segment_is_nested_only_within_one_of_its_own_history()
+    {
+        RemoteSegment[] needed = [Record(100, 199), Record(130, 160, epoch: 1), Record(180, 250)];
+
+        Assert.Equal(needed, NestedSegments.Without([Record(100, 110), Record(120, 150), .. needed]));
+    }
+
+    [Fact]
     public void Segment_is_gone_even_if_the_start_of_its_deletion_was_not_readable()
     {
         Update(Record(0, 99), DeleteFinished);

@@ -44,6 +44,17 @@ public sealed class TwoStartsTests
     }
 
     [Fact]
+    public void Segment_that_agrees_in_part_covers_local_ones_once_a_whole_one_follows()
+    {
+        using LogFixture fixture = TieredLogSteps.WithThreeSegments();
+        fixture.Upload(0, 15, new EpochEntry(1, 0));
+        fixture.Upload(10, 20, new EpochEntry(2, 10));
+
+        Assert.Equal(2, fixture.Expire());
+        Assert.Equal((0, 20), fixture.Log.Starts());
+    }
+
+    [Fact]
     public void Nothing_is_deleted_before_the_catalog_is_loaded()
     {
         using LogFixture fixture = TieredLogSteps.WithThreeSegments();

@@ -22,27 +22,27 @@ internal sealed class SegmentRecovery(RemoteTier tier, RemotePartition partition
         await tier.Claim.RequireAsync(stopping).ConfigureAwait(false);
         Dictionary<SegmentKey, long> sizes = await ListUnrecordedAsync(to).ConfigureAwait(false);
         var manifests = sizes.Keys.Where(static key => key.Suffix == ObjectSuffix.Manifest).OrderBy(static key => key.StartOffset);
-        int recovered = 0;
-        foreach (SegmentKey[] keys in manifests.Chunk(MaxRecordsAtOnce))
+        List<RemoteSegment> found = [];
+        foreach (SegmentKey key in manifests)
         {
-            List<RemoteSegment> found = [];
-            foreach (SegmentKey key in keys)
+            if (await ReadIfCompleteAsync(key, sizes).ConfigureAwait(false) is { } segment && segment.EndOffset >= from)
             {
-                if (await ReadIfCompleteAsync(key, sizes).ConfigureAwait(false) is { } segment && segment.EndOffset >= from)
-                {
-                    found.Add(segment);
-                }
-            }
-
-            if (found.Count > 0)
-            {
-                await _metadata.RecordAsync(found, RemoteSegmentState.CopyStarted, stopping).ConfigureAwait(false);
-                await _metadata.RecordAsync(found, RemoteSegmentState.CopyFinished, stopping).ConfigureAwait(false);
-                recovered += found.Count;
+                found.Add(segment);
             }
         }
 
-        return recovered;
+        // A nested segment stays unfinished, and so is deleted like any upload that others cover.
+        await RecordAsync(found, RemoteSegmentState.CopyStarted).ConfigureAwait(false);
+        await RecordAsync(NestedSegments.Without(found), RemoteSegmentState.CopyFinished).ConfigureAwait(false);
+        return found.Count;
+    }
+
+    private async Task RecordAsync(IEnumerable<RemoteSegment> segments, RemoteSegmentState state)
+    {
+        foreach (RemoteSegment[] some in segments.Chunk(MaxRecordsAtOnce))
+        {
+            await _metadata.RecordAsync(some, state, stopping).ConfigureAwait(false);
+        }
     }
 
     private async Task<Dictionary<SegmentKey, long>> ListUnrecordedAsync(long below)

@@ -25,7 +25,7 @@ internal sealed record RemoteLog
 
     public bool IsEmpty => Finished.IsEmpty && Unfinished.IsEmpty;
 
-    /// <summary>For each leader epoch, the end of the last segment that ended in it, could be read, and has been deleted.</summary>
+    /// <summary>For each leader epoch, the end of its records that could be read and have been deleted.</summary>
     private ImmutableDictionary<int, long> Deleted { get; init; } = ImmutableDictionary<int, long>.Empty;
 
     /// <summary>No segment has more offsets. This ends a search among segments that overlap.</summary>
@@ -35,10 +35,9 @@ internal sealed record RemoteLog
     public RemoteLog With(RemoteSegment? before, RemoteSegment after)
     {
         RemoteLog log = before is null ? this : Without(before);
-        if (before is { State: RemoteSegmentState.CopyFinished, Epochs: [.., var last] } && after.State > before.State)
+        if (before is { State: RemoteSegmentState.CopyFinished } && after.State > before.State)
         {
-            long end = Math.Max(before.EndOffset + 1, Deleted.GetValueOrDefault(last.Epoch));
-            log = log with { Deleted = Deleted.SetItem(last.Epoch, end) };
+            log = log with { Deleted = DeletedWith(before) };
         }
 
         return after.State switch
@@ -101,6 +100,13 @@ internal sealed record RemoteLog
 
         return offset;
     }
+
+    /// <summary>
+    /// Like <see cref="UploadedEnd"/>, but passes a segment that agrees only in part once a whole one follows it. The leader
+    /// may no longer have those records, and would then never upload them again.
+    /// </summary>
+    public long CoveredEnd(long offset, EpochHistory history) =>
+        From(offset, history).Where(static range => range.IsWhole).Select(static range => range.End).LastOrDefault(offset);
 
     /// <summary>Returns the last offset in a whole segment of the history, or -1 if there is none.</summary>
     public long HighestOffset(EpochHistory history)
@@ -171,6 +177,19 @@ internal sealed record RemoteLog
         }
 
         return next;
+    }
+
+    private ImmutableDictionary<int, long> DeletedWith(RemoteSegment segment)
+    {
+        ImmutableDictionary<int, long> deleted = Deleted;
+        for (int i = 0; i < segment.Epochs.Length; i++)
+        {
+            int epoch = segment.Epochs[i].Epoch;
+            long end = i + 1 < segment.Epochs.Length ? segment.Epochs[i + 1].StartOffset : segment.EndOffset + 1;
+            deleted = deleted.SetItem(epoch, Math.Max(end, deleted.GetValueOrDefault(epoch)));
+        }
+
+        return deleted;
     }
 
     private int FirstEndingAtOrAfter(long offset)
