@@ -15,7 +15,7 @@ internal static class PartitionOffsets
 
     /// <summary>Whether the answer may lie in the object store, so that only <see cref="SearchAsync"/> can give it.</summary>
     public static bool NeedsStore(Partition partition, long timestamp) =>
-        timestamp >= 0 && partition is { RemoteReads: not null, Log.Config.Tiering: not null };
+        NamesRecord(timestamp) && partition is { RemoteReads: not null, Log.Config.Tiering: not null };
 
     /// <summary>Looks at the local log only. The latest offset is the one up to which the client may read.</summary>
     public static TimestampOffset Find(Partition partition, long timestamp, IsolationLevel? isolation)
@@ -35,11 +35,10 @@ internal static class PartitionOffsets
 
         // The other special timestamps name a boundary of a tier, which may be the end of the log.
         var found = partition.Log.FetchOffsetByTimestamp(timestamp);
-        bool isRecord = timestamp is >= 0 or ListOffsetsTimestamp.MaxTimestamp;
-        return isRecord && found.Offset >= bound ? TimestampOffset.None with { ErrorCode = uncertain } : found;
+        return NamesRecord(timestamp) && found.Offset >= bound ? TimestampOffset.None with { ErrorCode = uncertain } : found;
     }
 
-    /// <summary>Finds the first record with at least this timestamp in a partition that <see cref="NeedsStore"/>.</summary>
+    /// <summary>Finds a record by its timestamp in a partition that <see cref="NeedsStore"/>.</summary>
     public static async Task<TimestampOffset> SearchAsync(
         Partition partition, long timestamp, IsolationLevel? isolation, DiskThreads disk, TimeSpan limit, CancellationToken cancellation)
     {
@@ -53,6 +52,8 @@ internal static class PartitionOffsets
         (long bound, var uncertain) = isolation is { } level ? BoundOf(partition, level) : (long.MaxValue, ErrorCode.None);
         return found.Offset >= bound ? TimestampOffset.None with { ErrorCode = uncertain } : found;
     }
+
+    private static bool NamesRecord(long timestamp) => timestamp is >= 0 or ListOffsetsTimestamp.MaxTimestamp;
 
     /// <summary>A new leader's high watermark may be behind the previous leader's, and the latest offset must never go backwards.</summary>
     private static (long Bound, ErrorCode Uncertain) BoundOf(Partition partition, IsolationLevel isolation) => (

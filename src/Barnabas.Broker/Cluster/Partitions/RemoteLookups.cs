@@ -59,7 +59,7 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
     }
 
     /// <summary>
-    /// Finds the first record with at least this timestamp, in the store and then in the local segments. Fails with
+    /// Finds the first record with at least this timestamp, or the first with the largest one, in both tiers. Fails with
     /// REPLICA_NOT_AVAILABLE or REQUEST_TIMED_OUT rather than leave a part of the log out.
     /// </summary>
     public async Task<TimestampOffset> FindAsync(
@@ -73,10 +73,21 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
             var log = partition.Log;
             long from = Math.Max(searched, log.LogStartOffset);
             long to = log.LocalLogStartOffset;
+            Task<TimestampOffset> FindLocalAsync() => disk.Run(() => log.FindLocalTimestamp(timestamp, to));
+
+            // The largest local timestamp usually rules out every remote segment, so it comes first.
+            bool wantsLargest = timestamp == ListOffsetsTimestamp.MaxTimestamp;
+            var local = wantsLargest ? await FindLocalAsync().ConfigureAwait(false) : TimestampOffset.None;
+            if (local.ErrorCode == ErrorCode.OffsetMovedToTieredStorage)
+            {
+                continue;
+            }
+
             try
             {
-                var found = from >= to ? TimestampOffset.None : await InCatalogAsync(
-                    partition, from, remote => FindAsync(log, remote, timestamp, (from, to), ended.Token), ended.Token).ConfigureAwait(false);
+                var search = new Search(wantsLargest ? local.Timestamp : timestamp, wantsLargest, from, to);
+                var found = from >= to || local.ErrorCode != ErrorCode.None ? TimestampOffset.None : await InCatalogAsync(
+                    partition, from, remote => FindAsync(log, remote, search, ended.Token), ended.Token).ConfigureAwait(false);
                 if (found.Offset >= 0)
                 {
                     return found with { LeaderEpoch = log.Epochs.EpochOf(found.Offset) };
@@ -104,7 +115,7 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
             }
 
             searched = to;
-            var local = await disk.Run(() => log.FindLocalTimestamp(timestamp, to)).ConfigureAwait(false);
+            local = wantsLargest ? local : await FindLocalAsync().ConfigureAwait(false);
             if (local.ErrorCode != ErrorCode.OffsetMovedToTieredStorage)
             {
                 return local;
@@ -189,15 +200,17 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
         }
     }
 
-    private async Task<TimestampOffset?> FindAsync(
-        PartitionLog log, RemoteLog remote, long timestamp, (long From, long To) range, CancellationToken cancellation)
+    private async Task<TimestampOffset?> FindAsync(PartitionLog log, RemoteLog remote, Search search, CancellationToken cancellation)
     {
         var history = log.History;
         try
         {
-            return await tier.Reader.FindTimestampAsync(remote, history, timestamp, range.From, range.To, cancellation).ConfigureAwait(false);
+            var finding = search.WantsLargest
+                ? tier.Reader.FindLargestTimestampAsync(remote, history, search.MinTimestamp, search.From, search.To, cancellation)
+                : tier.Reader.FindTimestampAsync(remote, history, search.MinTimestamp, search.From, search.To, cancellation);
+            return await finding.ConfigureAwait(false);
         }
-        catch (ObjectStoreException) when (!remote.From(range.From, history).Any(segment => segment.End >= range.To))
+        catch (ObjectStoreException) when (!remote.From(search.From, history).Any(segment => segment.End >= search.To))
         {
             return null;
         }
@@ -212,4 +225,6 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
             tier.ReportReadFailure(NameOf(partition), failure);
         }
     }
+
+    private readonly record struct Search(long MinTimestamp, bool WantsLargest, long From, long To);
 }

@@ -30,6 +30,7 @@ internal sealed class RemoteReader : IAsyncDisposable
     private readonly ReadContext _context;
     private readonly SequentialReads _sequential;
     private readonly AbortedSearch _aborted;
+    private readonly LargestTimestampSearch _largest;
     private long _hits;
     private long _misses;
 
@@ -46,6 +47,7 @@ internal sealed class RemoteReader : IAsyncDisposable
         _context = new ReadContext(segments, options, new CacheReader(_cache, threads, time), memory, threads);
         _sequential = new SequentialReads(_context);
         _aborted = new AbortedSearch(_context);
+        _largest = new LargestTimestampSearch(_context);
     }
 
     public RemoteCacheCounters Counters =>
@@ -108,6 +110,11 @@ internal sealed class RemoteReader : IAsyncDisposable
         WaitAsync(
             access => new TimestampSearch(_context, timestamp, access).RunAsync(log, history, startOffset, endOffset),
             cancellation);
+
+    /// <summary>Like <see cref="FindTimestampAsync"/>, but among those records finds the first with the largest timestamp.</summary>
+    public Task<TimestampOffset> FindLargestTimestampAsync(
+        RemoteLog log, EpochHistory history, long minTimestamp, long startOffset, long endOffset, CancellationToken cancellation) =>
+        WaitAsync(access => _largest.RunAsync(log, history, Math.Max(minTimestamp, 0), startOffset, endOffset, access), cancellation);
 
     /// <inheritdoc cref="RemoteCache.DisposeAsync"/>
     public ValueTask DisposeAsync() => _cache.DisposeAsync();

@@ -83,17 +83,15 @@ internal sealed class SegmentReader(
         }
     }
 
-    /// <summary>
-    /// Returns the last entry of an index whose key, its first field, is below a value. Returns -1 if there is none.
-    /// </summary>
-    public async ValueTask<int> LastEntryBelowAsync(CachedObject index, int entrySize, long value)
+    /// <summary>Returns the last entry of an index that is low enough, or -1 if there is none.</summary>
+    public async ValueTask<int> LastEntryAsync(CachedObject index, int entrySize, Func<(long Key, int Value), bool> isLowEnough)
     {
         int low = -1;
         int high = (index.Length / entrySize) - 1;
         while (low < high)
         {
             int middle = low + ((high - low + 1) / 2);
-            if ((await EntryAsync(index, entrySize, middle).ConfigureAwait(false)).Key < value)
+            if (isLowEnough(await EntryAsync(index, entrySize, middle).ConfigureAwait(false)))
             {
                 low = middle;
             }
@@ -127,7 +125,8 @@ internal sealed class SegmentReader(
     private async ValueTask<BatchPlace> IndexedPlaceAsync(long offset)
     {
         CachedObject index = objects.OffsetIndex;
-        long slot = await LastEntryBelowAsync(index, OffsetIndex.EntrySize, offset - segment.StartOffset).ConfigureAwait(false);
+        long slot = await LastEntryAsync(index, OffsetIndex.EntrySize, entry => entry.Key < offset - segment.StartOffset)
+            .ConfigureAwait(false);
         for (long back = 1; slot >= 0; slot -= back, back *= 2)
         {
             (_, int position) = await EntryAsync(index, OffsetIndex.EntrySize, (int)slot).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tests.Support;
 using static Barnabas.Broker.Tests.Tiering.Reading.ReadingCluster;
 
@@ -80,6 +81,40 @@ public sealed class RemoteOffsetsTests(ReadingCluster site)
         site.Make("lost", StoreOutcome.Fail);
 
         Assert.Equal(ErrorCode.ReplicaNotAvailable, (await FindAsync("lost", 1010)).ErrorCode);
+    }
+
+    [Fact]
+    public async Task The_largest_timestamp_is_found_in_both_tiers_and_the_first_record_wins_a_tie()
+    {
+        var partition = await site.CreateAsync("largest", [1], Tiered);
+        using var batch = new RecordBatchBuilder();
+        Array.ForEach([5000, 900, 1040, 1000], timestamp => batch.Append(timestamp, null, "v"u8.ToArray()));
+        partition.Append(batch.ToArray());
+        partition.Log.Roll();
+        Append(partition, 1);
+        await UntilLocalStartAsync(partition, 4);
+
+        Assert.Equal([0], await OffsetsAsync("largest", -3));
+        partition.DeleteRecordsBefore(1);
+        Assert.Equal([2], await OffsetsAsync("largest", -3));
+        partition.DeleteRecordsBefore(3);
+        Assert.Equal([4], await OffsetsAsync("largest", -3));
+    }
+
+    [Fact]
+    public async Task The_largest_timestamp_needs_the_store_only_if_a_remote_record_may_have_it()
+    {
+        var partition = await site.FillAsync("newest");
+        site.Make("newest", StoreOutcome.Fail);
+        Assert.Equal([7], await OffsetsAsync("newest", -3));
+
+        partition.Log.Roll();
+        using var batch = new RecordBatchBuilder();
+        batch.Append(1, null, "late"u8.ToArray());
+        partition.Append(batch.ToArray());
+        await UntilLocalStartAsync(partition, 8);
+
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, (await FindAsync("newest", -3)).ErrorCode);
     }
 
     private static ListOffsetsRequest RequestOf(long timestamp, params string[] topics) => new()

@@ -191,6 +191,9 @@ internal sealed class ReaderBench : IDisposable
     public TimestampOffset Find(long timestamp, long start, long end) =>
         Finish(Reader.FindTimestampAsync(Log, History, timestamp, start, end, default));
 
+    public TimestampOffset FindLargest(long start, long end, long minTimestamp = -1) =>
+        Finish(Reader.FindLargestTimestampAsync(Log, History, minTimestamp, start, end, default));
+
     /// <summary>Goes on with an empty cache.</summary>
     public void Restart()
     {

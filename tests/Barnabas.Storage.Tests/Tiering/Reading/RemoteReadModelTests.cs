@@ -34,7 +34,7 @@ public sealed class RemoteReadModelTests
             MaxMemoryBytes = 10_000 << random.Next(8),
             MinFileBytes = 100,
         });
-        using LogFixture leader = WriteAndUpload(bench, random);
+        using LogFixture leader = WriteAndUpload(bench, random, i => Batch.Time + (i * 10) + random.Next(50));
         PartitionLog log = leader.Log;
         List<(BatchFrame Frame, byte[] Bytes)> batches = BatchesOf(log);
         for (int round = 0; round < 60; round++)
@@ -60,6 +60,27 @@ public sealed class RemoteReadModelTests
             Assert.Equal(ErrorCode.None, log.DeleteRecords(start));
             long timestamp = Batch.Time + random.Next(BatchCount * 10);
             Assert.Equal(log.FetchOffsetByTimestamp(timestamp), bench.Find(timestamp, start, log.LogEndOffset));
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Largest_timestamp_agrees_with_the_local_log(int seed)
+    {
+        var random = new Random(seed);
+        using var bench = new ReaderBench(static options => options with { LogDirectories = [] });
+
+        // Timestamps in any order, with few or many ties.
+        int spread = seed % 2 == 0 ? 1000 : 4;
+        using LogFixture leader = WriteAndUpload(bench, random, _ => Batch.Time + random.Next(spread));
+        PartitionLog log = leader.Log;
+        for (long start = 0; start < log.LogEndOffset; start += random.Next(1, 8))
+        {
+            Assert.Equal(ErrorCode.None, log.DeleteRecords(start));
+            TimestampOffset expected = log.FetchOffsetByTimestamp(ListOffsetsTimestamp.MaxTimestamp);
+            Assert.Equal(expected, bench.FindLargest(start, log.LogEndOffset));
+            Assert.Equal(expected, bench.FindLargest(start, expected.Offset + 1, expected.Timestamp));
+            Assert.Equal(TimestampOffset.None, bench.FindLargest(start, expected.Offset, expected.Timestamp));
         }
     }
 
@@ -163,7 +184,7 @@ public sealed class RemoteReadModelTests
         return batches;
     }
 
-    private static LogFixture WriteAndUpload(ReaderBench bench, Random random)
+    private static LogFixture WriteAndUpload(ReaderBench bench, Random random, Func<int, long> timestampOf)
     {
         LogFixture leader = NewReplica(random);
         using LogFixture follower = NewReplica(random);
@@ -186,7 +207,7 @@ public sealed class RemoteReadModelTests
             }
 
             epoch += i == fork || random.Next(25) == 0 ? 1 : 0;
-            byte[] batch = NextBatch(random, Batch.Time + (i * 10) + random.Next(50), sequences);
+            byte[] batch = NextBatch(random, timestampOf(i), sequences);
             foreach (LogFixture replica in i < fork ? new[] { leader, follower, diverged } : [leader, follower])
             {
                 Append(replica, [.. batch], epoch);
