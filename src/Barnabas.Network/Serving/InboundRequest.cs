@@ -43,6 +43,9 @@ public sealed class InboundRequest
     /// <summary>The bytes that the response holds until it is sent.</summary>
     internal long ResponseMemory { get; private set; }
 
+    /// <summary>The part of <see cref="ResponseMemory"/> that sources of records hold: copies of remote records.</summary>
+    internal long SourceMemory { get; private set; }
+
     internal string? CloseReason { get; private set; }
 
     /// <summary>The work that must complete before the connection's next request is processed; null if there is none.</summary>
@@ -97,10 +100,10 @@ public sealed class InboundRequest
 
         for (int i = 0; i < response.Splices.Count; i++)
         {
-            bytes += response.Splices[i].Source.MemoryBytes;
+            SourceMemory += response.Splices[i].Source.MemoryBytes;
         }
 
-        ResponseMemory = bytes;
+        ResponseMemory = bytes + SourceMemory;
         _owner.Responses.Completed(this, RequestOutcome.Response);
     }
 

@@ -26,6 +26,8 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
     private long _batchBytes;
     private long _unreadBytes;
     private long _batchMemory;
+    private long _unreadSourceBytes;
+    private long _batchSourceMemory;
     private bool _holding;
     private bool _sending;
     private bool _aborted;
@@ -46,6 +48,9 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
 
     /// <summary>The memory of the responses that are ready, but not read yet.</summary>
     public long UnreadBytes => Volatile.Read(ref _unreadBytes);
+
+    /// <summary>The part of <see cref="UnreadBytes"/> that sources of records hold.</summary>
+    public long UnreadSourceBytes => Volatile.Read(ref _unreadSourceBytes);
 
     private bool HasRoom => _aborted || (_inFlight < options.MaxInFlightPerConnection && _unsentBytes < options.MaxUnsentBytesPerConnection);
 
@@ -116,6 +121,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
             {
                 _unsentBytes += request.Response?.Position ?? 0;
                 _unreadBytes += request.ResponseMemory;
+                _unreadSourceBytes += request.SourceMemory;
                 if ((_holding && ++_heldBack < options.MaxCoalescedResponses) || !StartSending())
                 {
                     return;
@@ -272,6 +278,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
         _inFlight -= sent.Count;
         _unsentBytes -= _batchBytes;
         _unreadBytes -= _batchMemory;
+        _unreadSourceBytes -= _batchSourceMemory;
         sent.Clear();
         if (_room is { } room && HasRoom)
         {
@@ -290,6 +297,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
         long total = 0;
         _batchBytes = 0;
         _batchMemory = 0;
+        _batchSourceMemory = 0;
         foreach (InboundRequest request in _batch)
         {
             if (request.Response is not { } response)
@@ -300,6 +308,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
             total += response.TotalLength;
             _batchBytes += response.Position;
             _batchMemory += request.ResponseMemory;
+            _batchSourceMemory += request.SourceMemory;
             request.DisposeResponse();
         }
 

@@ -216,6 +216,16 @@ internal sealed class ServerConnection
         }
     }
 
+    /// <summary>Called repeatedly while only the memory for remote records is short.</summary>
+    public void CloseIfSlowWithRemoteRecords()
+    {
+        long awaited = Responses.UnreadSourceBytes;
+        if (_speed.IsTooSlow(awaited, _reader.BodyBytesReceived + _transport.BytesSent, _server.Time))
+        {
+            Close(CloseCause.Memory, $"the memory for remote records is used up, and the peer is too slow to read {awaited} bytes", null);
+        }
+    }
+
     /// <summary>Returns a request's buffer to the pool and its share to the server's budgets.</summary>
     public void ReleaseRequest(byte[] buffer, int length)
     {

@@ -109,6 +109,7 @@ public sealed class SocketServer : IAsyncDisposable
 
         _sweep = _time.CreateTimer(static server => ((SocketServer)server!).OnSweepTimer(), this, period, period);
         Options.Memory?.Shortage += CloseSlowConnections;
+        Options.Memory?.RemoteShortage += CloseSlowRemoteReaders;
     }
 
     /// <summary>
@@ -286,6 +287,14 @@ public sealed class SocketServer : IAsyncDisposable
         }
     }
 
+    private void CloseSlowRemoteReaders()
+    {
+        foreach ((_, ServerConnection connection) in _connections)
+        {
+            connection.CloseIfSlowWithRemoteRecords();
+        }
+    }
+
     private void OnSweepTimer()
     {
         try
@@ -330,6 +339,7 @@ public sealed class SocketServer : IAsyncDisposable
         }
 
         Options.Memory?.Shortage -= CloseSlowConnections;
+        Options.Memory?.RemoteShortage -= CloseSlowRemoteReaders;
         if (_sweep is not null)
         {
             await _sweep.DisposeAsync().ConfigureAwait(false);

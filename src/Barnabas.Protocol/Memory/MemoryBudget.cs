@@ -49,6 +49,8 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     private long _waits;
     private long _refusals;
     private long _lastShortage;
+    private long? _lastRemoteShortage;
+    private volatile bool _isShort;
     private ITimer? _shortageTimer;
 
     /// <summary>
@@ -57,13 +59,18 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     /// </summary>
     public event Action? Shortage;
 
+    /// <summary>
+    /// Raised instead while only remote reads are at their limit. It concerns only the peers that hold remote records.
+    /// </summary>
+    public event Action? RemoteShortage;
+
     /// <summary>The limit of the heap, which the runtime derives from the container's or the machine's memory.</summary>
     public static long HeapOfProcess => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     public long Limit => limit;
 
     /// <summary>Whether work has recently waited or been refused because of other work.</summary>
-    public bool IsShort => Volatile.Read(ref _shortageTimer) is not null;
+    public bool IsShort => _isShort;
 
     /// <summary>How many reservations have had to wait.</summary>
     public long Waits => Volatile.Read(ref _waits);
@@ -271,20 +278,33 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
 
     private void NoteShortage(MemoryLease lease, long bytes)
     {
-        if (PoolOf(lease.Use) == BudgetPool.Work && lease.Bytes + bytes <= MaxShare(lease.Use))
+        if (PoolOf(lease.Use) != BudgetPool.Work || lease.Bytes + bytes > MaxShare(lease.Use))
+        {
+            return;
+        }
+
+        // Memory that other work gave up would not help a read that waits for this limit.
+        if (lease.Use == MemoryUse.RemoteReads && !LeavesRoomBesideRemoteReads(AccountOf(lease.Owner), bytes))
+        {
+            _lastRemoteShortage = time.GetTimestamp();
+        }
+        else
         {
             _lastShortage = time.GetTimestamp();
-            _shortageTimer ??= time.CreateTimer(_ => OnShortageTimer(), null, ShortageInterval, Timeout.InfiniteTimeSpan);
+            _isShort = true;
         }
+
+        _shortageTimer ??= time.CreateTimer(_ => OnShortageTimer(), null, ShortageInterval, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The timer is set anew each time, so that a late call is never followed by another one at once.</summary>
     private void OnShortageTimer()
     {
-        Shortage?.Invoke();
+        (_isShort ? Shortage : RemoteShortage)?.Invoke();
         lock (_gate)
         {
-            if (time.GetElapsedTime(_lastShortage) < MaxWait)
+            _isShort = _isShort && time.GetElapsedTime(_lastShortage) < MaxWait;
+            if (_isShort || (_lastRemoteShortage is { } last && time.GetElapsedTime(last) < MaxWait))
             {
                 _shortageTimer!.Change(ShortageInterval, Timeout.InfiniteTimeSpan);
                 return;

@@ -1,6 +1,6 @@
 namespace Barnabas.Memory;
 
-/// <summary>Judges one peer at each <see cref="MemoryBudget.Shortage"/>. Used only by that event's handler.</summary>
+/// <summary>Judges one peer at each shortage that a <see cref="MemoryBudget"/> raises. Used only by those handlers.</summary>
 internal struct SlowPeerWatch
 {
     /// <summary>Most clients give up on a request after this time anyway.</summary>

@@ -112,6 +112,28 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Remote_reads_at_their_limit_cost_only_the_peers_that_stall_with_remote_records()
+    {
+        using var file = new TestFile(MiB) { IsInMemory = true };
+        var processor = new ScriptedProcessor();
+        await using var server = new TestServer(processor, new SocketServerOptions { Memory = _memory }, _time);
+        using FrameClient local = server.Attach(1), remote = server.Attach(2);
+        await local.SendAsync([1]);
+        (await processor.NextAsync()).Complete(ScriptedProcessor.Response(new byte[MiB]));
+        await remote.SendAsync([1]);
+        (await processor.NextAsync()).Complete(FileRegionTests.Response(file.Region(0, MiB)));
+
+        await FillAsync(MemoryUse.RemoteReads);
+        await Wait.UntilAsync(
+            () => Task.FromResult(_memory.TryReserve("alice", MemoryUse.RemoteReads, MiB) is null && file.OpenRegions == 0),
+            () => _time.Advance(MemoryBudget.ShortageInterval),
+            mostMoves: 200);
+
+        Assert.False(_memory.IsShort);
+        Assert.Equal(MiB, (await local.ReceiveAsync())?.Length);
+    }
+
+    [Fact]
     public async Task An_admitted_request_is_parsed_although_others_have_taken_the_last_room()
     {
         var processor = new ScriptedProcessor();
