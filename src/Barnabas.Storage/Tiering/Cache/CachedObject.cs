@@ -9,7 +9,13 @@ namespace Barnabas.Storage.Tiering.Cache;
 /// <param name="SourceOf">Returns the source of the chunk with a position and a length.</param>
 internal sealed record CachedObject(string Key, int Length, int ChunkBytes, Func<long, int, CacheSource> SourceOf)
 {
-    public long StartOfChunk(long position) => position - (position % ChunkBytes);
+    /// <summary>Whether a download may begin and end anywhere. In a compressed object it may not.</summary>
+    public bool HasFreeRanges { get; init; }
+
+    /// <summary>The position of the first chunk. Nothing below it can be read.</summary>
+    public long Origin { get; init; }
+
+    public long StartOfChunk(long position) => position - ((position - Origin) % ChunkBytes);
 
     public long EndOfChunk(long position) => Math.Min(StartOfChunk(position) + ChunkBytes, Length);
 

@@ -199,15 +199,21 @@ internal sealed class RemoteReader : IAsyncDisposable
     {
         RemoteSegment segment = range.Segment;
         SegmentObjects objects = await _context.OpenAsync(segment, access).ConfigureAwait(false);
-        var reader = new SegmentReader(_context, segment, objects, access, read.MemoryOwner ?? MemoryOwners.Node);
+        string owner = read.MemoryOwner ?? MemoryOwners.Node;
+        var reader = new SegmentReader(_context, segment, objects, access, owner);
         ReadEnd? earlier = _sequential.Find(segment.Partition, read.Offset);
         BatchPlace place = earlier?.Segment.Id == segment.Id
             ? earlier.Place
             : await reader.SeekAsync(read.Offset).ConfigureAwait(false);
 
-        // A single read, such as the console's, downloads no more than it needs.
-        if (earlier is not null || (read.Offset > segment.StartOffset && !access.HasMissed))
+        NarrowRanges? narrow = earlier is null ? null : _sequential.NarrowRangesOf(earlier, objects.Log, place.Position, read.MaxBytes);
+        if (narrow is not null)
         {
+            reader = new SegmentReader(_context, segment, objects with { Log = narrow.Bytes }, access, owner);
+        }
+        else if (earlier is not null || (read.Offset > segment.StartOffset && !access.HasMissed))
+        {
+            // A single read, such as the console's, downloads no more than it needs.
             _sequential.ReadAhead(log, history, range, objects.Log, place.Position, read.MaxOffset);
         }
 
@@ -231,7 +237,7 @@ internal sealed class RemoteReader : IAsyncDisposable
         }
 
         (BatchPlace end, bool hasTransactions) = Below(run, Math.Min(range.End, read.MaxOffset));
-        _sequential.Remember(new ReadEnd(segment, end));
+        _sequential.Remember(new ReadEnd(segment, end, narrow));
         return new RemoteReadResult
         {
             Records = run.Take(end),

@@ -46,7 +46,10 @@ internal sealed record SegmentObjects(
             {
                 await segments.ReadExactlyAsync(key, range.Position + position, destination, cancellation).ConfigureAwait(false);
                 return new CacheLoad(length);
-            }));
+            }))
+        {
+            HasFreeRanges = true,
+        };
 
     /// <summary>A chunk of the cache is a whole number of the object's chunks, and is cached decompressed.</summary>
     private static CachedObject Compressed(

@@ -12,6 +12,12 @@ internal sealed class SequentialReads(ReadContext context)
     private const int Slots = 4096;
     private const int MaxSegmentsAhead = 16;
 
+    /// <summary>After this many narrow downloads, a reader tries whether the cache can keep a whole chunk for it again.</summary>
+    private const int MaxNarrowDownloads = 32;
+
+    /// <summary>Each download costs a request, so a narrow one has at least one part in this many of a chunk.</summary>
+    private const int MinPartOfChunk = 16;
+
     /// <summary>A read that has the same slot as another one replaces it, which costs the other reader a lookup.</summary>
     private readonly ReadEnd?[] _ends = new ReadEnd?[Slots];
 
@@ -22,6 +28,31 @@ internal sealed class SequentialReads(ReadContext context)
             : null;
 
     public void Remember(ReadEnd end) => _ends[SlotOf(end.Segment.Partition, end.Place.PreviousOffset + 1)] = end;
+
+    /// <summary>
+    /// A reader whose chunk was evicted before it came back has more rivals than the cache has chunks, and would download
+    /// one for every read. It downloads only what it asks for instead. Returns null for any other reader.
+    /// </summary>
+    public NarrowRanges? NarrowRangesOf(ReadEnd earlier, CachedObject bytes, long position, int maxBytes)
+    {
+        if (!bytes.HasFreeRanges || position >= bytes.Length || IsCached(bytes))
+        {
+            return null;
+        }
+
+        int length = Math.Clamp(maxBytes, Math.Max(bytes.ChunkBytes / MinPartOfChunk, 1), bytes.ChunkBytes);
+        CachedObject narrow = bytes with { Origin = position, ChunkBytes = length };
+        if (earlier.Narrow is not { Remaining: > 0 } last)
+        {
+            bool isEvicted = position == earlier.Place.Position && position > bytes.StartOfChunk(position);
+            return isEvicted ? new NarrowRanges(narrow, MaxNarrowDownloads) : null;
+        }
+
+        bool hasRest = last.Bytes.Key == bytes.Key && last.Bytes.EndOfChunk(position) - position >= maxBytes && IsCached(last.Bytes);
+        return hasRest ? last : new NarrowRanges(last.Remaining > 1 ? narrow : bytes, last.Remaining - 1);
+
+        bool IsCached(CachedObject of) => context.Reader.Cache.Has(of.ChunkAt(position).Key);
+    }
 
     /// <summary>Requests the chunks after a position, and then those of the following segments below an offset.</summary>
     public void ReadAhead(RemoteLog log, EpochHistory history, RemoteRange range, CachedObject bytes, long position, long maxOffset)
@@ -74,4 +105,7 @@ internal sealed class SequentialReads(ReadContext context)
 }
 
 /// <summary>The place after the last batch of a read.</summary>
-internal sealed record ReadEnd(RemoteSegment Segment, BatchPlace Place);
+internal sealed record ReadEnd(RemoteSegment Segment, BatchPlace Place, NarrowRanges? Narrow);
+
+/// <summary>A segment in ranges of one reader's own, and the number of downloads until that reader uses chunks again.</summary>
+internal sealed record NarrowRanges(CachedObject Bytes, int Remaining);

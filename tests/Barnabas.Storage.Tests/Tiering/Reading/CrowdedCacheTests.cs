@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Barnabas.Memory;
 using Barnabas.Storage.Tests.Support;
+using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Reading;
 using static Barnabas.Storage.Tests.Tiering.Reading.ReaderBench;
 
@@ -23,6 +24,34 @@ public sealed class CrowdedCacheTests
         Finish(bench, BeginReads(bench, offset));
 
         Assert.Equal(Readers * ranges, bench.Store.Count(StoreCall.Read));
+    }
+
+    [Theory]
+    [InlineData(14)]
+    [InlineData(30)]
+    public void Sequential_readers_download_little_more_than_they_read(int readers)
+    {
+        const int Count = 1000;
+        using var bench = new ReaderBench(static options =>
+            options with { LogDirectories = [], ChunkBytes = Large, ReadAheadBytes = 4 * Large, MaxMemoryBytes = 16 * Large });
+        long[] offsets = [.. Enumerable.Range(0, readers).Select(static i => 2L * Count * i)];
+        byte[][] logs = [.. offsets.Select(start => bench.Stored(bench.Upload(Batches(start, Count, 1000)), ObjectSuffix.Log))];
+        int[] positions = new int[readers];
+
+        while (positions.Min() < logs[0].Length)
+        {
+            Task<RemoteReadResult>[] reads = [.. offsets.Select(offset => bench.BeginRead(offset, Large / 4))];
+            for (int i = 0; i < readers; i++)
+            {
+                RemoteReadResult read = bench.Finish(reads[i]);
+                byte[] bytes = BytesOf(read);
+                Assert.True(logs[i].AsSpan(positions[i]).StartsWith(bytes));
+                positions[i] += bytes.Length;
+                offsets[i] = read.NextOffset;
+            }
+        }
+
+        Assert.InRange((double)bench.Reader.Counters.DownloadedBytes / positions.Sum(), 1, 1.25);
     }
 
     [Fact]
