@@ -19,6 +19,8 @@ internal sealed class OffsetDeleter(Client client, Routes routes, TransactionLed
     private long _commits;
     private bool _isStopped;
 
+    public bool HasStopped { get; private set; }
+
     private int Coordinator => routes.GroupCoordinatorOf(Group);
 
     public void Start() => client.Start(async () =>
@@ -41,6 +43,8 @@ internal sealed class OffsetDeleter(Client client, Routes routes, TransactionLed
             await client.PauseAsync(TimeSpan.FromSeconds(1));
             await CheckAsync();
         }
+
+        HasStopped = true;
     });
 
     public void Stop() => _isStopped = true;

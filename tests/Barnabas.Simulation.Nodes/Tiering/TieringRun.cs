@@ -138,6 +138,7 @@ internal sealed class TieringRun
 
     private void DeleteTopics()
     {
+        _world.Poll(Recovery, () => _transactions?.ChecksOffsets != true);
         _switcher.DeleteTopics();
         if (!_world.Poll(Recovery, () => !SegmentObjects().Any()))
         {

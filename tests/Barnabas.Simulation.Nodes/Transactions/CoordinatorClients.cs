@@ -59,6 +59,9 @@ internal sealed class CoordinatorClients
 
     public string? Failure => _ledger.Failure;
 
+    /// <summary>Whether an offset is still being checked. Deleting the topic would delete that too.</summary>
+    public bool ChecksOffsets => !_deleter.HasStopped;
+
     private IEnumerable<Member> AllMembers => _groups.SelectMany(static group => group.Members);
 
     /// <summary>Runs the world until the topics exist, and starts the clients.</summary>
