@@ -42,7 +42,7 @@ public sealed class PartitionLog
         _history = new RemoteHistory(_state, _flusher);
         _retention = new LogRetention(_state, _writer, _flusher, _truncation, _history);
         _appends = new LogAppends(_state, _writer, _flusher, _truncation);
-        _compaction = new LogCompaction(_state, _flusher);
+        _compaction = new LogCompaction(_state, _flusher, _history);
         _closing = new LogClosing(_state, _flusher, _compaction);
         Relocation = new LogRelocation(_state, _writer, _retention, _compaction);
         Recovery = loaded.Recovery;

@@ -10,7 +10,7 @@ namespace Barnabas.Storage.Compaction;
 /// Compacts one log, concurrently with appends and reads, one run at a time. Takes the append lock while it holds its own lock,
 /// so it must not be called under the append lock.
 /// </summary>
-internal sealed class LogCompaction(LogState state, LogFlusher flusher)
+internal sealed class LogCompaction(LogState state, LogFlusher flusher, RemoteHistory history)
 {
     private readonly Lock _running = new();
     private readonly CancellationTokenSource _stopped = new();
@@ -29,7 +29,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher)
 
         lock (state.AppendLock)
         {
-            if (!state.IsWritable)
+            if (!state.IsWritable || history.AwaitsCompactionMark)
             {
                 return null;
             }

@@ -18,6 +18,15 @@ internal sealed class RemoteHistory(LogState state, LogFlusher flusher)
         ? state.Context.RemoteCatalog?.Find(topicId, state.TopicPartition.Partition)
         : null;
 
+    /// <summary>
+    /// Whether remote copies could undo a compaction, if the topic were tiered again. Only a log that has been tiered waits
+    /// for the catalog to load. Called under the append lock.
+    /// </summary>
+    public bool AwaitsCompactionMark => state.Context.RemoteCatalog is { } catalog
+        && (catalog.Find(state.Identity.TopicId, state.TopicPartition.Partition) is { } remote
+            ? remote.Unmarked is not null
+            : state.Notes.Start is not null);
+
     /// <summary>The history as it is now.</summary>
     public EpochHistory Known
     {

@@ -1,6 +1,7 @@
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
 using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 
@@ -12,7 +13,6 @@ public sealed class DamagedTieringTests
     private const string Topic = "orders";
     private const string Metadata = RemoteMetadataRecords.Topic;
     private const string OneMetadataPartition = "rlmm.config.remote.log.metadata.topic.num.partitions=1";
-    private const string Unclean = "unclean.leader.election.enable=true";
 
     [Fact]
     public async Task Segment_that_is_damaged_on_the_leader_does_not_replace_the_intact_copies()
@@ -88,25 +88,26 @@ public sealed class DamagedTieringTests
     }
 
     [Fact]
-    public async Task Leader_that_lacks_uploaded_records_says_so()
+    public async Task Recovery_of_segments_goes_on_where_the_store_has_failed()
     {
-        await using var site = await StartWithTwoDataBrokersAsync();
-        await site.ProduceAsync(Topic, 1);
-        await site.StopBrokerAsync(2);
-        await site.ProduceAsync(Topic, 6);
-        await site.UntilLocalStartAsync(Topic, 3);
-        await UntilAsync(() => site.LogOf(Topic)!.Remote!.Finished.Count == 2);
-
+        await using var site = await StartWithThreeRemoteSegmentsAsync();
+        PartitionLog metadata = site.LogOf(Metadata)!;
+        metadata.DeleteRecords(metadata.HighWatermark);
         await site.StopBrokerAsync(1);
-        await site.StartBrokerAsync(2);
+        string last = site.SegmentKeys.Last(static key => key.EndsWith("manifest", StringComparison.Ordinal));
+        site.Store.Outcome = (_, key) => key == last ? StoreOutcome.Fail : StoreOutcome.Succeed;
 
-        await site.UntilLoggedAsync("the store has committed records up to offset 5 that this leader lacks");
+        await site.StartBrokerAsync(1);
+
+        await UntilAsync(() => site.LogOf(Topic, 1)?.Remote?.Finished.Count == 2);
+        site.Store.Heal();
+        await site.UntilLoggedAsync("found 1 segments in the store");
     }
 
     [Fact]
     public async Task New_replica_copies_from_a_segment_that_agrees_with_the_leader_only_in_part()
     {
-        await using var site = await StartWithTwoDataBrokersAsync();
+        await using var site = await TieredSite.StartWithUncleanTopicAsync(Topic);
         await site.ProduceAsync(Topic, 4);
         await UntilAsync(() => site.LogOf(Topic, 2)?.LogEndOffset == 4);
         site.LogOf(Topic, 2)!.Roll();
@@ -119,6 +120,7 @@ public sealed class DamagedTieringTests
         site.LogOf(Topic, 2)!.TruncateTo(5);
         await site.StopBrokerAsync(2);
         await site.StartBrokerAsync(2);
+        await site.UntilLoggedAsync("the store has committed records up to offset 5 that this leader lacks");
         await site.StartBrokerAsync(1, losesDisk: true);
 
         await UntilAsync(() => site.Quorum.PartitionOf(Topic).Isr.Contains(1) && site.LogOf(Topic, 1)?.LogEndOffset == 5);
@@ -132,18 +134,6 @@ public sealed class DamagedTieringTests
         await site.CreateTopicAsync(Topic);
         await site.ProduceAsync(Topic, 10);
         await site.UntilLocalStartAsync(Topic, 9);
-        return site;
-    }
-
-    /// <summary>Broker 3 only keeps the metadata topic available.</summary>
-    private static async Task<TieredSite> StartWithTwoDataBrokersAsync()
-    {
-        var site = await TieredSite.StartAsync(brokers: 3, settings: "rlmm.config.remote.log.metadata.topic.min.isr=1");
-        await UntilAsync(() => site.Broker.Image.Topics.Find(Metadata) is not null);
-        await CreateTopicAsync(site.Broker, Topic, 1, 2);
-        string[] settings = ["remote.storage.enable=true", "internal.segment.bytes=1024", "local.retention.bytes=1", "retention.ms=-1"];
-        Assert.Null(await site.AlterAsync(Topic, [Unclean, .. settings]));
-        await UntilAsync(() => site.LogOf(Topic, 1)?.Config.Tiering is not null && site.LogOf(Topic, 2)?.Config.Tiering is not null);
         return site;
     }
 

@@ -10,6 +10,7 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Tests.Support;
+using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Testing.Disks;
 using Microsoft.Extensions.Logging;
 
@@ -21,6 +22,9 @@ namespace Barnabas.Broker.Tests.Tiering;
 /// </summary>
 internal sealed class TieredSite : IAsyncDisposable
 {
+    private static readonly string[] TopicSettings =
+        ["remote.storage.enable=true", "internal.segment.bytes=1024", "local.retention.bytes=1", "retention.ms=-1"];
+
     private readonly Dictionary<int, KafkaBroker> _brokers = [];
     private readonly Dictionary<int, MemoryDisk> _disks = [];
     private readonly string[] _settings;
@@ -71,6 +75,17 @@ internal sealed class TieredSite : IAsyncDisposable
         return site;
     }
 
+    /// <summary>Brokers 1 and 2 have a topic that allows unclean elections. Broker 3 only keeps the metadata topic available.</summary>
+    public static async Task<TieredSite> StartWithUncleanTopicAsync(string topic)
+    {
+        var site = await StartAsync(brokers: 3, settings: "rlmm.config.remote.log.metadata.topic.min.isr=1");
+        await QuorumSite.UntilAsync(() => site.Broker.Image.Topics.Find(RemoteMetadataRecords.Topic) is not null);
+        await QuorumSite.CreateTopicAsync(site.Broker, topic, 1, 2);
+        Assert.Null(await site.AlterAsync(topic, ["unclean.leader.election.enable=true", .. TopicSettings]));
+        await QuorumSite.UntilAsync(() => site.LogOf(topic, 1)?.Config.Tiering is not null && site.LogOf(topic, 2)?.Config.Tiering is not null);
+        return site;
+    }
+
     /// <summary>The value of the record that <see cref="ProduceAsync"/> writes at an offset.</summary>
     public static string ValueAt(long offset) => $"{offset}".PadRight(200, '.');
 
@@ -105,7 +120,7 @@ internal sealed class TieredSite : IAsyncDisposable
     /// <summary>Creates a tiered topic on all running brokers, led by the first. Each setting is <c>key=value</c>.</summary>
     public async Task CreateTopicAsync(string name, params string[] settings)
     {
-        string[] all = [.. settings, "remote.storage.enable=true", "internal.segment.bytes=1024", "local.retention.bytes=1", "retention.ms=-1"];
+        string[] all = [.. settings, .. TopicSettings];
         var configs = all.Select(static line => line.Split('=', 2)).DistinctBy(static pair => pair[0])
             .ToImmutableDictionary(static pair => pair[0], static pair => pair[1]);
         await using var admin = NewAdmin();

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Wire;
+using Barnabas.Storage;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
@@ -189,6 +190,27 @@ public sealed class UploadAndExpiryTests
 
         await UntilAsync(() => site.SegmentKeys.Count == 0);
         Assert.Equal(6, site.LogOf(Topic)!.LogStartOffset);
+    }
+
+    [Fact]
+    public async Task Records_that_compaction_has_removed_do_not_return_when_the_topic_is_tiered_again()
+    {
+        await using var site = await TieredSite.StartAsync(settings: "log.cleaner.backoff.ms=20");
+        await site.CreateTopicAsync(Topic, "local.retention.bytes=-1");
+        await site.ProduceAsync(Topic, 7);
+        PartitionLog log = site.LogOf(Topic)!;
+        await UntilAsync(() => log.Remote?.Finished.Count == 2);
+        IReadOnlyList<string> copies = site.SegmentKeys;
+
+        // Compaction removes records without keys.
+        Assert.Null(await site.AlterAsync(Topic, "remote.storage.enable=false", "remote.log.delete.on.disable=true", "cleanup.policy=compact"));
+        await UntilAsync(() => log.Size < 500);
+        Assert.Null(await site.AlterAsync(Topic, "remote.storage.enable=true", "cleanup.policy=delete", "local.retention.bytes=1"));
+
+        await site.UntilLocalStartAsync(Topic, 6);
+        Assert.InRange(log.Remote!.From(0, log.History).Sum(static range => range.Segment.SizeInBytes), 0, 200);
+        await UntilAsync(() => !site.SegmentKeys.Intersect(copies).Any());
+        Assert.Equal(0, log.LogStartOffset);
     }
 
     [Fact]

@@ -11,6 +11,7 @@ namespace Barnabas.Simulation.Nodes.Records;
 internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, PartitionHistory history, Process process, WallClock clock, CheckpointCheck checkpoints)
 {
     private readonly long _loadedEnd = partition.Log.LogEndOffset;
+    private readonly UploadedRecordsCheck _uploaded = new(partition, clock);
     private PartitionLog? _log;
     private IReadOnlyList<EpochEntry>? _epochs;
     private long _checkedEnd;
@@ -23,11 +24,13 @@ internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, Partiti
     public void Run()
     {
         PartitionLog log = partition.Log;
-        if (!log.IsFailed && (CheckBatches(log) ?? checkpoints.Run(log) ?? (topic.IsUnclean ? null : CheckLastStable(log) ?? CheckCommitted(log))) is { } broken)
+        if (!log.IsFailed && (CheckBatches(log) ?? checkpoints.Run(log) ?? (topic.IsUnclean ? _uploaded.Run(log) : CheckClean(log))) is { } broken)
         {
             process.World.Fail($"{partition.Id} on {process.Name} {broken}.");
         }
     }
+
+    private string? CheckClean(PartitionLog log) => CheckLastStable(log) ?? CheckCommitted(log);
 
     private string? CheckBatches(PartitionLog log)
     {

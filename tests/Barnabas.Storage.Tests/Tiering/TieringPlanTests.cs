@@ -192,6 +192,61 @@ public sealed class TieringPlanTests
         Assert.Equal([replaced.Id, failed.Id, passed.Id], deletable.Select(static segment => segment.Id));
     }
 
+    [Fact]
+    public void Segments_from_before_a_compaction_stay_readable_but_cover_nothing_until_they_are_replaced()
+    {
+        RemoteSegment first = Record(0, 99);
+        RemoteSegment late = Record(100, 199, CopyStarted);
+        RemoteSegment mark = CompactionMark.Like(first, KafkaUuid.Create(_random))[0];
+        _state.Replay(RemoteMetadataRecords.Added(mark));
+        Update(mark, DeleteFinished);
+        Update(late, CopyFinished);
+
+        TieredLog log = Log(localStart: 0, 150, 200);
+        Assert.Null(log.Remote.Unmarked);
+        Assert.Equal(late.Id, log.Remote.Find(120, log.History)?.Segment.Id);
+        Assert.Equal(0, log.Remote.CoveredEnd(0, log.History));
+
+        RemoteSegment compacted = Record(0, 149);
+        log = Log(localStart: 0, 150, 200);
+        Assert.Equal(compacted.Id, log.Remote.Find(50, log.History)?.Segment.Id);
+        Assert.Equal(150, UploadPlan.Next(log, now: 0)?.BaseOffset);
+        Assert.Equal(first.Id, Assert.Single(ExpiryPlan.Deletable(log, new HashSet<Guid>())).Id);
+
+        Update(first, DeleteFinished);
+        Assert.Equal(0, _state.LogOf(Partition).DeletedEnd(log.History));
+    }
+
+    [Theory]
+    [InlineData(0, 50, 149L)]
+    [InlineData(0, 400, 149L)]
+    [InlineData(2, 150, 149L)]
+    [InlineData(2, 151, null)]
+    [InlineData(3, 120, null)]
+    public void New_leader_continues_the_history_with_the_latest_epoch(int lastEpoch, long logEnd, long? after)
+    {
+        Record(0, 299);
+        Record(100, 149, epoch: 2);
+        Record(150, 199, epoch: 6);
+
+        var candidates = CatchUpPlan.Candidates(_state.LogOf(Partition), new([new(lastEpoch, 0)], logEnd), logStart: 0, leaderEpoch: 5);
+
+        Assert.Equal(after, candidates.FirstOrDefault()?.EndOffset);
+    }
+
+    [Theory]
+    [InlineData(0, 100L)]
+    [InlineData(200, 100L)]
+    [InlineData(250, null)]
+    public void New_leader_starts_after_expired_segments_and_drops_no_record_that_the_store_lacks(long logEnd, long? start)
+    {
+        Update(Record(0, 99), DeleteFinished);
+        Record(100, 199);
+        Record(300, 399);
+
+        Assert.Equal(start, CatchUpPlan.LogStart(_state.LogOf(Partition), new([new(0, 0)], 400), logStart: 0, localStart: 0, logEnd));
+    }
+
     private RemoteSegment Record(long start, long end, RemoteSegmentState state = CopyFinished, int epoch = 0)
     {
         var segment = new RemoteSegment

@@ -96,21 +96,11 @@ public sealed partial class Partition
     internal void Lead(PartitionRegistration partition) => LeadAmong(partition, partition.Replicas.Length);
 
     /// <summary>Follows another broker, or none while there is no leader. Returns whether the role is new. Called by the metadata publisher only.</summary>
-    internal bool Follow(PartitionRegistration partition)
-    {
-        Volatile.Write(ref _replicas, partition.Replicas.Length);
-        var role = new PartitionRole(partition.Leader, partition.LeaderEpoch, IsLeader: false);
-        if (role == Role)
-        {
-            return false;
-        }
+    internal bool Follow(PartitionRegistration partition) => Follow(partition, new(partition.Leader, partition.LeaderEpoch, IsLeader: false));
 
-        _hasRefusedRecords = false;
-        ChangeLog(log => log.Follow(partition.LeaderEpoch));
-        _leadership.Leave(role, ErrorCode.NotLeaderOrFollower);
-        EndPolls();
-        return true;
-    }
+    /// <summary>See <see cref="PartitionRole.AwaitsStore"/>. Called by the metadata publisher only.</summary>
+    internal void AwaitStore(PartitionRegistration partition) =>
+        Follow(partition, PartitionRole.None with { LeaderEpoch = partition.LeaderEpoch, AwaitsStore = true });
 
     /// <summary>
     /// Applies the topic's configuration, with <c>min.insync.replicas</c> limited to the number of replicas. Called by the metadata publisher only.
@@ -405,6 +395,21 @@ public sealed partial class Partition
     {
         _consumers.OnChanged();
         RemoteReadEnded?.Invoke();
+    }
+
+    private bool Follow(PartitionRegistration partition, PartitionRole role)
+    {
+        Volatile.Write(ref _replicas, partition.Replicas.Length);
+        if (role == Role)
+        {
+            return false;
+        }
+
+        _hasRefusedRecords = false;
+        ChangeLog(log => log.Follow(partition.LeaderEpoch));
+        _leadership.Leave(role, ErrorCode.NotLeaderOrFollower);
+        EndPolls();
+        return true;
     }
 
     private void LeadAmong(PartitionRegistration partition, int replicas)

@@ -9,5 +9,8 @@ internal sealed record PartitionRole(int LeaderId, int LeaderEpoch, bool IsLeade
     /// <summary>Where the epoch begins in the leader's log.</summary>
     public long EpochStart { get; init; }
 
+    /// <summary>Whether this broker is elected, but first looks for uploaded records that it lacks. It serves nobody meanwhile.</summary>
+    public bool AwaitsStore { get; init; }
+
     public static PartitionRole None { get; } = new(-1, -1, IsLeader: false);
 }

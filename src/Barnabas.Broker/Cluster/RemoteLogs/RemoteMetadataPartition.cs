@@ -87,9 +87,13 @@ internal sealed class RemoteMetadataPartition
 
     /// <summary>Records the state of segments, and returns when the catalog shows the outcome.</summary>
     /// <exception cref="ObjectStoreException">It did not succeed in time. The records may be committed all the same.</exception>
-    public async Task RecordAsync(IEnumerable<RemoteSegment> segments, RemoteSegmentState state, CancellationToken cancellation)
+    public Task RecordAsync(IEnumerable<RemoteSegment> segments, RemoteSegmentState state, CancellationToken cancellation) =>
+        RecordAsync(segments.Select(segment => segment with { State = state }), cancellation);
+
+    /// <inheritdoc cref="RecordAsync(IEnumerable{RemoteSegment}, RemoteSegmentState, CancellationToken)"/>
+    public async Task RecordAsync(IEnumerable<RemoteSegment> segments, CancellationToken cancellation)
     {
-        byte[] batch = BatchOf(segments, state, out int count);
+        byte[] batch = BatchOf(segments, out int count);
         long? end = null;
         for (int attempt = 1; ; attempt++)
         {
@@ -113,14 +117,15 @@ internal sealed class RemoteMetadataPartition
 
     public override string ToString() => $"{RemoteMetadataRecords.Topic}-{Index}";
 
-    private byte[] BatchOf(IEnumerable<RemoteSegment> segments, RemoteSegmentState state, out int count)
+    private byte[] BatchOf(IEnumerable<RemoteSegment> segments, out int count)
     {
         long now = _tasks.Time.GetUtcNow().ToUnixTimeMilliseconds();
         using var builder = new RecordBatchBuilder();
         foreach (RemoteSegment segment in segments)
         {
-            RemoteSegment changed = segment with { State = state, BrokerId = _owner.BrokerId, EventTimestampMs = now };
-            builder.Append(now, key: null, state == RemoteSegmentState.CopyStarted ? RemoteMetadataRecords.Added(changed) : RemoteMetadataRecords.Updated(changed));
+            RemoteSegment changed = segment with { BrokerId = _owner.BrokerId, EventTimestampMs = now };
+            bool isNew = segment.State == RemoteSegmentState.CopyStarted;
+            builder.Append(now, key: null, isNew ? RemoteMetadataRecords.Added(changed) : RemoteMetadataRecords.Updated(changed));
         }
 
         count = builder.Count;

@@ -16,6 +16,7 @@ internal enum TieringWork
     Upload,
     Deletion,
     Recovery,
+    CatchUp,
     Sweep,
     SwitchOff,
     Backup,
@@ -77,10 +78,12 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
     /// <summary>Called when this broker no longer leads a partition.</summary>
     public void Forget(RemotePartition partition)
     {
-        _current.TryRemove((TieringWork.Upload, partition), out _);
-        _current.TryRemove((TieringWork.Deletion, partition), out _);
-        _current.TryRemove((TieringWork.Recovery, partition), out _);
+        Forget(TieringWork.Upload, partition);
+        Forget(TieringWork.Deletion, partition);
+        Forget(TieringWork.Recovery, partition);
     }
+
+    public void Forget(TieringWork work, RemotePartition partition) => _current.TryRemove((work, partition), out _);
 
     public void OnReadFailed(RemotePartition partition, Exception failure)
     {
@@ -104,6 +107,7 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
         TieringWork.Upload => "uploading",
         TieringWork.Deletion => "deleting",
         TieringWork.Recovery => "looking for missing segments",
+        TieringWork.CatchUp => "catching up with the store",
         TieringWork.Sweep => "sweeping",
         TieringWork.SwitchOff => "switching it off",
         TieringWork.Backup => "backing up for barnabas restore",

@@ -25,6 +25,7 @@ internal sealed partial class PartitionPublisher(
     StalledReplicas stalled,
     IDisk disk,
     ReplicaFetchers fetchers,
+    StoreCatchUps catchUps,
     CurrentConfiguration configuration,
     RetainedLogs? retained,
     ILogger logger) : IMetadataPublisher
@@ -122,6 +123,7 @@ internal sealed partial class PartitionPublisher(
         foreach (var partition in table.Remove(topicId, indexes))
         {
             fetchers.Unfollow(partition);
+            catchUps.Forget(partition);
             partition.OnRemoved(isDeleted);
         }
     }
@@ -238,7 +240,10 @@ internal sealed partial class PartitionPublisher(
         else if (assigned.Leader == context.BrokerId)
         {
             fetchers.Unfollow(partition);
-            partition.Lead(assigned);
+            if (catchUps.MayLead(partition, assigned))
+            {
+                partition.Lead(assigned);
+            }
         }
         else if (!assigned.Isr.Contains(context.BrokerId) && IsShuttingDown(image))
         {
@@ -281,7 +286,8 @@ internal sealed partial class PartitionPublisher(
             return null;
         }
 
-        if (logs.Get(id) is null)
+        bool isNew = logs.Get(id) is null;
+        if (isNew)
         {
             _strays.RequireNone(replica);
         }
@@ -296,6 +302,11 @@ internal sealed partial class PartitionPublisher(
         var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory);
         var partition = new Partition(id, replica.TopicId, opened, highWatermark, context) { SchemaRules = topic.SchemaRules };
         partition.Configure(topic.Log, topic.MinInSyncReplicas);
+        if (isNew)
+        {
+            catchUps.OnLogCreated(partition, replica.New);
+        }
+
         return partition;
     }
 

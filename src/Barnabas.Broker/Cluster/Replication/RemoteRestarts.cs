@@ -117,7 +117,7 @@ internal sealed class RemoteRestarts(LeaderOffsets leader, Func<bool> skipsUploa
     {
         RemoteLog remote = partition.Log.Remote ?? RemoteLog.Empty;
         RemoteSegment? partial = null;
-        foreach (RemoteSegment segment in remote.Containing(offset - 1))
+        foreach (RemoteSegment segment in remote.Containing(offset - 1).OrderBy(static segment => segment.IsOutdated))
         {
             // After an unclean election, a segment may end with records that the leader does not have.
             var (error, isShared) = await IsSharedAsync(partition, followed, segment, segment.EndOffset).ConfigureAwait(false);

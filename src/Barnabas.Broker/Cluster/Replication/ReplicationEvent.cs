@@ -95,4 +95,27 @@ internal static class ReplicationEvent
 
         protected override Exception? Failure => Cause;
     }
+
+    public sealed record AwaitsStore(TopicPartition Partition, TimeSpan? Limit) : PartitionEvent(Partition, LogLevel.Warning)
+    {
+        public override string Text =>
+            "this leader may lack uploaded records, so it serves nobody until it has read __remote_log_metadata and the store. "
+            + (Limit is { } limit
+                ? $"It waits at most {limit.TotalSeconds} seconds"
+                : "To give those records up, set remote.storage.enable=false and remote.log.delete.on.disable=true");
+    }
+
+    public sealed record CaughtUpWithStore(TopicPartition Partition, long OwnEnd, long End) : PartitionEvent(Partition, LogLevel.Warning)
+    {
+        public override string Text =>
+            $"this leader's log ended at offset {OwnEnd}, and now continues after the uploaded records, at {End}. "
+            + "Any that were not uploaded are lost, and their offsets are used again";
+    }
+
+    public sealed record MarkerLost(TopicPartition Partition, long ProducerId, long First) : PartitionEvent(Partition, LogLevel.Warning)
+    {
+        public override string Text =>
+            $"aborted the transaction of producer {ProducerId} from offset {First}, because its end was not uploaded. "
+            + "It may have committed in other partitions";
+    }
 }

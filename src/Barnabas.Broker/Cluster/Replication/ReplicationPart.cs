@@ -67,7 +67,9 @@ internal sealed partial class ReplicationPart : BackgroundPart
             },
             _logger);
         var stalled = new StalledReplicas(logs, storage.Context.Watch);
-        Publisher = new(ContextOfReplicas(disks), Partitions, withdrawn, logs, stalled, storage.Context.Disk, _fetchers, node.Current, source.RetainedLogs, _logger);
+        var catchUps = new StoreCatchUps(source.PublishAgainAsync, storage.Context.Threads, Tasks);
+        Publisher = new(
+            ContextOfReplicas(disks), Partitions, withdrawn, logs, stalled, storage.Context.Disk, _fetchers, catchUps, node.Current, source.RetainedLogs, _logger);
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, Tasks, Report, _logger);
         Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
     }

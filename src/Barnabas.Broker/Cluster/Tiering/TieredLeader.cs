@@ -160,7 +160,7 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
     private void ReportIfBehind(RemoteLog remote)
     {
         if (replica.Role is { IsLeader: true } role && role.LeaderEpoch != _epochOfReportedLoss && remote.Finished.Max is { } last
-            && last.EndOffset >= role.EpochStart && last.Epochs[^1].Epoch < role.LeaderEpoch)
+            && last.EndOffset >= role.EpochStart && last.LastEpoch < role.LeaderEpoch)
         {
             _epochOfReportedLoss = role.LeaderEpoch;
             context.Report(new TieringEvent.BehindStore(replica.Id, last.EndOffset));

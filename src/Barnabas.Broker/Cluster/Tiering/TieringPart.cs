@@ -7,8 +7,10 @@ using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
@@ -40,6 +42,7 @@ internal sealed class TieringPart : BackgroundPart
     private readonly MetadataBarrier _cluster;
     private readonly StoreSweeper _sweeper;
     private readonly SharedStoreCheck _sharing;
+    private readonly Random _random;
     private volatile Dictionary<Partition, TieredLeader> _leaders = [];
 
     public TieringPart(
@@ -47,6 +50,7 @@ internal sealed class TieringPart : BackgroundPart
         : base(node.NewTasks(node.Logging.CreateLogger<RemoteTier>()))
     {
         _node = node;
+        _random = node.NewRandom();
         _tier = remote.Tier;
         _interval = remote.Interval;
         _partitions = partitions;
@@ -156,8 +160,24 @@ internal sealed class TieringPart : BackgroundPart
         }
     }
 
+    private Task SwitchOffAsync() => Task.WhenAll(EndTieringAsync(), MarkCompactedAsync());
+
+    /// <summary>Any replica writes the mark, because the leader may be other software. One too many only repeats uploads.</summary>
+    private async Task MarkCompactedAsync()
+    {
+        var replicas = _partitions.Topics.Where(topic => _tier.Catalog.HasSegmentsOf(topic.Id)).SelectMany(static topic => topic.Hosted);
+        foreach (Partition replica in replicas.Where(static replica => replica.Log.Config.IsCompacted))
+        {
+            if (_tier.Catalog.Find(replica.TopicId, replica.Id.Partition)?.Unmarked is { } segment)
+            {
+                RemoteSegment[] mark = CompactionMark.Like(segment, KafkaUuid.Create(_random));
+                await _tier.Metadata.Of(segment.Partition).RecordAsync(mark, Tasks.Stopping).ConfigureAwait(false);
+            }
+        }
+    }
+
     /// <summary>See <see cref="Partition.Configure"/>. Settings that newer metadata has replaced are left alone.</summary>
-    private async Task SwitchOffAsync()
+    private async Task EndTieringAsync()
     {
         (Partition Replica, LogConfig Config)[] waiting =
         [

@@ -25,6 +25,16 @@ internal sealed record RemoteLog
 
     public bool IsEmpty => Finished.IsEmpty && Unfinished.IsEmpty;
 
+    /// <summary>Those of <see cref="Finished"/> that are outdated.</summary>
+    public ImmutableSortedSet<RemoteSegment> Outdated { get; private init; } = None;
+
+    /// <summary>A segment that needs a <see cref="CompactionMark"/> before the log is compacted, or null.</summary>
+    public RemoteSegment? Unmarked =>
+        (Finished.Count > Outdated.Count ? Finished : Unfinished).FirstOrDefault(static segment => !segment.IsOutdated);
+
+    /// <summary>The latest leader epoch whose records have been deleted, or -1.</summary>
+    public int LastDeletedEpoch => Deleted.Keys.DefaultIfEmpty(-1).Max();
+
     /// <summary>For each leader epoch, the end of its records that could be read and have been deleted.</summary>
     private ImmutableDictionary<int, long> Deleted { get; init; } = ImmutableDictionary<int, long>.Empty;
 
@@ -35,7 +45,7 @@ internal sealed record RemoteLog
     public RemoteLog With(RemoteSegment? before, RemoteSegment after)
     {
         RemoteLog log = before is null ? this : Without(before);
-        if (before is { State: RemoteSegmentState.CopyFinished } && after.State > before.State)
+        if (before is { State: RemoteSegmentState.CopyFinished } && after.State > before.State && !IsRenewed(before))
         {
             log = log with { Deleted = DeletedWith(before) };
         }
@@ -46,6 +56,7 @@ internal sealed record RemoteLog
             RemoteSegmentState.CopyFinished => log with
             {
                 Finished = log.Finished.Add(after),
+                Outdated = after.IsOutdated ? log.Outdated.Add(after) : log.Outdated,
                 Size = log.Size + after.SizeInBytes,
                 MaxSpan = Math.Max(MaxSpan, after.EndOffset - after.StartOffset),
             },
@@ -53,7 +64,7 @@ internal sealed record RemoteLog
         };
     }
 
-    /// <summary>Returns a segment with the history's record at an offset, a whole one if there is any. Null if there is none.</summary>
+    /// <summary>Returns a segment with the history's record at an offset, an exact one if there is any. Null if there is none.</summary>
     public RemoteRange? Find(long offset, EpochHistory history)
     {
         RemoteRange? part = null;
@@ -66,7 +77,7 @@ internal sealed record RemoteLog
                 continue;
             }
 
-            if (range.IsWhole)
+            if (range.IsExact)
             {
                 return range;
             }
@@ -90,10 +101,10 @@ internal sealed record RemoteLog
         }
     }
 
-    /// <summary>Returns the first offset, from <paramref name="offset"/> on, that is in no whole segment of the history.</summary>
+    /// <summary>Returns the first offset, from <paramref name="offset"/> on, that is in no exact segment of the history.</summary>
     public long UploadedEnd(long offset, EpochHistory history)
     {
-        while (Find(offset, history) is { IsWhole: true } range)
+        while (Find(offset, history) is { IsExact: true } range)
         {
             offset = range.End;
         }
@@ -102,13 +113,13 @@ internal sealed record RemoteLog
     }
 
     /// <summary>
-    /// Like <see cref="UploadedEnd"/>, but passes a segment that agrees only in part once a whole one follows it. The leader
+    /// Like <see cref="UploadedEnd"/>, but passes a segment that is not exact once an exact one follows it. The leader
     /// may no longer have those records, and would then never upload them again.
     /// </summary>
     public long CoveredEnd(long offset, EpochHistory history) =>
-        From(offset, history).Where(static range => range.IsWhole).Select(static range => range.End).LastOrDefault(offset);
+        From(offset, history).Where(static range => range.IsExact).Select(static range => range.End).LastOrDefault(offset);
 
-    /// <summary>Returns the last offset in a whole segment of the history, or -1 if there is none.</summary>
+    /// <summary>Returns the last offset in an exact segment of the history, or -1 if there is none.</summary>
     public long HighestOffset(EpochHistory history)
     {
         foreach (RemoteSegment segment in Finished.Reverse())
@@ -118,7 +129,7 @@ internal sealed record RemoteLog
                 break;
             }
 
-            if (history.AgreedEnd(segment) > segment.EndOffset)
+            if (new RemoteRange(segment, history.AgreedEnd(segment)).IsExact)
             {
                 return segment.EndOffset;
             }
@@ -179,6 +190,10 @@ internal sealed record RemoteLog
         return next;
     }
 
+    /// <summary>Deleting such a segment says nothing about the log start.</summary>
+    private bool IsRenewed(RemoteSegment segment) =>
+        segment.IsOutdated && Containing(segment.EndOffset).Any(static other => !other.IsOutdated);
+
     private ImmutableDictionary<int, long> DeletedWith(RemoteSegment segment)
     {
         ImmutableDictionary<int, long> deleted = Deleted;
@@ -200,6 +215,6 @@ internal sealed record RemoteLog
     }
 
     private RemoteLog Without(RemoteSegment segment) => segment.State == RemoteSegmentState.CopyFinished
-        ? this with { Finished = Finished.Remove(segment), Size = Size - segment.SizeInBytes }
+        ? this with { Finished = Finished.Remove(segment), Outdated = Outdated.Remove(segment), Size = Size - segment.SizeInBytes }
         : this with { Unfinished = Unfinished.Remove(segment) };
 }

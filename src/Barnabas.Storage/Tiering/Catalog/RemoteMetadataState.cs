@@ -98,9 +98,23 @@ internal sealed class RemoteMetadataState
             TxnIndexEmpty = record.TxnIndexEmpty,
             CustomMetadata = record.CustomMetadata?.ToArray(),
         };
+        if (CompactionMark.Is(segment))
+        {
+            Outdate(entry);
+        }
+
         _segments.Add(id, segment);
         entry.Log = entry.Log.With(null, segment);
         return entry.Partition;
+    }
+
+    private void Outdate(Entry entry)
+    {
+        foreach (RemoteSegment before in entry.Log.Finished.Concat(entry.Log.Unfinished))
+        {
+            RemoteSegment after = _segments[before.Id] = before with { IsOutdated = true };
+            entry.Log = entry.Log.With(before, after);
+        }
     }
 
     private RemotePartition? Update(RemoteLogSegmentMetadataUpdateRecord record)

@@ -35,6 +35,11 @@ internal sealed record RemoteSegment
 
     /// <summary>What Apache Kafka's plug-in has noted about the objects, such as their key.</summary>
     public byte[]? CustomMetadata { get; init; }
+
+    /// <summary>Whether the log may have been compacted since the upload. The segment can still be read.</summary>
+    public bool IsOutdated { get; init; }
+
+    public int LastEpoch => Epochs[^1].Epoch;
 }
 
 /// <summary>The numbers are Apache Kafka's. Only a segment in <see cref="CopyFinished"/> is read.</summary>

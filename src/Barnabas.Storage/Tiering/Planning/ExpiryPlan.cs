@@ -73,21 +73,27 @@ internal static class ExpiryPlan
                 yield return segment;
             }
         }
+
+        var outdated = log.Remote.Outdated.SkipWhile(segment => segment.EndOffset < log.LogStart);
+        foreach (RemoteSegment segment in outdated.Where(segment => log.Config.Tiering is not null && IsReplaced(log, segment)))
+        {
+            yield return segment;
+        }
     }
 
     /// <summary>A segment of a later epoch shows that this broker no longer leads, and that its log start says nothing about it.</summary>
     private static bool IsPassed(TieredLog log, RemoteSegment segment) =>
-        segment.EndOffset < log.LogStart && segment.Epochs[^1].Epoch <= log.LeaderEpoch;
+        segment.EndOffset < log.LogStart && segment.LastEpoch <= log.LeaderEpoch;
 
     private static bool IsReplaced(TieredLog log, RemoteSegment segment)
     {
         long offset = Math.Max(segment.StartOffset, log.LogStart);
-        while (offset <= segment.EndOffset && log.Remote.Find(offset, log.History) is { IsWhole: true } range)
+        while (offset <= segment.EndOffset && log.Remote.Find(offset, log.History) is { IsExact: true } range)
         {
             offset = range.End;
         }
 
-        return offset > segment.EndOffset && segment.Epochs[^1].Epoch <= log.LeaderEpoch;
+        return offset > segment.EndOffset && segment.LastEpoch <= log.LeaderEpoch;
     }
 
     /// <summary>An earlier leader may have deleted segments before this replica learned of its log start.</summary>

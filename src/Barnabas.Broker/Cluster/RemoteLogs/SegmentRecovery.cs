@@ -1,9 +1,8 @@
-using Barnabas.Broker.RemoteLogs;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;
 
-namespace Barnabas.Broker.Tiering;
+namespace Barnabas.Broker.RemoteLogs;
 
 /// <summary>
 /// Records a partition's segments again from their manifests, after the metadata topic has lost them to retention, damage or
@@ -11,7 +10,7 @@ namespace Barnabas.Broker.Tiering;
 /// </summary>
 internal sealed class SegmentRecovery(RemoteTier tier, RemotePartition partition, CancellationToken stopping)
 {
-    private const int MaxRecordsAtOnce = 100;
+    private const int MaxStartsAtOnce = 100;
 
     private readonly RemoteMetadataPartition _metadata = tier.Metadata.Of(partition);
 
@@ -22,27 +21,44 @@ internal sealed class SegmentRecovery(RemoteTier tier, RemotePartition partition
         await tier.Claim.RequireAsync(stopping).ConfigureAwait(false);
         Dictionary<SegmentKey, long> sizes = await ListUnrecordedAsync(to).ConfigureAwait(false);
         var manifests = sizes.Keys.Where(static key => key.Suffix == ObjectSuffix.Manifest).OrderBy(static key => key.StartOffset);
-        List<RemoteSegment> found = [];
-        foreach (SegmentKey key in manifests)
+        int count = 0;
+        foreach (var some in manifests.GroupBy(static key => key.StartOffset).Chunk(MaxStartsAtOnce))
         {
-            if (await ReadIfCompleteAsync(key, sizes).ConfigureAwait(false) is { } segment && segment.EndOffset >= from)
+            List<RemoteSegment> found = [];
+            try
             {
-                found.Add(segment);
+                // Segments with one start are recorded together, because any of them may contain the others.
+                foreach (var sameStart in some)
+                {
+                    var read = await Task.WhenAll(sameStart.Select(key => ReadIfCompleteAsync(key, sizes))).ConfigureAwait(false);
+                    found.AddRange(read.OfType<RemoteSegment>().Where(segment => segment.EndOffset >= from));
+                }
             }
+            finally
+            {
+                // Otherwise a store that fails now and then would never let a long list end.
+                await RecordAsync(found).ConfigureAwait(false);
+            }
+
+            count += found.Count;
         }
 
-        // A nested segment stays unfinished, and so is deleted like any upload that others cover.
-        await RecordAsync(found, RemoteSegmentState.CopyStarted).ConfigureAwait(false);
-        await RecordAsync(NestedSegments.Without(found), RemoteSegmentState.CopyFinished).ConfigureAwait(false);
-        return found.Count;
+        return count;
     }
 
-    private async Task RecordAsync(IEnumerable<RemoteSegment> segments, RemoteSegmentState state)
+    /// <summary>A nested segment stays unfinished, and so is deleted like any upload that others cover.</summary>
+    private Task RecordAsync(List<RemoteSegment> found)
     {
-        foreach (RemoteSegment[] some in segments.Chunk(MaxRecordsAtOnce))
+        if (found.Count == 0 || stopping.IsCancellationRequested)
         {
-            await _metadata.RecordAsync(some, state, stopping).ConfigureAwait(false);
+            return Task.CompletedTask;
         }
+
+        RemoteLog known = _metadata.Inspect(state => state.LogOf(partition));
+        var around = found.SelectMany(segment => known.Containing(segment.StartOffset)).Where(static segment => !segment.IsOutdated);
+        var finished = NestedSegments.Without(found.Union(around)).Intersect(found);
+        var started = found.Select(static segment => segment with { State = RemoteSegmentState.CopyStarted });
+        return _metadata.RecordAsync(started.Concat(finished), stopping);
     }
 
     private async Task<Dictionary<SegmentKey, long>> ListUnrecordedAsync(long below)

@@ -1,0 +1,127 @@
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Tests.ZooKeeperMode;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
+using Barnabas.Storage;
+using Barnabas.Storage.Tests.Support;
+using Barnabas.Storage.Tiering.Catalog;
+using static Barnabas.Broker.Tests.Embedding.QuorumSite;
+
+namespace Barnabas.Broker.Tests.Tiering;
+
+/// <summary>Leaders that lack records which the store has.</summary>
+public sealed class StoreCatchUpTests
+{
+    private const string Topic = "orders";
+    private const string Metadata = RemoteMetadataRecords.Topic;
+
+    [Fact]
+    public async Task Unclean_leader_continues_after_the_uploaded_records()
+    {
+        await using var site = await TieredSite.StartWithUncleanTopicAsync(Topic);
+        await site.ProduceAsync(Topic, 1);
+        await site.StopBrokerAsync(2);
+        await site.ProduceAsync(Topic, 7);
+        await UntilUploadedAsync(site, segments: 2);
+
+        await site.StopBrokerAsync(1);
+        await site.StartBrokerAsync(2);
+
+        Assert.Equal(6, (await UntilLedAsync(site)).LogEndOffset);
+        await site.ProduceAsync(Topic, 1);
+        await site.StartBrokerAsync(1);
+        await UntilAsync(() => site.Quorum.PartitionOf(Topic).Isr.Contains(1));
+        Assert.Equal(site.LogOf(Topic, 2)!.History.Epochs, site.LogOf(Topic, 1)!.History.Epochs);
+    }
+
+    [Fact]
+    public async Task Only_replica_gets_its_records_back_although_the_metadata_topic_was_on_the_lost_disk()
+    {
+        await using var site = await StartAsync();
+        await site.ProduceAsync(Topic, 10);
+        await UntilUploadedAsync(site, segments: 3);
+        StallSegments(site);
+
+        await LoseDiskAsync(site);
+
+        await UntilAsync(() => site.Store.Stalled > 0);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (await FetchAsync(site, offset: 4)).ErrorCode);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, await ProduceAsync(site.Broker, Topic));
+        site.Store.Heal();
+        PartitionLog log = await UntilLedAsync(site);
+        Assert.Equal((0, 9), (log.LogStartOffset, log.HighWatermark));
+        await Wait.UntilAsync(async () => (await FetchAsync(site, offset: 4)).Records.Length > 0);
+    }
+
+    [Fact]
+    public async Task Transaction_whose_marker_was_not_uploaded_is_aborted()
+    {
+        await using var site = await StartAsync();
+        PartitionLog before = await UntilLedAsync(site);
+        using var batch = new RecordBatchBuilder(new() { ProducerId = 7, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true });
+        batch.Append(0, key: null, "open"u8.ToArray());
+        site.Broker.Partitions.Find(Topic, 0, out var partition);
+        Assert.Equal(ErrorCode.None, partition!.AppendAsCoordinator(batch.ToArray(), 0).ErrorCode);
+        before.Roll();
+        byte[] marker = ControlRecords.EndTransactionBatch(new(ControlRecordType.Abort, 0), 7, 0, 0, 0, 0);
+        Assert.Equal(ErrorCode.None, partition.AppendAsCoordinator(marker, 0).ErrorCode);
+        await UntilUploadedAsync(site, segments: 1);
+
+        await LoseDiskAsync(site);
+
+        PartitionLog log = await UntilLedAsync(site);
+        await UntilAsync(() => log.LastStableOffset == 2);
+        await Wait.UntilAsync(async () => (await FetchAsync(site, offset: 0)).AbortedTransactions is [{ ProducerId: 7, FirstOffset: 0 }]);
+    }
+
+    [Fact]
+    public async Task Switching_tiering_off_ends_the_wait_for_a_store_that_is_gone()
+    {
+        await using var site = await StartAsync();
+        await site.ProduceAsync(Topic, 4);
+        await UntilUploadedAsync(site, segments: 1);
+        StallSegments(site);
+        await LoseDiskAsync(site);
+        await UntilAsync(() => site.Store.Stalled > 0);
+
+        Assert.Null(await site.AlterAsync(Topic, "remote.storage.enable=false", "remote.log.delete.on.disable=true"));
+
+        Assert.Equal(0, (await UntilLedAsync(site)).LogEndOffset);
+    }
+
+    private static async Task<TieredSite> StartAsync()
+    {
+        var site = await TieredSite.StartAsync(settings: "rlmm.config.remote.log.metadata.topic.num.partitions=1");
+        await site.CreateTopicAsync(Topic);
+        return site;
+    }
+
+    private static void StallSegments(TieredSite site) => site.Store.Outcome =
+        static (_, key) => key.StartsWith(Topic, StringComparison.Ordinal) ? StoreOutcome.Stall : StoreOutcome.Succeed;
+
+    private static async Task LoseDiskAsync(TieredSite site)
+    {
+        await site.StopBrokerAsync(1);
+        await site.StartBrokerAsync(1, losesDisk: true);
+        await using var admin = site.NewAdmin();
+        (await admin.ElectLeadersAsync(ElectionType.Unclean, [new(Topic, 0), new(Metadata, 0)])).EnsureSuccess();
+    }
+
+    private static Task UntilUploadedAsync(TieredSite site, int segments) =>
+        UntilAsync(() => site.LogOf(Topic)!.Remote?.Finished.Count == segments);
+
+    private static async Task<PartitionLog> UntilLedAsync(TieredSite site)
+    {
+        await UntilAsync(() => site.Broker.Partitions.Find(Topic, 0, out _) == ErrorCode.None);
+        return site.LogOf(Topic)!;
+    }
+
+    private static async Task<FetchResponse.PartitionData> FetchAsync(TieredSite site, long offset)
+    {
+        FetchRequest request = EmbeddedBroker.FetchRequestOf(Topic, offset);
+        request.IsolationLevel = 1;
+        return (await ZooKeeperSite.CallAsync(site.Broker, request, 12)).Responses[0].Partitions[0];
+    }
+}
