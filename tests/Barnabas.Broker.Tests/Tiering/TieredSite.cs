@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tests.Embedding;
@@ -8,6 +9,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
@@ -24,6 +26,9 @@ internal sealed class TieredSite : IAsyncDisposable
 {
     private static readonly string[] TopicSettings =
         ["remote.storage.enable=true", "internal.segment.bytes=1024", "local.retention.bytes=1", "retention.ms=-1"];
+
+    /// <summary>Brokers of one process with the same ids share their metrics. So only the sites of one store share a cluster id.</summary>
+    private static readonly ConditionalWeakTable<SimulatedStore, string> ClusterIds = [];
 
     private readonly Dictionary<int, KafkaBroker> _brokers = [];
     private readonly Dictionary<int, MemoryDisk> _disks = [];
@@ -66,7 +71,8 @@ internal sealed class TieredSite : IAsyncDisposable
             "log.initial.task.delay.ms=0",
             "log.segment.delete.delay.ms=0",
         ];
-        var site = new TieredSite(await QuorumSite.StartAsync(settings: all), store ?? new SimulatedStore(), all);
+        store ??= new SimulatedStore();
+        var site = new TieredSite(await QuorumSite.StartAsync(usual => usual with { ClusterId = ClusterIdOf(store) }, all), store, all);
         for (int id = 1; id <= brokers; id++)
         {
             await site.StartBrokerAsync(id);
@@ -100,7 +106,7 @@ internal sealed class TieredSite : IAsyncDisposable
 
         BrokerOptions Adjust(BrokerOptions usual)
         {
-            BrokerOptions options = usual with { Disk = _disks[id], ObjectStore = Store, Logging = Log };
+            BrokerOptions options = usual with { ClusterId = ClusterIdOf(Store), Disk = _disks[id], ObjectStore = Store, Logging = Log };
             return adjust?.Invoke(options) ?? options;
         }
 
@@ -186,4 +192,7 @@ internal sealed class TieredSite : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => Quorum.DisposeAsync();
+
+    private static string ClusterIdOf(SimulatedStore store) =>
+        ClusterIds.GetValue(store, static _ => KafkaUuid.ToText(KafkaUuid.Create(Random.Shared)));
 }
