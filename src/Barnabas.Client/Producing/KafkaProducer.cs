@@ -191,21 +191,21 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
     public ProducerTransaction BeginTransaction()
     {
         TransactionManager transactions = RequireTransactions();
-        long number = transactions.Begin();
-        return new(this)
+        TransactionHandle transaction = transactions.Begin();
+        return new(new OneTransaction(this, transaction))
         {
-            Phase = () => transactions.PhaseOf(number),
-            AbortIfOpen = () => AbortOpenTransactionAsync(number, CancellationToken.None),
+            Phase = () => transactions.PhaseOf(transaction),
+            AbortIfOpen = () => AbortOpenTransactionAsync(transaction, CancellationToken.None),
         };
     }
 
     public Task SendOffsetsToTransactionAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group, CancellationToken cancellation = default) =>
-        RequireTransactions().SendOffsetsAsync(offsets, group, cancellation);
+        RequireTransactions().SendOffsetsAsync(null, offsets, group, cancellation);
 
     public Task CommitTransactionAsync(CancellationToken cancellation = default) =>
-        cancellation.IsCancellationRequested ? Task.FromCanceled(cancellation) : RequireTransactions().CommitAsync(cancellation);
+        cancellation.IsCancellationRequested ? Task.FromCanceled(cancellation) : RequireTransactions().CommitAsync(null, cancellation);
 
-    public Task AbortTransactionAsync(CancellationToken cancellation = default) => RequireTransactions().AbortAsync(cancellation);
+    public Task AbortTransactionAsync(CancellationToken cancellation = default) => RequireTransactions().AbortAsync(null, cancellation);
 
     public async Task CloseAsync(TimeSpan timeout)
     {
@@ -218,7 +218,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
 
         try
         {
-            await AbortOpenTransactionAsync(number: null, deadline.Token).ConfigureAwait(false);
+            await AbortOpenTransactionAsync(transaction: null, deadline.Token).ConfigureAwait(false);
             await _appender.WaitForQueuedSendsAsync(deadline.Token).ConfigureAwait(false);
             _loop.Close();
             await _loop.Ended.WaitAsync(deadline.Token).ConfigureAwait(false);
@@ -253,7 +253,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
     }
 
     /// <summary>Unblocks the consumers that would otherwise wait until the brokers abort the transaction.</summary>
-    private async Task AbortOpenTransactionAsync(long? number, CancellationToken cancellation)
+    private async Task AbortOpenTransactionAsync(TransactionHandle? transaction, CancellationToken cancellation)
     {
         if (_transactions is not { } transactions)
         {
@@ -262,13 +262,8 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
 
         try
         {
-            await transactions.WaitForEndAsync(cancellation).ConfigureAwait(false);
-
-            // Whoever has awaited the commit may have begun the next transaction by now.
-            if (transactions.IsOpen && (number is null || transactions.PhaseOf(number.Value) != TransactionPhase.Ready))
-            {
-                await transactions.AbortAsync(cancellation).ConfigureAwait(false);
-            }
+            await transactions.WaitForEndAsync(transaction, cancellation).ConfigureAwait(false);
+            await transactions.AbortIfOpenAsync(transaction, cancellation).ConfigureAwait(false);
         }
         catch (KafkaException failure)
         {
@@ -352,5 +347,19 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
 
         ProducerTelemetry.Fail(record, receiver, failure);
         _interceptors.OnFailedSend(record, failure);
+    }
+
+    /// <summary>The producer as a scope sees it: every call concerns the scope's own transaction.</summary>
+    private sealed class OneTransaction(KafkaProducer<TKey, TValue> producer, TransactionHandle transaction) : ITransactionalProducer
+    {
+        public Task SendOffsetsToTransactionAsync(
+            IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group, CancellationToken cancellation) =>
+            producer.RequireTransactions().SendOffsetsAsync(transaction, offsets, group, cancellation);
+
+        public Task CommitTransactionAsync(CancellationToken cancellation) =>
+            producer.RequireTransactions().CommitAsync(transaction, cancellation);
+
+        public Task AbortTransactionAsync(CancellationToken cancellation) =>
+            producer.RequireTransactions().AbortAsync(transaction, cancellation);
     }
 }

@@ -1,3 +1,4 @@
+using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Protocol.Apis;
@@ -139,6 +140,71 @@ public sealed class InterruptedTransactionTests : IAsyncLifetime
 
         await _time.RunAsync(second.CommitAsync());
         Assert.Equal([true], _committed);
+    }
+
+    [Theory]
+    [InlineData("commit")]
+    [InlineData("abort")]
+    [InlineData("offsets")]
+    public async Task Old_scope_refuses_to_act_on_the_next_transaction(string call)
+    {
+        var first = _producer.BeginTransaction();
+        await _time.RunAsync(_producer.CommitTransactionAsync());
+        var second = _producer.BeginTransaction();
+        await _time.RunAsync(_producer.SendAsync(new("t", "alice", "-42")));
+        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [new("t", 0)] = new(7) };
+
+        Task refused = call switch
+        {
+            "commit" => first.CommitAsync(),
+            "abort" => first.AbortAsync(),
+            _ => first.SendOffsetsAsync(offsets, new ConsumerGroupMetadata("group")),
+        };
+
+        Assert.IsType<InvalidOperationException>(refused.Exception?.InnerException);
+        await _time.RunAsync(_producer.SendAsync(new("t", "bob", "+42")));
+        await _time.RunAsync(second.CommitAsync());
+        Assert.Equal([true], _committed);
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.None)]
+    [InlineData(ErrorCode.TransactionAbortable)]
+    public async Task Old_scope_still_reports_the_outcome_of_its_interrupted_commit(ErrorCode outcome)
+    {
+        var first = _producer.BeginTransaction();
+        await _time.RunAsync(_producer.SendAsync(new("t", "k", "1")));
+        _cluster.Next(ApiKey.EndTxn, Ended(ErrorCode.ConcurrentTransactions));
+        _cluster.Next(ApiKey.EndTxn, Ended(outcome));
+        using CancellationTokenSource request = new();
+        Task commit = first.CommitAsync(request.Token);
+        await request.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => commit);
+        await _time.RunAsync(first.DisposeAsync().AsTask());
+        _producer.BeginTransaction();
+        await _time.RunAsync(_producer.SendAsync(new("t", "k", "2")));
+
+        Exception? failure = await Record.ExceptionAsync(() => _time.RunAsync(first.CommitAsync()));
+
+        Assert.Equal(outcome, ((KafkaException?)failure)?.Code ?? ErrorCode.None);
+        Assert.DoesNotContain(true, _committed);
+    }
+
+    [Fact]
+    public async Task Scope_that_has_waited_for_its_commit_does_not_abort_the_next_transaction()
+    {
+        var first = _producer.BeginTransaction();
+        await _time.RunAsync(_producer.SendAsync(new("t", "k", "1")));
+        _cluster.Next(ApiKey.EndTxn, Ended(ErrorCode.ConcurrentTransactions));
+
+        // This waits first and runs inline, so it comes before the scope wakes up.
+        Task begun = _producer.CommitTransactionAsync().ContinueWith(
+            _ => _producer.BeginTransaction(), default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        await _time.RunAsync(Task.WhenAll(begun, first.DisposeAsync().AsTask()));
+
+        await _time.RunAsync(_producer.SendAsync(new("t", "k", "2")));
+        await _time.RunAsync(_producer.CommitTransactionAsync());
+        Assert.Equal([true, true], _committed);
     }
 
     [Fact]

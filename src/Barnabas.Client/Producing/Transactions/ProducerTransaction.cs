@@ -5,8 +5,13 @@ namespace Barnabas.Client.Producing.Transactions;
 
 /// <summary>
 /// A transaction of a producer, from <see cref="ITransactionalProducer.BeginTransaction"/> on. Disposing it aborts it, unless it was committed or aborted before.
+/// It never acts on a later transaction: once it has ended, its other methods throw <see cref="InvalidOperationException"/>.
+/// A commit or abort that timed out or was cancelled can still be called again for its outcome.
 /// </summary>
-/// <param name="producer">The producer whose transaction it is.</param>
+/// <param name="producer">
+/// Receives every call. A producer of your own passes an object that stands for this one transaction, or returns the scope
+/// of the producer that it wraps.
+/// </param>
 public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyncDisposable
 {
     private bool _isEnded;
@@ -78,5 +83,13 @@ public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyn
         {
             // The brokers abort it. The exception that ended the transaction, which names the reason, is on its way to the caller.
         }
+        catch (InvalidOperationException) when (Phase?.Invoke() is TransactionPhase.Ready or TransactionPhase.Committing)
+        {
+            // Another thread has ended it since the check above, or is committing it.
+            await (AbortIfOpen?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
+        }
     }
+
+    internal static InvalidOperationException Ended() =>
+        new("This transaction has ended. For a later one, use the scope that its BeginTransaction returned.");
 }

@@ -10,7 +10,8 @@ namespace Barnabas.Client.Producing.Transactions;
 
 /// <summary>
 /// Manages a producer's transactions. If an init, commit or abort times out or is cancelled, it continues in the background, and the next call of the same kind
-/// joins it, so that the application gets its outcome. Thread-safe.
+/// joins it, so that the application gets its outcome. A call with a <see cref="TransactionHandle"/> acts only on that
+/// transaction, and one with null on the latest. Thread-safe.
 /// </summary>
 internal sealed class TransactionManager
 {
@@ -21,12 +22,11 @@ internal sealed class TransactionManager
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private TransactionPhase _phase = TransactionPhase.New;
-    private long _begun;
+    private TransactionHandle _latest = new();
     private Task _step = Task.CompletedTask;
     private KafkaException? _failure;
     private ProducerIdentity _identity = ProducerIdentity.None;
     private bool _hasEpochs;
-    private (TransactionPhase Phase, Task Step)? _unheard;
     private bool _hasAnnounced;
     private bool _hasOffsets;
 
@@ -65,27 +65,28 @@ internal sealed class TransactionManager
         }
     }
 
-    public Task InitAsync(CancellationToken cancellation) => StepAsync(TransactionPhase.New, TransactionPhase.Starting, StartAsync, "The start of transactions", cancellation);
+    public Task InitAsync(CancellationToken cancellation) =>
+        StepAsync(null, TransactionPhase.New, TransactionPhase.Starting, StartAsync, "The start of transactions", cancellation);
 
-    /// <summary>Returns the number of the new transaction.</summary>
-    public long Begin()
+    public TransactionHandle Begin()
     {
         lock (_gate)
         {
             ThrowIfFatal();
             Require(TransactionPhase.Ready, "begin a transaction");
-            (_phase, _unheard, _hasAnnounced, _hasOffsets) = (TransactionPhase.Open, null, false, false);
+            (_phase, _hasAnnounced, _hasOffsets) = (TransactionPhase.Open, false, false);
             (_isKnown, _additions) = (false, Task.CompletedTask);
-            return ++_begun;
+            _latest = new TransactionHandle();
+            return _latest;
         }
     }
 
     /// <inheritdoc cref="ProducerTransaction.Phase"/>
-    public TransactionPhase PhaseOf(long transaction)
+    public TransactionPhase PhaseOf(TransactionHandle? transaction)
     {
         lock (_gate)
         {
-            return transaction == _begun ? _phase : TransactionPhase.Ready;
+            return IsLatest(transaction) ? _phase : TransactionPhase.Ready;
         }
     }
 
@@ -115,9 +116,55 @@ internal sealed class TransactionManager
         }
     }
 
-    public async Task SendOffsetsAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group, CancellationToken cancellation)
+    public async Task SendOffsetsAsync(
+        TransactionHandle? transaction,
+        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets,
+        ConsumerGroupMetadata group,
+        CancellationToken cancellation)
     {
-        OnSend();
+        var started = new TaskCompletionSource<Task>();
+        Task addition;
+        lock (_gate)
+        {
+            RequireLatest(transaction);
+            OnSend();
+
+            // Together with the check, or another thread could end this transaction and begin the next in between.
+            addition = Track(started.Task.Unwrap());
+        }
+
+        started.SetResult(AddOffsetsAsync(offsets, group));
+        await WithinAsync(addition, "To send offsets", cancellation).ConfigureAwait(false);
+    }
+
+    public Task CommitAsync(TransactionHandle? transaction, CancellationToken cancellation) =>
+        StepAsync(transaction, TransactionPhase.Open, TransactionPhase.Committing, CommitAsync, "The commit", cancellation);
+
+    public Task AbortAsync(TransactionHandle? transaction, CancellationToken cancellation) =>
+        StepAsync(transaction, TransactionPhase.Open, TransactionPhase.Aborting, AbortAsync, "The abort", cancellation);
+
+    /// <summary>Does nothing if a commit or abort has started, or if the producer has failed permanently.</summary>
+    public Task AbortIfOpenAsync(TransactionHandle? transaction, CancellationToken cancellation)
+    {
+        lock (_gate)
+        {
+            return IsLatest(transaction) && IsOpen ? AbortAsync(transaction, cancellation) : Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Waits up to <c>max.block.ms</c> for a commit or abort in progress. Its outcome goes to whoever started it.</summary>
+    public Task WaitForEndAsync(TransactionHandle? transaction, CancellationToken cancellation)
+    {
+        lock (_gate)
+        {
+            return PhaseOf(transaction) is TransactionPhase.Committing or TransactionPhase.Aborting
+                ? WithinAsync(Task.WhenAny(_step), "The end of the transaction", cancellation)
+                : Task.CompletedTask;
+        }
+    }
+
+    private async Task AddOffsetsAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group)
+    {
         if (offsets.Count == 0)
         {
             return;
@@ -148,22 +195,7 @@ internal sealed class TransactionManager
                 })],
             })],
         };
-        await WithinAsync(Track(CommitOffsetsAsync(request)), "To send offsets", cancellation).ConfigureAwait(false);
-    }
-
-    public Task CommitAsync(CancellationToken cancellation) => StepAsync(TransactionPhase.Open, TransactionPhase.Committing, CommitAsync, "The commit", cancellation);
-
-    public Task AbortAsync(CancellationToken cancellation) => StepAsync(TransactionPhase.Open, TransactionPhase.Aborting, AbortAsync, "The abort", cancellation);
-
-    /// <summary>Waits up to <c>max.block.ms</c> for a commit or abort in progress. Its outcome goes to whoever started it.</summary>
-    public Task WaitForEndAsync(CancellationToken cancellation)
-    {
-        lock (_gate)
-        {
-            return _phase is TransactionPhase.Committing or TransactionPhase.Aborting
-                ? WithinAsync(Task.WhenAny(_step), "The end of the transaction", cancellation)
-                : Task.CompletedTask;
-        }
+        await CommitOffsetsAsync(request).ConfigureAwait(false);
     }
 
     private async Task StartAsync()
@@ -354,16 +386,24 @@ internal sealed class TransactionManager
     }
 
     /// <summary>Starts a step, or joins the one that an earlier call has started, and waits for it for up to <c>max.block.ms</c>.</summary>
-    private Task StepAsync(TransactionPhase from, TransactionPhase during, Func<Task> step, string name, CancellationToken cancellation)
+    private Task StepAsync(
+        TransactionHandle? transaction,
+        TransactionPhase from,
+        TransactionPhase during,
+        Func<Task> step,
+        string name,
+        CancellationToken cancellation)
     {
         lock (_gate)
         {
-            if (_unheard is { } late && late.Phase == during)
+            transaction ??= _latest;
+            if (transaction.Unheard is { } late && late.Phase == during)
             {
-                _unheard = null;
-                return WithinAsync(late.Step, name, cancellation, during);
+                transaction.Unheard = null;
+                return WithinAsync(late.Step, name, cancellation, () => transaction.Unheard = late);
             }
 
+            RequireLatest(transaction);
             if (_phase != during)
             {
                 ThrowIfFatal();
@@ -377,7 +417,8 @@ internal sealed class TransactionManager
                 _step = RunAsync(from, step);
             }
 
-            return WithinAsync(_step, name, cancellation, during);
+            Task running = _step;
+            return WithinAsync(running, name, cancellation, () => transaction.Unheard = (during, running));
         }
     }
 
@@ -414,17 +455,17 @@ internal sealed class TransactionManager
         }
     }
 
-    private async Task WithinAsync(Task step, string name, CancellationToken cancellation, TransactionPhase? during = null)
+    private async Task WithinAsync(Task step, string name, CancellationToken cancellation, Action? onUnheard = null)
     {
         try
         {
             await step.WaitAsync(TimeSpan.FromMilliseconds(Math.Min(_options.MaxBlockMs, int.MaxValue)), _options.Time, cancellation).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (during is { } phase && cancellation.IsCancellationRequested)
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             lock (_gate)
             {
-                _unheard = (phase, step);
+                onUnheard?.Invoke();
             }
 
             throw;
@@ -433,10 +474,20 @@ internal sealed class TransactionManager
         {
             lock (_gate)
             {
-                _unheard = during is { } phase ? (phase, step) : _unheard;
+                onUnheard?.Invoke();
             }
 
             throw new KafkaTimeoutException($"{name} has taken longer than max.block.ms, which is {_options.MaxBlockMs}. It is still in progress; call again to wait for it.", late);
+        }
+    }
+
+    private bool IsLatest(TransactionHandle? transaction) => transaction is null || transaction == _latest;
+
+    private void RequireLatest(TransactionHandle? transaction)
+    {
+        if (!IsLatest(transaction))
+        {
+            throw ProducerTransaction.Ended();
         }
     }
 
