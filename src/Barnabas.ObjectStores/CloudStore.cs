@@ -7,7 +7,8 @@ namespace Barnabas.ObjectStores;
 
 /// <summary>
 /// What S3 and Azure Blob Storage have in common. Their SDKs repeat a request that was throttled or lost its connection, with a
-/// growing backoff; <see cref="TimedStore"/> bounds the total time. Thread-safe.
+/// growing backoff. <see cref="Attempt"/> repeats one that hangs, and <see cref="TimedStore"/> bounds the total time.
+/// Thread-safe.
 /// </summary>
 internal abstract partial class CloudStore : IObjectStore
 {
@@ -16,9 +17,12 @@ internal abstract partial class CloudStore : IObjectStore
 
     public const int MaxPartsInFlight = 4;
 
+    /// <summary>S3's documentation allows several minutes for joining the parts.</summary>
+    public static readonly TimeSpan CommitTimeout = TimeSpan.FromMinutes(15);
+
     protected const int MaxRetries = 4;
 
-    /// <summary>The metadata in which a conditional write leaves a random id.</summary>
+    /// <summary>The metadata in which a conditional write or a multipart upload leaves a random id.</summary>
     protected const string WriteIdName = "barnabaswrite";
 
     private const string NotStored = "the server reported success, but does not have what was sent. Check any proxy in between.";
@@ -32,17 +36,19 @@ internal abstract partial class CloudStore : IObjectStore
         Location = address.BucketLocation;
         Time = context.Time;
         _buffers = new PartBuffers(context.MaxUploadBytes);
-        var handler = new SocketsHttpHandler
+
+        // The addresses behind a store's name change.
+        var handler = new AttemptHandler(Connections(TimeSpan.FromMinutes(5)), Connections(TimeSpan.Zero));
+        Http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+
+        DetachingHandler Connections(TimeSpan lifetime) => new(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseCookies = false,
             ConnectTimeout = TimeSpan.FromSeconds(5),
-
-            // The addresses behind a store's name change.
-            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+            PooledConnectionLifetime = lifetime,
             Proxy = proxy is null ? new SystemProxy() : Socks(proxy),
-        };
-        Http = new HttpClient(new DetachingHandler(handler)) { Timeout = Timeout.InfiniteTimeSpan };
+        });
     }
 
     public string Location { get; }
@@ -65,8 +71,7 @@ internal abstract partial class CloudStore : IObjectStore
         if (content.Length <= PartBuffers.PartBytes)
         {
             PartBody whole = await _buffers.ReadAsync(content, 0, [], cancellation).ConfigureAwait(false);
-            await _buffers.SendAsync(whole, body => CallAsync(action, () => PutWholeAsync(key, body, cancellation), cancellation))
-                .ConfigureAwait(false);
+            await SendAsync(action, whole, (body, token) => PutWholeAsync(key, body, token), cancellation).ConfigureAwait(false);
         }
         else
         {
@@ -85,14 +90,14 @@ internal abstract partial class CloudStore : IObjectStore
     {
         string action = $"write {key}";
         string writeId = RandomNumberGenerator.GetHexString(32);
-        return CallAsync(action, () => WriteAsync(expectedVersion), cancellation);
+        return CallAsync(action, token => WriteAsync(expectedVersion, token), cancellation);
 
         // The object decides, not the response. If that is lost, the SDK repeats the request, and the condition fails on
         // the object that the first one wrote.
-        async Task<bool> WriteAsync(string? condition)
+        async Task<bool> WriteAsync(string? condition, CancellationToken token)
         {
-            bool isAccepted = await PutIfAsync(key, content.ToArray(), condition, writeId, cancellation).ConfigureAwait(false);
-            LastWrite? last = await LastWriteOfAsync(key, cancellation).ConfigureAwait(false);
+            bool isAccepted = await PutIfAsync(key, content.ToArray(), condition, writeId, token).ConfigureAwait(false);
+            LastWrite? last = await LastWriteOfAsync(key, token).ConfigureAwait(false);
             if (last?.Id == writeId)
             {
                 return true;
@@ -112,7 +117,7 @@ internal abstract partial class CloudStore : IObjectStore
 
             // Some releases of Ceph match a version only without its quotes.
             return condition is ['"', .. string bare, '"']
-                ? await WriteAsync(bare).ConfigureAwait(false)
+                ? await WriteAsync(bare, token).ConfigureAwait(false)
                 : throw Failure(StoreFault.Unavailable, action, "the server refused a condition that holds. It must support conditional writes.");
         }
     }
@@ -122,9 +127,9 @@ internal abstract partial class CloudStore : IObjectStore
         string action = $"read {key}";
         return CallAsync(action, ReadWholeAsync, cancellation);
 
-        async Task<StoredObject?> ReadWholeAsync()
+        async Task<StoredObject?> ReadWholeAsync(CancellationToken token)
         {
-            using Download? download = await DownloadAsync(key, null, cancellation).ConfigureAwait(false);
+            using Download? download = await DownloadAsync(key, null, token).ConfigureAwait(false);
             if (download is null)
             {
                 return null;
@@ -141,7 +146,7 @@ internal abstract partial class CloudStore : IObjectStore
             }
 
             byte[] bytes = new byte[download.Length];
-            await download.Body.ReadExactlyAsync(bytes, cancellation).ConfigureAwait(false);
+            await download.ReadAsync(bytes, token).ConfigureAwait(false);
             return new StoredObject(bytes, download.Version);
         }
     }
@@ -151,13 +156,13 @@ internal abstract partial class CloudStore : IObjectStore
         string action = $"read {key}";
         return CallAsync(action, ReadRangeAsync, cancellation);
 
-        async Task<int> ReadRangeAsync()
+        async Task<int> ReadRangeAsync(CancellationToken token)
         {
             // HTTP has no empty range.
             int asked = Math.Max(destination.Length, 1);
             try
             {
-                using Download download = await DownloadAsync(key, (position, asked), cancellation).ConfigureAwait(false)
+                using Download download = await DownloadAsync(key, (position, asked), token).ConfigureAwait(false)
                     ?? throw new ObjectStoreException(StoreFault.NoSuchObject, $"{key} does not exist in {Location}.");
                 if (!download.IsRange(position, asked))
                 {
@@ -165,7 +170,7 @@ internal abstract partial class CloudStore : IObjectStore
                 }
 
                 int length = (int)Math.Min(download.Length, destination.Length);
-                await download.Body.ReadExactlyAsync(destination[..length], cancellation).ConfigureAwait(false);
+                await download.ReadAsync(destination[..length], token).ConfigureAwait(false);
                 return length;
             }
             catch (Exception failure) when (StatusOf(failure) == HttpStatusCode.RequestedRangeNotSatisfiable)
@@ -176,9 +181,10 @@ internal abstract partial class CloudStore : IObjectStore
     }
 
     public Task<ObjectPage> ListAsync(string prefix, string? continuation, CancellationToken cancellation) =>
-        CallAsync($"list '{prefix}'", () => ListPageAsync(prefix, continuation, cancellation), cancellation);
+        CallAsync($"list '{prefix}'", token => ListPageAsync(prefix, continuation, token), cancellation);
 
-    public Task DeleteAsync(string key, CancellationToken cancellation) => CallAsync($"delete {key}", () => RemoveAsync(key, cancellation), cancellation);
+    public Task DeleteAsync(string key, CancellationToken cancellation) =>
+        CallAsync($"delete {key}", token => RemoveAsync(key, token), cancellation);
 
     public virtual void Dispose() => Http.Dispose();
 
@@ -237,17 +243,17 @@ internal abstract partial class CloudStore : IObjectStore
     private async Task PutInPartsAsync(string action, string key, ObjectContent content, CancellationToken cancellation)
     {
         int parts = (int)((content.Length - 1) / PartBuffers.PartBytes) + 1;
-        IPartedUpload upload = await CallAsync(action, () => BeginUploadAsync(key, parts, cancellation), cancellation).ConfigureAwait(false);
+        IPartedUpload upload = await CallAsync(action, token => BeginUploadAsync(key, parts, token), cancellation).ConfigureAwait(false);
         try
         {
             await SendPartsAsync(action, upload, content, parts, cancellation).ConfigureAwait(false);
-            await CallAsync(action, () => upload.CommitAsync(cancellation), cancellation).ConfigureAwait(false);
+            await content.WithoutDeadlineAsync(() => CommitAsync(action, upload, cancellation)).ConfigureAwait(false);
         }
         catch
         {
             // The caller needs the first failure. If this fails too, deleting the key removes the parts.
             using var timeout = new CancellationTokenSource(AbortTimeout, Time);
-            await CallAsync(action, () => upload.AbortAsync(timeout.Token), timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await CallAsync(action, upload.AbortAsync, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
@@ -267,7 +273,7 @@ internal abstract partial class CloudStore : IObjectStore
 
                 int index = next;
                 PartBody part = await _buffers.ReadAsync(content, (long)index * PartBuffers.PartBytes, sending, stop.Token).ConfigureAwait(false);
-                sending.Enqueue(_buffers.SendAsync(part, body => CallAsync(action, () => upload.SendAsync(index, body, stop.Token), stop.Token)));
+                sending.Enqueue(SendAsync(action, part, (body, token) => upload.SendAsync(index, body, token), stop.Token));
             }
 
             while (sending.TryDequeue(out Task? last))
@@ -283,23 +289,41 @@ internal abstract partial class CloudStore : IObjectStore
         }
     }
 
-    private Task CallAsync(string action, Func<Task> request, CancellationToken cancellation)
-    {
-        return CallAsync(action, RequestAsync, cancellation);
+    private Task SendAsync(string action, PartBody part, Func<PartBody, CancellationToken, Task> send, CancellationToken cancellation) =>
+        _buffers.SendAsync(part, body => CallAsync(action, token => send(body.Reopen(), token), cancellation, Attempt.UploadTimeout));
 
-        async Task<bool> RequestAsync()
+    /// <summary>Silence is no reason to repeat a commit: the server may be at work, and would have to start again.</summary>
+    private async Task CommitAsync(string action, IPartedUpload upload, CancellationToken cancellation)
+    {
+        using var timeout = new CancellationTokenSource(CommitTimeout, Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        try
         {
-            await request().ConfigureAwait(false);
+            await CallAsync(action, upload.CommitAsync, either.Token, Timeout.InfiniteTimeSpan).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw Failure(StoreFault.Unavailable, action, $"the store did not join the parts in {CommitTimeout.TotalMinutes:0} minutes.");
+        }
+    }
+
+    private Task CallAsync(string action, Func<CancellationToken, Task> request, CancellationToken cancellation, TimeSpan? maxSilence = null)
+    {
+        return CallAsync(action, RequestAsync, cancellation, maxSilence);
+
+        async Task<bool> RequestAsync(CancellationToken token)
+        {
+            await request(token).ConfigureAwait(false);
             return true;
         }
     }
 
-    private async Task<T> CallAsync<T>(string action, Func<Task<T>> request, CancellationToken cancellation)
+    private async Task<T> CallAsync<T>(
+        string action, Func<CancellationToken, Task<T>> request, CancellationToken cancellation, TimeSpan? maxSilence = null)
     {
         try
         {
-            // The SDKs read files, find credentials and hash the body before their first await.
-            return await Task.Run(request, cancellation).ConfigureAwait(false);
+            return await Attempt.RunAsync(request, maxSilence ?? Attempt.CallTimeout, Time, cancellation).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is not ObjectStoreException)
         {
@@ -321,7 +345,7 @@ internal abstract partial class CloudStore : IObjectStore
 
     private ObjectStoreException Failure(StoreFault fault, string action, string reason) => new(fault, $"Could not {action} in {Location}: {reason}");
 
-    /// <summary>An object's version, and its <see cref="WriteIdName"/> if a conditional write made it.</summary>
+    /// <summary>An object's version, and its <see cref="WriteIdName"/> if it has one.</summary>
     protected sealed record LastWrite(string Version, string? Id);
 
     /// <summary>The proxy of the environment, which by itself would also get the requests to this machine.</summary>

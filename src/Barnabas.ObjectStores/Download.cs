@@ -24,5 +24,16 @@ internal sealed record Download(Stream Body, long Length, string Version, string
             && Length == Math.Min(length, (range.Length ?? long.MaxValue) - position);
     }
 
+    /// <summary>Fills all of <paramref name="destination"/> from the body.</summary>
+    public async Task ReadAsync(Memory<byte> destination, CancellationToken cancellation)
+    {
+        while (!destination.IsEmpty)
+        {
+            int read = await Body.ReadAtLeastAsync(destination, 1, throwOnEndOfStream: true, cancellation).ConfigureAwait(false);
+            destination = destination[read..];
+            Attempt.Current?.OnProgress();
+        }
+    }
+
     public void Dispose() => Owner.Dispose();
 }

@@ -14,10 +14,19 @@ internal sealed class PartBody(byte[] array, int length, ObjectContent content)
     /// <summary>In a derived class, the other ways to read or copy a range call this one.</summary>
     public override int Read(byte[] buffer, int offset, int count)
     {
-        content.OnProgress();
+        OnProgress();
         return base.Read(buffer, offset, count);
     }
 
     /// <summary>For Azure's SDK, which sends a copy of a whole blob.</summary>
-    public void Report(long value) => content.OnProgress();
+    public void Report(long value) => OnProgress();
+
+    /// <summary>A new stream of the same bytes, because an SDK may close the one of an earlier attempt.</summary>
+    public PartBody Reopen() => new(Array, Count, content);
+
+    private void OnProgress()
+    {
+        content.OnProgress();
+        Attempt.Current?.OnProgress();
+    }
 }

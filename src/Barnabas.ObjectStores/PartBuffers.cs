@@ -27,7 +27,7 @@ internal sealed class PartBuffers(long maxBytes)
                 await Task.WhenAny(turn, part).ConfigureAwait(false);
             }
 
-            await content.WaitForTurnAsync(turn).ConfigureAwait(false);
+            await content.WithoutDeadlineAsync(() => turn).ConfigureAwait(false);
         }
 
         try

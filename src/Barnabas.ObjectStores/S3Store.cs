@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using Amazon;
 using Amazon.Runtime;
 using Amazon.Runtime.Credentials;
@@ -61,8 +62,10 @@ internal sealed class S3Store : CloudStore
     protected override async Task<IPartedUpload> BeginUploadAsync(string key, int parts, CancellationToken cancellation)
     {
         var request = new InitiateMultipartUploadRequest { BucketName = Bucket, Key = key, StorageClass = _storageClass };
+        string writeId = RandomNumberGenerator.GetHexString(32);
+        request.Metadata.Add(WriteIdName, writeId);
         InitiateMultipartUploadResponse response = await Client.InitiateMultipartUploadAsync(request, cancellation).ConfigureAwait(false);
-        return new MultipartUpload(this, key, response.UploadId, parts);
+        return new MultipartUpload(this, key, response.UploadId, writeId, parts);
     }
 
     protected override async Task<bool> PutIfAsync(string key, byte[] content, string? expectedVersion, string writeId, CancellationToken cancellation)
@@ -232,7 +235,7 @@ internal sealed class S3Store : CloudStore
         }
     }
 
-    private sealed class MultipartUpload(S3Store store, string key, string uploadId, int parts) : IPartedUpload
+    private sealed class MultipartUpload(S3Store store, string key, string uploadId, string writeId, int parts) : IPartedUpload
     {
         private readonly PartETag[] _sent = new PartETag[parts];
 
@@ -255,7 +258,21 @@ internal sealed class S3Store : CloudStore
         public async Task CommitAsync(CancellationToken cancellation)
         {
             var request = new CompleteMultipartUploadRequest { BucketName = store.Bucket, Key = key, UploadId = uploadId, PartETags = [.. _sent] };
-            CompleteMultipartUploadResponse response = await store.Client.CompleteMultipartUploadAsync(request, cancellation).ConfigureAwait(false);
+            CompleteMultipartUploadResponse response;
+            try
+            {
+                response = await store.Client.CompleteMultipartUploadAsync(request, cancellation).ConfigureAwait(false);
+            }
+            catch (AmazonS3Exception failure) when (failure.ErrorCode == "NoSuchUpload")
+            {
+                // If a slow commit loses its connection, the SDK repeats it, and may find that the first one has succeeded.
+                if ((await store.LastWriteOfAsync(key, cancellation).ConfigureAwait(false))?.Id == writeId)
+                {
+                    return;
+                }
+
+                throw;
+            }
 
             // S3 sends the status 200 before it knows the outcome.
             if (string.IsNullOrEmpty(response.ETag))

@@ -10,6 +10,8 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
 {
     private protected const string WrongSecret = "d3Jvbmctc2VjcmV0";
 
+    private static readonly TimeSpan Bound = TimeSpan.FromMinutes(1);
+
     /// <summary>The key among the server's credentials that holds the secret.</summary>
     private protected abstract string SecretName { get; }
 
@@ -168,9 +170,7 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
         await using var relay = new Relay(server.Port);
         relay.Intercept = static head => head.StartsWith("PUT", StringComparison.Ordinal) ? "" : null;
         var clock = new FakeTimeProvider();
-        var context = new StoreContext(Threads.System, clock) { MaxUploadBytes = PartBuffers.PartBytes };
-        StoreAddress address = StoreAddress.Parse(server.Url(Prefix, port: relay.Port), server.Credentials);
-        using IObjectStore store = ObjectStoreFactory.Open(address, context);
+        using IObjectStore store = await OpenAsync(relay, clock);
 
         Task upload = store.PutAsync("key", ObjectContent.Of(new byte[LargeLength]), default);
         await relay.Intercepted.WaitAsync(TimeSpan.FromMinutes(1));
@@ -181,6 +181,107 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
         });
 
         Assert.Contains("did not respond", await FailsAsync(StoreFault.Unavailable, upload));
+    }
+
+    [Theory]
+    [InlineData("read")]
+    [InlineData("body")]
+    [InlineData("list")]
+    [InlineData("delete")]
+    [InlineData("claim")]
+    [InlineData("upload")]
+    [InlineData("part")]
+    public async Task A_request_that_hangs_is_repeated_on_a_new_connection(string kind)
+    {
+        await using var relay = new Relay(server.Port);
+        var clock = new FakeTimeProvider();
+        await server.StartAsync();
+
+        // Without the deadline of the whole call, which the steps of the clock could reach.
+        var context = new StoreContext(Threads.System, clock) { MaxUploadBytes = PartBuffers.PartBytes };
+        StoreAddress address = StoreAddress.Parse(server.Url("", port: relay.Port), server.Credentials);
+        using var store = new PrefixedStore(new CloudStores().Open(address, context), Prefix);
+        await Task.WhenAll(PutAsync(store, "key", "text"), PutAsync(store, "spare-connection", "x"));
+        int connections = relay.Connections;
+        int requests = 0;
+        bool uploads = kind is "upload" or "part";
+        string response = kind == "body" ? Relay.Response(200, "xx", "ETag: \"1\"\r\n", length: 4) : "";
+        relay.Intercept = head =>
+            !head.StartsWith("POST", StringComparison.Ordinal) && Interlocked.Increment(ref requests) == 1 ? response : null;
+
+        Task call = kind switch
+        {
+            "list" => ExpectAsync(["key"], KeysAsync(store, "k")),
+            "delete" => store.DeleteAsync("key", default),
+            "claim" => ExpectAsync(true, store.TryPutAsync("owner", "one"u8.ToArray(), null, default)),
+            "upload" => PutAsync(store, "key", "longer text"),
+            "part" => store.PutAsync("key", ObjectContent.Of(new byte[PartBuffers.PartBytes + 100_000]), default),
+            _ => ExpectAsync("text", TextAsync(store, "key")),
+        };
+        await relay.Intercepted.WaitAsync(Bound);
+
+        // Bytes that are still on their way restart the timeout, so one step may not be enough.
+        await Poll.UntilAsync("the request is repeated", Bound, () =>
+        {
+            clock.Advance(uploads ? Attempt.UploadTimeout : Attempt.CallTimeout);
+            return Volatile.Read(ref requests) > 1;
+        });
+
+        await call.WaitAsync(Bound);
+        Assert.True(relay.Connections > connections);
+
+        static async Task ExpectAsync<T>(T expected, Task<T> actual) => Assert.Equal(expected, await actual);
+    }
+
+    [Fact]
+    public async Task A_slow_store_has_the_whole_deadline_for_the_second_attempt()
+    {
+        await using var relay = new Relay(server.Port);
+        var clock = new FakeTimeProvider();
+        using IObjectStore store = await OpenAsync(relay, clock);
+        using var arrived = new SemaphoreSlim(0);
+        var ready = new TaskCompletionSource();
+        relay.Hold = _ =>
+        {
+            arrived.Release();
+            return ready.Task;
+        };
+
+        Task listing = store.ListAsync("", null, default);
+        Assert.True(await arrived.WaitAsync(Bound));
+        clock.Advance(Attempt.CallTimeout);
+        Assert.True(await arrived.WaitAsync(Bound));
+        clock.Advance(TimedStore.CallTimeout * 0.99);
+        ready.SetResult();
+
+        await listing.WaitAsync(Bound);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_commit_may_take_minutes_but_not_for_ever(bool ends)
+    {
+        await using var relay = new Relay(server.Port);
+        var clock = new FakeTimeProvider();
+        using IObjectStore store = await OpenAsync(relay, clock);
+        int commits = 0;
+        relay.Hold = head =>
+        {
+            if (!IsCommit(head))
+            {
+                return Task.CompletedTask;
+            }
+
+            commits++;
+            clock.Advance(ends ? CloudStore.CommitTimeout * 0.99 : CloudStore.CommitTimeout);
+            return ends ? Task.CompletedTask : new TaskCompletionSource().Task;
+        };
+
+        Task upload = store.PutAsync("key", ObjectContent.Of(new byte[PartBuffers.PartBytes + 1]), default).WaitAsync(Bound);
+
+        await (ends ? upload : FailsAsync(StoreFault.Unavailable, upload));
+        Assert.Equal(1, commits);
     }
 
     [Fact]
@@ -198,6 +299,9 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
         Assert.Equal(keys, await KeysAsync(store, ""));
     }
 
+    private protected static bool IsCommit(string head) =>
+        head.Contains("comp=blocklist") || (head.StartsWith("POST", StringComparison.Ordinal) && head.Contains("uploadId="));
+
     private protected virtual Task<(string Log, string Map)> RoundTripAsync() => TieredBroker.RoundTripAsync(server.BrokerSettings(Prefix));
 
     private protected override Task<IObjectStore> OpenAsync() => OpenAsync(server.Url(Prefix));
@@ -211,6 +315,14 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
     {
         await server.StartAsync();
         return ObjectStoreFactory.Open(address, new StoreContext(Threads.System, TimeProvider.System));
+    }
+
+    /// <summary>With memory for one part at a time.</summary>
+    private async Task<IObjectStore> OpenAsync(Relay relay, TimeProvider time)
+    {
+        await server.StartAsync();
+        var context = new StoreContext(Threads.System, time) { MaxUploadBytes = PartBuffers.PartBytes };
+        return ObjectStoreFactory.Open(StoreAddress.Parse(server.Url(Prefix, port: relay.Port), server.Credentials), context);
     }
 
     private sealed class HeldContent : ObjectContent

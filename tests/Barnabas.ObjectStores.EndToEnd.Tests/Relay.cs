@@ -34,6 +34,12 @@ internal sealed class Relay : IAsyncDisposable
     /// <summary>Gets the head of each request. If it returns a response, the server never sees that request.</summary>
     public Func<string, string?> Intercept { get; set; } = static _ => null;
 
+    /// <summary>Gets the head of each request, which reaches the server when the task has ended.</summary>
+    public Func<string, Task> Hold { get; set; } = static _ => Task.CompletedTask;
+
+    /// <summary>How many connections the client has opened.</summary>
+    public int Connections { get; private set; }
+
     public Task Intercepted => _intercepted.Task;
 
     /// <summary>Each of the <paramref name="headers"/> ends with a line break.</summary>
@@ -79,6 +85,7 @@ internal sealed class Relay : IAsyncDisposable
     private async Task RelayAsync(TcpClient accepted, int serverPort)
     {
         using TcpClient client = accepted;
+        Connections++;
         client.NoDelay = true;
         using var server = new TcpClient();
         await server.ConnectAsync(IPAddress.Loopback, serverPort, _stop.Token);
@@ -97,6 +104,11 @@ internal sealed class Relay : IAsyncDisposable
                 await client.WriteAsync(Encoding.ASCII.GetBytes(response), _stop.Token);
                 await client.CopyToAsync(Stream.Null, _stop.Token);
                 return;
+            }
+
+            if (beginsRequest)
+            {
+                await Hold(Encoding.ASCII.GetString(buffer, 0, read)).WaitAsync(_stop.Token);
             }
 
             await server.WriteAsync(buffer.AsMemory(0, read), _stop.Token);

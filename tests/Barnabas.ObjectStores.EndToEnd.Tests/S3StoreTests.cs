@@ -36,6 +36,31 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
         Assert.Equal($"{Prefix}killed-too", Assert.Single((await s3.ListMultipartUploadsAsync(request)).MultipartUploads).Key);
     }
 
+    [Fact]
+    public async Task The_object_decides_whether_a_commit_without_a_response_has_succeeded()
+    {
+        await using var relay = new Relay(_server.Port);
+        using IObjectStore store = await OpenAsync(relay);
+        var content = ObjectContent.Of(new byte[PartBuffers.PartBytes + 1]);
+
+        // What the SDK's retry may get after a gateway has given up on a slow commit.
+        relay.Intercept = head =>
+        {
+            if (IsCommit(head))
+            {
+                relay.RefuseNext(404, "NoSuchUpload");
+            }
+
+            return null;
+        };
+        await store.PutAsync("key", content, default);
+        Assert.Equal(0, relay.Pending);
+
+        // An earlier object of the same size proves nothing.
+        relay.Intercept = static head => IsCommit(head) ? Relay.Refusal(404, "NoSuchUpload") : null;
+        await FailsAsync(StoreFault.Unavailable, store.PutAsync("key", content, default));
+    }
+
     [Theory]
     [InlineData(301, "PermanentRedirect")]
     [InlineData(400, "AuthorizationHeaderMalformed")]

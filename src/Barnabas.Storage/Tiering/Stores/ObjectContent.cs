@@ -15,8 +15,8 @@ internal abstract class ObjectContent
     {
     }
 
-    /// <summary>Waits for other uploads, which does not count against this one's deadline.</summary>
-    public virtual Task WaitForTurnAsync(Task turn) => turn;
+    /// <summary>Stops the upload's deadline during a wait that has its own bound, such as that for other uploads.</summary>
+    public virtual Task WithoutDeadlineAsync(Func<Task> wait) => wait();
 
     private sealed class InMemory(ReadOnlyMemory<byte> bytes) : ObjectContent
     {

@@ -22,7 +22,10 @@ internal static class ObjectStoreFactory
         IObjectStore bucket = address is DirectoryAddress directory
             ? new DirectoryStore(directory.Root, context)
             : ((ICloudStores)Activator.CreateInstance(Type.GetType(CloudStoresType, throwOnError: true)!)!).Open(address, context);
-        return new TimedStore(new PrefixedStore(bucket, address.KeyPrefix), context.Threads, context.Time);
+        return new TimedStore(new PrefixedStore(bucket, address.KeyPrefix), context.Threads, context.Time)
+        {
+            ExtraTime = bucket is DirectoryStore ? TimeSpan.Zero : TimedStore.FirstAttemptTimeout,
+        };
     }
 }
 

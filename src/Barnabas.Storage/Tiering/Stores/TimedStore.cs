@@ -13,6 +13,9 @@ internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvid
     /// <summary>For a call that transfers little.</summary>
     public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long a store behind HTTP waits on a silent connection before it repeats such a call.</summary>
+    public static readonly TimeSpan FirstAttemptTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>How long an upload may go without reading or sending content. Its total time has no limit.</summary>
     public static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(2);
 
@@ -26,6 +29,9 @@ internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvid
     private long _abandonedBytes;
 
     public string Location => inner.Location;
+
+    /// <summary>Added to the deadline of a call, for a store that may spend this time on an attempt that it gives up.</summary>
+    public TimeSpan ExtraTime { get; init; }
 
     public async Task PutAsync(string key, ObjectContent content, CancellationToken cancellation)
     {
@@ -68,7 +74,8 @@ internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvid
 
     public void Dispose() => inner.Dispose();
 
-    private static TimeSpan TimeoutFor(int bytes) => CallTimeout + TimeSpan.FromSeconds(Math.Min(bytes, MaxBytesWaitedFor) / MinBytesPerSecond);
+    private TimeSpan TimeoutFor(int bytes) =>
+        CallTimeout + ExtraTime + TimeSpan.FromSeconds(Math.Min(bytes, MaxBytesWaitedFor) / MinBytesPerSecond);
 
     private static async Task<bool> Done(Task task)
     {
@@ -140,7 +147,7 @@ internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvid
         }
     }
 
-    /// <summary>The end of one call's wait. Its clock stands still while the store waits for content or for its turn.</summary>
+    /// <summary>The end of one call's wait. Its clock stands still while the store waits for content, its turn or a commit.</summary>
     private sealed class Deadline : IDisposable
     {
         private readonly Lock _lock = new();
@@ -219,12 +226,12 @@ internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvid
 
         public override void OnProgress() => deadline.TryRestart(0);
 
-        public override async Task WaitForTurnAsync(Task turn)
+        public override async Task WithoutDeadlineAsync(Func<Task> wait)
         {
             deadline.TryRestart(1);
             try
             {
-                await turn.ConfigureAwait(false);
+                await wait().ConfigureAwait(false);
             }
             finally
             {
