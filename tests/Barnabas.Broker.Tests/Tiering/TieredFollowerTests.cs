@@ -41,17 +41,37 @@ public sealed class TieredFollowerTests
     }
 
     [Fact]
-    public async Task Failure_of_the_store_is_reported_and_retried()
+    public async Task Failure_of_the_store_is_reported_and_retried_without_a_warning_each_time()
     {
         await using TieredSite site = await StartWithoutFollowerAsync();
-        site.Store.Outcome = static (call, _) => call is StoreCall.Read or StoreCall.Get ? StoreOutcome.Fail : StoreOutcome.Succeed;
+        int lookups = 0;
+        site.Store.Outcome = (call, key) =>
+        {
+            bool reads = call is StoreCall.Read or StoreCall.Get;
+            Interlocked.Add(ref lookups, reads && key.EndsWith("rsm-manifest", StringComparison.Ordinal) ? 1 : 0);
+            return reads ? StoreOutcome.Fail : StoreOutcome.Succeed;
+        };
 
-        await site.StartBrokerAsync(2);
+        await site.StartBrokerAsync(2, settings: "replica.fetch.backoff.ms=10");
 
         await site.UntilLoggedAsync("rsm-manifest");
+
+        // The fetcher warns of any other error from its eleventh time on.
+        int warnings = FetcherWarnings();
+        int enough = Volatile.Read(ref lookups) + 15;
+        await QuorumSite.UntilAsync(() => Volatile.Read(ref lookups) >= enough);
+        Assert.Equal(warnings, FetcherWarnings());
         Assert.Equal(3, site.LogOf(Topic, 2)!.LogEndOffset);
         site.Store.Heal();
         await UntilInSyncAsync(site);
+
+        int FetcherWarnings()
+        {
+            lock (site.Log.Texts)
+            {
+                return site.Log.Texts.Count(static text => text.Contains("for a while: OffsetMoved", StringComparison.Ordinal));
+            }
+        }
     }
 
     [Theory]
