@@ -36,7 +36,7 @@ internal sealed class CacheEntry
     /// <summary>Its place in a queue of downloads, or among the entries in memory or in files.</summary>
     public LinkedListNode<CacheEntry> Place { get; }
 
-    /// <summary>Its place among the entries that wait to be written to a file.</summary>
+    /// <summary>Its place among the entries that wait to be written to a file, or among the streamed ones.</summary>
     public LinkedListNode<CacheEntry> WritePlace { get; }
 
     /// <summary>The readers, the download and the write that use it. Its content stays until the last one is done.</summary>
@@ -44,6 +44,9 @@ internal sealed class CacheEntry
 
     /// <summary>It was requested ahead of a reader, and no reader has asked for it yet.</summary>
     public bool IsUnread { get; set; }
+
+    /// <summary>It was requested for a long sequential read, so it may become one of the <see cref="StreamedChunks"/>.</summary>
+    public bool IsStreamed { get; init; }
 
     public bool IsRemoved { get; set; }
 

@@ -32,6 +32,7 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
     private readonly LinkedList<CacheEntry> _inFiles = [];
 
     private readonly LinkedList<CacheEntry> _unwritten = [];
+    private readonly StreamedChunks _streamed = new();
     private CacheEntry? _writing;
     private int _checksOfWrite;
     private long _smallMemory;
@@ -47,13 +48,15 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
 
     public bool IsEmpty => _entries.Count == 0;
 
-    public bool HasFileWork => _inFiles.Count > 0 || _unwritten.Count > 0;
+    public bool HasFileWork => _inFiles.Count > 0 || _unwritten.Count > 0 || _streamed.Newest is not null;
 
     /// <summary>The entries that are not being downloaded.</summary>
     public IEnumerable<CacheEntry> Resting => _demanded.Concat(_ahead).Concat(_small).Concat(_inMemory).Concat(_inFiles);
 
     /// <summary>False if the write has lasted from one check to the next.</summary>
     private bool IsWritingFast => _writing is not null && _checksOfWrite < 2;
+
+    private CacheEntry? NextDownload => (_demanded.First ?? _ahead.First)?.Value;
 
     private bool HasFewSmallEntries => _smallMemory <= maxMemory / PartOfSmallEntries;
 
@@ -90,6 +93,7 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
     public void Touch(CacheEntry entry, long now, bool isRead)
     {
         entry.UsedAt = now;
+        _streamed.Touch(entry);
         if (entry.Place.List == _small || entry.Place.List == _inMemory || entry.Place.List == _inFiles)
         {
             MoveTo(entry.Place.List, entry);
@@ -107,22 +111,21 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
         }
     }
 
+    /// <summary>Notes that a reader is done with an entry.</summary>
+    public void Pass(CacheEntry entry) => _streamed.Pass(entry);
+
     /// <summary>Returns the next download that has room in memory, pinned and with that memory counted.</summary>
     public CacheEntry? TakeDownload(int running)
     {
-        if ((_demanded.First ?? _ahead.First)?.Value is not { } entry)
+        if (NextDownload is not { } entry || IsTooFarAhead(entry))
         {
             return null;
         }
 
-        long bytes = EntryBytes + ArrayBytes(entry.Source.Length) + entry.Source.WorkBytes;
-        if (entry.IsUnread && _unreadMemory + ArrayBytes(entry.Source.Length) > maxMemory / 2)
-        {
-            return null;
-        }
+        bool Fits() => HasMemoryFor(entry);
+        Evict(_streamed.Passed, Fits, sparesUnread: true);
 
         // Writes make room without dropping anything. But they may hang, so one download for a reader always goes on.
-        bool Fits() => MemoryBytes + bytes <= maxMemory;
         if (!Fits() && IsWritingFast && (running > 0 || entry.IsUnread))
         {
             return null;
@@ -139,7 +142,7 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
         }
 
         MoveTo(null, entry);
-        SetMemory(entry, bytes);
+        SetMemory(entry, MemoryOfDownload(entry));
         entry.Pins++;
         return entry;
     }
@@ -151,7 +154,7 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
         if (!entry.IsRemoved)
         {
             MoveTo(IsSmall(entry) ? _small : _inMemory, entry);
-            if (entry.Failure is null && !IsSmall(entry))
+            if (entry.Failure is null && !IsSmall(entry) && !_streamed.TryAdd(entry))
             {
                 _unwritten.AddLast(entry.WritePlace);
             }
@@ -163,7 +166,7 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
     /// <summary>Returns the next entry that has room in a file, pinned. One is written at a time.</summary>
     public CacheEntry? TakeWrite(long diskLimit)
     {
-        if (_writing is not null || _unwritten.First?.Value is not { } entry || entry.Source.Length > diskLimit)
+        if (_writing is not null || NextWrite() is not { } entry || entry.Source.Length > diskLimit)
         {
             return null;
         }
@@ -173,7 +176,7 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
             return null;
         }
 
-        _unwritten.RemoveFirst();
+        entry.WritePlace.List!.Remove(entry.WritePlace);
         entry.Pins++;
         _writing = entry;
         _checksOfWrite = 0;
@@ -226,6 +229,20 @@ internal sealed class CacheTable(RemoteCacheOptions options, long maxMemory, Act
         entry.IsRemoved = true;
         FreeIfUnused(entry);
     }
+
+    private static long MemoryOfDownload(CacheEntry entry) => EntryBytes + ArrayBytes(entry.Source.Length) + entry.Source.WorkBytes;
+
+    private bool HasMemoryFor(CacheEntry download) => MemoryBytes + MemoryOfDownload(download) <= maxMemory;
+
+    private bool IsTooFarAhead(CacheEntry download) =>
+        download.IsUnread && _unreadMemory + ArrayBytes(download.Source.Length) > maxMemory / 2;
+
+    /// <summary>A streamed chunk is written only to make room for a download.</summary>
+    private CacheEntry? NextWrite() =>
+        _unwritten.First?.Value ?? (NextDownload is { } download && !MakeRoomFor(download) ? _streamed.Newest : null);
+
+    private bool MakeRoomFor(CacheEntry download) =>
+        !IsTooFarAhead(download) && Evict(_streamed.Passed, () => HasMemoryFor(download), sparesUnread: true);
 
     private void MoveTo(LinkedList<CacheEntry>? list, CacheEntry entry)
     {

@@ -141,7 +141,7 @@ internal sealed class RemoteCache : IAsyncDisposable
     /// <summary>
     /// Starts a download that no reader waits for yet, if there is room. Returns the parsed object if it is there already.
     /// </summary>
-    public object? ReadAhead(CacheSource source)
+    public object? ReadAhead(CacheSource source, bool isStreamed = false)
     {
         lock (_gate)
         {
@@ -153,11 +153,23 @@ internal sealed class RemoteCache : IAsyncDisposable
 
             if (!_isDisposed && _table.MayReadAhead(source.Length, _files.Limit))
             {
-                _table.Add(new CacheEntry(source, _threads) { IsUnread = true, UsedAt = _time.GetTimestamp() });
+                _table.Add(new CacheEntry(source, _threads) { IsUnread = true, IsStreamed = isStreamed, UsedAt = _time.GetTimestamp() });
                 StartWork();
             }
 
             return null;
+        }
+    }
+
+    /// <summary>Notes that a reader has read a chunk to its end.</summary>
+    public void Pass(CacheKey key)
+    {
+        lock (_gate)
+        {
+            if (_table.Find(key) is { } entry)
+            {
+                _table.Pass(entry);
+            }
         }
     }
 
@@ -308,15 +320,22 @@ internal sealed class RemoteCache : IAsyncDisposable
             Measure();
         }
 
-        if (_table.TakeWrite(_files.Limit) is { } unwritten)
-        {
-            _files.Write(unwritten.Bytes.AsMemory(0, unwritten.Source.Length), file => OnWritten(unwritten, file));
-        }
-
+        StartWrite();
         while (_running.Count < _options.MaxDownloads && _table.TakeDownload(_running.Count) is { } entry)
         {
             entry.Lease = _memory.Open(MemoryOwner, MemoryUse.RemoteCache);
             _running.Add((entry, _threads.Run(() => DownloadAsync(entry))));
+
+            // The next download may need the memory of a streamed chunk.
+            StartWrite();
+        }
+    }
+
+    private void StartWrite()
+    {
+        if (_table.TakeWrite(_files.Limit) is { } unwritten)
+        {
+            _files.Write(unwritten.Bytes.AsMemory(0, unwritten.Source.Length), file => OnWritten(unwritten, file));
         }
     }
 

@@ -31,6 +31,9 @@ internal sealed record RemoteCacheOptions
 
     public int ReadAheadBytes { get; init; } = 16 << 20;
 
+    /// <summary>After this many bytes in a row, a reader's chunks get files only if they need them.</summary>
+    public long StreamingAfterBytes { get; init; } = 64 << 20;
+
     public int MaxDownloads { get; init; } = 8;
 
     /// <summary>A consumer that starts at the beginning of a topic needs a download for each partition at once.</summary>

@@ -206,6 +206,7 @@ internal sealed class RemoteReader : IAsyncDisposable
             ? earlier.Place
             : await reader.SeekAsync(read.Offset).ConfigureAwait(false);
 
+        long bytesInRow = earlier?.BytesInRow ?? 0;
         NarrowRanges? narrow = earlier is null ? null : _sequential.NarrowRangesOf(earlier, objects.Log, place.Position, read.MaxBytes);
         if (narrow is not null)
         {
@@ -214,7 +215,7 @@ internal sealed class RemoteReader : IAsyncDisposable
         else if (earlier is not null || (read.Offset > segment.StartOffset && !access.HasMissed))
         {
             // A single read, such as the console's, downloads no more than it needs.
-            _sequential.ReadAhead(log, history, range, objects.Log, place.Position, read.MaxOffset);
+            _sequential.ReadAhead(log, history, range, objects.Log, place.Position, read.MaxOffset, bytesInRow);
         }
 
         if (reader.IsEnd(place))
@@ -237,7 +238,8 @@ internal sealed class RemoteReader : IAsyncDisposable
         }
 
         (BatchPlace end, bool hasTransactions) = Below(run, Math.Min(range.End, read.MaxOffset));
-        _sequential.Remember(new ReadEnd(segment, end, narrow));
+        _sequential.Remember(new ReadEnd(segment, end, bytesInRow + end.Position - place.Position, narrow));
+        _sequential.Pass(objects.Log, place.Position, end.Position);
         return new RemoteReadResult
         {
             Records = run.Take(end),

@@ -55,10 +55,12 @@ internal sealed class SequentialReads(ReadContext context)
     }
 
     /// <summary>Requests the chunks after a position, and then those of the following segments below an offset.</summary>
-    public void ReadAhead(RemoteLog log, EpochHistory history, RemoteRange range, CachedObject bytes, long position, long maxOffset)
+    public void ReadAhead(
+        RemoteLog log, EpochHistory history, RemoteRange range, CachedObject bytes, long position, long maxOffset, long bytesInRow)
     {
+        bool isStreamed = bytesInRow >= context.Options.StreamingAfterBytes;
         long remaining = context.Options.ReadAheadBytes;
-        Request(bytes, position, remaining);
+        Request(bytes, position, remaining, isStreamed);
         remaining -= bytes.Length - position;
         long offset = range.End;
         for (int i = 0; i < MaxSegmentsAhead && remaining > 0 && offset < maxOffset && log.Find(offset, history) is { } next; i++)
@@ -67,11 +69,21 @@ internal sealed class SequentialReads(ReadContext context)
             if (ManifestOf(next.Segment) is { } manifest && context.Reader.Cache.ReadAhead(manifest) is SegmentObjects objects)
             {
                 // In a segment that overlaps this one, only the index can tell where the reader will go on.
-                Request(next.Segment.StartOffset == offset ? objects.Log : objects.OffsetIndex, 0, remaining);
+                bool overlaps = next.Segment.StartOffset != offset;
+                Request(overlaps ? objects.OffsetIndex : objects.Log, 0, remaining, isStreamed && !overlaps);
             }
 
             remaining -= next.Segment.SizeInBytes;
             offset = next.End;
+        }
+    }
+
+    /// <summary>Tells the cache which chunks end within the bytes that were read.</summary>
+    public void Pass(CachedObject bytes, long position, long end)
+    {
+        for (; position < end && bytes.EndOfChunk(position) <= end; position = bytes.EndOfChunk(position))
+        {
+            context.Reader.Cache.Pass(bytes.ChunkAt(position).Key);
         }
     }
 
@@ -82,11 +94,11 @@ internal sealed class SequentialReads(ReadContext context)
         return (int)((unchecked(mixed * 0x9E3779B97F4A7C15) >> 40) % Slots);
     }
 
-    private void Request(CachedObject bytes, long position, long length)
+    private void Request(CachedObject bytes, long position, long length, bool isStreamed)
     {
         foreach (CacheSource chunk in bytes.Chunks(position, length))
         {
-            context.Reader.Cache.ReadAhead(chunk);
+            context.Reader.Cache.ReadAhead(chunk, isStreamed);
         }
     }
 
@@ -104,8 +116,8 @@ internal sealed class SequentialReads(ReadContext context)
     }
 }
 
-/// <summary>The place after the last batch of a read.</summary>
-internal sealed record ReadEnd(RemoteSegment Segment, BatchPlace Place, NarrowRanges? Narrow);
+/// <summary>The place after the last batch of a read, and the bytes of that read and of those that it continues.</summary>
+internal sealed record ReadEnd(RemoteSegment Segment, BatchPlace Place, long BytesInRow, NarrowRanges? Narrow);
 
 /// <summary>A segment in ranges of one reader's own, and the number of downloads until that reader uses chunks again.</summary>
 internal sealed record NarrowRanges(CachedObject Bytes, int Remaining);

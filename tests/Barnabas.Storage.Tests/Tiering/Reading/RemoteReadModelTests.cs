@@ -33,6 +33,7 @@ public sealed class RemoteReadModelTests
             MaxBytes = random.Next(3) * 20_000,
             MaxMemoryBytes = 10_000 << random.Next(8),
             MinFileBytes = 100,
+            StreamingAfterBytes = seed % 2 * 1_000_000,
         });
         using LogFixture leader = WriteAndUpload(bench, random, i => Batch.Time + (i * 10) + random.Next(50));
         PartitionLog log = leader.Log;
@@ -97,6 +98,7 @@ public sealed class RemoteReadModelTests
             : StoreOutcome.Succeed;
         var memory = new MemoryBudget(1L << 30, Threads.System, TimeProvider.System);
         options = options with { LogDirectories = [directory.Path], Disk = FileDisk.Instance, MaxBytes = 30 * Chunk, MaxMemoryBytes = 30 * Chunk };
+        options = options with { StreamingAfterBytes = 20 * Chunk };
         await using (var reader = new RemoteReader(new(store), options, memory, Threads.System, TimeProvider.System, new LogLines()))
         {
             await Task.WhenAll(Enumerable.Range(0, 6).Select(number => Task.Run(() => ReadFromAsync(reader, number * 50))));
