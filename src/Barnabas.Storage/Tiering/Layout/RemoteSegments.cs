@@ -96,11 +96,11 @@ internal sealed class RemoteSegments(IObjectStore store, string keyPrefix = "")
             : throw Unreadable(key, $"it describes {manifest.LogBytes} bytes, but the segment has {segment.SizeInBytes}");
     }
 
-    /// <summary>Fills all of <paramref name="destination"/> from a range of an object.</summary>
+    /// <summary>Fills all of <paramref name="destination"/> from a range of an object. After a failure, never reuse it.</summary>
     public async Task ReadExactlyAsync(string key, long position, Memory<byte> destination, CancellationToken cancellation)
     {
         // Stores refuse an empty range.
-        int read = destination.IsEmpty ? 0 : await store.ReadAsync(key, position, destination, cancellation).ConfigureAwait(false);
+        int read = destination.IsEmpty ? 0 : await store.ReadInPlaceAsync(key, position, destination, cancellation).ConfigureAwait(false);
         if (read != destination.Length)
         {
             throw Unreadable(key, $"it ends before byte {position + destination.Length}, unlike what its manifest says");

@@ -24,6 +24,13 @@ internal interface IObjectStore : IDisposable
     /// <summary>Fills <paramref name="destination"/> from a position. Returns fewer bytes only at the end of the object.</summary>
     Task<int> ReadAsync(string key, long position, Memory<byte> destination, CancellationToken cancellation);
 
+    /// <summary>
+    /// Like <see cref="ReadAsync"/>, but saves a copy. After a failure the store may still write to
+    /// <paramref name="destination"/>, so the caller must never use that memory again.
+    /// </summary>
+    Task<int> ReadInPlaceAsync(string key, long position, Memory<byte> destination, CancellationToken cancellation) =>
+        ReadAsync(key, position, destination, cancellation);
+
     /// <summary>Returns the next objects whose keys begin with a prefix. A page may be empty without being the last.</summary>
     /// <param name="prefix">Need not end with a slash.</param>
     /// <param name="continuation">Null for the first page, then <see cref="ObjectPage.Continuation"/>.</param>

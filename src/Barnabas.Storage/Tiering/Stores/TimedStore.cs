@@ -5,8 +5,8 @@ namespace Barnabas.Storage.Tiering.Stores;
 
 /// <summary>
 /// Gives every call to another store a deadline. A call returns at its deadline or when it is cancelled, even if that store goes
-/// on. The abandoned call then neither writes to the caller's memory nor uploads what it reads from there. Owns the other store.
-/// Thread-safe.
+/// on. The abandoned call then neither writes to the caller's memory nor uploads what it reads from there. Only
+/// <see cref="ReadInPlaceAsync"/> lacks that promise. Owns the other store. Thread-safe.
 /// </summary>
 internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvider time) : IObjectStore
 {
@@ -65,6 +65,9 @@ internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvid
         SharedArrays.Return(array);
         return read;
     }
+
+    public Task<int> ReadInPlaceAsync(string key, long position, Memory<byte> destination, CancellationToken cancellation) =>
+        CallAsync($"read {key}", destination.Length, token => inner.ReadAsync(key, position, destination, token), cancellation);
 
     public Task<ObjectPage> ListAsync(string prefix, string? continuation, CancellationToken cancellation) =>
         CallAsync($"list '{prefix}'", 0, token => inner.ListAsync(prefix, continuation, token), cancellation);

@@ -51,6 +51,19 @@ public sealed class TimedStoreTests
     }
 
     [Fact]
+    public async Task A_read_in_place_uses_the_callers_buffer_and_has_a_deadline()
+    {
+        var late = new HeldStore();
+        byte[] buffer = new byte[3];
+        Task read = new TimedStore(late, Threads.System, _clock).ReadInPlaceAsync("key", 0, buffer, default);
+
+        _clock.Advance(TimedStore.CallTimeout);
+
+        await Assert.ThrowsAsync<ObjectStoreException>(() => read);
+        Assert.True(late.Destination.Equals(buffer.AsMemory()));
+    }
+
+    [Fact]
     public async Task An_abandoned_upload_gets_no_content_that_was_read_afterwards()
     {
         var late = new HeldStore();
