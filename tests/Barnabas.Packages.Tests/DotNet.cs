@@ -14,9 +14,9 @@ internal static class DotNet
     public static async Task<string> RunAsync(string file, string directory, string[] arguments, Dictionary<string, string?>? environment = null)
     {
         var start = new ProcessStartInfo(file, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
-        // No process of the build outlives it.
+        // Only the compiler's server outlives the build. Starting a compiler for each would cost several seconds.
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        start.Environment["UseSharedCompilation"] = "false";
+        start.Environment["UseSharedCompilation"] = "true";
         start.Environment["DOTNET_NOLOGO"] = "1";
         start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
         // A cache of its own: the user's would keep these packages for good.

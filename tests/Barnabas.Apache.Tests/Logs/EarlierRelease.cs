@@ -60,7 +60,7 @@ internal static class EarlierRelease
         File.Copy(source, Path.Combine(work.Path, "Program.cs"));
         string project = Path.Combine(work.Path, "EarlierLogs.csproj");
         await File.WriteAllTextAsync(project, Project);
-        (await Tool.RunAsync("dotnet", ["build", project, "-o", output, "-v", "q", "-m:1", "--disable-build-servers"], bound: TimeSpan.FromMinutes(10))).Succeeded();
+        (await Tool.RunAsync("dotnet", ["build", project, "-o", output, "-v", "q", "-m:1", "-nodeReuse:false"], bound: TimeSpan.FromMinutes(10))).Succeeded();
         return program;
     }
 }
