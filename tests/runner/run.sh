@@ -1,7 +1,7 @@
 # Part of test.sh: runs the test projects. A test that fails runs again, alone: if it passes then, it counts as passed and is listed as FLAKY.
 
-# A project of the first tier waits a third of its time. Those of the others have child processes that keep the cores busy.
-if [ $tier = quick ]; then at_a_time=3; else at_a_time=2; fi
+# A project of the first tier waits half of its time. Those of the others have child processes that keep the cores busier.
+if [ $tier = quick ]; then at_a_time=4; else at_a_time=2; fi
 # Seconds that a test project may take, and all that runs again after a failure together.
 if [ $tier = storm ]; then limit=${TEST_SECONDS:-5400}; else limit=${TEST_SECONDS:-1500}; fi
 
@@ -26,6 +26,8 @@ run_project() {
     shift 3
     # These are about files, and keep a real disk.
     case $project in *.Storage.* | *.Broker.* | *.Testing.*) temporary=$on_disk ;; esac
+    # A quarter of the first tier, which would otherwise end alone.
+    if [[ $tier == quick && $project == *.Broker.* ]]; then set -- -maxThreads 1.5x "$@"; fi
     local TIMEFORMAT='took %0R s; CPU %0U s user, %0S s system'
     {
         time TMPDIR=$temporary within "$seconds" "artifacts/bin/$project/$flavour/$project" -noColor -noLogo -longRunning 120 -result-xml "${log%.log}.xml" "$@"
@@ -52,13 +54,15 @@ record() {
     skips "$log" | sed 's/^[^ ]*/        skipped:/' | sort | uniq -c | sort -rn | head -n 20
 }
 
-# Runs each project that no other worker has taken, and prints its name when it has ended.
+# work PROJECT...: runs each that no other worker has taken, and prints its name when it has ended.
 work() {
     local project
-    for project in "${projects[@]}"; do
+    for project; do
         (set -o noclobber; : >"$results/$project.log") 2>/dev/null || continue
         run_project "$project" "$results/$project.log" "$limit"
         echo "$project"
+        # Interop fills the cores. Later projects leave gaps, which a further worker fills with the light ones.
+        if [[ $tier == all && $project == *Interop.* ]]; then work $(selected_of_first_tier) & fi
     done
 }
 
@@ -68,7 +72,7 @@ run_projects() {
     while read -r project; do
         record "$project" "$results/$project.log"
         recorded=$((recorded + 1))
-    done < <(for ((worker = 0; worker < at_a_time; worker++)); do work & done)
+    done < <(for ((worker = 0; worker < at_a_time; worker++)); do work "${projects[@]}" & done)
     [ $recorded -eq ${#projects[@]} ] || give_up "Only $recorded of ${#projects[@]} test projects ran."
 }
 

@@ -226,7 +226,7 @@ public sealed class KafkaConsumerTests : IAsyncLifetime
 
     private async Task ProduceAsync(string topic, int count, int partition, Func<int, string>? value = null)
     {
-        await using var producer = new KafkaProducer<string?, string?>(new ProducerOptions { BootstrapServers = _broker.Address });
+        await using var producer = new KafkaProducer<string?, string?>(new ProducerOptions { BootstrapServers = _broker.Address, LingerMs = 0 });
         for (int i = 0; i < count; i++)
         {
             await producer.SendAsync(new ProducerRecord<string?, string?>(topic, partition, 1000 + i, null, value?.Invoke(i) ?? $"value-{i}"), Cancellation).ConfigureAwait(false);
