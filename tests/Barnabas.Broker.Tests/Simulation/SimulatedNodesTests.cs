@@ -24,8 +24,11 @@ public sealed class SimulatedNodesTests
     }
 
     [Fact]
-    public void Nodes_keep_their_promises_with_the_alternative_features() =>
+    public void Nodes_keep_their_promises_with_the_alternative_features()
+    {
+        Tier.RequireAll();
         AssertPasses(seed: 2, Alternatives | Features.Transactions | Features.ConsumerGroups | Features.ClassicGroups | Features.RecreatedTopics | Features.Crashes);
+    }
 
     [Fact]
     public void Nodes_keep_their_promises_when_all_are_killed_without_flushing() =>

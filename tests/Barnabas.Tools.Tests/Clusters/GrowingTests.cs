@@ -27,6 +27,7 @@ public sealed class GrowingTests : IAsyncDisposable
     {
         if (archive is not null)
         {
+            Tier.RequireAll();
             await using var zipped = new GZipStream(File.OpenRead(Path.Combine(Repository.Data("released"), archive)), CompressionMode.Decompress);
             await TarFile.ExtractToDirectoryAsync(zipped, _directory.Path, overwriteFiles: false);
         }
