@@ -6,17 +6,20 @@ using Barnabas.Storage.Tiering.Stores;
 namespace Barnabas.Broker.RemoteLogs;
 
 /// <summary>
-/// Keeps two clusters from writing to one store. Everything that uploads or deletes asks here first. The answer counts for
-/// one interval of the remote tasks, so a cluster whose store was taken over by a restore stops soon. Thread-safe.
+/// Keeps two clusters from writing to one store. A reading of the claim that names this cluster is a lease, which the
+/// <see cref="GuardedStore"/> needs for every change. The claim is read only on demand. Thread-safe.
 /// </summary>
 internal sealed class RemoteClaim
 {
+    /// <summary>The first reading may be slow because it connects, or creates the claim.</summary>
+    private const int MaxReadings = 2;
+
     private readonly IObjectStore _store;
     private readonly string _clusterId;
     private readonly RemoteMetadata _metadata;
     private readonly TimeSpan _validity;
     private readonly NodeTasks _tasks;
-    private readonly SharedRounds<bool> _checks;
+    private readonly SharedRounds<Answer> _checks;
     private volatile Answer? _last;
 
     public RemoteClaim(IObjectStore store, string clusterId, RemoteMetadata metadata, TimeSpan validity, NodeTasks tasks)
@@ -26,33 +29,55 @@ internal sealed class RemoteClaim
         _metadata = metadata;
         _validity = validity;
         _tasks = tasks;
-        _checks = new SharedRounds<bool>("checking the owner of the remote store", tasks, CheckAsync);
+        _checks = new SharedRounds<Answer>("checking the owner of the remote store", tasks, CheckAsync);
     }
 
-    private Answer? Recent => _last is { } last && _tasks.Time.GetElapsedTime(last.Timestamp) < _validity ? last : null;
-
-    /// <summary>Returns if this cluster owns the store. Claims a store that has no owner.</summary>
+    /// <summary>
+    /// Returns if this cluster owned the store within the last task interval, so that work is worth beginning. Claims a
+    /// store that has no owner.
+    /// </summary>
     /// <exception cref="ObjectStoreException">Another cluster owns it, or the store fails.</exception>
     public async Task RequireAsync(CancellationToken cancellation)
     {
-        if (Recent is null)
-        {
-            await _checks.NextAsync().WaitAsync(cancellation).ConfigureAwait(false);
-        }
+        Answer answer = _last is { } last && IsRecent(last) ? last : await NextAsync(cancellation).ConfigureAwait(false);
+        answer.ThrowIfFailed();
+    }
 
-        if (_last!.Failure is { } failure)
+    /// <summary>Returns if this cluster may change the store now.</summary>
+    /// <exception cref="ObjectStoreException">Another cluster owns it, or the store fails.</exception>
+    public async Task RequireLeaseAsync(CancellationToken cancellation)
+    {
+        Answer? answer = _last;
+        for (int readings = 0; answer is not { Failure: null } || !IsWithinLease(answer); readings++)
         {
-            throw new ObjectStoreException(failure.Fault, failure.Message, failure);
+            if (readings == MaxReadings)
+            {
+                throw new ObjectStoreException(
+                    StoreFault.Unavailable,
+                    $"Reading {StoreClaims.Key} in {_store.Location} takes more than {StoreClaims.Lease.TotalSeconds:0} s, so "
+                    + "this cluster cannot be sure that it still owns the store. Check the load on the store and the network.");
+            }
+
+            answer = await NextAsync(cancellation).ConfigureAwait(false);
+            answer.ThrowIfFailed();
         }
     }
 
-    private async Task<bool> CheckAsync()
+    private bool IsRecent(Answer answer) => _tasks.Time.GetElapsedTime(answer.Ended) < _validity;
+
+    /// <summary>A restore may have replaced the claim while the response was on its way.</summary>
+    private bool IsWithinLease(Answer answer) => _tasks.Time.GetElapsedTime(answer.Began) < StoreClaims.Lease;
+
+    private Task<Answer> NextAsync(CancellationToken cancellation) => _checks.NextAsync().WaitAsync(cancellation);
+
+    private async Task<Answer> CheckAsync()
     {
-        if (Recent is not null)
+        if (_last is { } last && IsRecent(last) && IsWithinLease(last))
         {
-            return true;
+            return last;
         }
 
+        long began = _tasks.Time.GetTimestamp();
         ObjectStoreException? failure = null;
         try
         {
@@ -63,8 +88,7 @@ internal sealed class RemoteClaim
             failure = refusal;
         }
 
-        _last = new Answer(failure, _tasks.Time.GetTimestamp());
-        return true;
+        return _last = new Answer(failure, began, _tasks.Time.GetTimestamp());
     }
 
     private async Task ClaimAsync()
@@ -106,5 +130,14 @@ internal sealed class RemoteClaim
         }
     }
 
-    private sealed record Answer(ObjectStoreException? Failure, long Timestamp);
+    private sealed record Answer(ObjectStoreException? Failure, long Began, long Ended)
+    {
+        public void ThrowIfFailed()
+        {
+            if (Failure is not null)
+            {
+                throw new ObjectStoreException(Failure.Fault, Failure.Message, Failure);
+            }
+        }
+    }
 }

@@ -8,6 +8,7 @@ namespace Barnabas.Broker.RemoteLogs;
 /// <summary>A broker's access to the records in its remote store. Thread-safe.</summary>
 internal sealed class RemoteTier
 {
+    /// <summary>Writes and deletes only while this cluster holds the <see cref="Claim"/>.</summary>
     public required IObjectStore Store { get; init; }
 
     public required RemoteSegments Segments { get; init; }

@@ -5,6 +5,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Tiering.Cache;
 using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Claims;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Reading;
 using Barnabas.Storage.Tiering.Stores;
@@ -36,6 +37,9 @@ internal sealed class RemoteTierPart : BackgroundPart
             store = _opened = ObjectStoreFactory.Open(address, context);
         }
 
+        Interval = TimeSpan.FromMilliseconds(Math.Min(configuration.Get(TieredStorageConfigs.RemoteLogManagerTaskIntervalMs), int.MaxValue));
+        var claim = new RemoteClaim(store, node.Identity.ClusterId, metadata, Interval, Tasks);
+        store = new GuardedStore(store, claim.RequireLeaseAsync);
         var segments = new RemoteSegments(store, address.KeyPrefix);
         var cache = new RemoteCacheOptions
         {
@@ -44,7 +48,6 @@ internal sealed class RemoteTierPart : BackgroundPart
             MaxDownloads = configuration.Get(TieredStorageConfigs.RemoteLogReaderThreads),
             Disk = node.Options.Disk,
         };
-        Interval = TimeSpan.FromMilliseconds(Math.Min(configuration.Get(TieredStorageConfigs.RemoteLogManagerTaskIntervalMs), int.MaxValue));
         Tier = new RemoteTier
         {
             Store = store,
@@ -52,7 +55,7 @@ internal sealed class RemoteTierPart : BackgroundPart
             Reader = new RemoteReader(segments, cache, node.Memory, node.Threads, node.Time, logger),
             Catalog = catalog,
             Metadata = metadata,
-            Claim = new RemoteClaim(store, node.Identity.ClusterId, metadata, Interval, Tasks),
+            Claim = claim,
             Problems = problems,
         };
     }

@@ -103,7 +103,6 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
 
             if (gone.Contains(key.Partition.TopicId) || metadata.Inspect(state => state.IsAbandoned(key.SegmentId)))
             {
-                await tier.Claim.RequireAsync(tasks.Stopping).ConfigureAwait(false);
                 await tier.Store.DeleteAsync(listed.Key, tasks.Stopping).ConfigureAwait(false);
                 tally.Deleted++;
             }

@@ -14,6 +14,12 @@ internal static class StoreClaims
     private const int Format = 1;
     private const int MaxBytes = 64 * 1024;
 
+    /// <summary>
+    /// How long the owner may begin to write or delete after it has begun to read its claim. Restores of all releases
+    /// wait this out, so it must never grow.
+    /// </summary>
+    public static readonly TimeSpan Lease = TimeSpan.FromSeconds(10);
+
     /// <summary>Returns null if the store has no owner.</summary>
     /// <exception cref="ObjectStoreException">The store failed, or the object cannot be read.</exception>
     public static async Task<(StoreOwner Owner, string Version)?> ReadAsync(IObjectStore store, CancellationToken cancellation) =>
