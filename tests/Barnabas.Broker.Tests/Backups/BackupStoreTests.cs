@@ -6,6 +6,7 @@ using Barnabas.Metadata.Records;
 using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Tests.Support;
+using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.Broker.Tests.Backups;
@@ -42,6 +43,31 @@ public sealed class BackupStoreTests
         await WriteAsync(epoch: 7, end: 40);
         _store.ApplyLateWrites();
         Assert.Equal(Released, Encoding.UTF8.GetString(_store[Key]!));
+    }
+
+    /// <summary>The first release did not save the last record.</summary>
+    [Theory]
+    [InlineData(true, 3, 10, false)]
+    [InlineData(true, 3, 9, true)]
+    [InlineData(true, 2, 20, true)]
+    [InlineData(true, 3, 0, true)]
+    [InlineData(false, 3, 10, false)]
+    [InlineData(false, 3, 0, true)]
+    public async Task An_object_is_set_aside_if_the_next_leader_lacks_its_records(bool hasLast, int epoch, long end, bool isKept)
+    {
+        var saved = new SchemasBackup { WriterEpoch = 3, Batches = [1], Last = hasLast ? new SavedRecord(9, 3) : null };
+        await Backup.CreateAsync("s.json", saved, BackupJson.Default.SchemasBackup, default);
+        byte[]? before = _store[Backup.KeyOf("s.json")];
+        var history = new EpochHistory([new(epoch, 0), new(4, end)], 50);
+        var next = new SchemasBackup { WriterEpoch = 4, Batches = [2] };
+        foreach (long offset in new[] { 48, 49 })
+        {
+            var log = new LeaderLog(history, 4, new SavedRecord(offset, 4));
+            Assert.True(await Backup.WriteAsync("s.json", next, log, BackupJson.Default.SchemasBackup, default));
+        }
+
+        Assert.Equal(isKept ? before : null, _store[Backup.KeyOf("superseded/s/3.json")]);
+        Assert.Equal(1, _store.Count(StoreCall.TryPut));
     }
 
     [Fact]

@@ -73,12 +73,16 @@ internal static class BackupContents
         }
     }
 
-    /// <summary>A replica that has lost its disk keeps its saved position, because that is when a restore needs it.</summary>
+    /// <summary>
+    /// A replica that has lost records also keeps its furthest saved position until it is there again, because that is when
+    /// a restore needs it.
+    /// </summary>
     public static List<SavedPosition> OfPositions(
-        IEnumerable<SavedPosition> current, IEnumerable<SavedPosition> saved, TopicsImage topics, int brokerId)
+        IReadOnlyList<SavedPosition> current, IEnumerable<SavedPosition> saved, TopicsImage topics, int brokerId)
     {
         var assigned = saved.Where(position => topics.Partition(position.TopicId, position.Partition)?.Replicas.Contains(brokerId) == true);
-        return [.. current.UnionBy(assigned, KeyOf).OrderBy(KeyOf)];
+        var furthest = current.Concat(assigned).OrderByDescending(static position => position.End).DistinctBy(KeyOf);
+        return [.. current.UnionBy(assigned, KeyOf).Union(furthest).OrderBy(KeyOf)];
 
         static (Guid, int) KeyOf(SavedPosition position) => (position.TopicId, position.Partition);
     }

@@ -27,6 +27,9 @@ internal sealed record Heartbeat : BackupDocument
 
     /// <summary>When the broker's last complete backup began; -1 if it has had none.</summary>
     public required long BackedUpAtMs { get; init; }
+
+    /// <summary>False for a broker of the first release, which relies on its claim for a whole task interval.</summary>
+    public bool UsesLease { get; init; }
 }
 
 /// <summary>The offsets of all replicas on one broker, except for those that never had a record.</summary>
@@ -38,12 +41,25 @@ internal sealed record PositionsBackup : BackupDocument
 /// <summary>A replica's log start offset and high watermark.</summary>
 internal sealed record SavedPosition(Guid TopicId, int Partition, int LeaderEpoch, long Start, long End);
 
+/// <summary>The state in one partition of an internal topic.</summary>
+internal abstract record LogBackup : BackupDocument
+{
+    /// <summary>The last committed record that it was made from. Restores and the first release do not write it.</summary>
+    public SavedRecord? Last { get; init; }
+
+    public abstract bool IsEmpty();
+}
+
+internal sealed record SavedRecord(long Offset, int LeaderEpoch);
+
 /// <summary>
 /// The committed offsets in one partition of <c>__consumer_offsets</c>, or the start offsets in one of <c>__share_group_state</c>.
 /// </summary>
-internal sealed record OffsetsBackup : BackupDocument
+internal sealed record OffsetsBackup : LogBackup
 {
     public required IReadOnlyList<SavedOffsets> Groups { get; init; }
+
+    public override bool IsEmpty() => Groups.Count == 0;
 }
 
 /// <summary>The offsets of one group in one topic.</summary>
@@ -52,7 +68,9 @@ internal sealed record SavedOffsets(string Group, Guid TopicId, IReadOnlyList<Sa
 internal sealed record SavedOffset(int Partition, long Offset, int LeaderEpoch, string Metadata);
 
 /// <summary>The record batches of <c>_schemas</c> below its high watermark.</summary>
-internal sealed record SchemasBackup : BackupDocument
+internal sealed record SchemasBackup : LogBackup
 {
     public required byte[] Batches { get; init; }
+
+    public override bool IsEmpty() => Batches.Length == 0;
 }

@@ -15,6 +15,7 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
     public const string Cluster = "cluster.json";
     public const string Heartbeats = "heartbeats/";
     public const string Positions = "positions/";
+    public const string Superseded = "superseded/";
 
     private const int FirstLimit = 4 << 20;
     private const int LimitGrowth = 16;
@@ -31,6 +32,9 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
 
     /// <inheritdoc cref="OffsetsOf"/>
     public static string SchemasOf(Guid topicId) => $"schemas/{KafkaUuid.ToText(topicId)}.json";
+
+    /// <summary>The folder for the versions of an object whose records the cluster has lost.</summary>
+    public static string SupersededOf(string name) => $"{Superseded}{Path.ChangeExtension(name, null)}/";
 
     public string KeyOf(string name) => $"{Root}{KafkaUuid.ToText(id)}/{name}";
 
@@ -77,14 +81,36 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
     {
         byte[] content = Encode(name, document, type);
         StoredObject? stored = await GetAsync(name, cancellation).ConfigureAwait(false);
-        if (stored is not null && stored.Content.Span.SequenceEqual(content))
+        return await ReplaceAsync(name, stored, content, document.WriterEpoch, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Like the other overload, but first sets the stored version aside if it is the only copy of lost records.</summary>
+    public async Task<bool> WriteAsync<T>(string name, T document, LeaderLog log, JsonTypeInfo<T> type, CancellationToken cancellation)
+        where T : LogBackup
+    {
+        SavedRecord? last = log.Last;
+        StoredObject? stored = await GetAsync(name, cancellation).ConfigureAwait(false);
+        if (stored is not null && ParseIfIntact(stored, type) is { } saved && saved.WriterEpoch <= document.WriterEpoch)
         {
-            return true;
+            if (log.HasLost(saved))
+            {
+                string copy = KeyOf($"{SupersededOf(name)}{saved.WriterEpoch}.json");
+                await store.PutAsync(copy, ObjectContent.Of(stored.Content), cancellation).ConfigureAwait(false);
+            }
+            else if (saved.Last is not null && stored.Content.Span.SequenceEqual(Encode(name, document with { Last = saved.Last }, type)))
+            {
+                // Idle consumers commit the same offsets again and again.
+                return true;
+            }
+            else if (!saved.IsEmpty() && saved.Last?.Offset > (last?.Offset ?? -1))
+            {
+                // The high watermark of a new leader lags.
+                last = saved.Last;
+            }
         }
 
-        // The condition also stops a write that the network has delayed beyond the next one.
-        return (stored is null || WriterOf(stored.Content.Span) <= document.WriterEpoch)
-            && await store.TryPutAsync(KeyOf(name), content, stored?.Version, cancellation).ConfigureAwait(false);
+        byte[] content = Encode(name, document with { Last = last }, type);
+        return await ReplaceAsync(name, stored, content, document.WriterEpoch, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Writes an object of a backup that has no other writer yet.</summary>
@@ -102,6 +128,31 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
 
     public ObjectStoreException Unreadable(string name, string reason, Exception? cause = null) =>
         new(StoreFault.Unreadable, $"{KeyOf(name)} in {store.Location} cannot be read. {reason}", cause);
+
+    private static T? ParseIfIntact<T>(StoredObject stored, JsonTypeInfo<T> type)
+        where T : BackupDocument
+    {
+        try
+        {
+            return BackupJson.Parse(stored.Content.Span, type);
+        }
+        catch (Exception failure) when (failure is JsonException or NotSupportedException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<bool> ReplaceAsync(string name, StoredObject? stored, byte[] content, long epoch, CancellationToken cancellation)
+    {
+        if (stored is not null && stored.Content.Span.SequenceEqual(content))
+        {
+            return true;
+        }
+
+        // The condition also stops a write that the network has delayed beyond the next one.
+        return (stored is null || WriterOf(stored.Content.Span) <= epoch)
+            && await store.TryPutAsync(KeyOf(name), content, stored?.Version, cancellation).ConfigureAwait(false);
+    }
 
     /// <summary>The deadline of a read grows with its limit, so a small object is never read with a large one.</summary>
     private async Task<StoredObject?> GetAsync(string name, CancellationToken cancellation)

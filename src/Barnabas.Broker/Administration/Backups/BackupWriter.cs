@@ -113,13 +113,14 @@ internal sealed class BackupWriter(
 
         return IfChangedAsync(backup, BackupStore.SchemasOf(partition.TopicId), (role.LeaderEpoch, end), async name =>
         {
-            if (await disk.Run(() => ReadBatches(partition, end)).ConfigureAwait(false) is not { } batches || partition.Role != role)
+            if (await disk.Run(() => ReadBatches(partition, end)).ConfigureAwait(false) is not { } batches
+                || LeaderLog.Of(partition, role, end) is not { } log)
             {
                 return false;
             }
 
             var document = new SchemasBackup { WriterEpoch = role.LeaderEpoch, Batches = batches };
-            return await backup.WriteAsync(name, document, BackupJson.Default.SchemasBackup, tasks.Stopping).ConfigureAwait(false);
+            return await backup.WriteAsync(name, document, log, BackupJson.Default.SchemasBackup, tasks.Stopping).ConfigureAwait(false);
         });
     }
 
@@ -173,13 +174,14 @@ internal sealed class BackupWriter(
             string name = BackupStore.OffsetsOf(partition.TopicId, partition.Id.Partition);
             isComplete &= await IfChangedAsync(backup, name, (role.LeaderEpoch, partition.HighWatermark), async _ =>
             {
-                if (await OffsetsAsync(ask(partition.Id.Partition)).ConfigureAwait(false) is not { } offsets || partition.Role != role)
+                if (await OffsetsAsync(ask(partition.Id.Partition)).ConfigureAwait(false) is not { } offsets
+                    || LeaderLog.Of(partition, role, partition.HighWatermark) is not { } log)
                 {
                     return false;
                 }
 
                 var document = new OffsetsBackup { WriterEpoch = role.LeaderEpoch, Groups = offsets };
-                return await backup.WriteAsync(name, document, BackupJson.Default.OffsetsBackup, tasks.Stopping).ConfigureAwait(false);
+                return await backup.WriteAsync(name, document, log, BackupJson.Default.OffsetsBackup, tasks.Stopping).ConfigureAwait(false);
             }).ConfigureAwait(false);
         }
 
