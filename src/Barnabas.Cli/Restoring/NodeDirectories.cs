@@ -3,6 +3,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
 using Barnabas.Raft;
 using Barnabas.Raft.Formatting;
 using Barnabas.Raft.Log;
@@ -29,6 +30,7 @@ internal sealed record FirstQuorum(bool HasMetadata, InitialVoter[]? Voters, IRe
 internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext storage, Random random)
 {
     private const string LockFile = ".restore.lock";
+    private const string TokenFile = ".restore.token";
 
     private readonly string _metadata = LogDirectory.FullPath(node.MetadataLogDir);
 
@@ -60,12 +62,24 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
         return null;
     }
 
+    /// <summary>Returns a random name that these directories keep, so that a repeated restore is not taken for a second copy.</summary>
+    /// <exception cref="IOException">The disk failed, or the directories are in use.</exception>
+    public string Token()
+    {
+        using IDisposable held = Lock();
+        string path = Path.Combine(_metadata, TokenFile);
+        if (!Disk.FileExists(path))
+        {
+            Disk.ReplaceFile(path, KafkaUuid.ToText(KafkaUuid.Create(random)));
+        }
+
+        return Disk.ReadText(path);
+    }
+
     /// <exception cref="IOException">The disk failed, or the directories are in use.</exception>
     public void Fill(RestorePlan plan, FirstQuorum quorum, CancellationToken cancellation)
     {
-        Disk.EnsureDirectory(_metadata);
-        using IDisposable held = Disk.TryLock(Path.Combine(_metadata, LockFile))
-            ?? throw new IOException($"Another restore is filling {_metadata}.");
+        using IDisposable held = Lock();
 
         // Reading the store may have taken minutes.
         if (FindError(plan.Cluster.ClusterId) is { } error)
@@ -141,6 +155,12 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
         }
 
         log.UpdateHighWatermark(log.LogEndOffset);
+    }
+
+    private IDisposable Lock()
+    {
+        Disk.EnsureDirectory(_metadata);
+        return Disk.TryLock(Path.Combine(_metadata, LockFile)) ?? throw new IOException($"Another restore is filling {_metadata}.");
     }
 
     private string[] Unfinished() =>

@@ -27,6 +27,9 @@ internal sealed record RestoreFacts(ClusterBackup Cluster)
 
     public SchemasBackup? Schemas { get; init; }
 
+    /// <summary>The keys of the offsets and schemas that were set aside. See <see cref="SupersededState"/>.</summary>
+    public IReadOnlyList<string> Superseded { get; init; } = [];
+
     /// <summary>The partitions of the backup's tiered topics that have a segment whose objects are whole.</summary>
     public IReadOnlyDictionary<(Guid TopicId, int Partition), StoredPartition> Stored { get; init; } =
         new Dictionary<(Guid TopicId, int Partition), StoredPartition>();
@@ -48,7 +51,8 @@ internal sealed record StoredPartition(
     IReadOnlyList<EpochEntry> Epochs,
     IReadOnlyList<ProducerStateEntry> Producers)
 {
-    public RemoteSegment Last { get; init; } = PartitionPlanner.Last(Segments, restoredAt: null)!;
+    /// <summary>Null if an earlier restore has given up all of them.</summary>
+    public RemoteSegment? Last { get; init; } = PartitionPlanner.Last(Segments, restoredAt: null);
 }
 
 /// <summary>What the operator and the caller choose.</summary>

@@ -1,6 +1,8 @@
 using System.Text.Json.Serialization;
 using Barnabas.Broker.Backups;
 using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.Cli.Restoring;
 
@@ -29,6 +31,10 @@ internal sealed record RestorePlan : BackupDocument
     public required IReadOnlyList<PlannedLog> Logs { get; init; }
 
     public required RestoreReport Report { get; init; }
+
+    /// <summary>The new cluster's backup.</summary>
+    public BackupStore BackupIn(IObjectStore store) =>
+        new(store, Cluster.Topics.First(static topic => topic.Name == RemoteMetadataRecords.Topic).Id);
 }
 
 /// <summary>A replica's log. It is empty at <paramref name="LocalStart"/>, and then gets the batches.</summary>
@@ -51,8 +57,19 @@ internal sealed record RestoredQuorum : BackupDocument
     /// <summary>The name in each SCRAM credential.</summary>
     public required IReadOnlyList<string> Users { get; init; }
 
+    /// <summary>The mechanism, name and iterations of each. Null if the first release wrote the object.</summary>
+    public IReadOnlyList<string>? Mechanisms { get; init; }
+
     public override string ToString() =>
         $"the voters [{string.Join(", ", Voters)}] and the SCRAM users [{string.Join(", ", Users)}]";
+}
+
+/// <summary>Says which directories a node was restored into.</summary>
+internal sealed record RestoredNode : BackupDocument
+{
+    public required string Token { get; init; }
+
+    public static string NameOf(int nodeId) => $"restored-nodes/{nodeId}.json";
 }
 
 [JsonSourceGenerationOptions(
@@ -64,5 +81,6 @@ internal sealed record RestoredQuorum : BackupDocument
     GenerationMode = JsonSourceGenerationMode.Metadata,
     Converters = [typeof(KafkaUuidConverter)])]
 [JsonSerializable(typeof(RestorePlan))]
+[JsonSerializable(typeof(RestoredNode))]
 [JsonSerializable(typeof(RestoredQuorum))]
 internal sealed partial class PlanJson : JsonSerializerContext;

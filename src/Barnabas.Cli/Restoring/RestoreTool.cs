@@ -132,7 +132,12 @@ internal sealed class RestoreTool : Tool
         var context = new StoreContext(Threads.System, run.Context.Time) { ExpectsObjects = static () => true };
         using IObjectStore store = ObjectStoreFactory.Open(address, context);
         var takeover = new StoreTakeover(new RemoteSegments(store, address.KeyPrefix), request, run.Context, run.Cancellation);
-        RestorePlan plan = await takeover.RunAsync().ConfigureAwait(false);
+        RestorePlan plan = await takeover.RunAsync(check: provisional =>
+        {
+            // These fail if the metadata version has no SCRAM, or the directory is not writable.
+            _ = Cluster.Credentials(run, RestoredMetadata.VersionOf(provisional.Cluster));
+            _ = directories.Token();
+        }).ConfigureAwait(false);
         if (quorum is null)
         {
             RestoreText.Show(run.Results, plan, [.. takeover.Refusals, .. occupied is null ? [] : new[] { occupied }]);
@@ -141,11 +146,13 @@ internal sealed class RestoreTool : Tool
         }
 
         quorum = quorum with { Credentials = Cluster.Credentials(run, RestoredMetadata.VersionOf(plan.Cluster)) };
+        var registration = new NodeRegistration(plan.BackupIn(store), node, run.Cancellation);
         if (quorum.HasMetadata)
         {
-            await takeover.RequireSameQuorumAsync(plan, quorum).ConfigureAwait(false);
+            await registration.RequireSameQuorumAsync(plan, quorum).ConfigureAwait(false);
         }
 
+        await registration.RequireOnlyCopyAsync(plan, directories.Token()).ConfigureAwait(false);
         directories.Fill(plan, quorum, run.Cancellation);
         RestoreText.Show(run.Results, plan, []);
         run.Results.Tell($"Node {node.NodeId} is restored for cluster {plan.Cluster.ClusterId}. Start it when all nodes are.");

@@ -48,6 +48,12 @@ internal static class RestoreWarnings
                 + "So deleted records may come back, and more may be lost than is counted.";
         }
 
+        foreach (string key in facts.Superseded)
+        {
+            yield return $"{key} is from before the cluster lost records, as in an unclean election. It counts only for offsets "
+                + "that the later backup lacks, or if that has no schema at all.";
+        }
+
         if (UploadersWithoutBackup(facts) is [_, ..] uploaders)
         {
             yield return $"The store has segments of {RestoreText.Brokers(uploaders)}, but no backup from their time, so topics, "

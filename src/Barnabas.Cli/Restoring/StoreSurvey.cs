@@ -22,6 +22,9 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
 {
     private const int ConcurrentReads = 32;
 
+    /// <summary>A restore surveys the store twice, and a manifest never changes.</summary>
+    private readonly ConcurrentDictionary<SegmentKey, Manifest> _manifests = [];
+
     private IObjectStore Store => segments.Store;
 
     private ParallelOptions Concurrently => new() { MaxDegreeOfParallelism = ConcurrentReads, CancellationToken = cancellation };
@@ -62,9 +65,11 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         }
 
         var positions = await ReadAllAsync(backup, BackupStore.Positions, BackupJson.Default.PositionsBackup).ConfigureAwait(false);
+        List<string> superseded = await KeysAsync(backup.KeyOf(BackupStore.Superseded)).ToListAsync(cancellation).ConfigureAwait(false);
         var facts = new RestoreFacts(cluster)
         {
             Id = backup.Id,
+            Superseded = [.. superseded.Order(StringComparer.Ordinal)],
             Heartbeats = await ReadHeartbeatsAsync(backup).ConfigureAwait(false),
             Positions = [.. positions.Values.SelectMany(static broker => broker.Positions)],
             BrokersWithoutPositions = positions.ContainsKey(RestorePlan.PositionsName)
@@ -93,10 +98,11 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         }
 
         var shards = new OffsetsBackup?[topic.Partitions.Count];
-        await Parallel.ForAsync(0, shards.Length, Concurrently, async (i, token) =>
+        await Parallel.ForAsync(0, shards.Length, Concurrently, async (i, _) =>
         {
             string name = BackupStore.OffsetsOf(topic.Id, i);
-            shards[i] = await backup.ReadAsync(name, BackupJson.Default.OffsetsBackup, token).ConfigureAwait(false);
+            var versions = await ReadVersionsAsync(backup, name, BackupJson.Default.OffsetsBackup).ConfigureAwait(false);
+            shards[i] = SupersededState.Combine([.. versions.Values]);
         }).ConfigureAwait(false);
         return shards;
     }
@@ -108,11 +114,32 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
             return null;
         }
 
-        string name = BackupStore.SchemasOf(topic.Id);
-        SchemasBackup? schemas = await backup.ReadAsync(name, BackupJson.Default.SchemasBackup, cancellation).ConfigureAwait(false);
-        return schemas is not null && FetchedBatches.Check(schemas.Batches, out int valid) is not RecordBatchFault.None and var fault
-            ? throw backup.Unreadable(name, $"Its batch at byte {valid} is damaged ({fault}). Put an intact copy in its place.")
-            : schemas;
+        var versions = await ReadVersionsAsync(backup, BackupStore.SchemasOf(topic.Id), BackupJson.Default.SchemasBackup)
+            .ConfigureAwait(false);
+        foreach (var (name, schemas) in versions)
+        {
+            if (FetchedBatches.Check(schemas.Batches, out int valid) is not RecordBatchFault.None and var fault)
+            {
+                throw backup.Unreadable(name, $"Its batch at byte {valid} is damaged ({fault}). Put an intact copy in its place.");
+            }
+        }
+
+        return SupersededState.Combine([.. versions.Values]);
+    }
+
+    /// <summary>Returns an object and its superseded versions by their names, the newest first.</summary>
+    private async Task<OrderedDictionary<string, T>> ReadVersionsAsync<T>(BackupStore backup, string name, JsonTypeInfo<T> type)
+        where T : LogBackup
+    {
+        T? current = await backup.ReadAsync(name, type, cancellation).ConfigureAwait(false);
+        var superseded = await ReadAllAsync(backup, BackupStore.SupersededOf(name), type).ConfigureAwait(false);
+        var versions = new OrderedDictionary<string, T>(superseded.OrderByDescending(static version => version.Value.WriterEpoch));
+        if (current is not null)
+        {
+            versions.Insert(0, name, current);
+        }
+
+        return versions;
     }
 
     private async Task<RestoreFacts> WithSegmentsAsync(RestoreFacts facts, IReadOnlyList<SavedPosition> restored)
@@ -148,13 +175,13 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         var manifests = sizes.Keys.Where(static key => key.Suffix == ObjectSuffix.Manifest);
         await Parallel.ForEachAsync(manifests, Concurrently, async (key, token) =>
         {
-            if (await ReadManifestAsync(key, token).ConfigureAwait(false) is not var (segment, layout))
+            if (await ReadManifestAsync(key, token).ConfigureAwait(false) is not var (segment, logBytes, indexBytes))
             {
                 return;
             }
 
-            string? cut = IfShorter(key with { Suffix = ObjectSuffix.Log }, layout.StoredLogBytes)
-                ?? IfShorter(key with { Suffix = ObjectSuffix.Indexes }, layout.StoredIndexBytes);
+            string? cut = IfShorter(key with { Suffix = ObjectSuffix.Log }, logBytes)
+                ?? IfShorter(key with { Suffix = ObjectSuffix.Indexes }, indexBytes);
             if (cut is null)
             {
                 complete.Add(segment);
@@ -170,10 +197,8 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         var restoredAt = restored.ToLookup(static position => (position.TopicId, position.Partition));
         await Parallel.ForEachAsync(partitions, Concurrently, async (partition, token) =>
         {
-            if (PartitionPlanner.Last(partition, restoredAt[partition.Key].FirstOrDefault()) is { } last)
-            {
-                stored[partition.Key] = await ReadEndAsync(partition, last, token).ConfigureAwait(false);
-            }
+            RemoteSegment? last = PartitionPlanner.Last(partition, restoredAt[partition.Key].FirstOrDefault());
+            stored[partition.Key] = await ReadEndAsync(partition, last, token).ConfigureAwait(false);
         }).ConfigureAwait(false);
         return facts with
         {
@@ -187,11 +212,17 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
     }
 
     /// <summary>Returns null if the segment has expired since the listing, as in a dry run beside a running cluster.</summary>
-    private async Task<(RemoteSegment, SegmentManifest)?> ReadManifestAsync(SegmentKey key, CancellationToken token)
+    private async Task<Manifest?> ReadManifestAsync(SegmentKey key, CancellationToken token)
     {
+        if (_manifests.TryGetValue(key, out Manifest? known))
+        {
+            return known;
+        }
+
         try
         {
-            return await segments.ReadManifestAsync(ObjectKeys.Of(key), token).ConfigureAwait(false);
+            var (segment, layout) = await segments.ReadManifestAsync(ObjectKeys.Of(key), token).ConfigureAwait(false);
+            return _manifests[key] = new Manifest(segment, layout.StoredLogBytes, layout.StoredIndexBytes);
         }
         catch (ObjectStoreException failure) when (failure.Fault == StoreFault.NoSuchObject)
         {
@@ -199,9 +230,15 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         }
     }
 
-    private async Task<StoredPartition> ReadEndAsync(IEnumerable<RemoteSegment> all, RemoteSegment last, CancellationToken token)
+    private async Task<StoredPartition> ReadEndAsync(IEnumerable<RemoteSegment> all, RemoteSegment? last, CancellationToken token)
     {
         RemoteSegment[] sorted = [.. all.OrderBy(static segment => (segment.StartOffset, segment.Id))];
+        if (last is null)
+        {
+            // None of them comes back, but only segments in the catalog ever expire.
+            return new StoredPartition(sorted, new SegmentEndState(default, default), [], []) { Last = null };
+        }
+
         SegmentEndState state = await segments.ReadEndStateAsync(last, token).ConfigureAwait(false);
         string name = ObjectKeys.Of(last, ObjectSuffix.Indexes);
         List<ProducerStateEntry> producers = [];
@@ -259,4 +296,6 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         }
         while (continuation is not null);
     }
+
+    private sealed record Manifest(RemoteSegment Segment, long LogBytes, long IndexBytes);
 }

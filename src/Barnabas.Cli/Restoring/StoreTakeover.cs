@@ -3,9 +3,7 @@ using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata;
-using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Claims;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;
@@ -29,8 +27,9 @@ internal sealed record RestoreRequest(BrokerConfiguration Node, string? ClusterI
 }
 
 /// <summary>
-/// Finds the plan for a new cluster. The first node makes it, writes it to the store, and then takes over the claim with a
-/// conditional write. The claim names the plan, so that write alone decides which plan counts. Used once.
+/// Finds the plan for a new cluster. Unless the claim names one, a node fences the old owner, waits until that has stopped
+/// writing, puts a plan into the store, and replaces the fence with a claim that names the plan. That conditional write alone
+/// decides which plan counts, so nodes may race, and be killed at any step. Used once.
 /// </summary>
 internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest request, ToolContext context, CancellationToken cancellation)
 {
@@ -44,43 +43,97 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
 
     private IObjectStore Store => segments.Store;
 
+    private string ClusterId => request.ClusterId ?? "";
+
+    /// <param name="check">Gets a provisional plan, and may refuse it by throwing while the store is still unchanged.</param>
     /// <exception cref="ToolException">The restore must not go on.</exception>
     /// <exception cref="ObjectStoreException">The store fails, or holds something unreadable.</exception>
-    public async Task<RestorePlan> RunAsync()
+    public async Task<RestorePlan> RunAsync(Action<RestorePlan> check)
+    {
+        Claim claim = await ReadClaimAsync().ConfigureAwait(false);
+        if (claim.Owner?.ClusterId == ClusterId)
+        {
+            return await JoinAsync(claim.Owner).ConfigureAwait(false);
+        }
+
+        Guid source = request.From ?? await FindSourceAsync(claim.Owner).ConfigureAwait(false);
+        await RequireStoppedAsync(claim.Owner, source).ConfigureAwait(false);
+        RestorePlan provisional = (await PlanAsync(source).ConfigureAwait(false)).Plan;
+        if (request.IsDryRun)
+        {
+            return provisional;
+        }
+
+        check(provisional);
+        StoreOwner fence = StoreFence.For(ClusterId, claim.Owner?.MetadataTopicId ?? source);
+        claim = await FenceAsync(claim, fence).ConfigureAwait(false);
+        if (claim.Owner == fence)
+        {
+            claim = await ProposeAsync(claim).ConfigureAwait(false);
+        }
+
+        return claim.Owner?.ClusterId == ClusterId
+            ? await JoinAsync(claim.Owner).ConfigureAwait(false)
+            : throw new ToolException(
+                $"{StoreClaims.Key} in {Store.Location} has changed during the restore, and now names "
+                + $"{claim.Owner?.ClusterId ?? "no cluster"}. Stop all other clusters and restores that use this store.");
+    }
+
+    private static string MustBeNew(string clusterId) =>
+        $"{clusterId} is the id of the old cluster, whose nodes must never be able to join the new one. "
+        + "Take a new id from barnabas storage random-uuid.";
+
+    private async Task<Claim> ReadClaimAsync()
+    {
+        var found = await StoreClaims.ReadAsync(Store, cancellation).ConfigureAwait(false);
+        return new Claim(found?.Owner, found?.Version);
+    }
+
+    /// <summary>Returns the claim that has replaced the given one, whoever wrote it.</summary>
+    private async Task<Claim> ReplaceAsync(Claim claim, StoreOwner successor)
     {
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            var claim = await StoreClaims.ReadAsync(Store, cancellation).ConfigureAwait(false);
-            StoreOwner? owner = claim?.Owner;
-            if (owner is not null && owner.ClusterId == request.ClusterId)
-            {
-                return await JoinAsync(owner).ConfigureAwait(false);
-            }
-
-            Guid source = request.From ?? await FindSourceAsync(owner).ConfigureAwait(false);
-            foreach (Guid id in new[] { owner?.MetadataTopicId ?? source, source }.Distinct())
-            {
-                await RequireStoppedAsync(new BackupStore(Store, id), id == owner?.MetadataTopicId ? owner : null).ConfigureAwait(false);
-            }
-
-            var target = new RestoreTarget(request.ClusterId ?? "", KafkaUuid.Create(context.Random), request.Brokers, context.NowMs);
-            Restoration restoration = await PlanAsync(source, target).ConfigureAwait(false);
-            if (request.IsDryRun)
-            {
-                return restoration.Plan;
-            }
-
-            var backup = new BackupStore(Store, target.MetadataTopicId);
-            List<string> written = await WriteAsync(backup, restoration).ConfigureAwait(false);
-            var successor = new StoreOwner(target.ClusterId, backup.Id);
-
             // Only reading tells who has won: a write's answer can be wrong after a retry, or come from a proxy.
-            await StoreClaims.TryWriteAsync(Store, successor, claim?.Version, cancellation).ConfigureAwait(false);
-            if ((await StoreClaims.ReadAsync(Store, cancellation).ConfigureAwait(false))?.Owner == successor)
+            await StoreClaims.TryWriteAsync(Store, successor, claim.Version, cancellation).ConfigureAwait(false);
+            Claim found = await ReadClaimAsync().ConfigureAwait(false);
+            if (found != claim)
             {
-                return restoration.Plan;
+                return found;
             }
+        }
 
+        throw new ToolException(
+            $"{StoreClaims.Key} in {Store.Location} cannot be replaced. Check that the store honours If-Match, "
+            + "and run the same command again.");
+    }
+
+    /// <summary>Returns the claim after the wait. A node that finds the fence waits in full, so no clocks are compared.</summary>
+    private async Task<Claim> FenceAsync(Claim claim, StoreOwner fence)
+    {
+        var heartbeats = await _survey.ReadHeartbeatsAsync(new BackupStore(Store, fence.MetadataTopicId)).ConfigureAwait(false);
+        TimeSpan wait = StoreFence.Wait(heartbeats, request.Node, context.NowMs);
+        claim = claim.Owner == fence ? claim : await ReplaceAsync(claim, fence).ConfigureAwait(false);
+        if (claim.Owner != fence)
+        {
+            return claim;
+        }
+
+        context.Error.WriteLine($"The old cluster has lost the store. Waiting {wait.TotalSeconds:0} s for its last writes.");
+        await Task.Delay(wait, context.Time, cancellation).ConfigureAwait(false);
+        return await ReadClaimAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Plans from the store as the old owner has left it. Returns the claim that has replaced the fence.</summary>
+    private async Task<Claim> ProposeAsync(Claim fence)
+    {
+        Guid source = request.From ?? await FindSourceAsync(fence.Owner).ConfigureAwait(false);
+        Restoration restoration = await PlanAsync(source).ConfigureAwait(false);
+        BackupStore backup = restoration.Plan.BackupIn(Store);
+        List<string> written = await WriteAsync(backup, restoration).ConfigureAwait(false);
+        Claim claim = await ReplaceAsync(fence, new StoreOwner(ClusterId, backup.Id)).ConfigureAwait(false);
+        if (claim.Owner?.MetadataTopicId != backup.Id)
+        {
             // Another node was faster. Nothing names this plan.
             foreach (string name in Enumerable.Reverse(written))
             {
@@ -88,38 +141,8 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
             }
         }
 
-        throw new ToolException(
-            $"{StoreClaims.Key} in {Store.Location} keeps changing. Stop all other clusters and restores that use this store.");
+        return claim;
     }
-
-    /// <summary>
-    /// Each controller writes its own snapshot, which the quorum never compares. With other users they would disagree for good.
-    /// With other voters they would be two clusters that both hold the claim.
-    /// </summary>
-    public async Task RequireSameQuorumAsync(RestorePlan plan, FirstQuorum quorum)
-    {
-        var voters = quorum.Voters?.Select(static voter => voter.Id) ?? request.Node.QuorumVoters.Select(static voter => voter.Id);
-        var users = quorum.Credentials.Select(static record => ((UserScramCredentialRecord)record.Message).Name);
-        var own = new RestoredQuorum
-        {
-            WriterEpoch = plan.WriterEpoch,
-            Voters = [.. voters.DefaultIfEmpty(request.Node.NodeId).Order()],
-            Users = [.. users.Order(StringComparer.Ordinal)],
-        };
-        var backup = new BackupStore(Store, plan.Cluster.Topics.First(static topic => topic.Name == RemoteMetadataRecords.Topic).Id);
-        RestoredQuorum first = await backup.GetOrCreateAsync(RestoredQuorum.Name, own, PlanJson.Default.RestoredQuorum, cancellation)
-            .ConfigureAwait(false);
-        if (!first.Voters.SequenceEqual(own.Voters) || !first.Users.SequenceEqual(own.Users))
-        {
-            Refuse($"The first controller was restored with {first}, but this one has {own}. Give all the same --add-scram and "
-                + "voters; after --standalone, the others need --no-initial-controllers. "
-                + "To change the first, start over with a new --cluster-id and --force.");
-        }
-    }
-
-    private static string MustBeNew(string clusterId) =>
-        $"{clusterId} is the id of the old cluster, whose nodes must never be able to join the new one. "
-        + "Take a new id from barnabas storage random-uuid.";
 
     private async Task<RestorePlan> JoinAsync(StoreOwner owner)
     {
@@ -150,21 +173,36 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         return plan;
     }
 
-    private async Task RequireStoppedAsync(BackupStore backup, StoreOwner? owner)
+    private async Task RequireStoppedAsync(StoreOwner? owner, Guid source)
     {
         if (request.IsForced)
         {
             return;
         }
 
+        if (StoreFence.ClusterOf(owner) is { } restoring)
+        {
+            Refuse(restoring == ClusterId ? null : RestoreRules.WhyNoTakeover(restoring, [], isRestored: true, context.NowMs));
+            return;
+        }
+
+        foreach (Guid id in new[] { owner?.MetadataTopicId ?? source, source }.Distinct())
+        {
+            await RequireSilentAsync(new BackupStore(Store, id), id == owner?.MetadataTopicId ? owner : null).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RequireSilentAsync(BackupStore backup, StoreOwner? owner)
+    {
         var heartbeats = await _survey.ReadHeartbeatsAsync(backup).ConfigureAwait(false);
         bool isRestored = owner is not null && await _survey.ExistsAsync(backup.KeyOf(RestorePlan.Name)).ConfigureAwait(false);
         string name = owner?.ClusterId ?? $"of backup {KafkaUuid.ToText(backup.Id)}";
         Refuse(RestoreRules.WhyNoTakeover(name, heartbeats, isRestored, context.NowMs));
     }
 
-    private async Task<Restoration> PlanAsync(Guid source, RestoreTarget target)
+    private async Task<Restoration> PlanAsync(Guid source)
     {
+        var target = new RestoreTarget(ClusterId, KafkaUuid.Create(context.Random), request.Brokers, context.NowMs);
         RestoreFacts facts = await _survey.ReadAsync(new BackupStore(Store, source)).ConfigureAwait(false)
             ?? throw await ChooseAsync($"{Store.Location} has no backup {KafkaUuid.ToText(source)}.").ConfigureAwait(false);
         Refuse(facts.Cluster.ClusterId == target.ClusterId ? MustBeNew(target.ClusterId) : null);
@@ -274,4 +312,7 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
             _refusals.Add(request.IsDryRun ? reason : throw new ToolException(reason));
         }
     }
+
+    /// <summary>Both are null if the store has no owner.</summary>
+    private sealed record Claim(StoreOwner? Owner, string? Version);
 }

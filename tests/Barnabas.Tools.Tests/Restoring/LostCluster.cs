@@ -120,13 +120,23 @@ internal sealed class LostCluster : IAsyncDisposable
         }
     }
 
-    public Task<ToolResult> RestoreAsync(int node, string flags, bool isTerminal = false, string moreSettings = "")
+    public async Task<ToolResult> RestoreAsync(
+        int node, string flags, bool isTerminal = false, string moreSettings = "", SkippedWait? wait = null)
+    {
+        wait ??= new SkippedWait();
+        string[] arguments = ["--config", WriteConfiguration(node, moreSettings), .. OurTool.Words(flags)];
+        ToolResult result = await OurTool.RunAsync("restore", arguments, isTerminal: isTerminal, time: wait);
+        await wait.Step;
+        return result;
+    }
+
+    public string WriteConfiguration(int node, string moreSettings = "")
     {
         string file = Path.Combine(_directory.Path, $"{node}.properties");
         var properties = NodeProperties.Of(node, _options, 0, Kafka.Node(node).DataDirectory, null);
         File.WriteAllLines(file, properties.Select(static pair => $"{pair.Key}={pair.Value.Replace(@"\", @"\\")}"));
         File.AppendAllText(file, moreSettings);
-        return OurTool.RunAsync("restore", ["--config", file, .. OurTool.Words(flags)], isTerminal: isTerminal);
+        return file;
     }
 
     /// <summary>The nodes race for the claim, as under a tool that runs one command on all machines.</summary>
@@ -139,6 +149,9 @@ internal sealed class LostCluster : IAsyncDisposable
             node.ClusterId = clusterId;
         }
     }
+
+    public string[] Files(string pattern) =>
+        [.. Directory.GetFiles(Store, pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
 
     /// <summary>The name and the content of each object.</summary>
     public string[] Objects() =>

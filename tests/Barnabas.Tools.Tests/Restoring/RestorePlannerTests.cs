@@ -51,6 +51,19 @@ public sealed class RestorePlannerTests
         Assert.Equal(80, plan.Logs[0].After!.StartOffset);
     }
 
+    /// <summary>Otherwise Apache Kafka would find no segment for offsets 60 to 99.</summary>
+    [Fact]
+    public void A_segment_within_another_is_recorded_before_it()
+    {
+        RemoteSegment outer = Segment(0, 99, (0, 0));
+        RemoteSegment inner = Segment(40, 59, (0, 40));
+        RestorePlan plan = Plan(Facts([(0, 0)], outer, inner));
+        byte[] batch = Assert.Single(plan.Logs.Single(static log => log.TopicId == Target.MetadataTopicId).Batches);
+        Assert.InRange(PlaceOf(inner), 0, PlaceOf(outer));
+
+        int PlaceOf(RemoteSegment segment) => batch.AsSpan().IndexOf(RemoteMetadataRecords.Added(segment));
+    }
+
     [Fact]
     public void The_history_of_the_latest_epoch_wins_over_a_longer_one()
     {

@@ -187,29 +187,35 @@ public sealed class RestoreToolTests
         Assert.Single(Directory.GetFiles(site.Kafka.DataDirectory, "*2-*1.checkpoint", SearchOption.AllDirectories));
         Directory.Delete(site.Kafka.DataDirectory, recursive: true);
         Assert.Contains("users [alice], but this one", (await site.RestoreAsync(1, Flags)).Failed().Error);
+        string stronger = User.Replace("256", "512");
+        Assert.Contains("this one has SCRAM-SHA-512", (await site.RestoreAsync(1, $"{Flags} {stronger}")).Failed().Error);
         string error = (await site.RestoreAsync(1, $"{Flags} {User}", moreSettings: "node.id=2")).Failed().Error;
         Assert.Contains("this one has the voters [2]", error);
     }
 
-    [Fact]
-    public async Task What_an_old_broker_uploads_after_a_restore_is_not_part_of_the_next()
+    [Theory]
+    [InlineData(1, "offsets 0 to 1 come back", "1 segment")]
+    [InlineData(3, "empty at offset 0", "3 segments")]
+    public async Task What_an_old_broker_uploads_after_a_restore_is_not_part_of_the_next_but_is_known(
+        int count, string outcome, string givenUp)
     {
         await using var site = await StartAsync();
         await site.LoseDisksAsync();
-        string late = Assert.Single(Directory.GetFiles(site.Store, $"{2:D20}-*.rsm-manifest", SearchOption.AllDirectories));
-        File.Move(late, late + ".later");
+        List<string> late = [.. site.Files("*.rsm-manifest").TakeLast(count)];
+        late.ForEach(static path => File.Move(path, path + ".later"));
+        File.Delete(Assert.Single(site.Files("1.json"), static path => path.Contains("positions")));
         await site.RestoreAllAsync("new");
-        File.Move(late + ".later", late);
+        late.ForEach(static path => File.Move(path + ".later", path));
         await site.Kafka.StartAgainAsync();
         await site.UntilPromisedAsync("a heartbeat", static now => now.GetProperty("oldClusterId").GetString() == "new");
         string promise = (await site.RestoreAsync(1, "--dry-run")).Succeeded().Out;
-        Assert.Contains("orders-0: offsets 0 to 1 come back", promise);
-        Assert.Contains("orders-0 has 1 segment with records that", promise);
+        Assert.Contains(outcome, promise);
+        Assert.Contains($"orders-0 has {givenUp} with records that", promise);
     }
 
     private static bool HasRun(string backup) => Directory.Exists(Path.Combine(backup, "heartbeats"));
 
-    private static async Task<LostCluster> StartAsync()
+    internal static async Task<LostCluster> StartAsync()
     {
         var site = await LostCluster.StartAsync(1);
         await site.CreateTieredAsync("orders");

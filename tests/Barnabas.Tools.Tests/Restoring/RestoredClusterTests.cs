@@ -67,6 +67,7 @@ public sealed class RestoredClusterTests
             Rows(now, "partitions", "end").SequenceEqual(["8", "9", "5"]) && Rows(now, "offsets", "committed").Contains("9") && now.GetProperty("schemas").GetInt32() == 2);
 
         await site.LoseDisksAsync();
+        Assert.DoesNotContain(site.Files("*.json"), static path => path.Contains("superseded"));
         await site.RestoreAllAsync("third");
         await site.Kafka.StartAgainAsync();
         Assert.Equal(orders, await site.ReadAsync(Orders));
@@ -74,6 +75,44 @@ public sealed class RestoredClusterTests
         Assert.Equal([(Orders, 8, ""), (Payments, 6, ""), (Plain, 5, "")], await CommittedAsync(site));
         Assert.Equal("\"long\"", await SchemaAsync(site, 10_002));
         Assert.Equal(20_003, await RegisterAsync(site, "last", "\"string\""));
+    }
+
+    [Fact]
+    public async Task Leaders_with_empty_logs_do_not_destroy_the_backup()
+    {
+        await using var site = await RestoreToolTests.StartAsync();
+        await site.Kafka.CreateTopicAsync("plain", 1);
+        await SendAsync("p0", "p1", "p2");
+        await CommitAsync(site, (Orders, new OffsetAndMetadata(2)), (Plain, new OffsetAndMetadata(2)));
+        await RegisterAsync(site, "first", "\"int\"");
+        await site.UntilPromisedAsync("the backup", static now =>
+            Rows(now, "offsets", "committed").Count() == 2 && now.GetProperty("schemas").GetInt32() == 1
+            && Rows(now, "partitions", "topic", "end").Contains("plain 3"));
+        await site.Kafka.KillAsync();
+        string[] lost = ["plain-*", "__consumer_offsets-*", "_schemas-*"];
+        foreach (string log in lost.SelectMany(pattern => Directory.GetDirectories(site.Kafka.DataDirectory, pattern)))
+        {
+            Directory.Delete(log, recursive: true);
+        }
+
+        await site.Kafka.StartAgainAsync();
+        await SendAsync("q0");
+        await CommitAsync(site, (Plain, new OffsetAndMetadata(1)));
+        long changedAt = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        await site.UntilPromisedAsync("the next backup", now => now.GetProperty("backupTime").GetInt64() > changedAt);
+
+        JsonElement promise = await site.DryRunAsync();
+        Assert.Multiple(
+            () => Assert.Equal(["orders 2", "plain 1"], Rows(promise, "offsets", "topic", "committed").Order()),
+            () => Assert.Equal(1, promise.GetProperty("schemas").GetInt32()),
+            () => Assert.Contains("plain 3", Rows(promise, "partitions", "topic", "end")),
+            () => Assert.Contains("before the cluster lost records", promise.ToString()));
+
+        async Task SendAsync(params string[] keys)
+        {
+            await using var producer = site.Kafka.CreateProducer<string, string>();
+            await LostCluster.SendAsync(producer, Plain, keys);
+        }
     }
 
     private static async Task FillAsync(LostCluster site)

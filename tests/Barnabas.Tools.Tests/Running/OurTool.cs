@@ -14,11 +14,18 @@ internal static class OurTool
     /// <param name="isTerminal">Whether a person looks at it.</param>
     public static Task<ToolResult> RunAsync(string tool, string arguments, string input = "", bool isTerminal = false) => RunAsync(tool, Words(arguments), input, isTerminal);
 
-    public static async Task<ToolResult> RunAsync(string tool, IReadOnlyList<string> arguments, string input = "", bool isTerminal = false, CancellationToken stop = default)
+    public static async Task<ToolResult> RunAsync(
+        string tool, IReadOnlyList<string> arguments, string input = "", bool isTerminal = false, TimeProvider? time = null,
+        CancellationToken stop = default)
     {
         using var output = new MemoryStream();
         using var error = new StringWriter { NewLine = "\n" };
-        var context = new ToolContext(new MemoryStream(Encoding.UTF8.GetBytes(input)), output, error) { IsTerminal = isTerminal, Random = new Random() };
+        var context = new ToolContext(new MemoryStream(Encoding.UTF8.GetBytes(input)), output, error)
+        {
+            IsTerminal = isTerminal,
+            Random = new Random(),
+            Time = time ?? TimeProvider.System,
+        };
         using var bound = CancellationTokenSource.CreateLinkedTokenSource(stop);
         bound.CancelAfter(Bound);
         int code = await ToolRunner.RunAsync(Cli.CommandCatalog.Find(tool)!, arguments, context, bound.Token);
