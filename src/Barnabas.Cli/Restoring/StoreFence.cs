@@ -30,6 +30,7 @@ internal static class StoreFence
         long intervalMs = heartbeats.Any(beat => !beat.UsesLease && RestoreRules.IsRecent(beat, nowMs))
             ? Math.Min(node.Get(TieredStorageConfigs.RemoteLogManagerTaskIntervalMs), int.MaxValue)
             : 0;
-        return TimeSpan.FromMilliseconds(Math.Max(intervalMs, StoreClaims.Lease.TotalMilliseconds)) + TimedStore.CallTimeout;
+        var lease = TimeSpan.FromMilliseconds(Math.Max(intervalMs, StoreClaims.Lease.TotalMilliseconds));
+        return lease + TimedStore.FirstAttemptTimeout + TimedStore.CallTimeout;
     }
 }

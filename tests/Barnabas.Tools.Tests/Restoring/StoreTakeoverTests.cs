@@ -14,8 +14,8 @@ namespace Barnabas.Tools.Tests.Restoring;
 public sealed class StoreTakeoverTests
 {
     [Theory]
-    [InlineData("usesLease", 40)]
-    [InlineData("unknown", 330)]
+    [InlineData("usesLease", 50)]
+    [InlineData("unknown", 340)]
     public async Task The_plan_is_made_after_the_old_cluster_is_fenced_and_its_lease_has_ended(string member, int seconds)
     {
         const string Slow = "remote.log.manager.task.interval.ms=300000";

@@ -34,6 +34,9 @@ internal sealed class GuardedStore(IObjectStore inner, Func<CancellationToken, T
     public Task<int> ReadAsync(string key, long position, Memory<byte> destination, CancellationToken cancellation) =>
         inner.ReadAsync(key, position, destination, cancellation);
 
+    public Task<int> ReadInPlaceAsync(string key, long position, Memory<byte> destination, CancellationToken cancellation) =>
+        inner.ReadInPlaceAsync(key, position, destination, cancellation);
+
     public Task<ObjectPage> ListAsync(string prefix, string? continuation, CancellationToken cancellation) =>
         inner.ListAsync(prefix, continuation, cancellation);
 
