@@ -25,6 +25,20 @@ public sealed class SingleNodeRestartTests
         Assert.Equal((1, 0), LeaderAndEpoch(controller));
     }
 
+    [Theory]
+    [InlineData("remote.storage.enable", "true", 2)]
+    [InlineData("remote.log.delete.on.disable", "true", 2)]
+    [InlineData("remote.storage.enable", "false", 0)]
+    public void Partition_that_may_have_remote_segments_starts_a_new_leader_epoch(string key, string value, int epoch)
+    {
+        var controller = new TestController(isCombined: true);
+        controller.Create("t", configs: (key, value));
+
+        Restart(controller, isClean: true);
+
+        Assert.Equal((1, epoch), LeaderAndEpoch(controller));
+    }
+
     /// <summary>The controller has allowed the shutdown, but the logs were not closed, so consumers have to check their positions.</summary>
     [Theory]
     [InlineData(true)]

@@ -10,13 +10,13 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
 {
     /// <summary>Removes a departing broker from its ISRs and moves leadership of its partitions to other brokers.</summary>
     public void RemoveBroker(MetadataImage image, int brokerId, List<VersionedRecord> records) =>
-        Remove(image, brokerId, static (partition, broker) => partition.Isr.Contains(broker), isUnclean: false, records);
+        Remove(image, brokerId, (_, partition) => partition.Isr.Contains(brokerId), isUnclean: false, records);
 
     /// <summary>Like <see cref="RemoveBroker"/>, for a broker that is shutting down. A single node keeps its leaderships.</summary>
     public void RemoveStoppingBroker(MetadataImage image, int brokerId, List<VersionedRecord> records)
     {
         bool isSingle = IsSingleNode(image, brokerId);
-        Remove(image, brokerId, (partition, broker) => partition.Isr.Contains(broker) && !(isSingle && LeadsAlone(partition, broker)), isUnclean: false, records);
+        Remove(image, brokerId, (_, partition) => partition.Isr.Contains(brokerId) && !(isSingle && LeadsAlone(partition, brokerId)), isUnclean: false, records);
     }
 
     /// <summary>
@@ -30,7 +30,7 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
     /// <summary>Elects leaders for leaderless partitions, now that the broker may lead.</summary>
     public void AddBroker(MetadataImage image, int brokerId, List<VersionedRecord> records) => ChangeAll(
         image,
-        static partition => partition.Leader == PartitionRegistration.NoLeader,
+        static (_, partition) => partition.Leader == PartitionRegistration.NoLeader,
         broker => broker == brokerId || image.Cluster.IsActive(broker),
         static _ => { },
         records);
@@ -43,15 +43,21 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
     public void RemoveRestartedBroker(MetadataImage image, int brokerId, bool wasCleanShutdown, List<Guid> directories, List<VersionedRecord> records)
     {
         bool resumes = wasCleanShutdown && IsSingleNode(image, brokerId);
-        Remove(image, brokerId, (partition, broker) => partition.Isr.Contains(broker) && !MayLackRecords(partition) && !Keeps(partition), isUnclean: false, records);
         Remove(
             image,
             brokerId,
-            (partition, broker) => (partition.Isr.Contains(broker) || partition.EligibleLeaderReplicas.Contains(broker)) && MayLackRecords(partition),
+            (topic, partition) => partition.Isr.Contains(brokerId) && !MayLackRecords(partition) && !Keeps(topic, partition),
+            isUnclean: false,
+            records);
+        Remove(
+            image,
+            brokerId,
+            (_, partition) => (partition.Isr.Contains(brokerId) || partition.EligibleLeaderReplicas.Contains(brokerId)) && MayLackRecords(partition),
             isUnclean: true,
             records);
 
-        bool Keeps(PartitionRegistration partition) => resumes && LeadsAlone(partition, brokerId) && !IsGone(partition.DirectoryOf(brokerId));
+        bool Keeps(TopicImage topic, PartitionRegistration partition) =>
+            resumes && LeadsAlone(partition, brokerId) && !IsGone(partition.DirectoryOf(brokerId)) && !MayHaveUploaded(image, topic);
 
         bool MayLackRecords(PartitionRegistration partition) => image.Features.IsElrEnabled && (!wasCleanShutdown || IsGone(partition.DirectoryOf(brokerId)));
 
@@ -62,16 +68,28 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
     public void RemoveDirectories(MetadataImage image, int brokerId, IReadOnlyCollection<Guid> directories, List<VersionedRecord> records) => Remove(
         image,
         brokerId,
-        (partition, broker) => partition.Replicas.IndexOf(broker) is var index and >= 0 && directories.Contains(partition.Directories[index]),
+        (_, partition) => partition.Replicas.IndexOf(brokerId) is var index and >= 0 && directories.Contains(partition.Directories[index]),
         isUnclean: false,
         records);
 
     private static bool LeadsAlone(PartitionRegistration partition, int brokerId) => partition.Leader == brokerId && partition.Replicas.Length == 1;
 
+    /// <summary>
+    /// Only epochs tell a log's records from those in the remote store. If the log was removed or replaced while the node was
+    /// down, new records in the old epoch would count as uploaded.
+    /// </summary>
+    private static bool MayHaveUploaded(MetadataImage image, TopicImage topic)
+    {
+        var settings = image.Configurations.OfTopic(topic.Name);
+        return IsOn("remote.storage.enable") || IsOn("remote.log.delete.on.disable");
+
+        bool IsOn(string key) => bool.TryParse(settings.GetValueOrDefault(key), out bool isOn) && isOn;
+    }
+
     private void Remove(
-        MetadataImage image, int brokerId, Func<PartitionRegistration, int, bool> concerns, bool isUnclean, List<VersionedRecord> records) => ChangeAll(
+        MetadataImage image, int brokerId, Func<TopicImage, PartitionRegistration, bool> concerns, bool isUnclean, List<VersionedRecord> records) => ChangeAll(
         image,
-        partition => concerns(partition, brokerId),
+        concerns,
         broker => broker != brokerId && image.Cluster.IsActive(broker),
         change =>
         {
@@ -81,14 +99,18 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
         records);
 
     private void ChangeAll(
-        MetadataImage image, Func<PartitionRegistration, bool> concerns, Func<int, bool> isActive, Action<PartitionChange> alter, List<VersionedRecord> records)
+        MetadataImage image,
+        Func<TopicImage, PartitionRegistration, bool> concerns,
+        Func<int, bool> isActive,
+        Action<PartitionChange> alter,
+        List<VersionedRecord> records)
     {
         foreach (TopicImage topic in image.Topics.ById.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal))
         {
             ImmutableArray<PartitionRegistration> partitions = topic.Partitions;
             for (int id = 0; id < partitions.Length; id++)
             {
-                if (concerns(partitions[id]))
+                if (concerns(topic, partitions[id]))
                 {
                     PartitionChange change = rules.Change(image, topic, id, isActive);
                     alter(change);
