@@ -78,6 +78,9 @@ public sealed class PartitionLog
     /// <summary>The remote segments of the partition. Null if the log is not tiered, or they are not known.</summary>
     internal RemoteLog? Remote => _history.Remote;
 
+    /// <inheritdoc cref="NoteKind.Lost"/>
+    internal bool IsLost => _state.Notes.IsLost;
+
     /// <summary>The offset that the next record gets.</summary>
     public long LogEndOffset => _state.LogEndOffset;
 
@@ -356,6 +359,18 @@ public sealed class PartitionLog
         {
             _state.Role = new LogRole(IsLeader: false, leaderEpoch);
             _truncation.DropEmptyEpochs();
+        }
+    }
+
+    /// <summary>Sets <see cref="IsLost"/>, which outlasts a restart. Touches the disk only if that changes.</summary>
+    internal void NoteLost(bool isLost)
+    {
+        if (isLost != IsLost)
+        {
+            lock (_state.AppendLock)
+            {
+                _state.Change(() => _state.Notes.NoteLost(isLost));
+            }
         }
     }
 

@@ -19,6 +19,9 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
     /// <summary>The note of the log start. A log gets it when it becomes tiered, and keeps it true from then on.</summary>
     public LogNote? Start => Find(static note => note.Kind == NoteKind.Start);
 
+    /// <inheritdoc cref="NoteKind.Lost"/>
+    public bool IsLost => Find(static note => note.Kind == NoteKind.Lost) is not null;
+
     /// <summary>Whether the log must take no records yet, because a start would misread them.</summary>
     public bool BlockAppends => !_owed.IsEmpty || Announcement is not null;
 
@@ -102,6 +105,21 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
         {
             Remove(note => note.Kind == NoteKind.Start && note.Offset > offset);
             return false;
+        }
+    }
+
+    /// <exception cref="IOException">The disk failed or is full. A new note then holds until the log is closed.</exception>
+    public void NoteLost(bool isLost)
+    {
+        var lost = new LogNote(NoteKind.Lost, 0);
+        if (isLost)
+        {
+            Remember(lost);
+            Add(lost);
+        }
+        else
+        {
+            Remove(static note => note.Kind == NoteKind.Lost);
         }
     }
 

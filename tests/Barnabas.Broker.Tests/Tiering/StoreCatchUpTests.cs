@@ -1,3 +1,4 @@
+using Barnabas.Broker.Tests.Authentication;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client.Administration.Topics;
@@ -53,6 +54,64 @@ public sealed class StoreCatchUpTests
         PartitionLog log = await UntilLedAsync(site);
         Assert.Equal((0, 9), (log.LogStartOffset, log.HighWatermark));
         await Wait.UntilAsync(async () => (await FetchAsync(site, offset: 4)).Records.Length > 0);
+    }
+
+    [Fact]
+    public async Task Unclean_leader_gives_up_on_a_frozen_store_and_says_what_it_lacks()
+    {
+        await using var site = await TieredSite.StartWithUncleanTopicAsync(Topic);
+        await site.ProduceAsync(Topic, 1);
+        await site.StopBrokerAsync(2);
+        await site.ProduceAsync(Topic, 3);
+        await UntilUploadedAsync(site, segments: 1);
+        await site.StopBrokerAsync(1);
+        StallSegments(site);
+        var time = new ShiftedTime();
+        await site.StartBrokerAsync(2, adjust: usual => usual with { Time = time });
+        await UntilAsync(() => site.Broker.Partitions.FindTopic(Topic, Guid.Empty)?.Find(0)?.Role.AwaitsStore == true);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, await ProduceAsync(site.Broker, Topic));
+
+        time.Skip(seconds: 30);
+
+        Assert.Equal(1, (await UntilLedAsync(site)).LogEndOffset);
+        await site.UntilLoggedAsync("up to offset 2 that this leader lacks");
+    }
+
+    [Fact]
+    public async Task Leader_that_restarts_while_it_waits_still_knows_that_it_has_lost_its_log()
+    {
+        await using var site = await StartAsync();
+        await site.ProduceAsync(Topic, 4);
+        await UntilUploadedAsync(site, segments: 1);
+        StallSegments(site);
+        await LoseDiskAsync(site);
+        await UntilAsync(() => site.Store.Stalled > 0);
+
+        await site.StopBrokerAsync(1);
+        site.Store.Heal();
+        await site.StartBrokerAsync(1);
+
+        Assert.Equal(3, (await UntilLedAsync(site)).LogEndOffset);
+
+        // Once it has led, it needs no store to start.
+        await site.StopBrokerAsync(1);
+        StallSegments(site);
+        await site.StartBrokerAsync(1);
+        await UntilLedAsync(site);
+    }
+
+    [Fact]
+    public async Task Lost_log_starts_after_the_segments_that_have_expired_since_the_last_upload()
+    {
+        await using var site = await StartAsync();
+        await site.ProduceAsync(Topic, 7);
+        await UntilUploadedAsync(site, segments: 2);
+        site.LogOf(Topic)!.DeleteRecords(3);
+        await UntilAsync(() => site.SegmentKeys.Count == 3);
+
+        await LoseDiskAsync(site);
+
+        Assert.Equal(3, (await UntilLedAsync(site)).LogStartOffset);
     }
 
     [Fact]

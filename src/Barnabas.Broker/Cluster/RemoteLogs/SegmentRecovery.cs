@@ -14,6 +14,9 @@ internal sealed class SegmentRecovery(RemoteTier tier, RemotePartition partition
 
     private readonly RemoteMetadataPartition _metadata = tier.Metadata.Of(partition);
 
+    /// <summary>Where the first listed segment starts, whether or not it is recorded or intact.</summary>
+    public long? FirstListed { get; private set; }
+
     /// <summary>Recovers the segments that overlap a range of offsets, whose end is exclusive. Returns how many.</summary>
     /// <exception cref="ObjectStoreException">The store or the metadata topic failed.</exception>
     public async Task<int> RunAsync(long from, long to)
@@ -70,7 +73,17 @@ internal sealed class SegmentRecovery(RemoteTier tier, RemotePartition partition
             ObjectPage page = await tier.Store.ListAsync(ObjectKeys.PrefixOf(partition), continuation, stopping).ConfigureAwait(false);
             foreach (ListedObject listed in page.Objects)
             {
-                if (ObjectKeys.TryParse(listed.Key, out SegmentKey key) && key.StartOffset < below && IsUnrecorded(key.SegmentId))
+                if (!ObjectKeys.TryParse(listed.Key, out SegmentKey key))
+                {
+                    continue;
+                }
+
+                if (key.Suffix == ObjectSuffix.Manifest)
+                {
+                    FirstListed = Math.Min(key.StartOffset, FirstListed ?? long.MaxValue);
+                }
+
+                if (key.StartOffset < below && IsUnrecorded(key.SegmentId))
                 {
                     sizes[key with { Partition = partition }] = listed.Size;
                 }

@@ -255,6 +255,12 @@ internal sealed partial class PartitionPublisher(
         {
             fetchers.Follow(partition, image.Cluster);
         }
+
+        // A replica that waits for the store knows no leader.
+        if (partition.Role.LeaderId != PartitionRegistration.NoLeader && assigned.Isr.Contains(context.BrokerId))
+        {
+            partition.Log.NoteLost(false);
+        }
     }
 
     /// <summary>In KRaft mode, a controlled shutdown is never taken back.</summary>
@@ -300,13 +306,13 @@ internal sealed partial class PartitionPublisher(
         directory = stalled.DirectoryFor(id, directory);
         long highWatermark = logs.Get(id) is { } log ? Math.Max(log.HighWatermark, logs.HighWatermarks.GetValueOrDefault(id)) : 0;
         var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory);
-        var partition = new Partition(id, replica.TopicId, opened, highWatermark, context) { SchemaRules = topic.SchemaRules };
-        partition.Configure(topic.Log, topic.MinInSyncReplicas);
-        if (isNew)
+        if (isNew && topic.IsTiered && replica.New.LeaderEpoch > 0)
         {
-            catchUps.OnLogCreated(partition, replica.New);
+            opened.NoteLost(true);
         }
 
+        var partition = new Partition(id, replica.TopicId, opened, highWatermark, context) { SchemaRules = topic.SchemaRules };
+        partition.Configure(topic.Log, topic.MinInSyncReplicas);
         return partition;
     }
 

@@ -98,9 +98,10 @@ internal sealed class StoreCatchUp(Partition replica, bool hasLostLog, DiskThrea
     private async Task<Target?> FindAsync()
     {
         await _tier.RefreshAsync(_id, tasks.Stopping).ConfigureAwait(false);
+        var recovery = new SegmentRecovery(_tier, _id, tasks.Stopping);
         if (hasLostLog)
         {
-            await new SegmentRecovery(_tier, _id, tasks.Stopping).RunAsync(0, long.MaxValue).ConfigureAwait(false);
+            await recovery.RunAsync(0, long.MaxValue).ConfigureAwait(false);
         }
 
         PartitionLog log = replica.Log;
@@ -118,7 +119,7 @@ internal sealed class StoreCatchUp(Partition replica, bool hasLostLog, DiskThrea
             _mustFinish |= log.LogStartOffset == log.LogEndOffset;
             try
             {
-                return await TargetAfterAsync(segment, remote).ConfigureAwait(false);
+                return await TargetAfterAsync(segment, remote, recovery.FirstListed ?? 0).ConfigureAwait(false);
             }
             catch (Exception failure) when (IsDamage(failure))
             {
@@ -135,15 +136,14 @@ internal sealed class StoreCatchUp(Partition replica, bool hasLostLog, DiskThrea
             failure is InvalidDataException or ObjectStoreException { Fault: StoreFault.Unreadable or StoreFault.NoSuchObject };
     }
 
-    private async Task<Target?> TargetAfterAsync(RemoteSegment segment, RemoteLog remote)
+    private async Task<Target?> TargetAfterAsync(RemoteSegment segment, RemoteLog remote, long firstListed)
     {
         SegmentEndState endState = await _tier.Segments.ReadEndStateAsync(segment, tasks.Stopping).ConfigureAwait(false);
         var point = RestartPoint.After(segment, endState, logStart: 0);
         var stored = new EpochHistory([.. point.Epochs.Where(entry => entry.StartOffset < point.Offset)], point.Offset);
         PartitionLog log = replica.Log;
-        return CatchUpPlan.LogStart(remote, stored, log.LogStartOffset, log.LocalLogStartOffset, log.LogEndOffset) is { } start
-            ? new Target(segment, endState, start)
-            : null;
+        long? start = CatchUpPlan.LogStart(remote, stored, log.LogStartOffset, log.LocalLogStartOffset, log.LogEndOffset, firstListed);
+        return start is null ? null : new Target(segment, endState, start.Value);
     }
 
     private async Task ContinueAtAsync(Target target)

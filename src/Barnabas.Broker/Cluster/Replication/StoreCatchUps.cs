@@ -13,7 +13,6 @@ namespace Barnabas.Broker.Replication;
 internal sealed class StoreCatchUps
 {
     private readonly Dictionary<Partition, StoreCatchUp> _running = [];
-    private readonly HashSet<Partition> _recreated = [];
     private readonly ConcurrentQueue<(Guid TopicId, int Partition)> _ended = [];
     private readonly SharedRounds<bool> _publications;
     private readonly DiskThreads _disk;
@@ -28,15 +27,6 @@ internal sealed class StoreCatchUps
             await publishAgain(TakeEnded()).ConfigureAwait(false);
             return true;
         });
-    }
-
-    /// <summary>Called for a replica that had no log. After the first leader epoch, it may have lost one.</summary>
-    public void OnLogCreated(Partition replica, PartitionRegistration state)
-    {
-        if (state.LeaderEpoch > 0 && replica.Log.Config.Tiering is not null)
-        {
-            _recreated.Add(replica);
-        }
     }
 
     /// <summary>Returns false if an elected replica has to catch up first. It then has the new epoch, but no leader.</summary>
@@ -58,17 +48,16 @@ internal sealed class StoreCatchUps
         return false;
     }
 
-    public void Forget(Partition replica)
-    {
-        _running.Remove(replica);
-        _recreated.Remove(replica);
-    }
+    public void Forget(Partition replica) => _running.Remove(replica);
+
+    private static bool HasLostLog(Partition replica) => replica.Log is { IsLost: true, Size: 0 };
 
     /// <summary>The controller does not notice if somebody removes a partition's directory from the last replica.</summary>
     private static bool MayBeBehind(Partition replica, PartitionRegistration state)
     {
         bool isUnclean = state.LeaderRecoveryState == PartitionRegistration.Recovering;
-        bool returnsEmpty = replica is { Role.LeaderId: PartitionRegistration.NoLeader, Log.LogEndOffset: 0 };
+        bool returnsEmpty = replica.Role.LeaderId == PartitionRegistration.NoLeader
+            && (replica.Log.LogEndOffset == 0 || HasLostLog(replica));
         return replica is { Tier: not null, Role.IsLeader: false, Log.Config.Tiering: not null }
             && state is { LeaderEpoch: > 0, Isr.Length: 1 }
             && (isUnclean || returnsEmpty);
@@ -77,8 +66,7 @@ internal sealed class StoreCatchUps
     private void Start(Partition replica, PartitionRegistration state)
     {
         replica.AwaitStore(state);
-        bool hasLostLog = _recreated.Contains(replica) && replica.Log.LogEndOffset == 0;
-        var catchUp = _running[replica] = new StoreCatchUp(replica, hasLostLog, _disk, _tasks);
+        var catchUp = _running[replica] = new StoreCatchUp(replica, HasLostLog(replica), _disk, _tasks);
         _tasks.Start($"catching {replica.Id} up with the remote store", async () =>
         {
             await catchUp.RunAsync().ConfigureAwait(false);

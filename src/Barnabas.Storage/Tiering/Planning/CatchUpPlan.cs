@@ -26,11 +26,14 @@ internal static class CatchUpPlan
     }
 
     /// <summary>Returns the start of a log that takes on the store's history. Null if that would cost it local records.</summary>
-    public static long? LogStart(RemoteLog remote, EpochHistory stored, long logStart, long localStart, long logEnd)
+    /// <remarks>If the catalog was lost too, only <paramref name="firstListed"/> shows what has expired since the last upload.</remarks>
+    public static long? LogStart(
+        RemoteLog remote, EpochHistory stored, long logStart, long localStart, long logEnd, long firstListed = 0)
     {
         long start = Math.Max(logStart, stored.Start);
         long firstKept = remote.NextAvailable(start, stored) ?? start;
-        start = Math.Max(start, Math.Min(remote.DeletedEnd(stored), firstKept));
+        long expired = Math.Max(remote.DeletedEnd(stored), firstListed);
+        start = Math.Max(start, Math.Min(expired, firstKept));
 
         long from = Math.Max(start, localStart);
         long reached = remote.From(from, stored).Select(static range => range.End).LastOrDefault(from);
