@@ -70,6 +70,17 @@ public sealed class RemoteClaimTests
     }
 
     [Fact]
+    public async Task A_failed_reading_does_not_stop_all_work_for_a_task_interval()
+    {
+        _store[StoreClaims.Key] = [];
+        await RefusedAsync(Guarded.DeleteAsync("a", default), "is damaged");
+        await _store.DeleteAsync(StoreClaims.Key, default);
+        await RefusedAsync(_claim.RequireAsync(default), "is damaged");
+        _time.Advance(StoreClaims.Lease);
+        await _claim.RequireAsync(default);
+    }
+
+    [Fact]
     public Task An_upload_ends_with_the_lease() => RefusedAsync(Guarded.PutAsync("a", new SlowContent(LoseClaim), default));
 
     [Fact]

@@ -63,7 +63,12 @@ internal sealed class RemoteClaim
         }
     }
 
-    private bool IsRecent(Answer answer) => _tasks.Time.GetElapsedTime(answer.Ended) < _validity;
+    /// <summary>Any renewal of the lease may fail, which must not stop uploads and backups for a long task interval.</summary>
+    private bool IsRecent(Answer answer)
+    {
+        TimeSpan age = _tasks.Time.GetElapsedTime(answer.Ended);
+        return age < _validity && (answer.Failure is null || age < StoreClaims.Lease);
+    }
 
     /// <summary>A restore may have replaced the claim while the response was on its way.</summary>
     private bool IsWithinLease(Answer answer) => _tasks.Time.GetElapsedTime(answer.Began) < StoreClaims.Lease;
