@@ -51,7 +51,7 @@ internal static class RestoreWarnings
         foreach (string key in facts.Superseded)
         {
             yield return $"{key} is from before the cluster lost records, as in an unclean election. It counts only for offsets "
-                + "that the later backup lacks, or if that has no schema at all.";
+                + "that have not been committed since, or if the later backup has no schema at all.";
         }
 
         if (UploadersWithoutBackup(facts) is [_, ..] uploaders)

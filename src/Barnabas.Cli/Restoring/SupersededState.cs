@@ -15,8 +15,10 @@ internal static class SupersededState
             return versions.SingleOrDefault();
         }
 
+        HashSet<SavedOffsetKey> wanted = [.. versions[0].Keys(), .. versions[0].Lost ?? []];
         var groups = from saved in versions.SelectMany(static version => version.Groups)
                      from offset in saved.Offsets
+                     where wanted.Contains(new SavedOffsetKey(saved.Group, saved.TopicId, offset.Partition))
                      group offset by (saved.Group, saved.TopicId) into topic
                      select new SavedOffsets(topic.Key.Group, topic.Key.TopicId, [.. topic.DistinctBy(static one => one.Partition)]);
         return versions[0] with { Groups = [.. groups] };

@@ -98,15 +98,30 @@ public sealed class RestoredClusterTests
         await site.Kafka.StartAgainAsync();
         await SendAsync("q0");
         await CommitAsync(site, (Plain, new OffsetAndMetadata(1)));
-        long changedAt = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        await site.UntilPromisedAsync("the next backup", now => now.GetProperty("backupTime").GetInt64() > changedAt);
 
-        JsonElement promise = await site.DryRunAsync();
+        JsonElement promise = await NextPromiseAsync();
         Assert.Multiple(
             () => Assert.Equal(["orders 2", "plain 1"], Rows(promise, "offsets", "topic", "committed").Order()),
             () => Assert.Equal(1, promise.GetProperty("schemas").GetInt32()),
             () => Assert.Contains("plain 3", Rows(promise, "partitions", "topic", "end")),
             () => Assert.Contains("before the cluster lost records", promise.ToString()));
+
+        // An offset that the cluster has had since the loss is gone on purpose.
+        string group = Rows(promise, "offsets", "group").First();
+        (await site.Kafka.Admin.DeleteConsumerGroupOffsetsAsync(group, [Plain])).EnsureSuccess();
+        Assert.Equal(["orders 2"], Rows(await NextPromiseAsync(), "offsets", "topic", "committed"));
+
+        await site.Kafka.KillAsync();
+        string backup = Path.GetDirectoryName(Assert.Single(site.Files("cluster.json")))!;
+        Directory.Delete(Path.Combine(backup, "offsets"), recursive: true);
+        Assert.Equal(["orders 2", "plain 2"], Rows(await site.DryRunAsync(), "offsets", "topic", "committed").Order());
+
+        async Task<JsonElement> NextPromiseAsync()
+        {
+            long changedAt = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+            await site.UntilPromisedAsync("the next backup", now => now.GetProperty("backupTime").GetInt64() > changedAt);
+            return await site.DryRunAsync();
+        }
 
         async Task SendAsync(params string[] keys)
         {

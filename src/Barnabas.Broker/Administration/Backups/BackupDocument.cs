@@ -48,6 +48,9 @@ internal abstract record LogBackup : BackupDocument
     public SavedRecord? Last { get; init; }
 
     public abstract bool IsEmpty();
+
+    /// <summary>Adds what this version must remember of the one that it replaces.</summary>
+    public virtual LogBackup After(LogBackup previous, bool isSuperseded) => this;
 }
 
 internal sealed record SavedRecord(long Offset, int LeaderEpoch);
@@ -59,8 +62,29 @@ internal sealed record OffsetsBackup : LogBackup
 {
     public required IReadOnlyList<SavedOffsets> Groups { get; init; }
 
+    /// <summary>
+    /// The offsets that the cluster has lost, and has not had since; null for none. A restore takes only these from superseded
+    /// versions, because any other that is missing has been deleted or has expired.
+    /// </summary>
+    public IReadOnlyList<SavedOffsetKey>? Lost { get; init; }
+
     public override bool IsEmpty() => Groups.Count == 0;
+
+    public override LogBackup After(LogBackup previous, bool isSuperseded)
+    {
+        var before = (OffsetsBackup)previous;
+        SavedOffsetKey[] candidates = [.. before.Lost ?? [], .. isSuperseded ? before.Keys() : []];
+        SavedOffsetKey[] lost = candidates.Length == 0 ? [] : [.. candidates.Except(Keys())];
+        return this with { Lost = lost.Length == 0 ? null : lost };
+    }
+
+    public IEnumerable<SavedOffsetKey> Keys() =>
+        from saved in Groups
+        from offset in saved.Offsets
+        select new SavedOffsetKey(saved.Group, saved.TopicId, offset.Partition);
 }
+
+internal sealed record SavedOffsetKey(string Group, Guid TopicId, int Partition);
 
 /// <summary>The offsets of one group in one topic.</summary>
 internal sealed record SavedOffsets(string Group, Guid TopicId, IReadOnlyList<SavedOffset> Offsets);

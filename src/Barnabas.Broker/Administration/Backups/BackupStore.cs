@@ -92,7 +92,9 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
         StoredObject? stored = await GetAsync(name, cancellation).ConfigureAwait(false);
         if (stored is not null && ParseIfIntact(stored, type) is { } saved && saved.WriterEpoch <= document.WriterEpoch)
         {
-            if (log.HasLost(saved))
+            bool isSuperseded = log.HasLost(saved);
+            document = (T)document.After(saved, isSuperseded);
+            if (isSuperseded)
             {
                 string copy = KeyOf($"{SupersededOf(name)}{saved.WriterEpoch}.json");
                 await store.PutAsync(copy, ObjectContent.Of(stored.Content), cancellation).ConfigureAwait(false);
