@@ -67,9 +67,11 @@ internal sealed record RestoredQuorum : BackupDocument
 /// <summary>Says which directories a node was restored into.</summary>
 internal sealed record RestoredNode : BackupDocument
 {
+    public const string Folder = "restored-nodes/";
+
     public required string Token { get; init; }
 
-    public static string NameOf(int nodeId) => $"restored-nodes/{nodeId}.json";
+    public static string NameOf(int nodeId) => $"{Folder}{nodeId}.json";
 }
 
 [JsonSourceGenerationOptions(

@@ -44,6 +44,25 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         return [.. ids.Order()];
     }
 
+    /// <summary>Whether a node has run or been restored with this id. A plan that no node has applied does not count.</summary>
+    public async Task<bool> HasNodesAsync(string clusterId)
+    {
+        string[] traces = [BackupStore.Heartbeats, RestoredNode.Folder, RestoredQuorum.Name];
+        foreach (Guid id in await ListBackupsAsync().ConfigureAwait(false))
+        {
+            var backup = new BackupStore(Store, id);
+            var cluster = await backup.ReadIfIntactAsync(BackupStore.Cluster, BackupJson.Default.ClusterBackup, cancellation)
+                .ConfigureAwait(false);
+            var keys = traces.ToAsyncEnumerable().SelectMany(trace => KeysAsync(backup.KeyOf(trace)));
+            if (cluster?.ClusterId == clusterId && await keys.AnyAsync(cancellation).ConfigureAwait(false))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     public async Task<bool> ExistsAsync(string key) =>
         await KeysAsync(key).ContainsAsync(key, cancellationToken: cancellation).ConfigureAwait(false);
 

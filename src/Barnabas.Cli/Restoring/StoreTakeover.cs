@@ -50,6 +50,8 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
     /// <exception cref="ObjectStoreException">The store fails, or holds something unreadable.</exception>
     public async Task<RestorePlan> RunAsync(Action<RestorePlan> check)
     {
+        // Before the claim is read, or a faster node of this restore would pass for one of an earlier cluster.
+        bool isUsed = request.ClusterId is not null && await _survey.HasNodesAsync(ClusterId).ConfigureAwait(false);
         Claim claim = await ReadClaimAsync().ConfigureAwait(false);
         if (claim.Owner?.ClusterId == ClusterId)
         {
@@ -59,12 +61,21 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         Guid source = request.From ?? await FindSourceAsync(claim.Owner).ConfigureAwait(false);
         await RequireStoppedAsync(claim.Owner, source).ConfigureAwait(false);
         RestorePlan provisional = (await PlanAsync(source).ConfigureAwait(false)).Plan;
+        if (isUsed && provisional.OldClusterId != ClusterId)
+        {
+            Refuse($"An earlier cluster or restore has used the id {ClusterId}, and its nodes must never be able to join the new "
+                + "cluster. Take a new id from barnabas storage random-uuid, and restore all nodes with it.");
+        }
+
         if (request.IsDryRun)
         {
             return provisional;
         }
 
         check(provisional);
+
+        // The survey may have taken minutes, in which a cluster that was only cut off can have come back.
+        await RequireStoppedAsync(claim.Owner, source).ConfigureAwait(false);
         StoreOwner fence = StoreFence.For(ClusterId, claim.Owner?.MetadataTopicId ?? source);
         claim = await FenceAsync(claim, fence).ConfigureAwait(false);
         if (claim.Owner == fence)
@@ -119,7 +130,9 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
             return claim;
         }
 
-        context.Error.WriteLine($"The old cluster has lost the store. Waiting {wait.TotalSeconds:0} s for its last writes.");
+        context.Error.WriteLine(
+            $"The old cluster has lost the store. Waiting {wait.TotalSeconds:0} s for its last writes. "
+            + $"If this is a mistake, stop the restore on all nodes, and delete {StoreClaims.Key} from the store.");
         await Task.Delay(wait, context.Time, cancellation).ConfigureAwait(false);
         return await ReadClaimAsync().ConfigureAwait(false);
     }

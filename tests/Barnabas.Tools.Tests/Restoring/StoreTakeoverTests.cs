@@ -13,6 +13,8 @@ namespace Barnabas.Tools.Tests.Restoring;
 /// <summary>A restore leaves the store to exactly one cluster.</summary>
 public sealed class StoreTakeoverTests
 {
+    public StoreTakeoverTests() => Tier.RequireAll();
+
     [Theory]
     [InlineData("usesLease", 50)]
     [InlineData("unknown", 340)]
@@ -50,6 +52,41 @@ public sealed class StoreTakeoverTests
 
         File.Delete(Path.Combine(site.Store, error.Split(' ').Single(static word => word.EndsWith(".json"))));
         (await site.RestoreAsync(1, "--cluster-id other")).Succeeded();
+    }
+
+    /// <summary>Nodes of both attempts would join one cluster, with different records at the same offsets.</summary>
+    [Theory]
+    [InlineData("restored-nodes")]
+    [InlineData("restore-quorum")]
+    public async Task The_id_of_an_abandoned_restore_is_refused(string missing)
+    {
+        await using var site = await LoseAsync();
+        foreach (string id in new[] { "first", "second" })
+        {
+            await site.RestoreAllAsync(id);
+            Directory.Delete(site.Kafka.DataDirectory, recursive: true);
+        }
+
+        // The first release registers no nodes, and a broker no quorum.
+        Array.ForEach([.. site.Files("*.json").Where(path => path.Contains(missing))], File.Delete);
+        string[] objects = site.Objects();
+        Assert.Contains("Take a new id", (await site.RestoreAsync(1, "--cluster-id first --force")).Failed().Error);
+        Assert.Equal(objects, site.Objects());
+    }
+
+    [Fact]
+    public async Task A_cluster_that_returns_during_the_survey_keeps_its_store()
+    {
+        await using var site = await LoseAsync();
+        using IObjectStore store = Open(site);
+        string[] objects = site.Objects();
+        string heartbeat = Assert.Single(site.Files("1.json"), static path => path.Contains("heartbeats"));
+        File.Move(heartbeat, heartbeat + ".later");
+
+        Task run = Takeover(site, store, seed: 1, isForced: false).RunAsync(_ => File.Move(heartbeat + ".later", heartbeat));
+
+        Assert.Contains("seems to be running", (await Assert.ThrowsAsync<ToolException>(() => run)).Message);
+        Assert.Equal(objects, site.Objects());
     }
 
     [Fact]
@@ -105,10 +142,13 @@ public sealed class StoreTakeoverTests
     private static IObjectStore Open(LostCluster site) =>
         ObjectStoreFactory.Open(RemoteStoreSettings.Read(NodeOf(site)).Address!, new StoreContext(Threads.System, TimeProvider.System));
 
-    private static Task<RestorePlan> TakeOverAsync(LostCluster site, IObjectStore store, int seed)
+    private static Task<RestorePlan> TakeOverAsync(LostCluster site, IObjectStore store, int seed) =>
+        Takeover(site, store, seed, isForced: true).RunAsync(static _ => { });
+
+    private static StoreTakeover Takeover(LostCluster site, IObjectStore store, int seed, bool isForced)
     {
         var context = new ToolContext(Stream.Null, Stream.Null, TextWriter.Null) { Time = new SkippedWait(), Random = new Random(seed) };
-        var request = new RestoreRequest(NodeOf(site), "new") { IsForced = true };
-        return new StoreTakeover(new RemoteSegments(store, ""), request, context, CancellationToken.None).RunAsync(static _ => { });
+        var request = new RestoreRequest(NodeOf(site), "new") { IsForced = isForced };
+        return new StoreTakeover(new RemoteSegments(store, ""), request, context, CancellationToken.None);
     }
 }
