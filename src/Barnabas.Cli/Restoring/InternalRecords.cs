@@ -30,11 +30,14 @@ internal static class InternalRecords
     private const int BatchBytes = 256 * 1024;
     private const int MaxUncompressedBytes = 256 << 20;
 
-    public static IEnumerable<PlannedRecord> OfSegment(RemoteSegment segment) =>
-    [
-        new(null, RemoteMetadataRecords.Added(segment)),
-        new(null, RemoteMetadataRecords.Updated(segment with { State = RemoteSegmentState.CopyFinished })),
-    ];
+    public static IEnumerable<PlannedRecord> OfSegment(RemoteSegment segment, bool isFinished)
+    {
+        yield return new PlannedRecord(null, RemoteMetadataRecords.Added(segment));
+        if (isFinished)
+        {
+            yield return new PlannedRecord(null, RemoteMetadataRecords.Updated(segment with { State = RemoteSegmentState.CopyFinished }));
+        }
+    }
 
     /// <summary>The commit gets the present time, because a group without members keeps its offsets only for so long after it.</summary>
     public static PlannedRecord OfOffset(string group, SavedTopic topic, SavedOffset saved, long nowMs)

@@ -139,8 +139,11 @@ internal sealed class RestorePlanner
             .SelectMany(static stored => stored.Value.Segments.OrderBy(static segment => segment.EndOffset));
         foreach (var shard in segments.GroupBy(segment => RemoteMetadataRecords.PartitionOf(segment.Partition, catalog.Partitions.Count)))
         {
-            Fill(catalog, shard.Key, shard.SelectMany(InternalRecords.OfSegment));
+            Fill(catalog, shard.Key, shard.SelectMany(segment => InternalRecords.OfSegment(segment, IsFinished(segment.Partition))));
         }
+
+        // If all were given up, the log is empty, and its leader would continue after finished segments.
+        bool IsFinished(RemotePartition partition) => _facts.Stored[(partition.TopicId, partition.Partition)].Last is not null;
     }
 
     /// <summary>The topic keeps its number of partitions, so each share partition stays in its shard.</summary>

@@ -200,6 +200,30 @@ public sealed class RestoreToolTests
         int count, string outcome, string givenUp)
     {
         await using var site = await StartAsync();
+        await RestoreWithLateUploadsAsync(site, count);
+        string promise = (await site.RestoreAsync(1, "--dry-run")).Succeeded().Out;
+        Assert.Contains(outcome, promise);
+        Assert.Contains($"orders-0 has {givenUp} with records that", promise);
+    }
+
+    /// <summary>A leader with an empty log continues after any finished segment.</summary>
+    [Fact]
+    public async Task A_partition_with_only_late_uploads_stays_empty_and_deletes_them()
+    {
+        Tier.RequireAll();
+        await using var site = await StartAsync();
+        List<string> late = await RestoreWithLateUploadsAsync(site, count: 3);
+        await site.LoseDisksAsync();
+        await site.RestoreAllAsync("newer");
+        await site.Kafka.StartAgainAsync();
+        Assert.Empty(await site.ReadAsync(Orders));
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, "b0", "b1", "b2", "b3");
+        await Poll.UntilAsync("the deletion of the late uploads", LostCluster.Bound, () => Task.FromResult(!late.Any(File.Exists)));
+    }
+
+    private static async Task<List<string>> RestoreWithLateUploadsAsync(LostCluster site, int count)
+    {
         await site.LoseDisksAsync();
         List<string> late = [.. site.Files("*.rsm-manifest").TakeLast(count)];
         late.ForEach(static path => File.Move(path, path + ".later"));
@@ -208,9 +232,7 @@ public sealed class RestoreToolTests
         late.ForEach(static path => File.Move(path + ".later", path));
         await site.Kafka.StartAgainAsync();
         await site.UntilPromisedAsync("a heartbeat", static now => now.GetProperty("oldClusterId").GetString() == "new");
-        string promise = (await site.RestoreAsync(1, "--dry-run")).Succeeded().Out;
-        Assert.Contains(outcome, promise);
-        Assert.Contains($"orders-0 has {givenUp} with records that", promise);
+        return late;
     }
 
     private static bool HasRun(string backup) => Directory.Exists(Path.Combine(backup, "heartbeats"));
