@@ -152,7 +152,8 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
     {
         T? current = await backup.ReadAsync(name, type, cancellation).ConfigureAwait(false);
         var superseded = await ReadAllAsync(backup, BackupStore.SupersededOf(name), type).ConfigureAwait(false);
-        var versions = new OrderedDictionary<string, T>(superseded.OrderByDescending(static version => version.Value.WriterEpoch));
+        var versions = new OrderedDictionary<string, T>(
+            superseded.OrderByDescending(static version => (version.Value.WriterEpoch, version.Value.Losses)));
         if (current is not null)
         {
             versions.Insert(0, name, current);

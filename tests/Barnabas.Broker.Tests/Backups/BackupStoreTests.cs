@@ -66,7 +66,7 @@ public sealed class BackupStoreTests
             Assert.True(await Backup.WriteAsync("s.json", next, log, BackupJson.Default.SchemasBackup, default));
         }
 
-        Assert.Equal(isKept ? before : null, _store[Backup.KeyOf("superseded/s/3.json")]);
+        Assert.Equal(isKept ? before : null, _store[Backup.KeyOf("superseded/s/3-0.json")]);
         Assert.Equal(1, _store.Count(StoreCall.TryPut));
     }
 

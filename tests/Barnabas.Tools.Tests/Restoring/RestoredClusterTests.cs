@@ -88,14 +88,8 @@ public sealed class RestoredClusterTests
         await site.UntilPromisedAsync("the backup", static now =>
             Rows(now, "offsets", "committed").Count() == 2 && now.GetProperty("schemas").GetInt32() == 1
             && Rows(now, "partitions", "topic", "end").Contains("plain 3"));
-        await site.Kafka.KillAsync();
-        string[] lost = ["plain-*", "__consumer_offsets-*", "_schemas-*"];
-        foreach (string log in lost.SelectMany(pattern => Directory.GetDirectories(site.Kafka.DataDirectory, pattern)))
-        {
-            Directory.Delete(log, recursive: true);
-        }
-
-        await site.Kafka.StartAgainAsync();
+        await site.Kafka.Node(1).StopAsync();
+        await LoseAsync("plain-*", "__consumer_offsets-*", "_schemas-*");
         await SendAsync("q0");
         await CommitAsync(site, (Plain, new OffsetAndMetadata(1)));
 
@@ -106,7 +100,14 @@ public sealed class RestoredClusterTests
             () => Assert.Contains("plain 3", Rows(promise, "partitions", "topic", "end")),
             () => Assert.Contains("before the cluster lost records", promise.ToString()));
 
+        // The clean stop has kept the leader epoch, so both lost versions have the same.
+        await site.Kafka.KillAsync();
+        await LoseAsync("__consumer_offsets-*");
+        Assert.Equal(["orders 2", "plain 1"], Rows(await NextPromiseAsync(), "offsets", "topic", "committed").Order());
+
         // An offset that the cluster has had since the loss is gone on purpose.
+        await CommitAsync(site, (Plain, new OffsetAndMetadata(0)));
+        await NextPromiseAsync();
         string group = Rows(promise, "offsets", "group").First();
         (await site.Kafka.Admin.DeleteConsumerGroupOffsetsAsync(group, [Plain])).EnsureSuccess();
         Assert.Equal(["orders 2"], Rows(await NextPromiseAsync(), "offsets", "topic", "committed"));
@@ -114,7 +115,17 @@ public sealed class RestoredClusterTests
         await site.Kafka.KillAsync();
         string backup = Path.GetDirectoryName(Assert.Single(site.Files("cluster.json")))!;
         Directory.Delete(Path.Combine(backup, "offsets"), recursive: true);
-        Assert.Equal(["orders 2", "plain 2"], Rows(await site.DryRunAsync(), "offsets", "topic", "committed").Order());
+        Assert.Equal(["orders 2", "plain 1"], Rows(await site.DryRunAsync(), "offsets", "topic", "committed").Order());
+
+        async Task LoseAsync(params string[] patterns)
+        {
+            foreach (string log in patterns.SelectMany(pattern => Directory.GetDirectories(site.Kafka.DataDirectory, pattern)))
+            {
+                Directory.Delete(log, recursive: true);
+            }
+
+            await site.Kafka.StartAgainAsync();
+        }
 
         async Task<JsonElement> NextPromiseAsync()
         {

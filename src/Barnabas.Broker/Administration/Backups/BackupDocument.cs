@@ -47,10 +47,15 @@ internal abstract record LogBackup : BackupDocument
     /// <summary>The last committed record that it was made from. Restores and the first release do not write it.</summary>
     public SavedRecord? Last { get; init; }
 
+    /// <summary>How many versions were superseded before it. A single node can lose records without a new leader epoch.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Losses { get; init; }
+
     public abstract bool IsEmpty();
 
     /// <summary>Adds what this version must remember of the one that it replaces.</summary>
-    public virtual LogBackup After(LogBackup previous, bool isSuperseded) => this;
+    public virtual LogBackup After(LogBackup previous, bool isSuperseded) =>
+        this with { Losses = previous.Losses + (isSuperseded ? 1 : 0) };
 }
 
 internal sealed record SavedRecord(long Offset, int LeaderEpoch);
@@ -75,7 +80,8 @@ internal sealed record OffsetsBackup : LogBackup
         var before = (OffsetsBackup)previous;
         SavedOffsetKey[] candidates = [.. before.Lost ?? [], .. isSuperseded ? before.Keys() : []];
         SavedOffsetKey[] lost = candidates.Length == 0 ? [] : [.. candidates.Except(Keys())];
-        return this with { Lost = lost.Length == 0 ? null : lost };
+        var next = (OffsetsBackup)base.After(previous, isSuperseded);
+        return next with { Lost = lost.Length == 0 ? null : lost };
     }
 
     public IEnumerable<SavedOffsetKey> Keys() =>

@@ -96,7 +96,7 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
             document = (T)document.After(saved, isSuperseded);
             if (isSuperseded)
             {
-                string copy = KeyOf($"{SupersededOf(name)}{saved.WriterEpoch}.json");
+                string copy = KeyOf($"{SupersededOf(name)}{saved.WriterEpoch}-{saved.Losses}.json");
                 await store.PutAsync(copy, ObjectContent.Of(stored.Content), cancellation).ConfigureAwait(false);
             }
             else if (saved.Last is not null && stored.Content.Span.SequenceEqual(Encode(name, document with { Last = saved.Last }, type)))
