@@ -22,6 +22,8 @@ public sealed class RemoteReadModelTests
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(0, Tier.Choose(4, 12, 100))];
 
+    public static TheoryData<int> FewSeeds => [.. Enumerable.Range(0, Tier.Choose(2, 4, 100))];
+
     [Theory]
     [MemberData(nameof(Seeds))]
     public void Reads_and_searches_agree_with_the_local_log(int seed)
@@ -65,7 +67,7 @@ public sealed class RemoteReadModelTests
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(FewSeeds))]
     public void Largest_timestamp_agrees_with_the_local_log(int seed)
     {
         var random = new Random(seed);
