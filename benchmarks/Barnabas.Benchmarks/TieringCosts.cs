@@ -146,9 +146,12 @@ internal sealed class TieringCosts(KafkaCluster cluster, IObjectStore store, int
         long batches = (long)megabytes * Mebibyte / batch.Length;
         await using (var writer = await PartitionCalls.ConnectAsync(cluster, "cold"))
         {
+            await cluster.CreateTopicAsync("local", 1, ("segment.bytes", segmentBytes));
+            await using var local = await PartitionCalls.ConnectAsync(cluster, "local");
             for (long i = 0; i < batches; i++)
             {
                 await writer.ProduceAsync(batch);
+                await local.ProduceAsync(batch);
             }
 
             await UntilAsync(writer, ListOffsetsTimestamp.EarliestLocal, batches * RecordsPerBatch);
@@ -160,10 +163,12 @@ internal sealed class TieringCosts(KafkaCluster cluster, IObjectStore store, int
         double[] seconds = await MediansAsync(
             () => FetchColdAsync(batches * RecordsPerBatch),
             () => SecondsAsync(() => DownloadAsync(objects, cache.ChunkBytes, 1)),
-            () => SecondsAsync(() => DownloadAsync(objects, cache.ChunkBytes, atOnce)));
+            () => SecondsAsync(() => DownloadAsync(objects, cache.ChunkBytes, atOnce)),
+            () => FetchLocalAsync(batches * RecordsPerBatch));
         double total = batches * batch.Length / 1e6;
         Print("cold read, MB/s; the store, one range at a time", total / seconds[0], total / seconds[1]);
         Print($"cold read, MB/s; the store, {atOnce} ranges at a time", total / seconds[0], total / seconds[2]);
+        Print("cold read, MB/s; an untiered topic in the page cache", total / seconds[0], total / seconds[3]);
     }
 
     /// <summary>The restart empties the cache.</summary>
@@ -172,13 +177,21 @@ internal sealed class TieringCosts(KafkaCluster cluster, IObjectStore store, int
         await cluster.RestartAsync();
         await using var reader = await PartitionCalls.ConnectAsync(cluster, "cold");
         await UntilAsync(reader, ListOffsetsTimestamp.LatestTiered, end - 1);
-        return await SecondsAsync(async () =>
+        return await SecondsAsync(() => FetchAsync(reader, end));
+    }
+
+    private async Task<double> FetchLocalAsync(long end)
+    {
+        await using var reader = await PartitionCalls.ConnectAsync(cluster, "local");
+        return await SecondsAsync(() => FetchAsync(reader, end));
+    }
+
+    private static async Task FetchAsync(PartitionCalls reader, long end)
+    {
+        for (long offset = 0; offset < end;)
         {
-            for (long offset = 0; offset < end;)
-            {
-                offset = await reader.FetchAsync(offset);
-            }
-        });
+            offset = await reader.FetchAsync(offset);
+        }
     }
 
     private Task DownloadAsync(List<ListedObject> objects, int rangeBytes, int atOnce)
@@ -194,7 +207,7 @@ internal sealed class TieringCosts(KafkaCluster cluster, IObjectStore store, int
             byte[] buffer = new byte[rangeBytes];
             while (Interlocked.Increment(ref taken) is var next && next < ranges.Length)
             {
-                await store.ReadAsync(ranges[next].Key, ranges[next].Position, buffer, default);
+                await store.ReadInPlaceAsync(ranges[next].Key, ranges[next].Position, buffer, default);
             }
         }));
     }
