@@ -1,6 +1,8 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata;
+using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Layout;
 
 namespace Barnabas.Cli.Restoring;
 
@@ -80,6 +82,17 @@ internal static class RestoreWarnings
         foreach (string key in facts.DamagedObjects)
         {
             yield return $"{key} is missing or cut short, so the restore ignores its segment. If you have a copy, put it back first.";
+        }
+
+        foreach (var (_, stored) in facts.Stored.OrderBy(static stored => stored.Key))
+        {
+            if (Rollback.Among(stored.Segments).MinBy(static one => (one.Offset, one.TimeMs)) is { } rollback)
+            {
+                RemoteSegment[] earlier = [.. stored.Segments.Where(rollback.GaveUp)];
+                yield return $"{earlier[0].Partition} was uploaded twice from offset {rollback.Offset} on, with different records, and the "
+                    + "restore mixes them. If the cluster was once put back from a file backup, first move away the objects of "
+                    + $"the segments that it gave up: {string.Join(' ', earlier.Select(ObjectKeys.StemOf))}";
+            }
         }
 
         foreach (string prefix in facts.UnknownPrefixes)

@@ -1,3 +1,4 @@
+using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Tests.Authentication;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
@@ -8,6 +9,8 @@ using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Layout;
+using Barnabas.Storage.Tiering.Stores;
 using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 
 namespace Barnabas.Broker.Tests.Tiering;
@@ -112,6 +115,35 @@ public sealed class StoreCatchUpTests
         await LoseDiskAsync(site);
 
         Assert.Equal(3, (await UntilLedAsync(site)).LogStartOffset);
+    }
+
+    [Fact]
+    public async Task Segments_from_before_the_cluster_was_put_back_are_not_recovered()
+    {
+        await using var site = await StartAsync();
+        await site.ProduceAsync(Topic, 4);
+        await UntilUploadedAsync(site, segments: 1);
+        RemoteSegment recorded = site.LogOf(Topic)!.Remote!.Finished[0];
+        await UploadAsync(0, 1, recorded.EventTimestampMs - 2);
+        await UploadAsync(2, 8, recorded.EventTimestampMs - 1);
+        await UploadAsync(3, 5, recorded.EventTimestampMs + 1);
+        site.Broker.Partitions.Find(Topic, 0, out var partition);
+
+        await new SegmentRecovery(partition!.Tier!, recorded.Partition, CancellationToken.None).RunAsync(0, long.MaxValue);
+
+        Assert.Equal([2, 5], site.LogOf(Topic)!.Remote!.Finished.Select(static segment => segment.EndOffset));
+
+        Task UploadAsync(long start, long end, long time) => new RemoteSegments(site.Store).UploadAsync(
+            recorded with { Id = Guid.NewGuid(), StartOffset = start, EndOffset = end, Epochs = [new(0, start)], EventTimestampMs = time },
+            new SegmentFiles
+            {
+                Log = ObjectContent.Of(new byte[recorded.SizeInBytes]),
+                OffsetIndex = default,
+                TimeIndex = default,
+                TransactionIndex = default,
+                EndState = new SegmentEndState(new byte[1], new byte[1]),
+            },
+            CancellationToken.None);
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using Barnabas.Protocol.Records;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Layout;
 using Record = Barnabas.Protocol.Records.Record;
 
 namespace Barnabas.Tools.Tests.Restoring;
@@ -62,6 +63,22 @@ public sealed class RestorePlannerTests
         Assert.InRange(PlaceOf(inner), 0, PlaceOf(outer));
 
         int PlaceOf(RemoteSegment segment) => batch.AsSpan().IndexOf(RemoteMetadataRecords.Added(segment));
+    }
+
+    [Theory]
+    [InlineData(0, 0, 24, true)]
+    [InlineData(0, 0, 19, false)]
+    [InlineData(1, 0, 24, false)]
+    [InlineData(0, 1, 24, false)]
+    public void Only_a_different_second_upload_of_one_broker_and_epoch_is_reported(int broker, int epoch, long last, bool isReported)
+    {
+        RemoteSegment[] first = [Segment(0, 9, (0, 0)), Segment(10, 19, (0, 10)), Segment(20, 59, (0, 20))];
+        RemoteSegment second = Segment(10, last, (epoch, 10)) with { Id = IdOf(999), BrokerId = broker, EventTimestampMs = 1 };
+
+        RestorePlan plan = Plan(Facts(epoch == 0 ? [(0, 0)] : [(0, 0), (epoch, 10)], [.. first, second]));
+
+        string? warning = plan.Report.Warnings.SingleOrDefault(static warning => warning.Contains("uploaded twice"));
+        Assert.Equal(isReported ? $"{ObjectKeys.StemOf(first[1])} {ObjectKeys.StemOf(first[2])}" : null, warning?.Split(": ")[^1]);
     }
 
     [Fact]

@@ -13,6 +13,7 @@ internal sealed class SegmentRecovery(RemoteTier tier, RemotePartition partition
     private const int MaxStartsAtOnce = 100;
 
     private readonly RemoteMetadataPartition _metadata = tier.Metadata.Of(partition);
+    private Rollback? _rollback;
 
     /// <summary>Where the first listed segment starts, whether or not it is recorded or intact.</summary>
     public long? FirstListed { get; private set; }
@@ -34,7 +35,7 @@ internal sealed class SegmentRecovery(RemoteTier tier, RemotePartition partition
                 foreach (var sameStart in some)
                 {
                     var read = await Task.WhenAll(sameStart.Select(key => ReadIfCompleteAsync(key, sizes))).ConfigureAwait(false);
-                    found.AddRange(read.OfType<RemoteSegment>().Where(segment => segment.EndOffset >= from));
+                    found.AddRange(read.OfType<RemoteSegment>().Where(segment => segment.EndOffset >= from && !WasGivenUp(segment)));
                 }
             }
             finally
@@ -47,6 +48,24 @@ internal sealed class SegmentRecovery(RemoteTier tier, RemotePartition partition
         }
 
         return count;
+    }
+
+    /// <summary>Such a segment would hide the recorded ones. Called in the order of the starts.</summary>
+    private bool WasGivenUp(RemoteSegment segment)
+    {
+        RemoteLog? known = _metadata.Inspect(state => state.Find(segment.Id) is null ? state.LogOf(partition) : null);
+        if (known is null)
+        {
+            return false;
+        }
+
+        if (_rollback?.GaveUp(segment) != true)
+        {
+            var shown = known.Containing(segment.StartOffset).Select(recorded => Rollback.Between(segment, recorded));
+            _rollback = shown.OfType<Rollback>().FirstOrDefault() ?? _rollback;
+        }
+
+        return _rollback?.GaveUp(segment) == true;
     }
 
     /// <summary>A nested segment stays unfinished, and so is deleted like any upload that others cover.</summary>
