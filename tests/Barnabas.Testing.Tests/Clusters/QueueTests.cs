@@ -97,8 +97,12 @@ public sealed class QueueTests
         await Assert.Single(await worker.PollAsync(Bound)).ReleaseAsync();
         Assert.Empty(await worker.PollAsync(TimeSpan.FromMilliseconds(100)));
 
+        // A fetch that waits while the clock jumps can lose its delivery, which starts another back-off.
+        await worker.DisposeAsync();
         kafka.Time.Advance(TimeSpan.FromMinutes(6));
-        await Assert.Single(await worker.PollAsync(Bound)).RejectAsync();
+        await using var next = kafka.CreateShareConsumer<string?, string>("workers");
+        next.Subscribe(["jobs"]);
+        await Assert.Single(await next.PollAsync(Bound)).RejectAsync();
 
         await using var letters = kafka.CreateConsumer<string?, string>();
         letters.Assign([new("dlq.jobs", 0)]);
