@@ -89,6 +89,6 @@ build
 if [ $tier != quick ]; then check_sources; fi
 run_projects
 run_failures_again
-refuse_broken_invariants
+summarize_failures
 if [ "$CI" = true ]; then refuse_unlisted_skips; fi
 finish

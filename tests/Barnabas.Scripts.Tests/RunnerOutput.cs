@@ -3,14 +3,19 @@ namespace Barnabas.Scripts.Tests;
 /// <summary>What the runner of xUnit prints, and its exit code.</summary>
 internal static class RunnerOutput
 {
-    public static string Run(int passed, params string[] failed) => Of(passed, failed, []);
+    public const string Timeout = "System.TimeoutException : Not within 60 s: the broker answers.";
+
+    /// <summary>The tests fail with <see cref="Timeout"/>.</summary>
+    public static string Run(int passed, params string[] failed) => Failing(passed, [.. failed.Select(test => (test, Timeout))]);
+
+    public static string Failing(int passed, params (string Test, string Message)[] failed) => Of(passed, failed, []);
 
     public static string Skipping(int passed, params (string Test, string Reason)[] skipped) => Of(passed, [], skipped);
 
-    private static string Of(int passed, string[] failed, (string Test, string Reason)[] skipped) => string.Join('\n',
+    private static string Of(int passed, (string Test, string Message)[] failed, (string Test, string Reason)[] skipped) => string.Join('\n',
     [
         "  Starting:    A.Tests",
-        .. failed.Select(test => $"    {test} [FAIL]\n      Assert.Equal() Failure\n      Stack Trace:"),
+        .. failed.Select(failure => $"    {failure.Test} [FAIL]\n      {failure.Message}\n      Stack Trace:"),
         .. skipped.Select(skip => $"    {skip.Test} [SKIP]\n      {skip.Reason}"),
         "  Finished:    A.Tests (ID = '06bf')",
         "=== TEST EXECUTION SUMMARY ===",

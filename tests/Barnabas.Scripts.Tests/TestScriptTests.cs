@@ -9,10 +9,13 @@ public sealed class TestScriptTests : IDisposable
 
     public void Dispose() => _repository.Dispose();
 
-    [Fact]
-    public void A_test_that_passes_when_run_again_alone_is_flaky_and_counts_as_passed()
+    [Theory]
+    [InlineData(RunnerOutput.Timeout)]
+    [InlineData("System.Net.Sockets.SocketException : Address already in use")]
+    [InlineData($"Class fixture type 'A.Broker' threw in InitializeAsync\n      ---- {RunnerOutput.Timeout}")]
+    public void A_failure_of_the_machine_that_does_not_repeat_is_flaky_and_counts_as_passed(string message)
     {
-        _repository.Project("A.Tests", Run(passed: 4, failed: "A.Groups.JoinTests.Joins"), Run(passed: 1));
+        _repository.Project("A.Tests", Failing(passed: 4, ("A.Groups.JoinTests.Joins", message)), Run(passed: 1));
         _repository.Project("B.Tests", Run(passed: 2));
 
         ScriptResult result = _repository.Test();
@@ -64,58 +67,58 @@ public sealed class TestScriptTests : IDisposable
     [InlineData("Unhandled exception. System.InvalidOperationException: too bad\nexit 134")]
     [InlineData("   A.Tests  Total: 5, Errors: 1, Failed: 0, Skipped: 0, Not Run: 0, Time: 1.6s\nexit 1")]
     [InlineData("   A.Tests  Total: 5, Errors: 0, Failed: 0, Skipped: 0, Not Run: 0, Time: 1.6s\nexit 139")]
-    [InlineData("    A.T.Reads [FAIL]\nexit 134")]
+    [InlineData($"    A.T.Reads [FAIL]\n      {RunnerOutput.Timeout}\nexit 134")]
     [InlineData("wait")]
-    public void A_project_that_ends_badly_runs_again_as_a_whole(string end)
+    public void A_project_that_ends_badly_fails_the_run(string end)
     {
         _repository.Project("A.Tests", end, Run(6));
 
         ScriptResult result = _repository.Test(seconds: end == "wait" ? 2 : 900);
 
-        Assert.Equal("6 passed, 0 failed", result.LastLine);
-        Assert.Equal(["", ""], _repository.RunsOf("A.Tests"));
-        Assert.StartsWith("FLAKY   A.Tests: ", Assert.Single(result.Flaky));
+        Assert.EndsWith(" passed, 1 failed", result.LastLine);
+        Assert.Equal([""], _repository.RunsOf("A.Tests"));
+    }
+
+    [Theory]
+    [InlineData("Assert.Equal() Failure: Values differ")]
+    [InlineData("System.NullReferenceException : Object reference not set to an instance of an object.")]
+    [InlineData($"Records are lost. The broker logged:\n      {RunnerOutput.Timeout}")]
+    public void A_wrong_value_gets_no_second_run(string message)
+    {
+        _repository.Project("A.Tests", Failing(4, ("A.T.Reads", message)), Run(1));
+
+        ScriptResult result = _repository.Test();
+
+        Assert.Equal((1, "4 passed, 1 failed"), (result.ExitCode, result.LastLine));
+        Assert.Equal([""], _repository.RunsOf("A.Tests"));
     }
 
     [Fact]
-    public void A_broken_invariant_fails_the_run_even_if_the_second_run_passes()
+    public void A_timeout_in_one_row_of_a_theory_does_not_excuse_a_wrong_value_in_another()
     {
-        const string Broken = """
-              ---- An invariant was broken: Node 1 changed its vote.
-               A.Tests  Total: 6, Errors: 1, Failed: 0, Skipped: 0, Not Run: 0, Time: 1.6s
+        string first = Failing(0, ("A.T.Reads(x: 1)", RunnerOutput.Timeout), ("A.T.Reads(x: 2)", "Assert.Empty() Failure"));
+        _repository.Project("A.Tests", first, Run(2));
+
+        Assert.Equal("1 passed, 1 failed", _repository.Test().LastLine);
+    }
+
+    [Fact]
+    public void A_broken_invariant_fails_the_run_even_if_the_test_that_it_held_up_passes_later()
+    {
+        const string Broken = $"""
+                A.T.Reads [FAIL]
+                  {RunnerOutput.Timeout}
+                [Test Assembly Cleanup Failure (A.Tests.dll)] Xunit.Sdk.TestPipelineException
+                  ---- An invariant was broken: Node 1 changed its vote.
+               A.Tests  Total: 6, Errors: 1, Failed: 1, Skipped: 0, Not Run: 0, Time: 1.6s
             exit 1
             """;
-        _repository.Project("A.Tests", Broken, Run(6));
+        _repository.Project("A.Tests", Broken, Run(1));
 
         ScriptResult result = _repository.Test();
 
         Assert.Equal("6 passed, 1 failed", result.LastLine);
         Assert.Contains("Node 1 changed its vote.", result.Output);
-    }
-
-    [Fact]
-    public void A_project_that_ends_badly_twice_fails_the_run()
-    {
-        _repository.Project("A.Tests", "exit 134", "exit 134");
-        _repository.Project("B.Tests", Run(3));
-
-        ScriptResult result = _repository.Test();
-
-        Assert.Equal("3 passed, 1 failed", result.LastLine);
-        Assert.Empty(result.Flaky);
-        Assert.Equal(2, _repository.RunsOf("A.Tests").Count);
-    }
-
-    [Fact]
-    public void A_test_that_fails_in_the_second_run_of_a_project_has_its_own_second_run()
-    {
-        _repository.Project("A.Tests", "exit 134", Run(5, "A.T.Reads"), Run(1));
-
-        ScriptResult result = _repository.Test();
-
-        Assert.Equal("6 passed, 0 failed", result.LastLine);
-        Assert.Equal(["", "", "-method A.T.Reads"], _repository.RunsOf("A.Tests"));
-        Assert.Equal(2, result.Flaky.Count);
     }
 
     [Fact]

@@ -133,7 +133,7 @@ public static class Tool
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            Assert.Fail($"{command} did not end within {(bound ?? DefaultBound).TotalSeconds} s:\n{await output}\n{await error}");
+            throw new TimeoutException($"{command} did not end within {(bound ?? DefaultBound).TotalSeconds} s:\n{await output}\n{await error}");
         }
 
         return new ToolResult(command, process.ExitCode, await output, await error);

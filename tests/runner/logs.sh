@@ -15,18 +15,31 @@ count() {
         }' "$1"
 }
 
-# The failed tests of a log, as "times method": a theory fails once for each row.
-failed_methods() {
-    sed -nE 's/^ +([^ (<]+).* \[FAIL\]$/\1/p' "$1" | sort | uniq -c
+# The failures of a log that a slow or busy machine can cause, as "times method": a theory fails once for each row. They are a wait that ran out and a
+# busy port. A wrong value is never among them, because a race that loses records seldom repeats.
+failures_of_the_machine() {
+    awk '
+        /\[FAIL\]$/ {
+            method = $1
+            sub(/[(<].*/, "", method)
+            getline
+            if (/^ +(Class|Collection|Assembly) fixture type .* threw in /) getline
+            sub(/^[ -]+/, "")
+            if (/^(System\.|Barnabas\.Client\.Errors\.Kafka)TimeoutException : / ||
+                /^System\.(Operation|Threading\.Tasks\.Task)CanceledException : / ||
+                /^System\.Net\.Sockets\.SocketException : Address already in use/) print method
+        }' "$1" | sort | uniq -c
 }
 
 # Whether the run got to its end.
 has_summary() { grep -q ' Total: .* Failed: ' "$1"; }
 
+ended_normally() { has_summary "$1" && grep -q '^exit code [01]$' "$1"; }
+
 show_failures() {
     if has_summary "$1"; then
         # A failed test begins with its name and [FAIL]; what it says is indented below.
-        awk '/\[FAIL\]/ { on = 1 } /\[SKIP\]|^ *Finished:/ { on = 0 } on' "$1" | head -n 400
+        awk '/\[FAIL\]|Cleanup Failure|\[FATAL ERROR\]/ { on = 1 } /\[SKIP\]|^ *Finished:/ { on = 0 } on' "$1" | head -n 400
     else
         echo "    no tests, or no summary of them: a crash, or the time limit"
         tail -n 60 "$1"
@@ -48,14 +61,4 @@ refuse_unlisted_skips() {
     total_failed=$((total_failed + $(wc -l <<<"$unlisted")))
     printf '\nFAILED  These tests were skipped, but are not in tests/allowed-skips.txt:\n'
     sort -u <<<"$unlisted" | sed 's/^/    /' | head -n 100
-}
-
-# A broken invariant is a bug of the product, however seldom it shows, so a second run does not excuse it.
-refuse_broken_invariants() {
-    local broken
-    broken=$(grep -h -A 12 'An invariant was broken: ' "$results"/*.Tests*.log)
-    [ -n "$broken" ] && [ "$total_failed" -eq 0 ] || return 0
-    total_failed=1
-    printf '\nFAILED  in the first run:\n'
-    head -n 100 <<<"$broken"
 }

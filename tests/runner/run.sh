@@ -1,12 +1,12 @@
-# Part of test.sh: runs the test projects. A test that fails runs again, alone: if it passes then, it counts as passed and is listed as FLAKY.
+# Part of test.sh: runs the test projects. A test that the machine may have failed runs again, alone: if it passes then, it counts as passed and is listed as FLAKY.
 
 # A project of the first tier waits half of its time. Those of the others have child processes that keep the cores busier.
 if [ $tier = quick ]; then at_a_time=4; else at_a_time=2; fi
 # Seconds that a test project may take, and all that runs again after a failure together.
-if [ $tier = storm ]; then limit=${TEST_SECONDS:-5400}; else limit=${TEST_SECONDS:-1500}; fi
+if [ $tier = storm ]; then limit=${TEST_SECONDS:-5400}; else limit=${TEST_SECONDS:-2400}; fi
 
-# What failed, to run again: "project method times", or "project * failures" if no test can be blamed for all of them.
-again=()
+# What runs again, as "project method times", and the logs with failures that do not.
+again=() failed_logs=()
 
 # Temporary files are in memory, if 4 GiB are free there and programs may run from there.
 choose_temporary_directories() {
@@ -35,9 +35,9 @@ run_project() {
     echo "exit code $?" >>"$log"
 }
 
-# record PROJECT LOG: adds the results to the totals, and the failures to what runs again.
+# record PROJECT LOG: adds the results to the totals, and the machine's failures to what runs again.
 record() {
-    local project=$1 log=$2 passed failed skipped times method named=0 methods=()
+    local project=$1 log=$2 passed failed skipped times method excusable=0
     read -r passed failed skipped < <(count "$log")
     total_passed=$((total_passed + passed)) total_failed=$((total_failed + failed)) total_skipped=$((total_skipped + skipped))
     if [ "$failed" -eq 0 ]; then
@@ -46,10 +46,10 @@ record() {
         note "FAILED  $project: $passed passed, $failed failed, $skipped skipped"
         show_failures "$log"
         while read -r times method; do
-            named=$((named + times))
-            methods+=("$project $method $times")
-        done < <(failed_methods "$log")
-        if [ "$named" -eq "$failed" ] && has_summary "$log"; then again+=("${methods[@]}"); else again+=("$project * $failed"); fi
+            excusable=$((excusable + times))
+            again+=("$project $method $times")
+        done < <(ended_normally "$log" && failures_of_the_machine "$log")
+        [ "$excusable" -eq "$failed" ] || failed_logs+=("$log")
     fi
     skips "$log" | sed 's/^[^ ]*/        skipped:/' | sort | uniq -c | sort -rn | head -n 20
 }
@@ -78,7 +78,7 @@ run_projects() {
 
 # Ends with the third failure that repeats itself, for then it is no accident, and when the time is over.
 run_failures_again() {
-    local flaky=() restarted= repeated=0 next=0 until=$((SECONDS + limit)) left project method times log passed failed skipped known
+    local flaky=() repeated=0 next=0 until=$((SECONDS + limit)) left project method times log passed failed
     while [ $next -lt ${#again[@]} ]; do
         left=$((until - SECONDS))
         if [ $repeated -ge 3 ] || [ $left -le 0 ]; then
@@ -88,29 +88,15 @@ run_failures_again() {
         read -r project method times <<<"${again[next]}"
         next=$((next + 1))
         log="$results/$project.again-$next.log"
-        if [ "$method" != '*' ]; then
-            run_project "$project" "$log" $left -method "$method"
-            read -r passed failed _ < <(count "$log")
-            if [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]; then
-                total_passed=$((total_passed + times)) total_failed=$((total_failed - times))
-                flaky+=("$method")
-            else
-                repeated=$((repeated + 1))
-                note "FAILED  again, alone: $method"
-                # A build server may keep only the end of the output.
-                show_failures "$log" | cut -c 1-300 | head -n 40
-            fi
-        elif [[ $restarted != *" $project "* ]]; then
-            restarted+=" $project "
-            note "again   $project"
-            read -r passed failed skipped < <(count "$results/$project.log")
-            total_passed=$((total_passed - passed)) total_failed=$((total_failed - failed)) total_skipped=$((total_skipped - skipped))
-            run_project "$project" "$log" $left
-            known=${#again[@]}
-            record "$project" "$log"
-            [[ ${again[known]} == "$project * "* ]] || flaky+=("$project: a crash, the time limit, or a failure outside its tests")
+        run_project "$project" "$log" $left -method "$method"
+        read -r passed failed _ < <(count "$log")
+        if [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]; then
+            total_passed=$((total_passed + times)) total_failed=$((total_failed - times))
+            flaky+=("$method")
         else
             repeated=$((repeated + 1))
+            note "FAILED  again, alone: $method"
+            failed_logs+=("$log")
         fi
     done
 
@@ -118,4 +104,13 @@ run_failures_again() {
         printf '\nFailed, and passed when run again alone:\n'
         printf 'FLAKY   %s\n' "${flaky[@]}"
     fi
+}
+
+# A build server may keep only the end of the output.
+summarize_failures() {
+    local log
+    for log in "${failed_logs[@]}"; do
+        printf '\nFAILED  %s\n' "$log"
+        show_failures "$log" | cut -c 1-300 | head -n 40
+    done
 }

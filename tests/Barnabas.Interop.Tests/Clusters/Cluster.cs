@@ -153,7 +153,7 @@ internal sealed class Cluster : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            Assert.Fail($"Wanted: {Brokers.Length} brokers and {string.Join(", ", _topics)}. Said:\n{string.Join('\n', said)}");
+            throw new TimeoutException($"Wanted: {Brokers.Length} brokers and {string.Join(", ", _topics)}. Said:\n{string.Join('\n', said)}");
         }
     }
 

@@ -163,7 +163,7 @@ internal sealed class ObservedGroup(string bootstrap, string name, string topic,
             }
             catch (OperationCanceledException)
             {
-                Assert.Fail($"Not within {Bound.TotalSeconds} s: {what} in {name}.\n{History}");
+                throw new TimeoutException($"Not within {Bound.TotalSeconds} s: {what} in {name}.\n{History}");
             }
         }
     }

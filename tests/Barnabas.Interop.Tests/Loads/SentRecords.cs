@@ -53,9 +53,7 @@ internal sealed class SentRecords(int partitions)
             long expected = value / partitions ?? reported;
             if (offset != expected && offset != -1)
             {
-                // No second run excuses a loss. A higher offset may be a duplicate of librdkafka's own making.
-                string verdict = offset < expected ? "An invariant was broken: records are lost. " : "";
-                Failures.Add($"{verdict}Record {expected} of partition {partition} was acknowledged at offset {offset}");
+                Failures.Add($"Record {expected} of partition {partition} was acknowledged at offset {offset}");
             }
         }
     }

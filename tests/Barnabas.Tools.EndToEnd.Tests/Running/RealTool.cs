@@ -82,7 +82,7 @@ internal sealed class RealTool : IAsyncDisposable
             }
             catch (OperationCanceledException)
             {
-                Assert.Fail($"Not within {Bound.TotalSeconds} s: {what}. Output:\n{Output}");
+                throw new TimeoutException($"Not within {Bound.TotalSeconds} s: {what}. Output:\n{Output}");
             }
         }
 
@@ -107,7 +107,7 @@ internal sealed class RealTool : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            Assert.Fail($"{_process.StartInfo.FileName} {string.Join(' ', _process.StartInfo.ArgumentList)} did not end within {Bound.TotalSeconds} s. Output:\n{Output}");
+            throw new TimeoutException($"{_process.StartInfo.FileName} {string.Join(' ', _process.StartInfo.ArgumentList)} did not end within {Bound.TotalSeconds} s. Output:\n{Output}");
         }
 
         await _reading;
