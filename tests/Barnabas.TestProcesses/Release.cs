@@ -12,7 +12,7 @@ public sealed class Release(string commit)
     private static readonly SemaphoreSlim OneBuild = new(1);
 
     /// <summary>The releases whose programs the tests run, oldest first.</summary>
-    public static IReadOnlyList<string> Commits { get; } = ["f1a3dbf55f", "42b95ef8d3", "04aab816"];
+    public static IReadOnlyList<string> Commits { get; } = ["f1a3dbf55f", "42b95ef8d3", "a908a13c"];
 
     /// <summary>Those that have <c>samples/Shop</c>.</summary>
     public static IEnumerable<string> CommitsWithShop => Commits.Skip(1);
