@@ -195,12 +195,13 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         return new(new OneTransaction(this, transaction))
         {
             Phase = () => transactions.PhaseOf(transaction),
+            AbortOwn = () => RequireTransactions().AbortOwnAsync(transaction),
             AbortIfOpen = () => AbortOpenTransactionAsync(transaction, CancellationToken.None),
         };
     }
 
     public Task SendOffsetsToTransactionAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group, CancellationToken cancellation = default) =>
-        RequireTransactions().SendOffsetsAsync(null, offsets, group, cancellation);
+        RequireTransactions().SendOffsetsAsync(offsets, group, cancellation);
 
     public Task CommitTransactionAsync(CancellationToken cancellation = default) =>
         cancellation.IsCancellationRequested ? Task.FromCanceled(cancellation) : RequireTransactions().CommitAsync(null, cancellation);
@@ -349,12 +350,12 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         _interceptors.OnFailedSend(record, failure);
     }
 
-    /// <summary>The producer as a scope sees it: every call concerns the scope's own transaction.</summary>
+    /// <summary>The producer as a scope sees it: an interrupted commit or abort keeps its outcome for the scope.</summary>
     private sealed class OneTransaction(KafkaProducer<TKey, TValue> producer, TransactionHandle transaction) : ITransactionalProducer
     {
         public Task SendOffsetsToTransactionAsync(
             IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group, CancellationToken cancellation) =>
-            producer.RequireTransactions().SendOffsetsAsync(transaction, offsets, group, cancellation);
+            producer.RequireTransactions().SendOffsetsAsync(offsets, group, cancellation);
 
         public Task CommitTransactionAsync(CancellationToken cancellation) =>
             producer.RequireTransactions().CommitAsync(transaction, cancellation);

@@ -185,7 +185,7 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
 
             (_openOffsets, _begun) = ([], _history.Count);
             var offsets = _openOffsets;
-            return new(new OneTransaction(this, offsets)) { Phase = () => PhaseOf(offsets) };
+            return new(this) { Phase = () => PhaseOf(offsets) };
         }
     }
 
@@ -205,7 +205,22 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
     public async Task CommitTransactionAsync(CancellationToken cancellation = default)
     {
         await FlushAsync(cancellation).ConfigureAwait(false);
-        Commit();
+        lock (_gate)
+        {
+            var offsets = RequireTransaction();
+            if (CommitException is { } failure)
+            {
+                throw failure;
+            }
+
+            _committed.AddRange(_history.Skip(_begun));
+            foreach (var (partition, offset) in offsets)
+            {
+                _offsets[partition] = offset;
+            }
+
+            _openOffsets = null;
+        }
     }
 
     public Task AbortTransactionAsync(CancellationToken cancellation = default)
@@ -232,26 +247,6 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
     }
 
     public async ValueTask DisposeAsync() => await CloseAsync(Timeout.InfiniteTimeSpan).ConfigureAwait(false);
-
-    private void Commit()
-    {
-        lock (_gate)
-        {
-            var offsets = RequireTransaction();
-            if (CommitException is { } failure)
-            {
-                throw failure;
-            }
-
-            _committed.AddRange(_history.Skip(_begun));
-            foreach (var (partition, offset) in offsets)
-            {
-                _offsets[partition] = offset;
-            }
-
-            _openOffsets = null;
-        }
-    }
 
     private Dictionary<TopicPartition, OffsetAndMetadata> RequireTransaction() => _openOffsets ?? throw new InvalidOperationException("No transaction is open: call BeginTransaction first.");
 
@@ -296,38 +291,4 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
     }
 
     private sealed record Pending(TopicPartition Partition, long Timestamp, DeliveryCallback? Callback);
-
-    /// <summary>The producer as a scope sees it: every call concerns the scope's own transaction.</summary>
-    private sealed class OneTransaction(MockProducer<TKey, TValue> producer, Dictionary<TopicPartition, OffsetAndMetadata> own)
-        : ITransactionalProducer
-    {
-        public Task SendOffsetsToTransactionAsync(
-            IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group, CancellationToken cancellation)
-        {
-            lock (producer._gate)
-            {
-                return RequireOpen().SendOffsetsToTransactionAsync(offsets, group, cancellation);
-            }
-        }
-
-        public async Task CommitTransactionAsync(CancellationToken cancellation)
-        {
-            await RequireOpen().FlushAsync(cancellation).ConfigureAwait(false);
-            lock (producer._gate)
-            {
-                RequireOpen().Commit();
-            }
-        }
-
-        public Task AbortTransactionAsync(CancellationToken cancellation)
-        {
-            lock (producer._gate)
-            {
-                return RequireOpen().AbortTransactionAsync(cancellation);
-            }
-        }
-
-        private MockProducer<TKey, TValue> RequireOpen() =>
-            producer.PhaseOf(own) == TransactionPhase.Open ? producer : throw ProducerTransaction.Ended();
-    }
 }

@@ -1,4 +1,3 @@
-using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Protocol.Apis;
@@ -143,28 +142,18 @@ public sealed class InterruptedTransactionTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("commit")]
-    [InlineData("abort")]
-    [InlineData("offsets")]
-    public async Task Old_scope_refuses_to_act_on_the_next_transaction(string call)
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Explicit_call_on_an_old_scope_ends_the_open_transaction(bool commits)
     {
         var first = _producer.BeginTransaction();
-        await _time.RunAsync(_producer.CommitTransactionAsync());
-        var second = _producer.BeginTransaction();
+        await _time.RunAsync(first.CommitAsync());
+        _producer.BeginTransaction();
         await _time.RunAsync(_producer.SendAsync(new("t", "alice", "-42")));
-        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [new("t", 0)] = new(7) };
 
-        Task refused = call switch
-        {
-            "commit" => first.CommitAsync(),
-            "abort" => first.AbortAsync(),
-            _ => first.SendOffsetsAsync(offsets, new ConsumerGroupMetadata("group")),
-        };
+        await _time.RunAsync(commits ? first.CommitAsync() : first.AbortAsync());
 
-        Assert.IsType<InvalidOperationException>(refused.Exception?.InnerException);
-        await _time.RunAsync(_producer.SendAsync(new("t", "bob", "+42")));
-        await _time.RunAsync(second.CommitAsync());
-        Assert.Equal([true], _committed);
+        Assert.Equal([commits], _committed);
     }
 
     [Theory]

@@ -83,23 +83,17 @@ public sealed class MockProducerTests
     }
 
     [Fact]
-    public async Task An_old_scope_refuses_to_act_on_the_next_transaction()
+    public async Task An_old_scope_can_commit_the_next_transaction()
     {
         await using var producer = new MockProducer<string, string>(autoComplete: false);
         var old = producer.BeginTransaction();
         await old.CommitAsync(Token);
-        var next = producer.BeginTransaction();
+        producer.BeginTransaction();
         producer.Send(new("a", "k", "next"));
-        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [new("in", 0)] = new(7) };
 
-        await Assert.ThrowsAsync<InvalidOperationException>(() => old.SendOffsetsAsync(offsets, new("group"), Token));
-        await Assert.ThrowsAsync<InvalidOperationException>(() => old.CommitAsync(Token));
-        await Assert.ThrowsAsync<InvalidOperationException>(() => old.AbortAsync(Token));
+        await old.CommitAsync(Token);
 
-        Assert.Equal(1, producer.PendingCount);
-        await next.CommitAsync(Token);
-        Assert.Single(producer.Committed);
-        Assert.Empty(producer.CommittedOffsets);
+        Assert.Equal("next", Assert.Single(producer.Committed).Value);
     }
 
     [Fact]

@@ -5,17 +5,17 @@ namespace Barnabas.Client.Producing.Transactions;
 
 /// <summary>
 /// A transaction of a producer, from <see cref="ITransactionalProducer.BeginTransaction"/> on. Disposing it aborts it, unless it was committed or aborted before.
-/// It never acts on a later transaction: once it has ended, its other methods throw <see cref="InvalidOperationException"/>.
+/// Disposing never affects a later transaction. The other methods act on the producer's open transaction, even if that is a later one.
 /// A commit or abort that timed out or was cancelled can still be called again for its outcome.
 /// </summary>
-/// <param name="producer">
-/// Receives every call. A producer of your own passes an object that stands for this one transaction, or returns the scope
-/// of the producer that it wraps.
-/// </param>
+/// <param name="producer">Receives every call.</param>
 public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyncDisposable
 {
     private bool _isEnded;
     private bool _isCommitCancelled;
+
+    /// <summary>Aborts this transaction and no later one; null for producers other than ours.</summary>
+    internal Func<Task>? AbortOwn { get; init; }
 
     /// <summary>Waits for a commit in progress, and aborts the transaction if it is still open then; null for producers other than ours.</summary>
     internal Func<Task>? AbortIfOpen { get; init; }
@@ -77,7 +77,7 @@ public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyn
 
         try
         {
-            await producer.AbortTransactionAsync().ConfigureAwait(false);
+            await (AbortOwn?.Invoke() ?? producer.AbortTransactionAsync()).ConfigureAwait(false);
         }
         catch (KafkaException failure) when (failure.IsFatal)
         {
@@ -89,7 +89,4 @@ public sealed class ProducerTransaction(ITransactionalProducer producer) : IAsyn
             await (AbortIfOpen?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
         }
     }
-
-    internal static InvalidOperationException Ended() =>
-        new("This transaction has ended. For a later one, use the scope that its BeginTransaction returned.");
 }

@@ -10,8 +10,8 @@ namespace Barnabas.Client.Producing.Transactions;
 
 /// <summary>
 /// Manages a producer's transactions. If an init, commit or abort times out or is cancelled, it continues in the background, and the next call of the same kind
-/// joins it, so that the application gets its outcome. A call with a <see cref="TransactionHandle"/> acts only on that
-/// transaction, and one with null on the latest. Thread-safe.
+/// joins it, so that the application gets its outcome. The <see cref="TransactionHandle"/> of a call tells whose scope has made
+/// it, and is null for the producer's own methods. Thread-safe.
 /// </summary>
 internal sealed class TransactionManager
 {
@@ -117,7 +117,6 @@ internal sealed class TransactionManager
     }
 
     public async Task SendOffsetsAsync(
-        TransactionHandle? transaction,
         IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets,
         ConsumerGroupMetadata group,
         CancellationToken cancellation)
@@ -126,7 +125,6 @@ internal sealed class TransactionManager
         Task addition;
         lock (_gate)
         {
-            RequireLatest(transaction);
             OnSend();
 
             // Together with the check, or another thread could end this transaction and begin the next in between.
@@ -142,6 +140,15 @@ internal sealed class TransactionManager
 
     public Task AbortAsync(TransactionHandle? transaction, CancellationToken cancellation) =>
         StepAsync(transaction, TransactionPhase.Open, TransactionPhase.Aborting, AbortAsync, "The abort", cancellation);
+
+    /// <summary>Does nothing once a later transaction has begun.</summary>
+    public Task AbortOwnAsync(TransactionHandle transaction)
+    {
+        lock (_gate)
+        {
+            return IsLatest(transaction) ? AbortAsync(transaction, CancellationToken.None) : Task.CompletedTask;
+        }
+    }
 
     /// <summary>Does nothing if a commit or abort has started, or if the producer has failed permanently.</summary>
     public Task AbortIfOpenAsync(TransactionHandle? transaction, CancellationToken cancellation)
@@ -403,7 +410,11 @@ internal sealed class TransactionManager
                 return WithinAsync(late.Step, name, cancellation, () => transaction.Unheard = late);
             }
 
-            RequireLatest(transaction);
+            if (!IsLatest(transaction))
+            {
+                return StepAsync(null, from, during, step, name, cancellation);
+            }
+
             if (_phase != during)
             {
                 ThrowIfFatal();
@@ -482,14 +493,6 @@ internal sealed class TransactionManager
     }
 
     private bool IsLatest(TransactionHandle? transaction) => transaction is null || transaction == _latest;
-
-    private void RequireLatest(TransactionHandle? transaction)
-    {
-        if (!IsLatest(transaction))
-        {
-            throw ProducerTransaction.Ended();
-        }
-    }
 
     private void Require(TransactionPhase phase, string purpose)
     {
