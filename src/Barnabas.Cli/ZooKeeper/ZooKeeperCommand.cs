@@ -38,10 +38,12 @@ internal static class ZooKeeperCommand
         var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         using var input = new StreamReader(Console.OpenStandardInput(), utf8);
         await using StreamWriter output = new(Console.OpenStandardOutput(), utf8) { AutoFlush = true }, error = new(Console.OpenStandardError(), utf8) { AutoFlush = true };
+        TextWriter shared = TextWriter.Synchronized(output);
         var shell = new ZooKeeperShell(
-            input, new PrintableWriter(output) { KeepsLineBreaks = true }, new PrintableWriter(error) { KeepsLineBreaks = true })
+            input, new PrintableWriter(shared) { KeepsLineBreaks = true }, new PrintableWriter(error) { KeepsLineBreaks = true })
         {
             IsTerminal = !Console.IsInputRedirected && !Console.IsOutputRedirected,
+            Data = Console.IsOutputRedirected ? shared : null,
             JavaOptions = Environment.GetEnvironmentVariable("KAFKA_OPTS") ?? "",
         };
         return await shell.RunAsync(arguments);

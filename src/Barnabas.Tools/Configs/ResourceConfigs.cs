@@ -51,7 +51,8 @@ internal sealed class ResourceConfigs(Invocation run, IAdminClient admin, Config
                 foreach (var entry in entries)
                 {
                     string synonyms = string.Join(", ", entry.Synonyms.Select(static synonym => $"{NameOf(synonym.Source)}:{synonym.Name}={synonym.Value ?? "null"}"));
-                    writer.WriteLine($"  {entry.Name}={entry.Value ?? "null"} sensitive={(entry.IsSensitive ? "true" : "false")} synonyms={{{synonyms}}}");
+                    writer.Write($"  {entry.Name}=");
+                    run.Context.Data.WriteLine($"{entry.Value ?? "null"} sensitive={(entry.IsSensitive ? "true" : "false")} synonyms={{{synonyms}}}");
                 }
             }
         });

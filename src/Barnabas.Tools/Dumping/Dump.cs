@@ -44,7 +44,12 @@ internal sealed class Dump(Invocation run)
         else
         {
             run.Out.Write(prefix);
-            run.Out.WriteLine(string.Join(' ', fields));
+            foreach (var (index, field) in fields.Index())
+            {
+                (field.IsData ? run.Context.Data : run.Out).Write(index == 0 ? $"{field}" : $" {field}");
+            }
+
+            run.Out.WriteLine();
         }
     }
 

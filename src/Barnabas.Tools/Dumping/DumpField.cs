@@ -9,5 +9,8 @@ namespace Barnabas.Tools.Dumping;
 /// <param name="Separator">The text between name and value in a line.</param>
 internal readonly record struct DumpField(string Name, object? Value, string? Text = null, string Separator = ": ")
 {
+    /// <summary>Whether this is a record's key or value.</summary>
+    public bool IsData { get; init; }
+
     public override string ToString() => $"{Name}{Separator}{Text ?? (Value is bool truth ? (truth ? "true" : "false") : Convert.ToString(Value, CultureInfo.InvariantCulture))}";
 }

@@ -145,12 +145,12 @@ internal sealed class SegmentDump(Dump dump, DumpOptions options, CancellationTo
             var (key, value) = texts.Of(record);
             if (key is not null)
             {
-                fields.Add(new("key", key));
+                fields.Add(new DumpField("key", key) { IsData = true });
             }
 
             if (value is not null)
             {
-                fields.Add(new("payload", value));
+                fields.Add(new DumpField("payload", value) { IsData = true });
             }
         }
 

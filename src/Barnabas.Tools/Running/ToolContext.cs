@@ -31,6 +31,9 @@ internal sealed class ToolContext
     /// <summary>The writer below <see cref="Out"/>, for colours and the cursor. Text must be escaped before it is laid out.</summary>
     public TextWriter Screen { get; }
 
+    /// <summary>Standard output for keys and values that the user has asked for. They reach a pipe or a file unchanged.</summary>
+    public TextWriter Data => IsTerminal ? Out : Screen;
+
     public TextWriter Error { get; }
 
     /// <summary>Sends the client's warnings and errors to standard error.</summary>

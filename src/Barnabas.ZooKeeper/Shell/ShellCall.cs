@@ -40,6 +40,8 @@ internal sealed class ShellCall
 
     public required TextWriter Out { get; init; }
 
+    public required TextWriter Data { get; init; }
+
     public required TextWriter Error { get; init; }
 
     public string Path => _operands[0];

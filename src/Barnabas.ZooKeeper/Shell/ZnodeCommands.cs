@@ -11,7 +11,7 @@ internal static class ZnodeCommands
         new("create", "[-s] [-e] [-c] [-t ttl] path [data] [acl]", "s e c t:", 1, CreateAsync),
         new("delete", "[-v version] path", "v:", 1, DeleteAsync),
         new("deleteall", "path [-b batch size]", "b:", 1, DeleteAllAsync),
-        new("get", "[-s] [-w] path", "s w", 1, call => ShowAsync(call, Operation.GetData(call.Path, Watches(call, "[-s] [-w]")), reply => [ShellText.Of(reply.Data)])),
+        new("get", "[-s] [-w] path", "s w", 1, GetAsync),
         new("getAcl", "[-s] path", "s", 1, call => ShowAsync(call, Operation.GetAcl(call.Path), reply => reply.Acls.Select(ShellText.Of))),
         new("getAllChildrenNumber", "path", "", 1, call => ShowAsync(call, new(OpCode.GetAllChildrenNumber) { Path = call.Path }, reply => [$"{reply.Count}"])),
         new("getEphemerals", "path", "", 0, call => ShowAsync(call, new(OpCode.GetEphemerals) { Path = call[0] ?? ZnodePath.Root }, reply => [ShellText.Of(reply.Children)])),
@@ -27,6 +27,13 @@ internal static class ZnodeCommands
     {
         Reply reply = await call.SendAsync(operation).ConfigureAwait(false);
         call.Print(reply, lines(reply));
+    }
+
+    private static async Task GetAsync(ShellCall call)
+    {
+        Reply reply = await call.SendAsync(Operation.GetData(call.Path, Watches(call, "[-s] [-w]"))).ConfigureAwait(false);
+        call.Data.WriteLine(ShellText.Of(reply.Data));
+        call.Print(reply);
     }
 
     /// <summary>Visits a znode, then its children, then what is below each of them.</summary>

@@ -27,6 +27,9 @@ internal sealed partial class ZooKeeperShell(TextReader input, TextWriter output
     /// <summary>Whether the input is interactive, in which case the shell shows a prompt.</summary>
     public bool IsTerminal { get; init; }
 
+    /// <summary>Receives the data of znodes; null for the ordinary output.</summary>
+    public TextWriter? Data { get; init; }
+
     /// <summary>The value of <c>KAFKA_OPTS</c>.</summary>
     public string JavaOptions { get; init; } = "";
 
@@ -107,7 +110,7 @@ internal sealed partial class ZooKeeperShell(TextReader input, TextWriter output
             NotFound);
         await (State == "CLOSED" && RemoteCommands.Contains(command)
             ? _out.WriteLineAsync("Not connected")
-            : command.RunAsync(new(command, words.Skip(1)) { Client = _client!, Out = _out, Error = error })).ConfigureAwait(false);
+            : command.RunAsync(new(command, words.Skip(1)) { Client = _client!, Out = _out, Data = Data ?? _out, Error = error })).ConfigureAwait(false);
         _exitCode = _hasQuit ? _exitCode : _client!.State is KeeperState.AuthFailed or KeeperState.Expired ? 1 : 0;
     }
 

@@ -14,7 +14,7 @@ public sealed class ControlCharacterTests
     private const string Shown = @"shop\u001b]0;T\u0007\u000d\u009b\u202eü\u000arow";
 
     [Fact]
-    public async Task Tools_escape_them_everywhere_but_in_consumed_records()
+    public async Task Tools_escape_them_everywhere_but_in_keys_and_values()
     {
         await using var cluster = await KafkaCluster.StartAsync();
         await cluster.CreateTopicAsync("orders");
@@ -32,6 +32,10 @@ public sealed class ControlCharacterTests
         var listed = JsonNode.Parse((await RunAsync("consumer-groups", "--list", "--output", "json")).Out)!;
         Assert.Equal(Name, listed[0]!.AsObject().First().Value!.GetValue<string>());
         Assert.Equal($"{Name}\n", (await RunAsync("console-consumer", "--topic", "orders", "--from-beginning", "--max-messages", "1")).Out);
+
+        await cluster.StopAsync();
+        string segment = Path.Combine(cluster.DataDirectory, "orders-0", "00000000000000000000.log");
+        Assert.EndsWith($" payload: {Name}\n", (await OurTool.RunAsync("dump-log", ["--print-data-log", "--files", segment])).Out);
 
         Task<ToolResult> RunAsync(string tool, params string[] flags) =>
             OurTool.RunAsync(tool, ["--bootstrap-server", cluster.BootstrapServers, .. flags]);
