@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Outbox.Relaying;
 using Barnabas.Client.Outbox.Tables;
 using Barnabas.Client.Records;
@@ -19,20 +21,22 @@ namespace Barnabas.Client.Outbox;
 /// </summary>
 public sealed class KafkaOutbox<TKey, TValue>
 {
-    private readonly ISerializer _keys;
-    private readonly ISerializer _values;
+    private readonly SerializerPair _given;
+
+    /// <summary>By application, because tests share an outbox among hosts with different registries.</summary>
+    private readonly ConditionalWeakTable<IServiceScopeFactory, SerializerPair> _bound = [];
 
     /// <param name="keySerializer">Null for the built-in serializer of <typeparamref name="TKey"/>.</param>
     /// <param name="valueSerializer">Null for the built-in serializer of <typeparamref name="TValue"/>.</param>
     /// <exception cref="ClientConfigurationException">A serializer is for another type, or is missing for a type that has no built-in one.</exception>
     public KafkaOutbox(ISerializer? keySerializer = null, ISerializer? valueSerializer = null)
     {
-        _keys = Resolve<TKey>(nameof(keySerializer), keySerializer);
-        _values = Resolve<TValue>(nameof(valueSerializer), valueSerializer);
+        _given = new SerializerPair(Resolve<TKey>(nameof(keySerializer), keySerializer), Resolve<TValue>(nameof(valueSerializer), valueSerializer));
     }
 
     /// <summary>
-    /// Serializes a record and adds it to the context. Nothing is written before <c>SaveChanges</c>. The record gets the header <c>outbox.id</c>, a GUID by
+    /// Serializes a record at once, so an id that the database generates must have been saved already, and adds it to the context.
+    /// Nothing is written before <c>SaveChanges</c>. The record gets the header <c>outbox.id</c>, a GUID by
     /// which consumers can recognize duplicates, the current trace context, and the current time unless it has a timestamp.
     /// </summary>
     /// <param name="context">Its model must have the outbox: see <see cref="KafkaOutboxModelBuilderExtensions.AddKafkaOutbox"/>.</param>
@@ -55,11 +59,31 @@ public sealed class KafkaOutbox<TKey, TValue>
         }
 
         headers.Set(SavePlace.IdHeader, SavePlace.NextId(context, now).ToString());
-        byte[]? key = await SerializeAsync(_keys, record.Key, new(record.Topic, RecordPart.Key, headers), cancellation).ConfigureAwait(false);
-        byte[]? value = await SerializeAsync(_values, record.Value, new(record.Topic, RecordPart.Value, headers), cancellation).ConfigureAwait(false);
+        var (keys, values) = SerializersOf(services);
+        byte[]? key = await SerializeAsync(keys, record.Key, new(record.Topic, RecordPart.Key, headers), cancellation).ConfigureAwait(false);
+        byte[]? value = await SerializeAsync(values, record.Value, new(record.Topic, RecordPart.Value, headers), cancellation).ConfigureAwait(false);
         long nowMs = now.ToUnixTimeMilliseconds();
         RecordTable.Add(context, new(record.Topic, record.Partition is >= 0 ? record.Partition : null, record.Timestamp ?? nowMs, key, value, headers), nowMs);
-        services?.GetService<RelayWakeup>()?.SignalWhenSaved(context);
+        foreach (RelayWakeup wakeup in ContextRelays.WakeupsOf(services, context))
+        {
+            wakeup.SignalWhenSaved(context);
+        }
+    }
+
+    /// <summary>A serializer without a schema registry of its own gets the application's.</summary>
+    private SerializerPair SerializersOf(IServiceProvider? services)
+    {
+        if (services is null || (_given.Keys is not IRegistryUser && _given.Values is not IRegistryUser))
+        {
+            return _given;
+        }
+
+        return _bound.GetValue(services.GetRequiredService<IServiceScopeFactory>(), _ =>
+        {
+            var options = ClientDefaults.Producer(services, section: null);
+            ISerializer Bind(ISerializer given) => IRegistryUser.Bind(given, options.SchemaRegistry, options.Time)!;
+            return new SerializerPair(Bind(_given.Keys), Bind(_given.Values));
+        });
     }
 
     private static ISerializer Resolve<T>(string name, ISerializer? configured) =>
@@ -90,4 +114,6 @@ public sealed class KafkaOutbox<TKey, TValue>
 
         return bytes.WrittenSpan.ToArray();
     }
+
+    private sealed record SerializerPair(ISerializer Keys, ISerializer Values);
 }

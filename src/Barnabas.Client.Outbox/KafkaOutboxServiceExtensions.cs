@@ -1,17 +1,18 @@
+using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Outbox;
 using Barnabas.Client.Outbox.Health;
+using Barnabas.Client.Outbox.Inbox;
 using Barnabas.Client.Outbox.Relaying;
 using Barnabas.Client.Outbox.Tables;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Registers the relay of an outbox and its health check.</summary>
+/// <summary>Registers the relay of an outbox, its health check, and an inbox.</summary>
 public static class KafkaOutboxServiceExtensions
 {
     private const string CheckName = "kafka-outbox";
@@ -27,19 +28,60 @@ public static class KafkaOutboxServiceExtensions
     {
         options ??= new();
         options.Check();
-        if (services.Any(static service => service.ServiceType == typeof(RelayService) && Equals(service.ServiceKey, typeof(TContext))))
+        if (services.Any(static service => service.ServiceType == typeof(ContextRelays) && Equals(service.ServiceKey, typeof(TContext))))
         {
             throw new InvalidOperationException($"AddKafkaOutboxRelay<{typeof(TContext).Name}> was called twice. An outbox needs one relay in each instance.");
         }
 
-        services.TryAddSingleton<RelayWakeup>();
-        services.AddKeyedSingleton(typeof(TContext), (provider, _) => new RelayService(
-            DatabaseOf<TContext>(provider),
-            options,
-            ClientDefaults.Producer(provider, null),
-            provider.GetRequiredService<RelayWakeup>(),
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger($"Barnabas.Client.Outbox.{typeof(TContext).Name}")));
-        return services.AddSingleton<IHostedService>(static provider => provider.GetRequiredKeyedService<RelayService>(typeof(TContext)));
+        QuietStatements.Register(services, typeof(TContext));
+        services.AddKeyedSingleton(typeof(TContext), (provider, _) => RelaysOf(provider, typeof(TContext), options));
+        services.AddSingleton(static provider => provider.GetRequiredKeyedService<ContextRelays>(typeof(TContext)));
+        return services.AddSingleton<IHostedService>(static provider => provider.GetRequiredKeyedService<ContextRelays>(typeof(TContext)));
+    }
+
+    /// <summary>
+    /// Lists the databases of a context whose connection depends on its scope, such as one for each tenant. The relay, the health
+    /// check and the inbox's clean-up then serve each of these, and no other.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="names">Called once, in a scope, when the host starts. The names appear in logs and metrics.</param>
+    /// <param name="select">Prepares a new scope so that its context uses the named database.</param>
+    public static IServiceCollection AddKafkaOutboxDatabases<TContext>(
+        this IServiceCollection services, Func<IServiceProvider, IEnumerable<string>> names, Action<IServiceProvider, string> select)
+        where TContext : DbContext
+    {
+        ArgumentNullException.ThrowIfNull(names);
+        ArgumentNullException.ThrowIfNull(select);
+        return services.AddKeyedSingleton(typeof(TContext), (provider, _) =>
+        {
+            using IServiceScope scope = provider.CreateScope();
+            return new DatabaseList([.. names(scope.ServiceProvider)], select);
+        });
+    }
+
+    /// <summary>
+    /// Runs each handler in a transaction of its scope's context. The handler's changes, its outbox records and a note that the
+    /// record was handled commit together, and a record that has a note is not handled again. Changes that the handler has not
+    /// saved are saved for it.
+    /// </summary>
+    /// <param name="builder">A hosted consumer of single records, or a queue service.</param>
+    /// <param name="context">The type of a scoped <see cref="DbContext"/> whose model calls <c>AddKafkaInbox</c>.</param>
+    /// <param name="retention">How long a note is kept, and so how late a duplicate is recognized; 14 days if null.</param>
+    public static ConsumerServiceBuilder<TKey, TValue> UseInbox<TKey, TValue>(
+        this ConsumerServiceBuilder<TKey, TValue> builder, Type context, TimeSpan? retention = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        if (!typeof(DbContext).IsAssignableFrom(context))
+        {
+            throw new ArgumentException($"{context} is not a DbContext.", nameof(context));
+        }
+
+        TimeSpan kept = retention ?? DatabaseInbox.DefaultRetention;
+        ArgumentOutOfRangeException.ThrowIfLessThan(kept, TimeSpan.FromSeconds(1), nameof(retention));
+        IServiceCollection services = builder.SetInbox(new DatabaseInbox(context, kept));
+        QuietStatements.Register(services, context);
+        services.AddSingleton<IHostedService>(provider => new InboxCleaner(provider, context, kept, LoggerOf(provider, context.Name)));
+        return builder;
     }
 
     /// <summary>
@@ -54,17 +96,32 @@ public static class KafkaOutboxServiceExtensions
         this IHealthChecksBuilder builder, string name = CheckName, TimeSpan? maxDelay = null, IEnumerable<string>? tags = null)
         where TContext : DbContext
     {
+        QuietStatements.Register(builder.Services, typeof(TContext));
         builder.Services.Configure<HealthCheckServiceOptions>(checks => checks.Registrations.Add(new HealthCheckRegistration(
             name == CheckName && checks.Registrations.Any(static check => check.Name == CheckName) ? $"{name}-{typeof(TContext).Name}" : name,
-            provider => new OutboxHealthCheck(
-                DatabaseOf<TContext>(provider),
-                provider.GetKeyedService<RelayService>(typeof(TContext)),
-                maxDelay ?? TimeSpan.FromSeconds(30),
-                provider.GetService<TimeProvider>() ?? TimeProvider.System),
+            provider => CheckOf(provider, typeof(TContext), maxDelay ?? TimeSpan.FromSeconds(30)),
             failureStatus: null,
             tags)));
         return builder;
     }
 
-    private static OutboxDatabase DatabaseOf<TContext>(IServiceProvider provider) => new(provider.GetRequiredService<IServiceScopeFactory>(), typeof(TContext));
+    private static ContextRelays RelaysOf(IServiceProvider provider, Type context, OutboxRelayOptions options) => new(
+        context,
+        DatabaseList.Of(provider, context),
+        database => new RelayService(database, options, ClientDefaults.Producer(provider, null), LoggerOf(provider, database.Name)),
+        LoggerOf(provider, context.Name));
+
+    private static IHealthCheck CheckOf(IServiceProvider provider, Type context, TimeSpan maxDelay)
+    {
+        var relays = provider.GetKeyedService<ContextRelays>(context);
+        TimeProvider time = provider.GetService<TimeProvider>() ?? TimeProvider.System;
+        IHealthCheck Check(OutboxDatabase database) => new OutboxHealthCheck(database, relays?.Of(database), maxDelay, time);
+        OutboxDatabase[] databases = DatabaseList.Of(provider, context);
+        return databases is [{ Tenant: null } only]
+            ? Check(only)
+            : new DatabasesHealthCheck([.. databases.Select(database => (database.Name, Check(database)))]);
+    }
+
+    private static ILogger LoggerOf(IServiceProvider provider, string name) =>
+        provider.GetRequiredService<ILoggerFactory>().CreateLogger($"Barnabas.Client.Outbox.{name}");
 }

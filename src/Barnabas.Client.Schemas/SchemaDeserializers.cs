@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Barnabas.Client.Schemas.AvroRecords;
+using Barnabas.Client.Schemas.EventTypes;
 using Barnabas.Client.Schemas.JsonValues;
 using Barnabas.Client.Schemas.ProtobufMessages;
 using Barnabas.Client.Schemas.Registry;
@@ -26,6 +27,16 @@ public static class SchemaDeserializers
             where T : class, IMessage, new() => new RegistryDeserializer<T>(new ProtobufReading<T>(), registry);
 
         /// <summary>JSON by System.Text.Json. It needs no registry, and does not validate.</summary>
-        public static IDeserializer<T?> JsonSchema<T>(JsonSerializerOptions? json = null) => new FramedJsonDeserializer<T>(json);
+        public static IDeserializer<T?> JsonSchema<T>(JsonSerializerOptions? json = null) => new FramedJsonDeserializer<T>(Deserializers.Json<T>(json));
+
+        /// <summary>
+        /// For a topic with several types, each chosen by the record's schema: a generated Avro or Protobuf class by its full name, and any
+        /// other class by the <c>title</c> of a JSON Schema.
+        /// </summary>
+        /// <typeparam name="T">What the types have in common, or <c>object</c>.</typeparam>
+        /// <param name="types">Null in a hosted service for the types that it has handlers for.</param>
+        /// <param name="json">For the records with a JSON Schema.</param>
+        public static IAsyncDeserializer<T?> BySchema<T>(IEnumerable<Type>? types = null, JsonSerializerOptions? json = null)
+            where T : class => new SchemaTypeChooser<T>([.. types ?? []], json);
     }
 }

@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Hosting.Consuming.Handling;
+using Barnabas.Client.Records.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -8,7 +10,7 @@ namespace Barnabas.Client.Hosting.Consuming;
 
 /// <summary>
 /// Adds the handlers of a hosted consumer or a queue service. A record goes to the first handler whose type its value has, as an exception goes to the first
-/// matching <c>catch</c>. A record without a handler is a failure.
+/// matching <c>catch</c>. A record without a handler is a failure, unless <see cref="SkipUnknownTypes"/> is called.
 /// </summary>
 public sealed class ConsumerServiceBuilder<TKey, TValue>
 {
@@ -19,6 +21,32 @@ public sealed class ConsumerServiceBuilder<TKey, TValue>
     {
         _services = services;
         _handlers = handlers;
+    }
+
+    /// <summary>
+    /// Reads each value as JSON of the type that a header names. The types are those that have a handler. A
+    /// <c>ValueDeserializer</c> is not needed; if there is one, it reads the records without the header.
+    /// </summary>
+    /// <param name="header">The header's key, such as <c>type</c>, <c>ce_type</c> or <c>__TypeId__</c>.</param>
+    /// <param name="nameOf">The header's value for a type; null for the name of the class, without its namespace.</param>
+    /// <param name="json">Null to match the names of properties in any case.</param>
+    [RequiresUnreferencedCode("Reflects over the types, unless the options have a source-generated resolver.")]
+    [RequiresDynamicCode("Reflects over the types, unless the options have a source-generated resolver.")]
+    public ConsumerServiceBuilder<TKey, TValue> TypesByHeader(string header, Func<Type, string>? nameOf = null, JsonSerializerOptions? json = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(header);
+        _handlers.Types.Header = (header, nameOf ?? (static type => type.Name), type => AnyCaseJson.Of(type, json));
+        return this;
+    }
+
+    /// <summary>
+    /// Passes over the records whose type has no handler, instead of failing them. They are counted, and the first of each
+    /// type is logged. A record that names no type, or is malformed, still fails.
+    /// </summary>
+    public ConsumerServiceBuilder<TKey, TValue> SkipUnknownTypes()
+    {
+        _handlers.Types.SkipsUnknown = true;
+        return this;
     }
 
     /// <summary>Adds a handler for all values, null included. It is registered as a scoped service unless it is registered already.</summary>
@@ -81,5 +109,12 @@ public sealed class ConsumerServiceBuilder<TKey, TValue>
     {
         _handlers.AddForBatches(name, resolve);
         return this;
+    }
+
+    /// <summary>Returns the application's services, for what the inbox needs there.</summary>
+    internal IServiceCollection SetInbox(IInbox inbox)
+    {
+        _handlers.Inbox = _handlers.Inbox is null ? inbox : throw new InvalidOperationException("UseInbox was called twice for one service.");
+        return _services;
     }
 }

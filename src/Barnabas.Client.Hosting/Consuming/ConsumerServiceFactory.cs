@@ -41,7 +41,13 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
             ConsumerOptions options = Resolve();
             ConsumerServiceRules.CheckForSingleRecords(service, options);
             handlers.Check();
-            return Context(name, options, abort);
+            if (handlers.Inbox is not null && service.TransactionalProducer is not null)
+            {
+                throw new ClientConfigurationException("UseInbox cannot be combined with a TransactionalProducer: after an abort, "
+                    + "the inbox would skip a record whose output is gone. Send through the outbox instead.");
+            }
+
+            return Context(name, options with { ValueDeserializer = handlers.DeserializerOf(options.ValueDeserializer) }, abort);
         }
 
         if (service.TransactionalProducer is null)
@@ -114,7 +120,7 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
     }
 
     private static RecordDeserializer<TKey, TValue> DeserializerOf<TKey, TValue>(ConsumerOptions options) =>
-        new(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options.Time);
+        new(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options);
 
     /// <summary>Dead letters need the original bytes, so records are deserialized after the poll.</summary>
     private static ConsumerOptions ForBytes(ConsumerOptions options, FailureTopics topics, ServiceResets resets) =>

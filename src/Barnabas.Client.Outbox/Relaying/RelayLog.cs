@@ -38,4 +38,8 @@ internal static partial class RelayLog
     [LoggerMessage(11, LogLevel.Error, "A transaction waits for a partition that has failed, and all records may have to wait with it, "
         + "because the relay cannot use transactional.id {Id}: {Reason} With ACLs, grant Write on the original id as a prefix.")]
     public static partial void IdRefused(ILogger logger, string id, string reason);
+
+    [LoggerMessage(20, LogLevel.Warning, "A record was added to the outbox of the database {Address}, which no relay of this process serves. "
+        + "It stays there until one does: list the database with AddKafkaOutboxDatabases<{Context}>.")]
+    public static partial void NotServed(ILogger logger, string address, string context);
 }

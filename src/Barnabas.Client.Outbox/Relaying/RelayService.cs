@@ -1,3 +1,4 @@
+using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Outbox.Tables;
 using Barnabas.Client.Producing;
@@ -11,7 +12,7 @@ namespace Barnabas.Client.Outbox.Relaying;
 /// Waits for the outbox's lease, and relays while it holds it. The lease only chooses the instance; the brokers' fencing keeps the order. Every failure is
 /// retried: the relay gives up the lease and starts over, because the records are safe in the database meanwhile.
 /// </summary>
-internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions options, ProducerOptions defaults, RelayWakeup wakeup, ILogger logger)
+internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions options, ProducerOptions defaults, ILogger logger)
     : BackgroundService
 {
     /// <summary>The default of <c>max.block.ms</c> is at most this, because other topics wait that long when a topic turns out to be missing.</summary>
@@ -24,9 +25,12 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
     private readonly RelayMetrics _metrics = new(database.Name);
     private readonly string _holder = $"{Environment.MachineName} {Environment.ProcessId} {Guid.CreateVersion7():N}";
     private readonly TimeProvider _time = defaults.Time;
+    private IDisposable? _registration;
     private ProducerOptions _producer = defaults;
     private volatile string? _problem;
     private volatile RelayTerm? _term;
+
+    public RelayWakeup Wakeup { get; } = new();
 
     public bool IsRunning => ExecuteTask is { IsCompleted: false };
 
@@ -41,19 +45,28 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
         _producer = _producer with { MetadataMaxAgeMs = Math.Min(_producer.MetadataMaxAgeMs, MaxMetadataAgeMs) };
         _producer = options.Producer?.Invoke(_producer) ?? _producer;
         _producer = _producer with { KeySerializer = null, ValueSerializer = null, Acks = Acks.All, EnableIdempotence = true };
+        if (_producer.TransactionalId is { } shared && database.Tenant is { } tenant)
+        {
+            // The relays of two databases would fence each other.
+            _producer = _producer with { TransactionalId = $"{shared}-{tenant.Name}" };
+        }
+
         await new KafkaProducer<byte[]?, byte[]?>(_producer).CloseAsync(TimeSpan.FromMilliseconds(MaxBlockMs)).ConfigureAwait(false);
+        _registration = new LocalWorker.Outbox(_producer, BacklogAsync).Register();
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Finishes the current batch, unless the host's shutdown timeout expires first.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
+        _registration?.Dispose();
         await base.StopAsync(cancellationToken).ConfigureAwait(false);
         await _abort.CancelAsync().ConfigureAwait(false);
     }
 
     public override void Dispose()
     {
+        _registration?.Dispose();
         base.Dispose();
         _abort.Cancel();
         _metrics.Dispose();
@@ -77,6 +90,23 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
                 RelayLog.Failed(logger, failure);
                 await Task.Delay(options.RetryDelay, _time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
+        }
+    }
+
+    /// <inheritdoc cref="LocalWorker.Outbox.BacklogAsync"/>
+    private async Task<string?> BacklogAsync(string? topic, CancellationToken cancellation)
+    {
+        try
+        {
+            int count = await database.RunAsync(context => RecordTable.CountAsync(context, topic, cancellation)).ConfigureAwait(false);
+            int refused = count == 0 ? 0 : await database.RunAsync(context => RecordTable.CountRefusedAsync(context, cancellation)).ConfigureAwait(false);
+            string? cause = refused > 0 ? $"{refused} refused" : Problem;
+            return count == 0 ? null : $"the outbox of {database.Name} has {count} to send{(cause is null ? "" : $" ({cause})")}";
+        }
+        catch (Exception failure) when (!cancellation.IsCancellationRequested)
+        {
+            // The relay sends nothing from such a table either, and logs why. A test of a consumer may have no database at all.
+            return topic is null ? $"the outbox of {database.Name} cannot be read ({failure.Message})" : null;
         }
     }
 
@@ -118,7 +148,7 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
         Task renewing = RenewAsync(held);
         try
         {
-            _term = new(database, _holder, options, _producer with { TransactionalId = lease.TransactionalId }, wakeup, _metrics, logger);
+            _term = new(database, _holder, options, _producer with { TransactionalId = lease.TransactionalId }, Wakeup, _metrics, logger);
             await _term.RunAsync(stopping, held.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (held.IsCancellationRequested || e is LeaseLostException)

@@ -132,6 +132,13 @@ internal static class RecordTable
         return MarkAsync(WhileHeld(context, holder).Where(row => EF.Property<long>(row, Id) == id), (int)code, error, cancellation);
     }
 
+    /// <summary>Counts the sendable rows of a topic, or all rows if it is null.</summary>
+    public static Task<int> CountAsync(DbContext context, string? topic, CancellationToken cancellation) =>
+        (topic is null ? Of(context) : Sendable(context, new RowFilter([], topic))).CountAsync(cancellation);
+
+    /// <summary>Whether records were added to this context.</summary>
+    public static bool IsUsedBy(DbContext context) => context.ChangeTracker.Entries<Row>().Any(static entry => entry.Metadata.Name == Name);
+
     public static Task<int> CountRefusedAsync(DbContext context, CancellationToken cancellation) => Refused(context).CountAsync(cancellation);
 
     /// <summary>When the first record that is not refused was added; null if there is none.</summary>

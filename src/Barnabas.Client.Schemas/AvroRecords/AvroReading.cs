@@ -23,19 +23,23 @@ internal sealed class AvroReading<T> : IReadingFormat<T>
         }
     }
 
-    public SchemaType Type => SchemaType.Avro;
+    public SchemaType? Type => SchemaType.Avro;
 
-    public PayloadReader<T> ReaderOf(RemoteSchema writer)
+    public PayloadReader<T> ReaderOf(RemoteSchema writer, string topic) => ReaderOf(writer, Plan);
+
+    /// <param name="writer">The registered schema.</param>
+    /// <param name="plan">Called once for the schema, or for each branch if it is a union.</param>
+    public static PayloadReader<T> ReaderOf(RemoteSchema writer, Func<AvroType, Func<BoundedDecoder, object?>> plan)
     {
         AvroType root = ((AvroSchema)writer.Parsed).Root;
         if (root.Kind != AvroKind.Union)
         {
-            var read = Plan(root);
+            var read = plan(root);
             return (_, body) => Cast(read(Open(root, body)));
         }
 
         // A topic with several types of records has a union. A branch that the application cannot read must not make the others unreadable.
-        var branches = root.Branches.Select(branch => new Lazy<Func<BoundedDecoder, object?>>(() => Plan(branch))).ToArray();
+        var branches = root.Branches.Select(branch => new Lazy<Func<BoundedDecoder, object?>>(() => plan(branch))).ToArray();
         return (_, body) =>
         {
             BoundedDecoder decoder = new(body);

@@ -14,9 +14,9 @@ internal sealed class ProtobufReading<T> : IReadingFormat<T>
 {
     private readonly string _name = ProtobufFiles.NameOf(new T().Descriptor);
 
-    public SchemaType Type => SchemaType.Protobuf;
+    public SchemaType? Type => SchemaType.Protobuf;
 
-    public PayloadReader<T> ReaderOf(RemoteSchema writer)
+    public PayloadReader<T> ReaderOf(RemoteSchema writer, string topic)
     {
         var file = ProtobufFiles.Parse(writer);
         string fullName = file.Package.Length == 0 ? _name : $"{file.Package}.{_name}";
@@ -26,19 +26,14 @@ internal sealed class ProtobufReading<T> : IReadingFormat<T>
         byte[] withoutMaps = MessageIndexes.Encode(ProtobufFiles.MessagesOf(file, countsMapEntries: false)[_name]);
         return (headerRest, body) =>
         {
-            ReadOnlySpan<byte> indexes = headerRest.IsEmpty ? body.Span : headerRest;
-            if (!MessageIndexes.TryMeasure(indexes, out int length))
-            {
-                throw new InvalidDataException("Its schema id is not followed by the indexes of a Protobuf message.");
-            }
-
+            ReadOnlySpan<byte> payload = ProtobufFrame.Split(headerRest, body.Span, out ReadOnlySpan<byte> indexes);
             if (!indexes.StartsWith(usual) && !indexes.StartsWith(withoutMaps) && writer.Parsed.MessageOf(indexes) is var written && written != fullName)
             {
                 throw new InvalidDataException($"It is the message {written}, not {fullName}.");
             }
 
             T message = new();
-            message.MergeFrom(headerRest.IsEmpty ? body.Span[length..] : body.Span);
+            message.MergeFrom(payload);
             return message;
         };
     }

@@ -11,8 +11,9 @@ internal delegate T PayloadReader<out T>(ReadOnlySpan<byte> headerRest, ReadOnly
 /// <summary>What a deserializer has to know of one schema language. Thread-safe.</summary>
 internal interface IReadingFormat<T>
 {
-    SchemaType Type { get; }
+    /// <summary>Null if it reads all languages.</summary>
+    SchemaType? Type { get; }
 
     /// <exception cref="InvalidSchemaException">What that schema wrote cannot be read as <typeparamref name="T"/>.</exception>
-    PayloadReader<T> ReaderOf(RemoteSchema writer);
+    PayloadReader<T> ReaderOf(RemoteSchema writer, string topic);
 }

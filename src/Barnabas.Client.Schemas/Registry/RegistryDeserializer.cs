@@ -43,8 +43,8 @@ internal sealed class RegistryDeserializer<T> : IAsyncDeserializer<T?>, IRegistr
             // Each context has its own ids, and the subject tells the registry which one is meant.
             string? subject = registry.Options.SubjectOf(topic, part, recordName: null);
             RemoteSchema writer = await registry.Client.GetAsync(id, subject, cancellation).ConfigureAwait(false);
-            return writer.Source.Type == _format.Type
-                ? _format.ReaderOf(writer)
+            return _format.Type is null || writer.Source.Type == _format.Type
+                ? _format.ReaderOf(writer, topic)
                 : throw new InvalidSchemaException($"Its type is {writer.Source.Type}, but the deserializer reads {_format.Type}.");
         });
     }

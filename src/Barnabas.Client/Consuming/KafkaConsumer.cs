@@ -6,7 +6,6 @@ using Barnabas.Client.Consuming.Groups;
 using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
-using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Telemetry;
 using Barnabas.Network.Brokers;
 using Microsoft.Extensions.Logging;
@@ -54,9 +53,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _telemetry = new(options, options.GroupId);
         _metrics = new(options, _assignment);
         _poll = new(options.Time, "Kafka poll");
-        var keys = BuiltInSerialization.Resolve<TKey>("key.deserializer", IRegistryUser.Bind(options.KeyDeserializer, options.SchemaRegistry, options.Time));
-        var values = BuiltInSerialization.Resolve<TValue>(
-            "value.deserializer", IRegistryUser.Bind(options.ValueDeserializer, options.SchemaRegistry, options.Time));
+        var (keys, values) = new RecordDeserializer<TKey, TValue>(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options).Blocking;
         var random = new Random(RandomIds.Next().GetHashCode());
         var wanted = new WantedTopics();
         _cluster = new(options, new Random(random.Next()), options.AllowAutoCreateTopics, isUnused: wanted.IsUnused);

@@ -14,6 +14,16 @@ internal sealed class RecordDeserializer<TKey, TValue>
     private readonly IDeserializer<TValue> _values;
 
     /// <exception cref="ClientConfigurationException">A deserializer is missing, or is for another type.</exception>
+    public RecordDeserializer(IDeserializer? keys, IDeserializer? values, SchemaRegistryOptions registry, ClientOptions client)
+        : this(
+            IWarningDeserializer.Bind(keys, client.Logging, client.Time),
+            IWarningDeserializer.Bind(values, client.Logging, client.Time),
+            registry,
+            client.Time)
+    {
+    }
+
+    /// <summary>Released packages call this constructor.</summary>
     public RecordDeserializer(IDeserializer? keys, IDeserializer? values, SchemaRegistryOptions registry, TimeProvider time)
     {
         _configuredKeys = IRegistryUser.Bind(keys, registry, time);
@@ -21,6 +31,9 @@ internal sealed class RecordDeserializer<TKey, TValue>
         _keys = BuiltInSerialization.Resolve<TKey>("key.deserializer", _configuredKeys);
         _values = BuiltInSerialization.Resolve<TValue>("value.deserializer", _configuredValues);
     }
+
+    /// <summary>For a caller that cannot await.</summary>
+    public (IDeserializer<TKey> Keys, IDeserializer<TValue> Values) Blocking => (_keys, _values);
 
     /// <exception cref="SchemaRegistryUnavailableException">The record may be readable later.</exception>
     /// <exception cref="RecordDeserializationException">A deserializer has thrown.</exception>

@@ -50,7 +50,7 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
         }
 
         bool wantsBytes = typeof(TKey) == typeof(byte[]) && typeof(TValue) == typeof(byte[]) && options is { KeyDeserializer: null, ValueDeserializer: null };
-        _deserializer = wantsBytes ? null : new(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options.Time);
+        _deserializer = wantsBytes ? null : new(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options);
         var random = new Random(RandomIds.Next().GetHashCode());
         string memberId = KafkaUuid.ToText(RandomIds.Next());
         var backoff = new Backoff(options.RetryBackoffMs, options.RetryBackoffMaxMs, new Random(random.Next()));

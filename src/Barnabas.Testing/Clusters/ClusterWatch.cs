@@ -4,7 +4,9 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
+using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Sharing;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
@@ -15,7 +17,7 @@ namespace Barnabas.Testing.Clusters;
 /// Waits until a cluster is in some state. It checks after every response that may have changed the state, and a few times a second for changes that depend
 /// only on time. Thread-safe.
 /// </summary>
-internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress progress)
+internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress progress, LocalWorkers workers)
 {
     private static readonly TimeSpan DefaultBound = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(50);
@@ -91,25 +93,31 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
         bound,
         $"group {group} has settled{(members is { } count ? $" with {count} members" : "")}");
 
-    public async Task<ImmutableDictionary<TopicPartition, long>> ConsumedAsync(string group, string topic, TimeSpan? bound) => (await UntilAsync<ImmutableDictionary<TopicPartition, long>?>(
+    public async Task<ImmutableDictionary<TopicPartition, long>> ConsumedAsync(string group, string topic, TimeSpan? bound) => (await UntilAsync<(string State, ImmutableDictionary<TopicPartition, long> Committed)>(
         async cancellation =>
         {
+            // A row leaves its outbox only after it has reached the topic, so the outboxes come first.
+            if (await workers.BacklogsAsync(topic, cancellation).ConfigureAwait(false) is [var backlog, ..])
+            {
+                return (false, (backlog, []));
+            }
+
             var outcome = (await admin().DescribeTopicsAsync([topic], cancellation: cancellation).ConfigureAwait(false))[topic];
             if (outcome.Error is { Code: ErrorCode.UnknownTopicOrPartition })
             {
                 // The code under test may still create it.
-                return (false, null);
+                return (false, ("no such topic", []));
             }
 
             TopicPartition[] partitions = [.. outcome.EnsureSuccess().Partitions.Select(partition => new TopicPartition(topic, partition.Partition))];
             var starts = await ListAsync(partitions, OffsetSpec.Earliest, cancellation).ConfigureAwait(false);
             var ends = await ListAsync(partitions, OffsetSpec.Latest, cancellation).ConfigureAwait(false);
             var committed = await CommittedAsync(group, partitions, cancellation).ConfigureAwait(false);
-            return (partitions.All(partition => starts[partition] == ends[partition] || committed.GetValueOrDefault(partition, -1) >= ends[partition]), committed);
+            return (partitions.All(partition => starts[partition] == ends[partition] || committed.GetValueOrDefault(partition, -1) >= ends[partition]), (Show(committed), committed));
         },
-        static committed => committed is null ? "no such topic" : Show(committed),
+        static seen => seen.State,
         bound,
-        $"group {group} has committed all of topic {topic}").ConfigureAwait(false))!;
+        $"group {group} has committed all of topic {topic}").ConfigureAwait(false)).Committed;
 
     public Task<ImmutableDictionary<TopicPartition, long>> ConsumedAsync(string group, TopicPartition partition, long offset, TimeSpan? bound) => UntilAsync(
         async cancellation =>
@@ -124,23 +132,36 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
     public Task QueueDrainedAsync(string group, string topic, TimeSpan? bound) => UntilAsync(
         async cancellation =>
         {
-            var described = (await admin().DescribeTopicsAsync([topic], cancellation: cancellation).ConfigureAwait(false))[topic].EnsureSuccess();
-            TopicPartition[] partitions = [.. described.Partitions.Select(partition => new TopicPartition(topic, partition.Partition))];
-            var starts = await ListAsync(partitions, OffsetSpec.Earliest, cancellation).ConfigureAwait(false);
-            var ends = await ListAsync(partitions, OffsetSpec.Latest, cancellation).ConfigureAwait(false);
-            var offsets = await admin().ListShareGroupOffsetsAsync(group, partitions, cancellation: cancellation).ConfigureAwait(false);
-            string[] behind =
-            [
-                .. from partition in partitions
-                   let lag = offsets.TryGetValue(partition, out var found) && found.IsSuccess ? found.Value?.Lag : null
-                   where lag != 0 && starts[partition] != ends[partition]
-                   select lag is null ? $"{partition} has not been read" : $"{partition} has a lag of {lag}",
-            ];
+            string[] behind = await workers.BacklogsAsync(topic, cancellation).ConfigureAwait(false);
+            if (behind.Length == 0)
+            {
+                var ends = await EndsAsync([topic], cancellation).ConfigureAwait(false);
+                behind = await QueueLagsAsync(group, [.. ends.Keys], cancellation).ConfigureAwait(false);
+            }
+
             return (behind.Length == 0, behind);
         },
         static behind => string.Join(", ", behind),
         bound,
         $"share group {group} has settled all of topic {topic}");
+
+    public Task IdleAsync(TimeSpan? bound)
+    {
+        // A service that fails during the wait leaves the list, but its work is not done.
+        HashSet<LocalWorker> seen = [];
+        return UntilAsync(
+            async cancellation =>
+            {
+                seen.UnionWith(workers.Running);
+                string[] busy = seen.Count == 0
+                    ? ["no hosted service or outbox relay of this process uses this cluster"]
+                    : await BusyAsync([.. seen.OfType<LocalWorker.Reader>()], cancellation).ConfigureAwait(false);
+                return (busy.Length == 0, busy);
+            },
+            static busy => string.Join("; ", busy),
+            bound,
+            "all outboxes, consumers and queues are idle");
+    }
 
     /// <summary>The leaders of the partitions apply these settings, and they may learn of them after the broker that responds.</summary>
     public async Task ConfigureGroupAsync(string group, (string Key, string Value)[] configuration, Func<IReadOnlyDictionary<int, MetadataImage>> views)
@@ -174,6 +195,74 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
         { State: GroupState.Stable } => members is null || group.Members.Length == members,
         _ => false,
     };
+
+    /// <summary>
+    /// Work moves from a topic through a handler and an outbox to a topic, and arrives in each place before it leaves the
+    /// last. So looking in that order misses nothing.
+    /// </summary>
+    private async Task<string[]> BusyAsync(LocalWorker.Reader[] readers, CancellationToken cancellation)
+    {
+        var ends = await EndsOfReadTopicsAsync().ConfigureAwait(false);
+        List<string> busy = [];
+        foreach (LocalWorker.Reader reader in readers)
+        {
+            TopicPartition[] partitions = [.. ends.Keys.Where(partition => reader.Reads(partition.Topic))];
+            string[] lags = reader.Client is ShareConsumerOptions
+                ? await QueueLagsAsync(reader.Group, partitions, cancellation).ConfigureAwait(false)
+                : await LagsAsync(reader.Group, partitions).ConfigureAwait(false);
+            busy.AddRange(lags.Select(lag => $"in group {reader.Group}, {lag}"));
+        }
+
+        busy.AddRange(await workers.BacklogsAsync(topic: null, cancellation).ConfigureAwait(false));
+        if (busy.Count == 0)
+        {
+            var later = await EndsOfReadTopicsAsync().ConfigureAwait(false);
+            busy.AddRange(later.Where(end => ends.GetValueOrDefault(end.Key) != end.Value).Select(static end => $"{end.Key} still grows"));
+        }
+
+        return [.. busy.Distinct().Order(StringComparer.Ordinal)];
+
+        async Task<Dictionary<TopicPartition, long>> EndsOfReadTopicsAsync()
+        {
+            var names = (await admin().ListTopicsAsync(cancellation: cancellation).ConfigureAwait(false)).Select(static topic => topic.Name);
+            return await EndsAsync([.. names.Where(name => readers.Any(reader => reader.Reads(name)))], cancellation).ConfigureAwait(false);
+        }
+
+        async Task<string[]> LagsAsync(string group, TopicPartition[] partitions)
+        {
+            var committed = await CommittedAsync(group, partitions, cancellation).ConfigureAwait(false);
+            return Lags(partitions, partition => committed.TryGetValue(partition, out long offset) ? ends[partition] - offset : null);
+        }
+    }
+
+    private async Task<string[]> QueueLagsAsync(string group, TopicPartition[] partitions, CancellationToken cancellation)
+    {
+        var offsets = await admin().ListShareGroupOffsetsAsync(group, partitions, cancellation: cancellation).ConfigureAwait(false);
+        return Lags(partitions, partition => offsets.TryGetValue(partition, out var found) && found.IsSuccess ? found.Value?.Lag : null);
+    }
+
+    private static string[] Lags(TopicPartition[] partitions, Func<TopicPartition, long?> lagOf) =>
+    [
+        .. from partition in partitions
+           let lag = lagOf(partition)
+           where lag is null or > 0
+           select lag is null ? $"{partition} has not been read" : $"{partition} has a lag of {lag}",
+    ];
+
+    /// <summary>Leaves out the partitions that are empty.</summary>
+    private async Task<Dictionary<TopicPartition, long>> EndsAsync(string[] topics, CancellationToken cancellation)
+    {
+        var described = await admin().DescribeTopicsAsync(topics, cancellation: cancellation).ConfigureAwait(false);
+        TopicPartition[] partitions =
+        [
+            .. from topic in topics
+               from partition in described[topic].EnsureSuccess().Partitions
+               select new TopicPartition(topic, partition.Partition),
+        ];
+        var starts = await ListAsync(partitions, OffsetSpec.Earliest, cancellation).ConfigureAwait(false);
+        var ends = await ListAsync(partitions, OffsetSpec.Latest, cancellation).ConfigureAwait(false);
+        return partitions.Where(partition => starts[partition] != ends[partition]).ToDictionary(static partition => partition, partition => ends[partition]);
+    }
 
     private async Task<ImmutableDictionary<TopicPartition, long>> ListAsync(TopicPartition[] partitions, OffsetSpec spec, CancellationToken cancellation) =>
         (await admin().ListOffsetsAsync(partitions.ToDictionary(static partition => partition, _ => spec), cancellation: cancellation).ConfigureAwait(false))

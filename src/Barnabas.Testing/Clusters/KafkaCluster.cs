@@ -54,7 +54,7 @@ public sealed class KafkaCluster : IAsyncDisposable
         Nodes = [.. Enumerable.Range(1, options.Brokers).Select(id => new KafkaNode(id, options, clusterId, _directory, network, new(id, Replies, progress, Time), Time) { Security = _security })];
         _dialer = options.InMemoryConnections ? new MemoryDialer(port => Nodes.FirstOrDefault(node => node.Port == port)?.BrokerIfRunning, Time) : null;
         _admin = new(() => CreateAdmin());
-        _watch = new(() => Admin, progress);
+        _watch = new(() => Admin, progress, new LocalWorkers(() => BootstrapServers, _dialer));
         _registry = new(() => new(
             () => Nodes.Select(static node => node.BrokerIfRunning).OfType<KafkaBroker>().FirstOrDefault(), _security, new(options.Time, Time), options.Logging));
     }
@@ -299,7 +299,7 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// <exception cref="TimeoutException">The group did not become stable. The message contains its last state.</exception>
     public Task<ConsumerGroupDescription?> GroupSettledAsync(string group, int? members = null, TimeSpan? bound = null) => _watch.GroupSettledAsync(group, members, bound);
 
-    /// <summary>Completes when a group has committed everything in a topic. Returns the committed offsets.</summary>
+    /// <summary>Completes when a group has committed everything in a topic, and what the outboxes of this process still have for it. Returns the committed offsets.</summary>
     /// <param name="group">A group of either protocol.</param>
     /// <param name="topic">The topic, which may be created in the meantime.</param>
     /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
@@ -317,6 +317,14 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
     /// <exception cref="TimeoutException">The group did not get that far. The message contains its last lag.</exception>
     public Task QueueDrainedAsync(string group, string topic, TimeSpan? bound = null) => _watch.QueueDrainedAsync(group, topic, bound);
+
+    /// <summary>
+    /// Completes when the outbox relays, hosted consumers and queue services that use this cluster from this process have nothing
+    /// left to do, including the work that they cause for each other and the records in their retry topics.
+    /// </summary>
+    /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
+    /// <exception cref="TimeoutException">The message says what is still busy.</exception>
+    public Task IdleAsync(TimeSpan? bound = null) => _watch.IdleAsync(bound);
 
     /// <summary>Completes when a condition holds. It is checked whenever a group has made progress, and a few times a second.</summary>
     /// <param name="condition">The condition to wait for.</param>

@@ -28,8 +28,10 @@ internal sealed class DeadLetteringHandler<TKey, TValue>(
         foreach (Record bytes in records)
         {
             cancellation.ThrowIfCancellationRequested();
-            ConsumerRecord<TKey, TValue> record = await deserializer.DeserializeAsync(topics.Original(bytes)).ConfigureAwait(false);
-            await handlers.HandleAsync(record, context, cancellation).ConfigureAwait(false);
+            if (await ReadAsync(topics.Original(bytes)).ConfigureAwait(false) is { } record)
+            {
+                await handlers.HandleAsync(record, bytes: null, context, cancellation).ConfigureAwait(false);
+            }
         }
     }
 
@@ -56,4 +58,17 @@ internal sealed class DeadLetteringHandler<TKey, TValue>(
     }
 
     public ValueTask DisposeAsync() => writer.DisposeAsync();
+
+    /// <summary>Null if the record is skipped.</summary>
+    private async ValueTask<ConsumerRecord<TKey, TValue>?> ReadAsync(Record original)
+    {
+        try
+        {
+            return await deserializer.DeserializeAsync(original).ConfigureAwait(false);
+        }
+        catch (RecordDeserializationException failure) when (handlers.Types.TrySkip(failure, context))
+        {
+            return null;
+        }
+    }
 }

@@ -1,6 +1,7 @@
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Barnabas.Client.Hosting.Consuming.Handling;
@@ -17,6 +18,11 @@ internal sealed class HandlerTable<TKey, TValue>
 
     /// <summary>Null if the service handles single records.</summary>
     public BatchRow? ForBatches => _batchRows.FirstOrDefault();
+
+    public EventTypes<TValue> Types { get; } = new();
+
+    /// <summary>Runs inside all filters, because a filter may choose the database. Null if the service has none.</summary>
+    public IInbox? Inbox { get; set; }
 
     public void AddForBatches(string name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> resolve) =>
         _batchRows.Add(new BatchRow(name, resolve));
@@ -52,6 +58,12 @@ internal sealed class HandlerTable<TKey, TValue>
                 $"AddFilter needs handlers of single records, but {ForBatches.Name} handles batches. Move the filter's code into it.");
         }
 
+        if (ForBatches is not null && (Inbox is not null || Types.Header is not null || Types.SkipsUnknown))
+        {
+            throw new ClientConfigurationException(
+                $"UseInbox, TypesByHeader and SkipUnknownTypes need handlers of single records, but {ForBatches.Name} handles batches.");
+        }
+
         if (count == 0)
         {
             throw new ClientConfigurationException($"The hosted consumer has no handler. Call Handle on the result of {registration}.");
@@ -68,43 +80,74 @@ internal sealed class HandlerTable<TKey, TValue>
         }
     }
 
-    /// <summary>Runs the record's handler in a scope of its own.</summary>
+    /// <inheritdoc cref="EventTypes{TValue}.DeserializerOf"/>
+    public IDeserializer? DeserializerOf(IDeserializer? configured) => Types.DeserializerOf(_rows.Select(static row => row.Type), configured);
+
+    /// <summary>Runs the record's handler in a scope of its own. A service with an inbox must pass the record's bytes too.</summary>
     /// <exception cref="InvalidOperationException">No handler takes the record's value.</exception>
     /// <exception cref="TimeoutException">The handler has exceeded the consumer's time limit.</exception>
-    public Task HandleAsync(ConsumerRecord<TKey, TValue> record, HandlingContext context, CancellationToken cancellation) =>
-        context.Service.HasHandlerTimeout ? RunInTimeAsync(record, context, cancellation) : RunAsync(record, context.Scopes, cancellation);
-
-    private Task RunInTimeAsync(ConsumerRecord<TKey, TValue> record, HandlingContext context, CancellationToken cancellation) =>
-        HandlerTimeouts.RunAsync(context, $"{record.TopicPartition}@{record.Offset}", token => RunAsync(record, context.Scopes, token), cancellation);
-
-    private async Task RunAsync(ConsumerRecord<TKey, TValue> record, IServiceScopeFactory scopes, CancellationToken cancellation)
+    public Task HandleAsync(
+        ConsumerRecord<TKey, TValue> record, ConsumerRecord<byte[]?, byte[]?>? bytes, HandlingContext context, CancellationToken cancellation)
     {
-        AsyncServiceScope scope = scopes.CreateAsyncScope();
+        var call = new Call(record, bytes, context);
+        return context.Service.HasHandlerTimeout ? RunInTimeAsync(call, cancellation) : RunAsync(call, cancellation);
+    }
+
+    private Task RunInTimeAsync(Call call, CancellationToken cancellation) =>
+        HandlerTimeouts.RunAsync(call.Context, $"{call.Record.TopicPartition}@{call.Record.Offset}", token => RunAsync(call, token), cancellation);
+
+    private async Task RunAsync(Call call, CancellationToken cancellation)
+    {
+        AsyncServiceScope scope = call.Context.Scopes.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
-            await RunFromAsync(0, record, scope.ServiceProvider, cancellation).ConfigureAwait(false);
+            await RunFromAsync(0, call, scope.ServiceProvider, cancellation).ConfigureAwait(false);
         }
     }
 
-    private Task RunFromAsync(int filter, ConsumerRecord<TKey, TValue> record, IServiceProvider services, CancellationToken cancellation) =>
-        filter < _filters.Count ? FilterAsync(filter, record, services, cancellation) : Find(record.Value).Handle(record, services, cancellation);
+    private Task RunFromAsync(int filter, Call call, IServiceProvider services, CancellationToken cancellation)
+    {
+        if (filter < _filters.Count)
+        {
+            return FilterAsync(filter, call, services, cancellation);
+        }
 
-    private Task FilterAsync(int filter, ConsumerRecord<TKey, TValue> record, IServiceProvider services, CancellationToken cancellation) =>
-        _filters[filter](record, services, () => RunFromAsync(filter + 1, record, services, cancellation), cancellation);
+        if (Find(call.Record, call.Context) is not { } row)
+        {
+            return Task.CompletedTask;
+        }
 
-    private Row Find(TValue value)
+        return Inbox is null ? row.Handle(call.Record, services, cancellation) : RunOnceAsync(row, call, services, cancellation);
+    }
+
+    private Task FilterAsync(int filter, Call call, IServiceProvider services, CancellationToken cancellation) =>
+        _filters[filter](call.Record, services, () => RunFromAsync(filter + 1, call, services, cancellation), cancellation);
+
+    private Task RunOnceAsync(Row row, Call call, IServiceProvider services, CancellationToken cancellation) =>
+        Inbox!.HandleOnceAsync(call.Context.Group, call.Bytes!, services, () => row.Handle(call.Record, services, cancellation), cancellation);
+
+    /// <summary>Null if the record is skipped.</summary>
+    private Row? Find(ConsumerRecord<TKey, TValue> record, HandlingContext context)
     {
         foreach (Row row in _rows)
         {
-            if (row.Takes(value))
+            if (row.Takes(record.Value))
             {
                 return row;
             }
         }
 
+        string? type = record.Value?.GetType().Name;
+        if (type is not null && Types.TrySkip(type, record.TopicPartition, record.Offset, context))
+        {
+            return null;
+        }
+
         throw new InvalidOperationException(
-            $"There is no handler for {value?.GetType().Name ?? "a null value"}. To ignore such records, add a last handler for {typeof(TValue).Name}.");
+            $"There is no handler for {type ?? "a null value"}. To ignore such records, add a last handler for {typeof(TValue).Name}.");
     }
+
+    private readonly record struct Call(ConsumerRecord<TKey, TValue> Record, ConsumerRecord<byte[]?, byte[]?>? Bytes, HandlingContext Context);
 
     internal sealed record BatchRow(string Name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> Resolve);
 

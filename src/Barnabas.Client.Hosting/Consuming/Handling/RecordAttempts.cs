@@ -22,13 +22,14 @@ internal sealed class RecordAttempts<TKey, TValue>(HandlerTable<TKey, TValue> ha
             var reading = deserializer.DeserializeAsync(original);
             record = reading.IsCompletedSuccessfully ? reading.Result : await AwaitRecordAsync(reading.AsTask(), original, leaving).ConfigureAwait(false);
             onHandling?.Invoke();
-            await (context.Telemetry.IsEnabled ? HandleInSpanAsync(record, cancellation) : handlers.HandleAsync(record, context, cancellation))
+            await (context.Telemetry.IsEnabled ? HandleInSpanAsync(record, original, cancellation) : handlers.HandleAsync(record, original, context, cancellation))
                 .ConfigureAwait(false);
             return null;
         }
         catch (Exception failure) when (!cancellation.IsCancellationRequested && (record is not null || failure is RecordDeserializationException))
         {
-            return new(failure, IsUnreadable: record is null);
+            bool isSkipped = record is null && handlers.Types.TrySkip((RecordDeserializationException)failure, context);
+            return isSkipped ? null : new RecordFailure(failure, IsUnreadable: record is null);
         }
     }
 
@@ -45,6 +46,6 @@ internal sealed class RecordAttempts<TKey, TValue>(HandlerTable<TKey, TValue> ha
         return await reading!.ConfigureAwait(false);
     }
 
-    private Task HandleInSpanAsync(ConsumerRecord<TKey, TValue> record, CancellationToken cancellation) =>
-        context.Telemetry.RunAsync<TKey, TValue>(new([record]), () => handlers.HandleAsync(record, context, cancellation), parent: record);
+    private Task HandleInSpanAsync(ConsumerRecord<TKey, TValue> record, ConsumerRecord<byte[]?, byte[]?> original, CancellationToken cancellation) =>
+        context.Telemetry.RunAsync<TKey, TValue>(new([record]), () => handlers.HandleAsync(record, original, context, cancellation), parent: record);
 }

@@ -14,7 +14,7 @@ internal sealed class RecordByRecordHandler<TKey, TValue>(HandlerTable<TKey, TVa
         foreach (ConsumerRecord<TKey, TValue> record in records)
         {
             cancellation.ThrowIfCancellationRequested();
-            await handlers.HandleAsync(record, context, cancellation).ConfigureAwait(false);
+            await handlers.HandleAsync(record, bytes: null, context, cancellation).ConfigureAwait(false);
         }
     }
 
@@ -22,7 +22,7 @@ internal sealed class RecordByRecordHandler<TKey, TValue>(HandlerTable<TKey, TVa
         new(Answer(failure, attempt));
 
     public ValueTask<AfterFailure> OnUnreadableAsync(RecordDeserializationException failure, int attempt, CancellationToken cancellation) =>
-        new(Answer(failure, attempt));
+        new(handlers.Types.TrySkip(failure, context) ? AfterFailure.Skip : Answer(failure, attempt));
 
     private AfterFailure Answer(Exception failure, int attempt) =>
         attempt <= context.Service.Retries && context.Service.IsWorthRetrying(failure) ? AfterFailure.Retry : AfterFailure.Stop;

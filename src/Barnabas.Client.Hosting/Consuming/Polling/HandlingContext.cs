@@ -1,4 +1,6 @@
+using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Hosting.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
@@ -13,6 +15,8 @@ internal class HandlingContext(
 {
     /// <summary>How long each of the last requests (abort, commit, leave) may take once the host's shutdown timeout has expired.</summary>
     public static readonly TimeSpan LastRequestTime = TimeSpan.FromSeconds(1);
+
+    private readonly IDisposable _registration = Register(service, client, group);
 
     public ConsumerServiceOptions Service => service;
 
@@ -88,5 +92,14 @@ internal class HandlingContext(
     {
         Telemetry.Dispose();
         Outcomes.Dispose();
+        _registration.Dispose();
+    }
+
+    private static IDisposable Register(ConsumerServiceOptions service, ClientOptions client, string group)
+    {
+        var topics = new FailureTopics(service, group);
+        bool Reads(string topic) =>
+            service.Topics.Contains(topic) || topics.IsRead(topic) || (service.Pattern?.IsMatch(topic) == true && topics.IsSubscribed(topic));
+        return new LocalWorker.Reader(client, group, Reads).Register();
     }
 }

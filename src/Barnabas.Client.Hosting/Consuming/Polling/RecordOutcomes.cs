@@ -18,6 +18,7 @@ internal sealed class RecordOutcomes : IDisposable
     private readonly Counter<long> _retried;
     private readonly Counter<long> _deadLettered;
     private readonly Counter<long> _skipped;
+    private readonly Counter<long> _unknown;
 
     public RecordOutcomes(string group, ILogger logger)
     {
@@ -26,6 +27,7 @@ internal sealed class RecordOutcomes : IDisposable
         _retried = _meter.CreateCounter<long>("barnabas.service.retried.messages", Unit, "Failed attempts that are to be repeated.");
         _deadLettered = _meter.CreateCounter<long>("barnabas.service.dead_lettered.messages", Unit, "Records moved to a dead-letter topic.");
         _skipped = _meter.CreateCounter<long>("barnabas.service.skipped.messages", Unit, "Records passed without being handled or moved.");
+        _unknown = _meter.CreateCounter<long>("barnabas.service.unknown_type.messages", Unit, "Attempts at records whose type has no handler.");
     }
 
     public void RetriedInPlace(Record record, RecordFailure failure, int attempts, TimeSpan backoff)
@@ -67,6 +69,8 @@ internal sealed class RecordOutcomes : IDisposable
         ConsumerServiceLog.Skipped(_logger, count, reason.Text, first == last ? $"{partition}@{first}" : $"{partition}@{first}..{last}");
         Count(_skipped, count, partition.Topic, reason.Name);
     }
+
+    public void UnknownType(string topic, bool isSkipped) => Count(_unknown, 1, topic, isSkipped ? "skipped" : "failed");
 
     public void Dispose() => _meter.Dispose();
 

@@ -38,7 +38,8 @@ internal static class QueueServiceFactory
 
             handlers.Check("AddKafkaQueueService");
             var topics = new FailureTopics(service, options.GroupId!);
-            var deserializer = new RecordDeserializer<TKey, TValue>(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options.Time);
+            var deserializer = new RecordDeserializer<TKey, TValue>(
+                options.KeyDeserializer, handlers.DeserializerOf(options.ValueDeserializer), options.SchemaRegistry, options);
             // Dead letters need the original bytes, so the handlers deserialize.
             var consumer = new KafkaShareConsumer<byte[]?, byte[]?>(options with
             {

@@ -1,7 +1,5 @@
 using System.Buffers.Text;
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Barnabas.Client.Serialization;
 
 namespace Barnabas.Client.Records.Serialization;
@@ -50,9 +48,4 @@ internal sealed class OrNullDeserializer<T>(IDeserializer<T> inner) : IDeseriali
     public T? Deserialize(ReadOnlySpan<byte> bytes, bool isNull, string topic, Headers? headers) => isNull ? null : inner.Deserialize(bytes, isNull, topic, headers);
 
     public T? Deserialize(ReadOnlySpan<byte> bytes, bool isNull, SerializationContext context) => isNull ? null : inner.Deserialize(bytes, isNull, context);
-}
-
-internal sealed class JsonValueDeserializer<T>(JsonTypeInfo<T> type) : IDeserializer<T?>
-{
-    public T? Deserialize(ReadOnlySpan<byte> bytes, bool isNull, string topic, Headers? headers) => isNull ? default : JsonSerializer.Deserialize(bytes, type);
 }

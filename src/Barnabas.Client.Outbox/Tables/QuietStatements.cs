@@ -1,0 +1,63 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Client.Outbox.Tables;
+
+/// <summary>
+/// Logs our own polls at Debug instead of Information, and the application's statements as they are. It tells them apart by
+/// the flow of execution, because both use the same options, and from a pool even the same contexts. Thread-safe.
+/// </summary>
+internal sealed class QuietStatements(ILoggerFactory inner) : ILoggerFactory
+{
+    private static readonly AsyncLocal<bool> IsOurs = new();
+
+    /// <summary>Lasts until the calling asynchronous method returns.</summary>
+    public static void Begin() => IsOurs.Value = true;
+
+    public static void Register(IServiceCollection services, Type context) => services.TryAddEnumerable(ServiceDescriptor.Singleton(
+        typeof(IDbContextOptionsConfiguration<>).MakeGenericType(context), typeof(Configuration<>).MakeGenericType(context)));
+
+    public ILogger CreateLogger(string categoryName)
+    {
+        ILogger logger = inner.CreateLogger(categoryName);
+        return categoryName == DbLoggerCategory.Database.Command.Name ? new CommandLogger(logger) : logger;
+    }
+
+    public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
+
+    public void Dispose()
+    {
+        // The application owns the inner factory.
+    }
+
+    private sealed class Configuration<TContext> : IDbContextOptionsConfiguration<TContext>
+        where TContext : DbContext
+    {
+        public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
+        {
+            // A context with its own internal service provider must not be given a logger factory.
+            var core = optionsBuilder.Options.FindExtension<CoreOptionsExtension>();
+            bool hasOwnServices = core?.InternalServiceProvider is not null
+                || serviceProvider.GetService<IServiceProviderIsService>()?.IsService(typeof(IDatabaseProvider)) == true;
+            if (!hasOwnServices && (core?.LoggerFactory ?? serviceProvider.GetService<ILoggerFactory>()) is { } logging)
+            {
+                optionsBuilder.UseLoggerFactory(new QuietStatements(logging));
+            }
+        }
+    }
+
+    private sealed class CommandLogger(ILogger inner) : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => inner.BeginScope(state);
+
+        public bool IsEnabled(LogLevel logLevel) => inner.IsEnabled(logLevel);
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            inner.Log(logLevel == LogLevel.Information && IsOurs.Value ? LogLevel.Debug : logLevel, eventId, state, exception, formatter);
+    }
+}

@@ -1,0 +1,76 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Barnabas.Client.Records.Serialization;
+
+/// <summary>Matches the names of JSON properties in any case, because most other frameworks write camelCase. Thread-safe.</summary>
+internal static class AnyCaseJson
+{
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Copies = [];
+
+    /// <summary>Options that the application passes count as they are.</summary>
+    [RequiresUnreferencedCode("Reflects over the type.")]
+    [RequiresDynamicCode("Reflects over the type.")]
+    public static JsonTypeInfo Of(Type type, JsonSerializerOptions? options)
+    {
+        options?.MakeReadOnly(populateMissingResolver: true);
+        return options?.GetTypeInfo(type) ?? InAnyCase(JsonSerializerOptions.Default.GetTypeInfo(type));
+    }
+
+    /// <summary>Changes only generated metadata that says nothing about names.</summary>
+    public static JsonTypeInfo Of(JsonTypeInfo type) =>
+        type is { IsReadOnly: true, Options: { TypeInfoResolver: JsonSerializerContext, PropertyNamingPolicy: null, PropertyNameCaseInsensitive: false } }
+            ? InAnyCase(type)
+            : type;
+
+    private static JsonTypeInfo InAnyCase(JsonTypeInfo exact)
+    {
+        try
+        {
+            return Copies.GetValue(exact.Options, Copy).GetTypeInfo(exact.Type);
+        }
+        catch (InvalidOperationException)
+        {
+            // Two of its properties differ only in case.
+            return exact;
+        }
+    }
+
+    private static JsonSerializerOptions Copy(JsonSerializerOptions exact)
+    {
+        var copy = new JsonSerializerOptions(exact)
+        {
+            PropertyNameCaseInsensitive = true,
+            TypeInfoResolver = exact.TypeInfoResolver?.WithAddedModifier(KeepExtensionData),
+            Converters = { new ExactNodes<JsonNode>(), new ExactNodes<JsonObject>(), new ExactNodes<JsonArray>() },
+        };
+        copy.MakeReadOnly();
+        return copy;
+    }
+
+    /// <summary>The serializer allows only its own converter there.</summary>
+    private static void KeepExtensionData(JsonTypeInfo type)
+    {
+        foreach (JsonPropertyInfo property in type.Properties)
+        {
+            if (property.IsExtensionData && property.PropertyType == typeof(JsonObject))
+            {
+                property.CustomConverter = JsonMetadataServices.JsonObjectConverter;
+            }
+        }
+    }
+
+    /// <summary>The keys of a node are data, so two that differ in case must stay two.</summary>
+    private sealed class ExactNodes<TNode> : JsonConverter<TNode>
+        where TNode : JsonNode
+    {
+        public override TNode Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            JsonNode.Parse(ref reader) as TNode ?? throw new JsonException();
+
+        public override void Write(Utf8JsonWriter writer, TNode value, JsonSerializerOptions options) => value.WriteTo(writer);
+    }
+}

@@ -1,0 +1,60 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Barnabas.Client.Serialization;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Client.Records.Serialization;
+
+/// <summary>Reads JSON as <paramref name="type"/>, which is <typeparamref name="T"/> or derives from it. Thread-safe.</summary>
+internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type, JsonMismatchWatch? watch = null) : IDeserializer<T?>, IWarningDeserializer
+{
+    public IDeserializer WarningTo(ILoggerFactory logging, TimeProvider time) =>
+        new JsonValueDeserializer<T>(type, new JsonMismatchWatch(type, logging.CreateLogger("Barnabas.Client.Serialization"), time));
+
+    public T? Deserialize(ReadOnlySpan<byte> bytes, bool isNull, string topic, Headers? headers)
+    {
+        if (isNull)
+        {
+            return default;
+        }
+
+        try
+        {
+            T? value = type is JsonTypeInfo<T> same ? JsonSerializer.Deserialize(bytes, same) : (T?)JsonSerializer.Deserialize(bytes, type);
+            watch?.Check(Open(bytes), topic);
+            return value;
+        }
+        catch (JsonException failure) when (UnknownDiscriminatorOf(bytes) is { } name)
+        {
+            UnknownType.Mark(failure, name);
+            throw;
+        }
+    }
+
+    private Utf8JsonReader Open(ReadOnlySpan<byte> bytes) => new(
+        bytes, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = type.Options.MaxDepth });
+
+    /// <summary>Throws for malformed JSON, which an exception filter takes for no match.</summary>
+    private string? UnknownDiscriminatorOf(ReadOnlySpan<byte> bytes)
+    {
+        Utf8JsonReader json = Open(bytes);
+        if (type.PolymorphismOptions is not { } polymorphism || !json.Read())
+        {
+            return null;
+        }
+
+        while (json.Read() && json.TokenType == JsonTokenType.PropertyName)
+        {
+            if (json.ValueTextEquals(polymorphism.TypeDiscriminatorPropertyName) && json.Read())
+            {
+                string? name = json.TokenType == JsonTokenType.Number ? Encoding.UTF8.GetString(json.ValueSpan) : json.GetString();
+                return polymorphism.DerivedTypes.Any(known => $"{known.TypeDiscriminator}" == name) ? null : name;
+            }
+
+            json.Skip();
+        }
+
+        return null;
+    }
+}
