@@ -45,6 +45,8 @@ public sealed class PartitionLog
         _compaction = new LogCompaction(_state, _flusher, _history);
         _closing = new LogClosing(_state, _flusher, _compaction);
         Relocation = new LogRelocation(_state, _writer, _retention, _compaction);
+        Salvage = new LogSalvage(_state);
+        Damage = new LogDamage(_state, loaded.Recovery);
         Recovery = loaded.Recovery;
         WasDamaged = loaded.IsDamaged;
     }
@@ -164,6 +166,10 @@ public sealed class PartitionLog
         get => _flusher.OnCaughtUp;
         set => _flusher.OnCaughtUp = value;
     }
+
+    internal LogSalvage Salvage { get; }
+
+    internal LogDamage Damage { get; }
 
     /// <summary>Lets the log move to another directory.</summary>
     internal LogRelocation Relocation { get; }
@@ -362,15 +368,17 @@ public sealed class PartitionLog
         }
     }
 
-    /// <summary>Sets <see cref="IsLost"/>, which outlasts a restart. Touches the disk only if that changes.</summary>
-    internal void NoteLost(bool isLost)
+    /// <summary>Sets <see cref="IsLost"/>, which outlasts a restart. Clearing it touches the disk only if it is set.</summary>
+    internal ErrorCode NoteLost(bool isLost)
     {
-        if (isLost != IsLost)
+        if (!isLost && !IsLost)
         {
-            lock (_state.AppendLock)
-            {
-                _state.Change(() => _state.Notes.NoteLost(isLost));
-            }
+            return ErrorCode.None;
+        }
+
+        lock (_state.AppendLock)
+        {
+            return _state.Change(() => _state.Notes.NoteLost(isLost));
         }
     }
 

@@ -61,7 +61,7 @@ internal static class LogEvent
             $"has lost flushed records from offset {Offset} on: {Fault}. "
             + (ResumesAt is null
                 ? "It now ends there, and copies the rest again if another replica has it. "
-                : $"It has a hole up to offset {ResumesAt}. If another replica is in sync, stop the broker and remove this one's directory. ")
+                : $"It has a hole up to offset {ResumesAt}. It copies the log again from there when another replica leads. ")
             + (KeptIn is null ? "Check the disk" : $"What was cut off is kept in {KeptIn}. Check the disk");
     }
 
@@ -91,5 +91,37 @@ internal static class LogEvent
         protected override string Predicate =>
             $"was incomplete at offset {Offset} after a crash, and now ends there. It copies the rest again if another replica has it. What was cut off "
             + $"is kept in {KeptIn}, which can be deleted by hand";
+    }
+
+    /// <summary>The records from <paramref name="From"/> up to <paramref name="End"/> are in a stray, and will be cut off.</summary>
+    public sealed record Salvaged(TopicPartition Partition, long From, long End, SalvageReason Reason, string KeptIn)
+        : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"gives up the offsets {From} to {End - 1}, {Explanation}. A copy is kept in {KeptIn} until you delete it. "
+            + "kafka-dump-log.sh --print-data-log reads its files";
+
+        private string Explanation => Reason switch
+        {
+            SalvageReason.Committed => "which its leader lacks, although they include committed records",
+            SalvageReason.Unconfirmed => "which its leader lacks. They were not committed, unless an election was unclean",
+            _ => "which include damaged records, and fetches them again",
+        };
+    }
+
+    public sealed record NoSpaceToSalvage(TopicPartition Partition, long From, long Bytes)
+        : ReplicaEvent(Partition, LogLevel.Error)
+    {
+        protected override string Predicate =>
+            $"stays out of sync until its disk has room for a copy of the records from offset {From} on ({Bytes} bytes), "
+            + "which it has to give up. Make room, or stop the broker and move the partition's directory out of log.dirs";
+    }
+
+    public sealed record BadBatch(TopicPartition Partition, string File, long Position, string Fault)
+        : ReplicaEvent(Partition, LogLevel.Error)
+    {
+        protected override string Predicate =>
+            $"is damaged at position {Position} of {File}: {Fault}. No follower can copy beyond that. If another replica "
+            + "is in sync, it takes over, and this one copies the records again. Check the disk";
     }
 }

@@ -89,6 +89,8 @@ public sealed record StorageContext
     /// <summary>Null if the broker has no remote store.</summary>
     internal RemoteCatalog? RemoteCatalog { get; init; }
 
+    internal SalvageCounts Salvages { get; } = new();
+
     internal BatchOpener Batches { get; init; } = new();
 
     /// <summary>Knows which log directories hang, if <see cref="Disk"/> reports to it.</summary>

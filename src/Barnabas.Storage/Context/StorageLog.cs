@@ -80,8 +80,8 @@ internal static partial class StorageLog
             + "If it is not, you can delete it. A start with all log directories online deletes it too")]
     public static partial void DeletionPostponed(ILogger logger, string directory, string offline);
 
-    [LoggerMessage(17, LogLevel.Warning, "{Directory} holds records that were set aside. It is not read and can be deleted by hand")]
-    public static partial void StrayDirectory(ILogger logger, string directory);
+    [LoggerMessage(17, LogLevel.Warning, "{Directory} holds records that were set aside, in {Count} directories such as {Example}. They are not read and can be deleted by hand")]
+    public static partial void StrayDirectories(ILogger logger, string directory, int count, string example);
 
     [LoggerMessage(Message = "{Partition}{Text}")]
     public static partial void Event(ILogger logger, LogLevel level, Exception? failure, TopicPartition partition, string text);

@@ -21,6 +21,9 @@ internal sealed class DirectorySpace(IDisk disk, string directory)
     /// <summary>The free bytes that count as room, or 0 while the directory is not full.</summary>
     private long _needed;
 
+    /// <summary>The bytes of the copies that are being written.</summary>
+    private long _claimed;
+
     public bool IsFull => Volatile.Read(ref _needed) > 0;
 
     /// <summary>Called when the disk has refused a write of this size for lack of space. Releases the reserve.</summary>
@@ -45,6 +48,27 @@ internal sealed class DirectorySpace(IDisk disk, string directory)
         lock (_gate)
         {
             return disk.HasRoomIn(directory);
+        }
+    }
+
+    /// <summary>Writes a copy, unless it would leave the logs no room, alone or with others in progress.</summary>
+    /// <exception cref="IOException">The disk has failed, or has filled up meanwhile.</exception>
+    public bool TryWrite(long bytes, Action write)
+    {
+        long claimed = Interlocked.Add(ref _claimed, bytes);
+        try
+        {
+            bool fits = !IsFull && disk.CanSpare(directory, claimed);
+            if (fits)
+            {
+                write();
+            }
+
+            return fits;
+        }
+        finally
+        {
+            Interlocked.Add(ref _claimed, -bytes);
         }
     }
 

@@ -38,13 +38,13 @@ public static class DiskExtensions
 
     public static void ReplaceFile(this IDisk disk, string path, string content) => disk.ReplaceFile(path, Encoding.UTF8.GetBytes(content));
 
-    /// <summary>Copies a range of a file to the beginning of another.</summary>
-    internal static void CopyTo(this IDiskFile from, IDiskFile to, long start, long end, byte[] buffer)
+    /// <summary>Copies a range of a file to another, by default to its beginning.</summary>
+    internal static void CopyTo(this IDiskFile from, IDiskFile to, long start, long end, byte[] buffer, long at = 0)
     {
         for (long position = start; position < end;)
         {
             int read = from.Read(buffer.AsSpan(0, (int)Math.Min(buffer.Length, end - position)), position);
-            to.Write(read > 0 ? buffer.AsSpan(0, read) : throw new EndOfStreamException("A file has shrunk while it was being copied."), position - start);
+            to.Write(read > 0 ? buffer.AsSpan(0, read) : throw new EndOfStreamException("A file has shrunk while it was being copied."), at + position - start);
             position += read;
         }
     }

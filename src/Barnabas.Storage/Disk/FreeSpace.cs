@@ -45,6 +45,13 @@ internal static class FreeSpace
         }
     }
 
+    /// <summary>Whether the logs in a directory would still have room for a while without so many bytes.</summary>
+    public static bool CanSpare(this IDisk disk, string directory, long bytes)
+    {
+        var (total, usable) = disk.SpaceOrPlenty(directory);
+        return usable - bytes >= Math.Min(Math.Min(bytes, MaxMargin), total / 20);
+    }
+
     /// <summary>Returns the size of a reserve, if space is getting low but is not nearly exhausted. Otherwise returns null.</summary>
     public static long? ReserveToFill(this IDisk disk, string directory, long maxBytes, int partOfVolume)
     {

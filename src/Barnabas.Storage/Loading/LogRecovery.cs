@@ -175,7 +175,7 @@ internal sealed class LogRecovery(
             OnDamage(scanned.NextOffset, $"{fault}, at position {scanned.ValidBytes} of {segment.Log.Path}");
         }
 
-        var salvage = new Salvage(options, syncer);
+        var salvage = new Salvage(_context, options.TopicPartition, options.Directory, syncer);
         long bytes = segment.Log.Length - scanned.ValidBytes;
         if (bytes > 0 && (isDamage || !scanned.EndsInZeros))
         {
@@ -197,6 +197,11 @@ internal sealed class LogRecovery(
 
         notes.Remove(note => note.Kind == NoteKind.After && note.Offset > segments[^1].BaseOffset);
         salvage.Sync();
+        if (salvage.Directory is not null)
+        {
+            _context.Salvages.Add(isDamage ? SalvageReason.Damaged : SalvageReason.Unconfirmed);
+        }
+
         syncer.SyncDirectory(options.Directory);
         _truncations.Add(new RecoveryTruncation(segment.Log.Path, scanned.ValidBytes, scanned.NextOffset, bytes, later, fault));
         StorageLog.Truncated(_context.Logger, segment.Log.Path, scanned.ValidBytes, scanned.NextOffset - 1, fault, bytes, later);

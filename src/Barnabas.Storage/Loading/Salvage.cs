@@ -4,12 +4,15 @@ using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Loading;
 
-/// <summary>Keeps the bytes that a recovery removes from a log, in a <c>-stray</c> directory beside it. For one cut.</summary>
-internal sealed class Salvage(PartitionLogOptions options, LogSyncer syncer)
+/// <summary>Keeps the bytes that a recovery or a follower removes from a log, in a <c>-stray</c> directory beside it. For one cut.</summary>
+internal sealed class Salvage(StorageContext context, TopicPartition partition, string logPath, LogSyncer syncer)
 {
     private const int BufferBytes = 64 * 1024;
 
-    private readonly IDisk _disk = options.Context.Disk;
+    /// <summary>One sync of a whole segment could take so long that the disk would count as hanging.</summary>
+    private const int BytesPerSync = 256 * BufferBytes;
+
+    private readonly IDisk _disk = context.Disk;
 
     /// <summary>The directory, or null while nothing has been kept.</summary>
     public string? Directory { get; private set; }
@@ -30,6 +33,45 @@ internal sealed class Salvage(PartitionLogOptions options, LogSyncer syncer)
         {
             _disk.DeleteFile(path);
             throw;
+        }
+    }
+
+    /// <summary>Copies the batches from a position on, under the name of their segment, so that tools can read them.</summary>
+    /// <returns>False if the segment was deleted, or the copy is no longer wanted.</returns>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public bool TryCopy(LogSegment segment, int position, Func<bool> isWanted)
+    {
+        if (!segment.Log.TryAcquire(out IDiskFile log))
+        {
+            return false;
+        }
+
+        try
+        {
+            string path = Path.Combine(Create(), LogFileNames.Of(segment.BaseOffset, LogFileNames.Log));
+            using IDiskFile copy = _disk.Open(path, create: true);
+            byte[] buffer = new byte[BufferBytes];
+            long end = Math.Min(segment.Size, log.Length);
+            for (long start = position; start < end && isWanted(); start += BytesPerSync)
+            {
+                log.CopyTo(copy, start, Math.Min(end, start + BytesPerSync), buffer, at: start - position);
+                syncer.Sync(copy, path);
+            }
+
+            return isWanted();
+        }
+        finally
+        {
+            segment.Log.Release();
+        }
+    }
+
+    /// <summary>Deletes an unfinished copy.</summary>
+    public void Discard()
+    {
+        if (Directory is not null)
+        {
+            _disk.DeleteDirectory(Directory);
         }
     }
 
@@ -54,8 +96,8 @@ internal sealed class Salvage(PartitionLogOptions options, LogSyncer syncer)
     {
         if (Directory is null)
         {
-            string parent = Path.GetDirectoryName(options.Directory)!;
-            string path = Path.Combine(parent, PartitionDirectoryName.Of(options.TopicPartition, options.Context.NewId(), PartitionDirectoryName.Stray));
+            string parent = Path.GetDirectoryName(logPath)!;
+            string path = Path.Combine(parent, PartitionDirectoryName.Of(partition, context.NewId(), PartitionDirectoryName.Stray));
             _disk.CreateDirectory(path);
             syncer.SyncDirectory(parent);
             Directory = path;

@@ -264,6 +264,10 @@ internal sealed class LogState
 
     public void PublishFirstUnstableOffset() => Volatile.Write(ref _firstUnstableOffset, Producers.FirstUnstableOffset);
 
+    /// <summary>Runs long work on the threads of the log's directory, so that a disk that hangs catches no others.</summary>
+    public void InBackground(string task, Action work) =>
+        (Home?.Threads.Background ?? Context.Background)(() => Context.Try(task, work));
+
     public LogSegment NewSegment(long baseOffset) => new(
         Context.OpenFiles, Directory, baseOffset, Context.Now, Context.Jitter(Math.Min(Config.SegmentJitterMs, Config.EffectiveSegmentMs)));
 

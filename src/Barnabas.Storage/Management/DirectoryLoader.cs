@@ -13,11 +13,15 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
     /// <summary>Partition directories that were being deleted when the broker stopped.</summary>
     public List<string> Deleted { get; } = [];
 
+    /// <summary>What the checkpoint says, also of partitions that have no directory here.</summary>
+    public Dictionary<TopicPartition, long> RecoveryPoints { get; private set; } = [];
+
     /// <exception cref="IOException">The disk failed.</exception>
     public IReadOnlyCollection<PartitionLog> Load()
     {
         long started = context.Time.GetTimestamp();
         var partitions = new List<(TopicPartition Partition, string Name)>();
+        List<string> strays = [];
         string[] names = [.. context.Disk.Directories(directory.DirectoryPath)];
         foreach (string name in names)
         {
@@ -27,7 +31,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
             }
             else if (name.EndsWith(PartitionDirectoryName.Stray, StringComparison.Ordinal))
             {
-                StorageLog.StrayDirectory(context.Logger, name);
+                strays.Add(name);
             }
             else if (!PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Future, out TopicPartition partition) && !TopicPartition.TryParse(name, out partition))
             {
@@ -46,6 +50,11 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
             }
         }
 
+        if (strays.Count > 0)
+        {
+            StorageLog.StrayDirectories(context.Logger, directory.DirectoryPath, strays.Count, strays[0]);
+        }
+
         if (!directory.HadCleanShutdown)
         {
             // Sync all existing names once, also those of removed logs. Only directories that are created later then need a sync with their first records.
@@ -53,7 +62,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
         }
 
         ConcurrentBag<PartitionLog> logs = Load(partitions);
-        if (logs.Any(static log => log.WasDamaged))
+        if (logs.Any(static log => log.WasDamaged || log.IsLost))
         {
             directory.OnDamageFound();
         }
@@ -74,7 +83,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
 
     private ConcurrentBag<PartitionLog> Load(List<(TopicPartition Partition, string Name)> partitions)
     {
-        Dictionary<TopicPartition, long> recoveryPoints = directory.Checkpoints.Read(LogDirectory.RecoveryPointFile);
+        RecoveryPoints = directory.Checkpoints.Read(LogDirectory.RecoveryPointFile);
         Dictionary<TopicPartition, long> logStarts = directory.Checkpoints.Read(LogDirectory.LogStartOffsetFile);
         Dictionary<TopicPartition, long> cleanedUpTo = directory.Checkpoints.Read(LogDirectory.CleanerOffsetFile);
         Dictionary<TopicPartition, long> checkedEpochs = directory.HadCleanShutdown ? directory.Checkpoints.Read(LogDirectory.CheckedEpochsFile) : [];
@@ -97,7 +106,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
                             Context = context,
                             Home = directory,
                             Config = options.ConfigOf(partition.Topic),
-                            RecoveryPoint = recoveryPoints.GetValueOrDefault(partition),
+                            RecoveryPoint = RecoveryPoints.GetValueOrDefault(partition),
                             LogStartOffset = logStarts.GetValueOrDefault(partition),
                             CleanedUpTo = cleanedUpTo.GetValueOrDefault(partition),
                             HadCleanShutdown = directory.HadCleanShutdown,

@@ -58,6 +58,11 @@ public sealed class LogManager : IDisposable
 
     internal LogCheckpoints Checkpoints { get; }
 
+    /// <summary>The logs that the start did not find, with the offsets that they had reached. Their topics may be deleted.</summary>
+    internal Dictionary<TopicPartition, long> Missing { get; } = [];
+
+    internal SalvageCounts Salvages => _context.Salvages;
+
     /// <summary>Whether the file system of any log directory ignores the case of names.</summary>
     internal bool IgnoresCase => _directories.Any(static directory => directory.IgnoresCase);
 

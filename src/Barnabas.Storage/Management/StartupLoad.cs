@@ -9,6 +9,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
 {
     private readonly ConcurrentDictionary<TopicPartition, long> _highWatermarks = [];
     private readonly ConcurrentDictionary<LogDirectory, Dictionary<TopicPartition, long>> _checkpoints = [];
+    private readonly ConcurrentDictionary<LogDirectory, Dictionary<TopicPartition, long>> _recoveryPoints = [];
     private readonly ConcurrentQueue<PartitionLog> _loaded = new();
     private readonly ConcurrentQueue<string> _toDelete = new();
 
@@ -33,6 +34,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         manager.Moving.FinishInterrupted();
         context.Threads.ForEach(Online, manager.Directories.Count, Load);
         Register();
+        FindMissing();
         ChooseHighWatermarks();
         LoadUnreportedMoves();
         ResumeDeletions();
@@ -54,6 +56,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
                 }
             }
 
+            _recoveryPoints[directory] = loader.RecoveryPoints;
             loader.Deleted.ForEach(_toDelete.Enqueue);
         }
         catch (IOException exception)
@@ -79,6 +82,30 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
             else
             {
                 StorageLog.DeletionPostponed(context.Logger, path, offline.DirectoryPath);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Finds the logs that had records, and whose directory is gone or empty. A clean stop lists exactly the logs that it
+    /// has closed among the recovery points, so one that was deleted on purpose does not make it unclean.
+    /// </summary>
+    private void FindMissing()
+    {
+        foreach (var (directory, recoveryPoints) in _recoveryPoints)
+        {
+            var committed = _checkpoints[directory];
+            bool wasClean = directory.HadCleanShutdown;
+            foreach (TopicPartition partition in wasClean ? recoveryPoints.Keys : recoveryPoints.Keys.Union(committed.Keys))
+            {
+                // After a crash, a log may be empty because it was cut, or because nothing had been flushed.
+                long promised = Math.Max(recoveryPoints.GetValueOrDefault(partition), committed.GetValueOrDefault(partition));
+                PartitionLog? log = logs.GetValueOrDefault(partition) ?? manager.Moving.Find(partition);
+                if (promised > 0 && (log is null || (wasClean && log.Home == directory && log.LogEndOffset == 0)))
+                {
+                    manager.Missing[partition] = promised;
+                    directory.OnDamageFound();
+                }
             }
         }
     }

@@ -24,6 +24,6 @@ internal enum NoteKind
     /// <summary><c>N.start.deleted</c>: the log starts at N or later. For a tiered log, whose first segment does not tell.</summary>
     Start,
 
-    /// <summary><c>0.lost.deleted</c>: the log may stand in for a lost one, and has not caught up with a leader or the remote store.</summary>
+    /// <summary><c>0.lost.deleted</c>: the log may have lost records or stand in for a lost one, and has not caught up with a leader or the remote store.</summary>
     Lost,
 }

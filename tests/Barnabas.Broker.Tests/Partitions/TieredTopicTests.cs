@@ -90,11 +90,13 @@ public sealed class TieredTopicTests
         await using var site = await ZooKeeperSite.StartAsync(brokers: 1);
         await site.CreateTopicAsync(Topic, 1);
         await site.ProduceAsync(1, Topic);
-        using var logs = LogManager.Open(new() { LogDirectories = [site.DirectoryOf("spare")], Context = new(TimeProvider.System, new(1)) });
+        StorageContext storage = new(TimeProvider.System, new Random(1));
+        using var logs = LogManager.Open(new() { LogDirectories = [site.DirectoryOf("spare")], Context = storage });
         WithdrawnReplicas withdrawn = new();
         List<TopicPartition> reported = [];
+        UnhealthyReplicas unhealthy = new(site[1].Partitions, logs, storage.Watch, timeoutMs: 30_000);
         ReplicaHandover handover = new(
-            1, site[1].Partitions, new(logs), withdrawn, replicas => reported.AddRange(replicas.Select(static replica => replica.Id)), NullLogger.Instance);
+            1, site[1].Partitions, new(logs), unhealthy, withdrawn, replicas => reported.AddRange(replicas.Select(static replica => replica.Id)), NullLogger.Instance);
 
         withdrawn.AddTiered(new(Topic, 0));
         withdrawn.RemoveTiered(new(Topic, 0));

@@ -89,7 +89,7 @@ public sealed class DivergenceTests : IDisposable
         {
             TopicPartition = new("t", 0),
             Directory = "/logs/t-0",
-            Context = new(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System), Background = static _ => { } },
+            Context = new(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System), Background = static work => work() },
         });
         var partition = new Partition(new("t", 0), Guid.NewGuid(), log, 0, StandaloneReplication.Of(broker, TimeProvider.System, Threads.System));
         partition.Follow(State(leader: 3, FirstEpoch));

@@ -24,7 +24,14 @@ public sealed class FollowerLogTests : IDisposable
         {
             TopicPartition = new("t", 0),
             Directory = "/logs/t-0",
-            Context = new(TimeProvider.System, new Random(1)) { Disk = _disk, Background = static _ => { } },
+            Context = new(TimeProvider.System, new Random(1))
+            {
+                Disk = _disk,
+
+                // Records are set aside at once, but no truncation becomes durable by itself.
+                Background = static work => work(),
+                NewSyncThreads = static context => new(context.Threads, Background: static _ => { }),
+            },
         });
         _partition = new(new("t", 0), Guid.NewGuid(), log, 0, StandaloneReplication.Of(2, TimeProvider.System, Threads.System));
         _partition.Follow(new() { Replicas = [1, 2], Directories = [Guid.Empty, Guid.Empty], Isr = [1], Leader = 1, LeaderEpoch = Epoch, PartitionEpoch = 1 });

@@ -10,6 +10,12 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
     /// <summary>Far in the past, because a clock may start at 0.</summary>
     public const long Never = long.MinValue / 2;
 
+    /// <summary>A long poll, or a follower that is finishing a truncation, reads the same records a few times.</summary>
+    private const int SuspiciousSends = 4;
+
+    /// <summary>How many times the records at <see cref="End"/> were sent.</summary>
+    private int _sends;
+
     /// <summary>The leader's log end offset at the follower's last fetch.</summary>
     private long _leaderEndThen;
 
@@ -38,6 +44,9 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
     /// <summary>When the follower last had everything that the leader had at that time.</summary>
     public long CaughtUpMs => Math.Max(_caughtUpMs, RepeatedAtMs);
 
+    /// <summary>Whether it keeps asking for records that it has got. True ever more rarely while that lasts.</summary>
+    public bool SeemsToRejectRecords => _sends >= SuspiciousSends && int.IsPow2(_sends);
+
     /// <summary>A repetition from before the last fetch says nothing about the log as it was then.</summary>
     private long RepeatedAtMs => _standing?.RepeatedAtMs is { } repeated && repeated > _lastFetchMs ? repeated : Never;
 
@@ -55,6 +64,7 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
             _caughtUpMs = Math.Max(_caughtUpMs, _lastFetchMs);
         }
 
+        _sends = (fetch.Offset == End ? _sends : 0) + Math.Sign(fetch.SentBytes);
         (End, LogStart, BrokerEpoch) = (fetch.Offset, fetch.LogStart, fetch.BrokerEpoch);
         _leaderEndThen = Math.Max(_leaderEndThen, leaderEnd);
         _lastFetchMs = nowMs;

@@ -5,4 +5,7 @@ internal readonly record struct FollowerFetch(int BrokerId, long BrokerEpoch, lo
 {
     /// <summary>Tells when later requests of the follower's session have repeated this fetch.</summary>
     public IStandingFetch? Standing { get; init; }
+
+    /// <summary>The size of the records in the response.</summary>
+    public int SentBytes { get; init; }
 }

@@ -209,16 +209,23 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
 
         bool isKnown;
+        bool isRejected;
         Effects effects;
         lock (_gate)
         {
             long nowMs = context.Time.MonotonicMs;
             isKnown = _leading?.OnFetch(fetch, logEnd, nowMs) == true;
+            isRejected = isKnown && fetch.SentBytes > 0 && _leading!.Find(fetch.BrokerId)!.SeemsToRejectRecords;
             effects = Evaluate(nowMs, mayShrink: false);
             CheckInvariants();
         }
 
         CarryOut(effects);
+        if (isRejected)
+        {
+            partition.Repair.Verify(fetch.Offset, fetch.SentBytes);
+        }
+
         return isKnown;
     }
 

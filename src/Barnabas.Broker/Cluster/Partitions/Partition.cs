@@ -30,6 +30,12 @@ public sealed partial class Partition
     private volatile bool _hasRefusedRecords;
     private int _replicas;
 
+    /// <summary>Whether this process has committed or fetched anything. Before that, the ISR may predate a power failure.</summary>
+    private volatile bool _hasReplicated;
+
+    /// <summary>Whether the replica was running and in sync when its leader was elected, which proves a clean election.</summary>
+    private volatile bool _hasSeenCleanElection;
+
     internal Partition(TopicPartition id, Guid topicId, PartitionLog log, long highWatermark, ReplicationContext context)
     {
         Id = id;
@@ -38,6 +44,7 @@ public sealed partial class Partition
         log.OnStartMovedOrFailed = MakeDue;
         log.OnFlushRepeated = CommitFlushed;
         _context = context;
+        Repair = new(this, context);
         _leadership = new(this, context);
         _leadership.Begin(Math.Clamp(highWatermark, log.LocalLogStartOffset, log.LogEndOffset));
     }
@@ -71,6 +78,8 @@ public sealed partial class Partition
 
     internal PartitionRole Role => _leadership.Role;
 
+    internal ReplicaRepair Repair { get; }
+
     /// <summary>Whether the disk failed to take the latest records from the current leader.</summary>
     internal bool HasRefusedRecords => _hasRefusedRecords;
 
@@ -97,6 +106,9 @@ public sealed partial class Partition
 
     /// <summary>Follows another broker, or none while there is no leader. Returns whether the role is new. Called by the metadata publisher only.</summary>
     internal bool Follow(PartitionRegistration partition) => Follow(partition, new(partition.Leader, partition.LeaderEpoch, IsLeader: false));
+
+    /// <summary>Takes the epoch of an election without leading it. Called by the metadata publisher only.</summary>
+    internal void Decline(PartitionRegistration partition) => Follow(partition, PartitionRole.None with { LeaderEpoch = partition.LeaderEpoch });
 
     /// <summary>See <see cref="PartitionRole.AwaitsStore"/>. Called by the metadata publisher only.</summary>
     internal void AwaitStore(PartitionRegistration partition) =>
@@ -209,6 +221,12 @@ public sealed partial class Partition
     internal (ErrorCode Error, bool IsDone) TryReplaceLog(PartitionLog copy, MovingLogs moving)
     {
         var original = Log;
+        if (original.Damage.Owed is not null)
+        {
+            // The copy would not know that it lacks records.
+            return (ErrorCode.ReplicaNotAvailable, false);
+        }
+
         copy.OnStartMovedOrFailed = MakeDue;
         copy.OnFlushRepeated = CommitFlushed;
         var result = moving.TryFinish(original, copy, () => _log = copy);
@@ -294,6 +312,8 @@ public sealed partial class Partition
             return ErrorCode.NotLeaderOrFollower;
         }
 
+        _hasReplicated = true;
+        Repair.OnCopied(highWatermark);
         FollowLogStart(logStart);
         if (moved)
         {
@@ -315,10 +335,30 @@ public sealed partial class Partition
         }
     });
 
-    /// <summary>Drops records that the leader of an epoch does not have.</summary>
+    /// <summary>
+    /// Returns None if the records from an offset on may be dropped: they were never committed, or have been set aside.
+    /// The high watermark lags, so it proves the former only after a clean election.
+    /// </summary>
+    internal ErrorCode PrepareToDrop(long offset, int leaderEpoch)
+    {
+        if (Math.Max(offset, Log.LocalLogStartOffset) < HighWatermark)
+        {
+            return Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Committed);
+        }
+
+        return _hasSeenCleanElection ? ErrorCode.None : Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Unconfirmed);
+    }
+
+    /// <summary>Drops records that the leader of an epoch does not have. Fails until <see cref="PrepareToDrop"/> succeeds.</summary>
     internal ErrorCode TruncateAsFollower(long offset, int leaderEpoch)
     {
-        var error = Log.TruncateTo(offset, leaderEpoch);
+        var error = PrepareToDrop(offset, leaderEpoch);
+        if (error != ErrorCode.None)
+        {
+            return error;
+        }
+
+        error = Log.TruncateTo(offset, leaderEpoch);
         _leadership.OnTruncated();
         MakeDue();
         return error;
@@ -376,6 +416,7 @@ public sealed partial class Partition
     /// <summary>Ends the long polls of consumers that now have enough. Called by the <see cref="Leadership"/>, with no lock held.</summary>
     internal void OnCommitted(long bytes)
     {
+        _hasReplicated = true;
         HighWatermarkMoved?.Invoke();
 
         // The size of records from before this leader epoch is not known.
@@ -406,6 +447,7 @@ public sealed partial class Partition
         }
 
         _hasRefusedRecords = false;
+        _hasSeenCleanElection = _hasReplicated && partition.Leader != _context.BrokerId && partition.Isr.Contains(_context.BrokerId);
         ChangeLog(log => log.Follow(partition.LeaderEpoch));
         _leadership.Leave(role, ErrorCode.NotLeaderOrFollower);
         EndPolls();

@@ -80,6 +80,11 @@ internal static class PartitionReading
             return FetchPartitionResult.Failed(read.Error) with { HighWatermark = highWatermark, LogStartOffset = logStart };
         }
 
+        if (read.Error == ErrorCode.CorruptMessage)
+        {
+            partition.Repair.Verify(asked.FetchOffset, bytes: 0);
+        }
+
         if (read.Error != ErrorCode.None)
         {
             return FetchPartitionResult.Failed(read.Error) with { AwaitsStore = read.AwaitsStore };
@@ -87,7 +92,12 @@ internal static class PartitionReading
 
         if (isFollower)
         {
-            if (!partition.OnFollowerFetch(new(limits.ReplicaId, limits.ReplicaEpoch, asked.FetchOffset, asked.LogStartOffset) { Standing = asked.Watch }, logEnd))
+            var fetch = new FollowerFetch(limits.ReplicaId, limits.ReplicaEpoch, asked.FetchOffset, asked.LogStartOffset)
+            {
+                Standing = asked.Watch,
+                SentBytes = read.FirstEntryIncomplete ? 0 : read.Records?.Length ?? 0,
+            };
+            if (!partition.OnFollowerFetch(fetch, logEnd))
             {
                 read.Records?.Dispose();
                 return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);

@@ -62,6 +62,9 @@ internal sealed record ReplicationContext
     /// <summary>Called when an append has failed, usually because its disk is full.</summary>
     public required Action<PartitionLog> OnRefused { get; init; }
 
+    /// <summary>Called when a replica needs its <see cref="ReplicaRepair"/>.</summary>
+    public required Action<Partition> OnDamaged { get; init; }
+
     /// <summary>Whether a replica is among the <see cref="WithdrawnReplicas"/>.</summary>
     public required Func<TopicPartition, bool> IsWithdrawn { get; init; }
 

@@ -27,6 +27,7 @@ internal static class StandaloneReplication
         Remind = static (_, _) => { },
         Checks = new FollowerChecks(),
         OnRefused = static _ => { },
+        OnDamaged = static _ => { },
         IsWithdrawn = static _ => false,
         Propose = static (_, _) => { },
     };

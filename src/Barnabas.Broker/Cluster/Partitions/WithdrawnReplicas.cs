@@ -11,6 +11,8 @@ namespace Barnabas.Broker.Partitions;
 internal sealed class WithdrawnReplicas
 {
     private volatile ImmutableHashSet<TopicPartition> _unwritable = [];
+    private volatile ImmutableHashSet<TopicPartition> _stalled = [];
+    private volatile ImmutableHashSet<TopicPartition> _damaged = [];
     private volatile ImmutableHashSet<TopicPartition> _tiered = [];
     private ImmutableHashSet<TopicPartition> _noLongerTiered = [];
 
@@ -25,6 +27,20 @@ internal sealed class WithdrawnReplicas
     {
         get => _unwritable;
         set => _unwritable = value;
+    }
+
+    /// <summary>Replicas on a disk that hangs. Written by <see cref="ReplicaHandover"/>.</summary>
+    public ImmutableHashSet<TopicPartition> Stalled
+    {
+        get => _stalled;
+        set => _stalled = value;
+    }
+
+    /// <summary>Replicas that their <see cref="ReplicaRepair"/> withdraws. Written by <see cref="ReplicaHandover"/>.</summary>
+    public ImmutableHashSet<TopicPartition> Damaged
+    {
+        get => _damaged;
+        set => _damaged = value;
     }
 
     /// <summary>
@@ -50,5 +66,7 @@ internal sealed class WithdrawnReplicas
     /// </summary>
     public ImmutableHashSet<TopicPartition> TakeNoLongerTiered() => Interlocked.Exchange(ref _noLongerTiered, []);
 
-    public bool Contains(TopicPartition id) => _unwritable.Contains(id) || _tiered.Contains(id);
+    public bool Contains(TopicPartition id) => CannotCopy(id) || _damaged.Contains(id);
+
+    public bool CannotCopy(TopicPartition id) => _unwritable.Contains(id) || _stalled.Contains(id) || _tiered.Contains(id);
 }

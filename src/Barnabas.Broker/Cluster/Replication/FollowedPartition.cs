@@ -16,6 +16,9 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>The first offset of the records without an epoch that this leader may not have. Null if there are none.</summary>
     public long? UnconfirmedFrom { get; set; }
 
+    /// <summary>Whether <see cref="Offset"/> is where damage begins, which has to be cut off before anything is appended.</summary>
+    public bool IsAtDamage { get; set; }
+
     /// <summary>The epoch of the last record below it, which lets the leader detect that the logs have diverged; -1 if there is none.</summary>
     public int LastEpoch { get; set; } = -1;
 

@@ -12,6 +12,18 @@ internal static class FollowerLog
     /// <summary>Returns the first fetch position for the leader of an epoch.</summary>
     public static FollowedPartition Begin(Partition partition, int leaderEpoch)
     {
+        if (partition.Log.Damage.From is { } damage)
+        {
+            // The leader must never hear of the records that are about to be cut off, or it could count them as replicated.
+            return new(partition.TopicId, partition.Id.Partition, leaderEpoch)
+            {
+                Offset = damage,
+                IsAtDamage = true,
+                LastEpoch = partition.Log.Epochs.EpochOf(damage - 1),
+                LogStart = partition.Log.LogStartOffset,
+            };
+        }
+
         long? unconfirmed = UnconfirmedIn(partition, from: 0);
         return new(partition.TopicId, partition.Id.Partition, leaderEpoch)
         {
@@ -67,9 +79,28 @@ internal static class FollowerLog
         return Align(partition, new Alignment.Other(leaderStart, followed.LeaderEpoch));
     }
 
+    /// <summary>Takes the place of all other steps while <see cref="FollowedPartition.IsAtDamage"/>.</summary>
+    public static ErrorCode CutDamage(Partition partition, FollowedPartition followed, ErrorCode response)
+    {
+        bool isServed = response is ErrorCode.None or ErrorCode.OffsetOutOfRange or ErrorCode.OffsetMovedToTieredStorage;
+        var error = isServed ? partition.Repair.CutDamage(followed.LeaderEpoch) : response;
+        if (error == ErrorCode.None)
+        {
+            followed.IsAtDamage = false;
+            followed.UnconfirmedFrom = UnconfirmedIn(partition, from: 0);
+        }
+
+        return error;
+    }
+
     /// <summary>Moves the fetch position after the log has changed.</summary>
     public static void Proceed(FetchPlan plan, Partition partition, FollowedPartition followed)
     {
+        if (followed.IsAtDamage)
+        {
+            return;
+        }
+
         followed.UnconfirmedFrom = followed.UnconfirmedFrom is { } from ? UnconfirmedIn(partition, from) : null;
         var own = OwnOf(partition);
         plan.Move(followed, followed.UnconfirmedFrom ?? own.End, own.LastEpoch, own.Start);
@@ -90,9 +121,16 @@ internal static class FollowerLog
     private static ErrorCode Align(Partition partition, in Alignment.Other leader) => Alignment.Decide(OwnOf(partition), leader) switch
     {
         (Alignment.Steps.Cut, long offset) => partition.TruncateAsFollower(offset, leader.Epoch),
-        (Alignment.Steps.Reset, long offset) => partition.StartOverAsFollower(offset, leader.Epoch),
+        (Alignment.Steps.Reset, long offset) => StartOver(partition, offset, leader),
         _ => ErrorCode.None,
     };
+
+    /// <summary>Records below the leader's log start offset need no copy, unless they are known to differ from what it has deleted.</summary>
+    private static ErrorCode StartOver(Partition partition, long offset, in Alignment.Other leader)
+    {
+        var error = leader.Divergence is null ? ErrorCode.None : partition.PrepareToDrop(offset, leader.Epoch);
+        return error != ErrorCode.None ? error : partition.StartOverAsFollower(offset, leader.Epoch);
+    }
 
     private static ErrorCode Append(Partition partition, FollowedPartition followed, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data)
     {

@@ -7,6 +7,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging;
@@ -231,6 +232,7 @@ internal sealed partial class PartitionPublisher(
 
     private void Assign(Partition partition, PartitionRegistration assigned, MetadataImage image)
     {
+        partition.Repair.OnAssigned(assigned);
         if (partition.Log.IsFailed)
         {
             // It stays in the table, so that no empty log takes its place.
@@ -240,7 +242,11 @@ internal sealed partial class PartitionPublisher(
         else if (assigned.Leader == context.BrokerId)
         {
             fetchers.Unfollow(partition);
-            if (catchUps.MayLead(partition, assigned))
+            if (partition.Repair.MustNotLead)
+            {
+                partition.Decline(assigned);
+            }
+            else if (catchUps.MayLead(partition, assigned))
             {
                 partition.Lead(assigned);
             }
@@ -257,7 +263,7 @@ internal sealed partial class PartitionPublisher(
         }
 
         // A replica that waits for the store knows no leader.
-        if (partition.Role.LeaderId != PartitionRegistration.NoLeader && assigned.Isr.Contains(context.BrokerId))
+        if (partition.Role.LeaderId != PartitionRegistration.NoLeader && assigned.Isr.Contains(context.BrokerId) && !partition.Repair.MustNotLead)
         {
             partition.Log.NoteLost(false);
         }
@@ -300,7 +306,7 @@ internal sealed partial class PartitionPublisher(
 
         if (topic.Log.IsCompacted && logs.Get(id) is { LogEndOffset: > 0 } && TombstoneHolds.MayBeOutdated(context.BrokerId, replica.New))
         {
-            DeleteOutdated(id);
+            RemoveOutdated(id, replica.New);
         }
 
         directory = stalled.DirectoryFor(id, directory);
@@ -313,7 +319,26 @@ internal sealed partial class PartitionPublisher(
 
         var partition = new Partition(id, replica.TopicId, opened, highWatermark, context) { SchemaRules = topic.SchemaRules };
         partition.Configure(topic.Log, topic.MinInSyncReplicas);
+        if (!_hasMetadata)
+        {
+            CheckForLoss(partition);
+        }
+
         return partition;
+    }
+
+    private void CheckForLoss(Partition partition)
+    {
+        bool isMissing = logs.Missing.TryGetValue(partition.Id, out long reached);
+        if (isMissing)
+        {
+            context.Report(new ReplicationEvent.LogMissing(partition.Id, reached));
+        }
+
+        if (isMissing || partition.Log.WasDamaged)
+        {
+            partition.Repair.OnLoss();
+        }
     }
 
     private bool MayMissTombstones(Partition known, PartitionRegistration state) =>
@@ -321,14 +346,22 @@ internal sealed partial class PartitionPublisher(
         && known.Log is { IsFailed: false, Config.IsCompacted: true, LogEndOffset: > 0 }
         && TombstoneHolds.MayBeOutdated(context.BrokerId, state);
 
-    private void DeleteOutdated(TopicPartition id)
+    /// <summary>After an unclean election, the log may have committed records that the leader lacks.</summary>
+    private void RemoveOutdated(TopicPartition id, PartitionRegistration state)
     {
-        if (logs.Delete(id) is not ErrorCode.None and var error)
+        string? stray = null;
+        var error = state.LeaderRecoveryState == PartitionRegistration.Recovering ? logs.SetAside(id, out stray) : logs.Delete(id);
+        if (error != ErrorCode.None)
         {
             throw new IOException($"The log of {id} may have missed tombstones, and cannot be deleted: {error}.");
         }
 
-        context.Report(new ReplicationEvent.CopiedAnew(id));
+        if (stray is not null)
+        {
+            logs.Salvages.Add(SalvageReason.Unconfirmed);
+        }
+
+        context.Report(new ReplicationEvent.CopiedAnew(id, stray));
     }
 
     /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>

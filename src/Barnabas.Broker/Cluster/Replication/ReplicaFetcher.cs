@@ -307,6 +307,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
                 var error = data.ErrorCode switch
                 {
+                    _ when followed.IsAtDamage => FollowerLog.CutDamage(partition, followed, data.ErrorCode),
                     ErrorCode.OffsetOutOfRange => await AlignAsync(partition, followed).ConfigureAwait(false),
                     ErrorCode.OffsetMovedToTieredStorage => await _restarts.StepAsync(partition, followed).ConfigureAwait(false),
                     _ => Take(partition, followed, data),

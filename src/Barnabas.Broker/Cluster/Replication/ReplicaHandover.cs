@@ -7,18 +7,26 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// Withdraws replicas that cannot be written, so that the others can take over, and keeps the controller informed of all <see cref="WithdrawnReplicas"/>. Owned
-/// by the storage loop.
+/// Withdraws replicas that cannot be written or are damaged, so that the others can take over, and keeps the controller
+/// informed of all <see cref="WithdrawnReplicas"/>.
 /// </summary>
 internal sealed partial class ReplicaHandover(
-    int brokerId, PartitionTable table, FullDisks disks, WithdrawnReplicas withdrawn, Action<IEnumerable<(Guid TopicId, TopicPartition Id)>> report, ILogger logger)
+    int brokerId,
+    PartitionTable table,
+    FullDisks disks,
+    UnhealthyReplicas unhealthy,
+    WithdrawnReplicas withdrawn,
+    Action<IEnumerable<(Guid TopicId, TopicPartition Id)>> report,
+    ILogger logger)
 {
+    /// <summary>Guards the fields, and is never held while waiting for a disk.</summary>
+    private readonly Lock _gate = new();
     private ImmutableHashSet<TopicPartition> _reported = [];
 
     /// <summary>Replicas that are no longer withdrawn, and whose partition is waiting for one of them to lead.</summary>
     private TopicPartition[] _returning = [];
 
-    /// <summary>Called once a second.</summary>
+    /// <summary>Called once a second by the storage loop.</summary>
     /// <param name="topics">The current metadata.</param>
     /// <param name="waiting">The replicas whose log could not be created.</param>
     public void Check(TopicsImage topics, IEnumerable<(Guid TopicId, int Partition)> waiting)
@@ -27,19 +35,51 @@ internal sealed partial class ReplicaHandover(
         var withoutLog = from replica in waiting
                          where topics.Partition(replica.TopicId, replica.Partition)?.Leader == brokerId
                          select new TopicPartition(topics.Find(replica.TopicId)!.Name, replica.Partition);
-        withdrawn.Unwritable = [.. OnFullDisks().Concat(withoutLog).Where(id => StateOf(id)?.Isr.Any(member => member != brokerId) == true)];
-        if (withdrawn.Unwritable.Except(_reported) is { Count: > 0 } added)
+        withdrawn.Unwritable = WithOthersInSync(OnFullDisks().Concat(withoutLog), topics);
+        Update(topics);
+    }
+
+    /// <summary>Called once a second by a timer, because a disk that hangs may have caught the storage loop.</summary>
+    public void CheckStalls(TopicsImage topics)
+    {
+        if (unhealthy.HasStalled)
         {
-            LogWithdrawn(added.Count, InOrder(added).First());
-            foreach (var id in InOrder(added))
-            {
-                // Consumers that wait at a follower have to look for another replica.
-                table.FindTopic(id.Topic, Guid.Empty)?.Find(id.Partition)?.WatchersOf(isFollower: false).OnChanged();
-            }
+            Update(topics);
+        }
+    }
+
+    private void Update(TopicsImage topics)
+    {
+        TopicPartition[] added;
+        lock (_gate)
+        {
+            withdrawn.Stalled = WithOthersInSync(unhealthy.Stalled, topics);
+            withdrawn.Damaged = [.. from replica in unhealthy.Damaged() where replica.Repair.MustWithdraw select replica.Id];
+            var unusable = withdrawn.Unwritable.Union(withdrawn.Stalled).Union(withdrawn.Damaged);
+            added = [.. InOrder(unusable.Except(_reported))];
+            Report(unusable.Union(withdrawn.Tiered), topics);
         }
 
+        if (added.Length > 0)
+        {
+            LogWithdrawn(added.Length, added[0]);
+        }
+
+        foreach (var id in added)
+        {
+            // Consumers that wait at a follower have to look for another replica.
+            table.FindTopic(id.Topic, Guid.Empty)?.Find(id.Partition)?.WatchersOf(isFollower: false).OnChanged();
+        }
+    }
+
+    private ImmutableHashSet<TopicPartition> WithOthersInSync(IEnumerable<TopicPartition> replicas, TopicsImage topics) =>
+        [.. replicas.Where(id => topics.Partition(id.Topic, id.Partition)?.Isr.Any(member => member != brokerId) == true)];
+
+    private void Report(ImmutableHashSet<TopicPartition> now, TopicsImage topics)
+    {
         // Apache Kafka's controller needs some reports twice. It lets a lost replica back into the ISR, and elects one that has returned only at the next report.
-        var (before, now) = (_reported, _reported = withdrawn.Unwritable.Union(withdrawn.Tiered));
+        var before = _reported;
+        _reported = now;
         TopicPartition[] returned = [.. before.Union(_returning).Union(withdrawn.TakeNoLongerTiered()).Except(now)];
         TopicPartition[] news = [.. now.Where(id => !before.Contains(id) || IsInTheWay(StateOf(id))), .. returned];
         _returning = [.. returned.Where(id => StateOf(id) is { Leader: < 0 } state && (state.Isr.Contains(brokerId) || state.EligibleLeaderReplicas.Contains(brokerId)))];
@@ -70,6 +110,6 @@ internal sealed partial class ReplicaHandover(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "This broker cannot write to {Count} of its replicas, such as {Example}, and leaves them to the other in-sync replicas until it can. Earlier messages say why")]
+        Message = "This broker cannot write to {Count} of its replicas, such as {Example}, or has found them damaged, and leaves them to the other in-sync replicas for now. Earlier messages say why")]
     private partial void LogWithdrawn(int count, TopicPartition example);
 }

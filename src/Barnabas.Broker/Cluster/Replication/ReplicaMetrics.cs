@@ -3,6 +3,7 @@ using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 
 namespace Barnabas.Broker.Replication;
@@ -51,6 +52,12 @@ internal sealed class ReplicaMetrics(int brokerId, PartitionTable partitions, Fu
         instruments.Gauges("kafka.log.log.logstartoffset", "First offset of a replica.", () => Each(Hosted, static log => log.LogStartOffset));
         instruments.Gauges("kafka.log.log.logendoffset", "Next offset of a replica.", () => Each(Hosted, static log => log.LogEndOffset));
         instruments.Gauge("kafka.log.logmanager.offlinelogdirectorycount", "Log directories that have failed.", () => logs.Directories.Count(static directory => !directory.IsOnline));
+        instruments.Totals(
+            "barnabas.log.salvages",
+            "Times that records were cut off a log and kept in a stray.",
+            () => Enum.GetValues<SalvageReason>().Select(
+                reason => Instruments.Series(logs.Salvages.Of(reason), "reason", reason.ToString().ToLowerInvariant())));
+        instruments.Gauge("barnabas.log.damaged.replicas", "Replicas with damage that is not repaired yet.", () => Hosted.Count(static partition => partition.Repair.IsNeeded));
         instruments.Gauges("barnabas.log.directory.size.bytes", "Capacity of the disk of a log directory.", () => Each(logs, static directory => directory.Space.Total));
         instruments.Gauges("barnabas.log.directory.usable.bytes", "Free space on the disk of a log directory.", () => Each(logs, static directory => directory.Space.Usable));
     }

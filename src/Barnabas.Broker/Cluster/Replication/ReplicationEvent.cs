@@ -28,6 +28,12 @@ internal static class ReplicationEvent
             + "log.dirs to copy the partition from another replica";
     }
 
+    public sealed record LogMissing(TopicPartition Partition, long Reached) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"had reached offset {Reached}, but its files are gone. It starts empty, and copies the records again if another replica has them";
+    }
+
     public sealed record OnlyReplicaMissing(TopicPartition Partition, string DirectoryId) : ReplicaEvent(Partition, LogLevel.Error)
     {
         protected override string Predicate =>
@@ -61,10 +67,12 @@ internal static class ReplicationEvent
         protected override string Predicate => $"keeps tombstones and transaction markers beyond delete.retention.ms, because {Reason}";
     }
 
-    public sealed record CopiedAnew(TopicPartition Partition) : ReplicaEvent(Partition, LogLevel.Information)
+    public sealed record CopiedAnew(TopicPartition Partition, string? KeptIn)
+        : ReplicaEvent(Partition, KeptIn is null ? LogLevel.Information : LogLevel.Warning)
     {
         protected override string Predicate =>
-            "is being added to this broker, and the compacted log that is here already may have missed tombstones: it is copied again from the leader";
+            "is being added to this broker, and the compacted log that is here already may have missed tombstones: it is copied again from the leader"
+            + (KeptIn is null ? "" : $". That leader was elected uncleanly, so the old log is kept in {KeptIn}");
     }
 
     public sealed record MoveStarted(TopicPartition Partition, string From, string To) : ReplicaEvent(Partition, LogLevel.Information)

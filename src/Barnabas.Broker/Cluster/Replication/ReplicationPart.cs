@@ -31,6 +31,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
     private readonly MetadataPart _metadata;
     private readonly StoragePart _storage;
     private readonly ReplicaMetrics _metrics;
+    private readonly UnhealthyReplicas _unhealthy;
     private readonly ILogger _logger;
 
     public ReplicationPart(NodeContext node, NodeLinks links, StoragePart storage, MetadataPart metadata, RemoteTier? tier)
@@ -55,10 +56,12 @@ internal sealed partial class ReplicationPart : BackgroundPart
         _reminders = new(Followers.Hurry, node.Time);
         Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, source.ActiveController, Tasks, _logger);
         var disks = new FullDisks(logs);
+        _unhealthy = new(Partitions, logs, storage.Context.Watch, node.Configuration.LogDirFailureTimeoutMs);
         Handover = new(
             node.Id,
             Partitions,
             disks,
+            _unhealthy,
             withdrawn,
             replicas =>
             {
@@ -72,6 +75,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
             ContextOfReplicas(disks), Partitions, withdrawn, logs, stalled, storage.Context.Disk, _fetchers, catchUps, node.Current, source.RetainedLogs, _logger);
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, Tasks, Report, _logger);
         Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
+        Tasks.Every("handing over stalled replicas", CheckInterval, () => Handover.CheckStalls(metadata.Image().Topics));
     }
 
     public PartitionTable Partitions { get; } = new();
@@ -153,7 +157,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
             {
                 BrokerId = _node.Id,
                 BrokerEpoch = Epoch,
-                IsWithdrawn = _storage.Withdrawn.Contains,
+                IsWithdrawn = _storage.Withdrawn.CannotCopy,
                 SkipsUploaded = () => _node.Current.Value.Get(TieredStorageConfigs.FollowerFetchLastTieredOffsetEnable),
                 MaxWaitMs = configuration.ReplicaFetchWaitMaxMs,
                 MinBytes = configuration.ReplicaFetchMinBytes,
@@ -183,6 +187,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Remind = _reminders.Add,
         Checks = _checks,
         OnRefused = disks.OnRefused,
+        OnDamaged = _unhealthy.OnDamaged,
         IsWithdrawn = _storage.Withdrawn.Contains,
         Throttle = Throttles.Leader,
         ReplicaNear = RackAwareSelection.IsNamed(_node.Configuration.ReplicaSelectorClass)

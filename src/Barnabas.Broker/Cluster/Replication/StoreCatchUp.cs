@@ -143,13 +143,14 @@ internal sealed class StoreCatchUp(Partition replica, bool hasLostLog, DiskThrea
         var stored = new EpochHistory([.. point.Epochs.Where(entry => entry.StartOffset < point.Offset)], point.Offset);
         PartitionLog log = replica.Log;
         long? start = CatchUpPlan.LogStart(remote, stored, log.LogStartOffset, log.LocalLogStartOffset, log.LogEndOffset, firstListed);
-        return start is null ? null : new Target(segment, endState, start.Value);
+        return start is null ? null : new Target(segment, endState, start.Value) { Divergence = log.History.DivergenceFrom(stored) };
     }
 
     private async Task ContinueAtAsync(Target target)
     {
         if (target.EndState is { } endState)
         {
+            await SetAsideAsync(target.Divergence).ConfigureAwait(false);
             _mustFinish = true;
             long end = replica.Log.LogEndOffset;
             await ChangeAsync(() => replica.RestartAsFollower(target.Segment, endState, target.LogStart, LeaderEpoch))
@@ -160,6 +161,18 @@ internal sealed class StoreCatchUp(Partition replica, bool hasLostLog, DiskThrea
         // The log takes no records until its restart is durable.
         Require(await tasks.UntilStopping(replica.Log.FlushAsync()).ConfigureAwait(false));
         await ChangeAsync(AbortOpenTransactions).ConfigureAwait(false);
+    }
+
+    private async Task SetAsideAsync(long offset)
+    {
+        Func<ErrorCode> prepare = () => replica.PrepareToDrop(offset, LeaderEpoch);
+        ErrorCode error;
+        while ((error = await tasks.UntilStopping(disk.Run(prepare)).ConfigureAwait(false)) == ErrorCode.ReplicaNotAvailable && IsWanted)
+        {
+            await tasks.DelayAsync(Pause).ConfigureAwait(false);
+        }
+
+        Require(error);
     }
 
     /// <summary>
@@ -223,5 +236,9 @@ internal sealed class StoreCatchUp(Partition replica, bool hasLostLog, DiskThrea
     }
 
     /// <summary>The segment to continue after. Without an end state, the log ends there already.</summary>
-    private sealed record Target(RemoteSegment Segment, SegmentEndState? EndState, long LogStart);
+    private sealed record Target(RemoteSegment Segment, SegmentEndState? EndState, long LogStart)
+    {
+        /// <summary>The offset from which the store lacks the log's own records.</summary>
+        public long Divergence { get; init; }
+    }
 }

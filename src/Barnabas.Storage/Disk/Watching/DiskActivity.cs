@@ -151,7 +151,7 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
         _overdueReads += call.StopsReads ? more : 0;
     }
 
-    public readonly ref struct Scope(DiskActivity? activity, int index)
+    public readonly struct Scope(DiskActivity? activity, int index) : IDisposable
     {
         public void Dispose() => activity?.End(index);
     }

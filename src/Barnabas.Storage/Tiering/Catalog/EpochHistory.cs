@@ -44,6 +44,23 @@ internal readonly record struct EpochHistory(IReadOnlyList<EpochEntry> Epochs, l
         return Math.Min(agreed, segment.EndOffset + 1);
     }
 
+    /// <summary>Returns the first offset whose record another log lacks, or the log end. Offsets before its start are not compared.</summary>
+    public long DivergenceFrom(EpochHistory other)
+    {
+        foreach (EpochEntry entry in Epochs)
+        {
+            long from = Math.Max(entry.StartOffset, other.Start);
+            long to = RangeOf(entry.Epoch).End;
+            (long start, long end) = other.RangeOf(entry.Epoch);
+            if (from < to && (start > from || end < to))
+            {
+                return start > from ? from : Math.Max(from, end);
+            }
+        }
+
+        return LogEnd;
+    }
+
     /// <summary>The offsets that were written in an epoch; an empty range for an unknown one.</summary>
     public (long Start, long End) RangeOf(int epoch)
     {

@@ -19,7 +19,8 @@ internal static class LogsConfigs
 
     public static readonly ConfigKey<long> LogDirFailureTimeoutMs =
         Theme.Long("log.dir.failure.timeout.ms", Low).Default(30_000).AtLeast(1).ActedOn()
-            .Doc("Stop a KRaft broker that for this long cannot hand a partition in a failed directory to another in-sync replica.");
+            .Doc("Stop a KRaft broker that for this long cannot hand a partition in a failed directory to another in-sync replica. "
+                + "Hand over the partitions of a disk that has hung for this long.");
 
     public static readonly ConfigKey<IReadOnlyList<string>> CordonedLogDirs =
         Theme.List("cordoned.log.dirs", Medium, PerBroker).Default("").Distinct().ActedOn()

@@ -1,0 +1,37 @@
+using System.Collections.Immutable;
+using Barnabas.Broker.Partitions;
+using Barnabas.Storage;
+using Barnabas.Storage.Disk.Watching;
+
+namespace Barnabas.Broker.Replication;
+
+/// <summary>Knows the replicas whose disk hangs or whose log is damaged. Needs neither a disk nor a log's lock. Thread-safe.</summary>
+/// <param name="table">The replicas on this broker.</param>
+/// <param name="logs">Their logs, which stay when a stalled replica goes offline.</param>
+/// <param name="watch">Knows the calls that have not returned.</param>
+/// <param name="timeoutMs"><c>log.dir.failure.timeout.ms</c></param>
+internal sealed class UnhealthyReplicas(PartitionTable table, LogManager logs, DiskWatch watch, long timeoutMs)
+{
+    private ImmutableHashSet<Partition> _damaged = [];
+
+    public bool HasStalled => watch.Directories.Any(Hangs);
+
+    public IEnumerable<TopicPartition> Stalled =>
+        HasStalled ? logs.Logs.Where(log => Hangs(log.Activity)).Select(static log => log.TopicPartition) : [];
+
+    public void OnDamaged(Partition partition) => ImmutableInterlocked.Update(ref _damaged, known => known.Add(partition));
+
+    /// <summary>Returns the replicas that need a repair. The few that once did are remembered until their log is gone.</summary>
+    public IEnumerable<Partition> Damaged()
+    {
+        ImmutableInterlocked.Update(ref _damaged, known => known.Except(known.Where(replica => logs.Get(replica.Id) is null)));
+        return _damaged.Where(replica => replica.Repair.IsNeeded && !IsReplaced(replica));
+    }
+
+    private bool IsReplaced(Partition replica) =>
+        table.FindTopic(replica.Id.Topic, Guid.Empty)?.Find(replica.Id.Partition) is { } current && current != replica;
+
+    /// <summary>A healthy disk may take minutes to delete a large partition.</summary>
+    private bool Hangs(DiskActivity disk) =>
+        disk.Stall is { } stall && stall.Seconds * 1000L >= timeoutMs && (stall.Call != DiskCall.Delete || disk.IsStalled);
+}

@@ -1,0 +1,153 @@
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Loading;
+using Barnabas.Storage.Segments;
+
+namespace Barnabas.Storage.Logs;
+
+/// <summary>
+/// Knows the first segment of a log that was found damaged in this run. A leader sends its files unchecked, so it verifies
+/// batches only on suspicion. Thread-safe.
+/// </summary>
+internal sealed class LogDamage
+{
+    private const int HeaderBufferBytes = 4096;
+
+    private readonly LogState _state;
+    private volatile LogSegment? _segment;
+    private bool _isVerifying;
+    private long _owed = -1;
+
+    /// <summary>A recovery that has cut any segment but the last has left a hole.</summary>
+    public LogDamage(LogState state, RecoveryReport? recovery)
+    {
+        _state = state;
+        if (recovery?.Truncations is [var first, ..] && first.Offset < state.LogEndOffset)
+        {
+            _segment = state.Segments[Math.Max(state.Segments.Floor(first.Offset), 0)];
+        }
+    }
+
+    /// <summary>
+    /// The offset from which the log has to be copied again, or null. It is the start of a segment, because the offsets
+    /// within a damaged one cannot be trusted.
+    /// </summary>
+    public long? From => _segment is { } segment && Has(segment) ? segment.BaseOffset : null;
+
+    /// <summary>The high watermark before the cut, while the controller believes that the log still reaches it. Otherwise null.</summary>
+    public long? Owed
+    {
+        get => Volatile.Read(ref _owed) is >= 0 and long offset ? offset : null;
+        set => Volatile.Write(ref _owed, value ?? -1);
+    }
+
+    /// <summary>Called when the log has been cut at <see cref="From"/>.</summary>
+    public void Forget() => _segment = null;
+
+    /// <summary>Checks about so many bytes from an offset on, in the background, while this replica leads an epoch.</summary>
+    public void Verify(long offset, int bytes, int leaderEpoch, Action onDamage)
+    {
+        if (From <= offset || Interlocked.Exchange(ref _isVerifying, true))
+        {
+            return;
+        }
+
+        _state.InBackground("Verifying records", () =>
+        {
+            try
+            {
+                _state.Guarded(() => Scan(offset, bytes, leaderEpoch, onDamage));
+            }
+            finally
+            {
+                Volatile.Write(ref _isVerifying, false);
+            }
+        });
+    }
+
+    /// <summary>The headers come first, and one more of them, so that a damaged length does not decide how much is read.</summary>
+    private static (long Position, string Fault)? FaultIn(LogSegment segment, IDiskFile file, int start, long end, int leaderEpoch)
+    {
+        int size = segment.Size;
+        var frames = new BatchFrameReader(file, start, size, stackalloc byte[HeaderBufferBytes]);
+        long next = segment.BaseOffset;
+        while (frames.NextPosition < size && frames.Position < end)
+        {
+            if (!frames.MoveNext())
+            {
+                return (frames.NextPosition, "no whole batch begins there");
+            }
+
+            // The checksum covers neither field.
+            if (frames.Current.BaseOffset < next || frames.Current.LeaderEpoch > leaderEpoch)
+            {
+                return (frames.Position, "the batch has an impossible offset or leader epoch");
+            }
+
+            next = frames.Current.LastOffset + 1;
+        }
+
+        var batches = new SegmentScanner(file, start, frames.Position < end ? frames.NextPosition : frames.Position, new ScanBuffer());
+        while (batches.MoveNext() && batches.CheckBatch())
+        {
+        }
+
+        return batches.Fault is { } fault ? (batches.Position, fault) : null;
+    }
+
+    private bool Has(LogSegment segment)
+    {
+        SegmentSet segments = _state.Segments;
+        return segments.Floor(segment.BaseOffset) is >= 0 and int index && segments[index] == segment;
+    }
+
+    /// <summary>Like a read, it goes on to the next segment if compaction has left none of the wanted batches in one.</summary>
+    private void Scan(long offset, int bytes, int leaderEpoch, Action onDamage)
+    {
+        SegmentSet segments = _state.Segments;
+        foreach (LogSegment segment in segments.All[Math.Max(segments.Floor(offset), 0)..])
+        {
+            if (!segment.Log.TryAcquire(out IDiskFile file))
+            {
+                return;
+            }
+
+            try
+            {
+                segment.TryFind(offset, file, segment.Size, out SegmentPosition first);
+                if (first.Position >= segment.Size)
+                {
+                    continue;
+                }
+
+                long end = (long)first.Position + Math.Max(bytes, 1);
+                if (FaultIn(segment, file, first.Position, end, leaderEpoch) is var (position, fault) && TryMark(segment, leaderEpoch))
+                {
+                    _state.Context.Report(new LogEvent.BadBatch(_state.TopicPartition, segment.Log.Path, position, fault));
+                    onDamage();
+                }
+
+                return;
+            }
+            finally
+            {
+                segment.Log.Release();
+            }
+        }
+    }
+
+    /// <summary>In another role, a truncation may have changed the file during the scan.</summary>
+    private bool TryMark(LogSegment segment, int leaderEpoch)
+    {
+        lock (_state.AppendLock)
+        {
+            if (_state.Role != new LogRole(IsLeader: true, leaderEpoch) || !Has(segment) || From <= segment.BaseOffset)
+            {
+                return false;
+            }
+
+            _segment = segment;
+            return true;
+        }
+    }
+}

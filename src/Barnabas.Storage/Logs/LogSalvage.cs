@@ -1,0 +1,147 @@
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Loading;
+using Barnabas.Storage.Segments;
+
+namespace Barnabas.Storage.Logs;
+
+/// <summary>
+/// Copies the end of a follower's log to a stray, in the background, before it is cut off. The copy is synced and
+/// reported first, so a crash can at worst repeat it. Thread-safe.
+/// </summary>
+internal sealed class LogSalvage(LogState state)
+{
+    private volatile Tail? _kept;
+    private volatile Tail? _withoutSpace;
+    private volatile bool _isCopying;
+
+    /// <summary>
+    /// Returns None if the records from an offset on have a copy. Otherwise it begins one, and returns
+    /// ReplicaNotAvailable: the caller has to ask again.
+    /// </summary>
+    public ErrorCode Keep(long offset, int leaderEpoch, SalvageReason reason)
+    {
+        Tail tail;
+        lock (state.AppendLock)
+        {
+            if (state.Role != new LogRole(IsLeader: false, leaderEpoch))
+            {
+                return ErrorCode.NotLeaderOrFollower;
+            }
+
+            tail = new Tail(Math.Max(offset, state.LocalStart), state.LogEndOffset, state.Truncations);
+            if (tail.From >= tail.End || (_kept is { } kept && kept.From <= tail.From && IsCurrent(kept)))
+            {
+                return ErrorCode.None;
+            }
+
+            if (_isCopying)
+            {
+                return ErrorCode.ReplicaNotAvailable;
+            }
+
+            _isCopying = true;
+        }
+
+        state.InBackground("Setting records aside", () => Run(tail, reason));
+        return _kept == tail ? ErrorCode.None : ErrorCode.ReplicaNotAvailable;
+    }
+
+    private bool IsCurrent(Tail tail) => state.Truncations == tail.Truncations && state.LogEndOffset == tail.End;
+
+    private bool IsWanted(Tail tail) => IsCurrent(tail) && !state.IsClosed;
+
+    /// <summary>The sync lock keeps the files from being trimmed or moved, and makes a stop wait until the copy has given up.</summary>
+    private void Run(Tail tail, SalvageReason reason)
+    {
+        try
+        {
+            lock (state.SyncLock)
+            {
+                state.Guarded(() => CopyIfThereIsRoom(tail, reason));
+            }
+        }
+        finally
+        {
+            _isCopying = false;
+        }
+    }
+
+    private void CopyIfThereIsRoom(Tail tail, SalvageReason reason)
+    {
+        if (!IsWanted(tail) || PartsOf(tail) is not { } parts)
+        {
+            return;
+        }
+
+        long bytes = parts.Sum(static part => (long)part.Segment.Size - part.Position);
+        if (state.Home is not { } home)
+        {
+            Copy(tail, parts, reason);
+        }
+        else if (!home.Room.TryWrite(bytes, () => Copy(tail, parts, reason)) && _withoutSpace != tail)
+        {
+            _withoutSpace = tail;
+            state.Context.Report(new LogEvent.NoSpaceToSalvage(state.TopicPartition, tail.From, bytes));
+        }
+    }
+
+    /// <summary>Returns null if retention or compaction has just removed the first segment.</summary>
+    private Part[]? PartsOf(Tail tail)
+    {
+        SegmentSet segments = state.Segments;
+        LogSegment[] affected = [.. segments.All[Math.Max(segments.Floor(tail.From), 0)..]];
+        LogSegment first = affected[0];
+        if (!first.Log.TryAcquire(out var file))
+        {
+            return null;
+        }
+
+        try
+        {
+            // If a damaged header ends the search, the copy begins at that header.
+            first.TryFind(tail.From, file, first.Size, out SegmentPosition found);
+            return [.. affected
+                .Select(segment => new Part(segment, segment == first ? found.Position : 0))
+                .Where(static part => part.Position < part.Segment.Size)];
+        }
+        finally
+        {
+            first.Log.Release();
+        }
+    }
+
+    private void Copy(Tail tail, Part[] parts, SalvageReason reason)
+    {
+        var salvage = new Salvage(state.Context, state.TopicPartition, state.Directory, state.Syncer);
+        try
+        {
+            if (!parts.All(part => salvage.TryCopy(part.Segment, part.Position, () => IsWanted(tail))))
+            {
+                salvage.Discard();
+                return;
+            }
+
+            salvage.Sync();
+        }
+        catch (IOException failure) when (failure.IsTransient())
+        {
+            salvage.Discard();
+            throw;
+        }
+
+        if (salvage.Directory is { } stray)
+        {
+            state.Context.Salvages.Add(reason);
+            state.Context.Report(new LogEvent.Salvaged(state.TopicPartition, tail.From, tail.End, reason, stray));
+        }
+
+        _kept = tail;
+    }
+
+    /// <summary>The records from an offset to the end, in a log that has been truncated so many times.</summary>
+    private sealed record Tail(long From, long End, int Truncations);
+
+    private readonly record struct Part(LogSegment Segment, int Position);
+}

@@ -1,0 +1,367 @@
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Replication;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Wire;
+using Barnabas.Storage;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Disk;
+using Barnabas.Testing.Disks;
+using Barnabas.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Tests.Replication;
+
+/// <summary>Broker 2 has ten batches of one record, four to a segment, and knows six to be committed.</summary>
+public sealed class SalvageTests : IDisposable
+{
+    private const int Epoch = 5;
+
+    private static readonly TopicPartition Id = new("t", 0);
+    private static readonly int BatchBytes = Batches(0, 1).Length;
+
+    private readonly TestDisk _disk = new(new MemoryDisk(TimeProvider.System));
+    private readonly Queue<Action> _background = [];
+    private readonly List<PartitionEvent> _events = [];
+    private LogManager _logs;
+    private Partition _replica;
+
+    public SalvageTests()
+    {
+        _logs = Open();
+        _replica = Host(highWatermark: 0);
+        Assign(State(leader: 3, epoch: 1, isr: [1, 2, 3]));
+        Assert.Equal(ErrorCode.None, _replica.AppendAsFollower(Batches(0, 10), leaderEpoch: 1, highWatermark: 6, logStart: 0));
+        RunBackground();
+    }
+
+    private string Home => _logs.Directories[0].DirectoryPath;
+
+    private string[] Strays =>
+        [.. from name in _disk.Directories(Home) where name.EndsWith("-stray", StringComparison.Ordinal) select Path.Combine(Home, name)];
+
+    public void Dispose() => _logs.Dispose();
+
+    [Theory]
+    [InlineData(0, 0, true, "Committed")]
+    [InlineData(3, 0, true, "Committed")]
+    [InlineData(3, 5, false, "Committed")] // The log is emptied.
+    [InlineData(6, 0, false, "Unconfirmed")]
+    [InlineData(9, 0, false, "Unconfirmed")]
+    public void Records_that_may_be_committed_are_copied_and_reported_before_the_cut(int shared, int leaderStart, bool isInSync, string reason)
+    {
+        Assign(State(leader: 1, Epoch, isInSync ? [1, 2] : [1]));
+
+        Assert.Equal((ErrorCode.ReplicaNotAvailable, 10), (Diverge(shared, leaderStart), _replica.Log.LogEndOffset));
+        RunBackground();
+
+        Assert.Equal(Batches(shared, 10), Kept());
+        var warning = Assert.Single(_events, static happened => happened.Level == LogLevel.Warning);
+        Assert.Contains($"offsets {shared} to 9", warning.Text, StringComparison.Ordinal);
+        Assert.Contains(Strays[0], warning.Text, StringComparison.Ordinal);
+        Assert.Equal(1, _logs.Salvages.Of(Enum.Parse<SalvageReason>(reason)));
+        Assert.Equal((ErrorCode.None, shared), (Diverge(shared, leaderStart), _replica.Log.LogEndOffset));
+    }
+
+    [Fact]
+    public void Replica_that_was_in_sync_through_the_election_cuts_uncommitted_records_at_once()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1, 2]));
+
+        Assert.Equal((ErrorCode.None, 6), (Diverge(6), _replica.Log.LogEndOffset));
+        RunBackground();
+        Assert.Empty(Strays);
+    }
+
+    [Fact]
+    public void Replica_that_has_restarted_trusts_neither_the_isr_nor_its_high_watermark()
+    {
+        _replica = Host(highWatermark: 0);
+        Assign(State(leader: 1, Epoch, isr: [1, 2]));
+
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, FollowerLog.AlignEnd(_replica, FollowerLog.Begin(_replica, Epoch), leaderEnd: 2));
+        RunBackground();
+
+        Assert.Equal(Batches(2, 10), Kept());
+    }
+
+    [Fact]
+    public void Records_that_the_leader_has_deleted_need_no_copy()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+
+        Assert.Equal(ErrorCode.None, FollowerLog.AlignStart(_replica, FollowerLog.Begin(_replica, Epoch), leaderStart: 20));
+        RunBackground();
+
+        Assert.Empty(Strays);
+    }
+
+    [Fact]
+    public void Replica_waits_for_room_and_says_so_once()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        _disk.Room = 5 * BatchBytes;
+        for (int i = 0; i < 3; i++)
+        {
+            Assert.Equal(ErrorCode.ReplicaNotAvailable, Diverge(3));
+            RunBackground();
+        }
+
+        Assert.Single(_events.OfType<LogEvent.NoSpaceToSalvage>());
+        Assert.Equal((10, 5 * BatchBytes), (_replica.Log.LogEndOffset, _disk.Room));
+
+        _disk.MakeRoom();
+        Diverge(3);
+        RunBackground();
+        Assert.Equal(ErrorCode.None, Diverge(3));
+        Assert.Equal(Batches(3, 10), Kept());
+    }
+
+    [Fact]
+    public void Copy_that_fills_the_disk_is_removed_and_nothing_is_cut()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        _disk.OnFlush = _disk.Fill;
+
+        Diverge(3);
+        RunBackground();
+
+        Assert.Empty(Strays);
+        Assert.Equal((ErrorCode.ReplicaNotAvailable, 10), (Diverge(3), _replica.Log.LogEndOffset));
+    }
+
+    [Fact]
+    public void Copy_does_not_cover_later_records()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        Diverge(3);
+        RunBackground();
+
+        _replica.AppendAsFollower(Batches(10, 11), Epoch, highWatermark: 11, logStart: 0);
+
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, Diverge(3));
+    }
+
+    [Theory]
+    [InlineData(0)] // offset
+    [InlineData(8)] // length
+    [InlineData(11)]
+    [InlineData(13)] // leader epoch
+    [InlineData(16)] // magic
+    [InlineData(66)] // record
+    public void Leader_finds_a_changed_byte_in_any_field(int position)
+    {
+        LeadWithDamage(position);
+
+        Assert.EndsWith("00000000000000000004.log", Assert.Single(_events.OfType<LogEvent.BadBatch>()).File, StringComparison.Ordinal);
+        Assert.True(_replica.Repair.MustWithdraw);
+    }
+
+    [Fact]
+    public void Leader_with_intact_records_stays()
+    {
+        Assign(State(leader: 2, epoch: 2, isr: [1, 2]));
+        for (int offset = 0; offset <= 10; offset++)
+        {
+            _replica.Repair.Verify(offset, bytes: offset * 20);
+            RunBackground();
+        }
+
+        Assert.False(_replica.Repair.IsNeeded);
+    }
+
+    [Fact]
+    public void Damaged_leader_stays_if_no_other_replica_is_in_sync()
+    {
+        LeadWithDamage();
+
+        Assign(State(leader: 2, epoch: 2, isr: [2]));
+
+        Assert.False(_replica.Repair.MustWithdraw);
+    }
+
+    [Fact]
+    public void Damaged_replica_cannot_be_elected_from_its_cut_until_it_has_caught_up()
+    {
+        LeadWithDamage();
+        var eligible = State(leader: 1, Epoch, isr: [1]) with { EligibleLeaderReplicas = [2] };
+        Assign(State(leader: 1, Epoch, isr: [1, 2]));
+        Assert.Equal(4, FollowerLog.Begin(_replica, Epoch).Offset);
+        Assert.Equal(10, CutDamage());
+        Assign(eligible);
+        Assert.Equal(10, CutDamage());
+
+        var withdrawn = eligible with { Directories = [Guid.Empty, KafkaUuid.LostDirectory, Guid.Empty] };
+        Assign(withdrawn);
+        Assert.Equal((4, 6 * BatchBytes), (CutDamage(), Kept().Length));
+
+        Assign(withdrawn with { Leader = -1, LeaderEpoch = Epoch + 1, Isr = [] });
+        Assert.True(_replica.Repair.MustWithdraw);
+        Assign(withdrawn with { LeaderEpoch = Epoch + 2 });
+        _replica.AppendAsFollower(Batches(4, 5), Epoch + 2, highWatermark: 5, logStart: 0);
+        Assert.True(_replica.Repair.MustWithdraw);
+        _replica.AppendAsFollower(Batches(5, 6), Epoch + 2, highWatermark: 5, logStart: 0);
+        Assert.False(_replica.Repair.MustWithdraw);
+    }
+
+    [Fact]
+    public void Stop_during_a_repair_is_unclean()
+    {
+        LeadWithDamage();
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        CutDamage();
+
+        Assert.Equal(-1, EpochAfterRestart(static () => { }));
+    }
+
+    [Fact]
+    public void Removed_directory_makes_the_stop_unclean() =>
+        Assert.Equal(-1, EpochAfterRestart(() => _disk.DeleteDirectory(_replica.Log.DirectoryPath)));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(".log")]
+    [InlineData("8.log")]
+    public void Removed_files_make_the_stop_unclean(string ending)
+    {
+        string directory = _replica.Log.DirectoryPath;
+
+        Assert.Equal(-1, EpochAfterRestart(() =>
+        {
+            foreach (string name in _disk.Files(directory).Where(name => name.EndsWith(ending, StringComparison.Ordinal)))
+            {
+                _disk.DeleteFile(Path.Combine(directory, name));
+            }
+        }));
+    }
+
+    [Fact]
+    public void Log_that_was_moved_by_hand_is_no_loss()
+    {
+        string target = Path.Combine(_logs.Directories[1].DirectoryPath, "t-0");
+
+        Assert.Equal(9, EpochAfterRestart(() => _disk.MoveDirectory(_replica.Log.DirectoryPath, target)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Deleted_log_is_no_loss(bool isCreatedAgain)
+    {
+        _logs.CheckpointHighWatermarks();
+        _logs.CheckpointRecoveryPoints();
+        _logs.Delete(Id);
+        if (isCreatedAgain)
+        {
+            Host(highWatermark: 0);
+        }
+
+        Assert.Equal(9, EpochAfterRestart(static () => { }));
+    }
+
+    [Fact]
+    public void Replica_that_has_lost_records_leads_only_if_no_other_is_in_sync()
+    {
+        _replica.Repair.OnLoss();
+
+        _replica.Repair.OnAssigned(State(leader: 2, Epoch, isr: [1, 2]));
+        Assert.Equal((true, true), (_replica.Repair.MustNotLead, _replica.Repair.MustWithdraw));
+        _replica.Repair.OnAssigned(State(leader: 2, Epoch, isr: [2]));
+        Assert.Equal((false, false), (_replica.Repair.MustNotLead, _replica.Repair.MustWithdraw));
+    }
+
+    private static byte[] Batches(int from, int to) => [.. Enumerable.Range(from, to - from).SelectMany(static offset =>
+    {
+        using var batch = new RecordBatchBuilder(new() { BaseOffset = offset, PartitionLeaderEpoch = 1 });
+        batch.Append(1, null, new byte[5]);
+        return batch.ToArray();
+    })];
+
+    private static PartitionRegistration State(int leader, int epoch, int[] isr) => new()
+    {
+        Replicas = [1, 2, 3],
+        Directories = [Guid.Empty, Guid.Empty, Guid.Empty],
+        Isr = [.. isr],
+        Leader = leader,
+        LeaderEpoch = epoch,
+        PartitionEpoch = epoch,
+    };
+
+    private LogManager Open() => LogManager.Open(new LogManagerOptions
+    {
+        LogDirectories = ["/a", "/b"],
+        Context = new(TimeProvider.System, new Random(1)) { Disk = _disk, Background = _background.Enqueue, OnEvent = _events.Add },
+    });
+
+    private Partition Host(long highWatermark)
+    {
+        var log = _logs.GetOrCreate(Id, Guid.AllBitsSet, new LogConfig { SegmentBytes = 4 * BatchBytes });
+        return new(Id, log.TopicId, log, highWatermark, StandaloneReplication.Of(2, TimeProvider.System, Threads.System));
+    }
+
+    private void Assign(PartitionRegistration state)
+    {
+        _replica.Repair.OnAssigned(state);
+        if (state.Leader == 2)
+        {
+            _replica.Lead(state);
+        }
+        else
+        {
+            _replica.Follow(state);
+        }
+    }
+
+    private ErrorCode Diverge(long shared, long leaderStart = 0) => FollowerLog.Take(
+        _replica,
+        FollowerLog.Begin(_replica, Epoch),
+        new() { LogStartOffset = leaderStart, DivergingEpoch = new() { Epoch = 1, EndOffset = shared } });
+
+    /// <summary>Changes a byte of the batch at offset 5.</summary>
+    private void LeadWithDamage(int position = 66)
+    {
+        Assign(State(leader: 2, epoch: 2, isr: [1, 2]));
+        using (var file = _disk.Open(Path.Combine(_replica.Log.DirectoryPath, "00000000000000000004.log"), create: false))
+        {
+            file.Write([0x7F], BatchBytes + position);
+        }
+
+        _replica.Repair.Verify(offset: 4, 2 * BatchBytes);
+        RunBackground();
+    }
+
+    /// <summary>Returns where the log ends after two responses.</summary>
+    private long CutDamage()
+    {
+        for (int i = 0; i < 2; i++)
+        {
+            FollowerLog.CutDamage(_replica, FollowerLog.Begin(_replica, Epoch), ErrorCode.None);
+            RunBackground();
+        }
+
+        return _replica.Log.LogEndOffset;
+    }
+
+    private long EpochAfterRestart(Action meanwhile)
+    {
+        _logs.Shutdown(brokerEpoch: 9);
+        meanwhile();
+        _logs = Open();
+        return _logs.PreviousBrokerEpoch;
+    }
+
+    private byte[] Kept()
+    {
+        string stray = Assert.Single(Strays);
+        return [.. _disk.Files(stray).SelectMany(name => _disk.ReadFile(Path.Combine(stray, name)))];
+    }
+
+    private void RunBackground()
+    {
+        while (_background.TryDequeue(out var work))
+        {
+            work();
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Tests.LogDirs;
+using Barnabas.Broker.Tests.ZooKeeperMode;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Storage.Disk;
+using Barnabas.Testing.Disks;
+
+namespace Barnabas.Broker.Tests.Replication;
+
+/// <summary>Broker 1 leads, and broker 2 is in sync.</summary>
+public sealed class UnhealthyLeaderTests
+{
+    private const string Topic = "orders";
+    private const string Folder = $"{QuorumSite.DataDirectory}/{Topic}-0";
+    private const string Segment = $"{Folder}/00000000000000000000.log";
+    private const string TwoInSync = "min.insync.replicas=2";
+
+    private readonly MemoryDisk _disk = new(TimeProvider.System);
+
+    [Fact]
+    public async Task Leader_whose_disk_hangs_hands_over_what_others_can_lead_and_comes_back()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var disk = FreezableDisk.Create();
+        var hung = await StartAsync(site, 1, disk.Disk, $"log.dirs={FreezableDisk.Cold}", "log.dir.failure.timeout.ms=1000");
+        var other = await site.StartBrokerAsync(2);
+        await QuorumSite.CreateTopicAsync(hung, "single", 1);
+        await CreateAndWriteAsync(hung);
+
+        disk.Freeze();
+        try
+        {
+            await QuorumSite.UntilWrittenAsync(other, Topic);
+            Assert.Equal(1, site.PartitionOf("single").Leader);
+        }
+        finally
+        {
+            disk.Thaw();
+        }
+
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);
+        Assert.False(hung.Failed.IsCompleted);
+    }
+
+    [Fact]
+    public async Task Leader_with_a_bad_byte_hands_over_and_copies_the_records_again()
+    {
+        await using var site = await QuorumSite.StartAsync(settings: TwoInSync);
+        var damaged = await StartAsync(site, 1, _disk);
+        await site.StartBrokerAsync(2);
+        var added = new MemoryDisk(TimeProvider.System);
+        await StartAsync(site, 3, added);
+        await CreateAndWriteAsync(damaged);
+        byte[] intact = _disk.ReadFile(Segment);
+        using (var file = _disk.Open(Segment, create: false))
+        {
+            file.Write("y"u8, intact.Length - 2);
+        }
+
+        var move = new AlterPartitionReassignmentsRequest { Topics = [new() { Name = Topic, Partitions = [new() { Replicas = [1, 2, 3] }] }] };
+        Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(damaged, move, 0)).ErrorCode);
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 3);
+
+        Assert.Equal(intact, added.ReadFile(Segment));
+        Assert.Equal(intact, _disk.ReadFile(Segment));
+    }
+
+    [Fact]
+    public async Task Last_leader_whose_directory_was_removed_waits_for_the_other_replica()
+    {
+        await using var site = await QuorumSite.StartAsync(settings: TwoInSync);
+        var last = await StartAsync(site, 1, _disk);
+        var otherDisk = new MemoryDisk(TimeProvider.System);
+        var other = await StartAsync(site, 2, otherDisk);
+        await CreateAndWriteAsync(last);
+        byte[] records = _disk.ReadFile(Segment);
+        await other.StopAsync();
+        await last.StopAsync();
+
+        _disk.DeleteDirectory(Folder);
+        await StartAsync(site, 1, _disk);
+        await StartAsync(site, 2, otherDisk);
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);
+
+        Assert.Equal(records, _disk.ReadFile(Segment));
+    }
+
+    private static Task<KafkaBroker> StartAsync(QuorumSite site, int id, IDisk disk, params string[] settings) =>
+        site.StartBrokerAsync(id, adjust: options => options with { Disk = disk }, settings: settings);
+
+    private static async Task CreateAndWriteAsync(KafkaBroker leader)
+    {
+        await QuorumSite.CreateTopicAsync(leader, Topic, 1, 2);
+        await QuorumSite.UntilWrittenAsync(leader, Topic);
+    }
+}
