@@ -6,7 +6,7 @@ namespace Barnabas.Scripts.Tests;
 /// <summary><c>./simulate.sh all</c>, with a <c>dotnet</c> that builds nothing and plays the simulators.</summary>
 public sealed class SimulateScriptTests : IDisposable
 {
-    private static readonly string[] Kinds = ["quorum", "replication", "moves", "nodes", "zookeeper", "migration", "transactions", "queues", "balancer", "tiering", "services"];
+    private static readonly string[] Kinds = ["quorum", "replication", "moves", "nodes", "zookeeper", "migration", "transactions", "queues", "balancer", "tiering", "blackouts", "services"];
 
     private readonly string _root = Directory.CreateTempSubdirectory("barnabas simulate-").FullName;
 
@@ -17,24 +17,24 @@ public sealed class SimulateScriptTests : IDisposable
     {
         ScriptResult result = await FinishAsync(Start("all --minutes 0 --jobs 4"));
 
-        Assert.Equal((0, "11 seeds passed, 0 failed"), (result.ExitCode, result.LastLine));
+        Assert.Equal((0, "12 seeds passed, 0 failed"), (result.ExitCode, result.LastLine));
         Assert.All(Kinds, kind => Assert.Matches($@"\n{kind} +1 passed, 0 failed", result.Output));
         Assert.Single(Lines("builds"));
         string first = Assert.Single(Lines("seeds").Distinct());
         Assert.Contains($"--first {first}.", result.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain($"--first {first}.", (await FinishAsync(Start("all --minutes 0 --jobs 11"))).Output, StringComparison.Ordinal);
+        Assert.DoesNotContain($"--first {first}.", (await FinishAsync(Start("all --minutes 0 --jobs 12"))).Output, StringComparison.Ordinal);
         AssertNothingIsLeft();
     }
 
     [Fact]
     public async Task A_seed_that_fails_or_crashes_is_printed_with_its_command_and_the_others_go_on()
     {
-        ScriptResult result = await FinishAsync(Start("all --minutes 0 --jobs 11 --first 40", """
+        ScriptResult result = await FinishAsync(Start("all --minutes 0 --jobs 12 --first 40", """
             moves) printf 'seed 40 0a ok\nseed 41 0b FAILED A record is lost:\n  offset 7\nseed 42 0c ok\n' ;;
             nodes) echo 'Unhandled exception.' >&2; exit 134 ;;
             """));
 
-        Assert.Equal((1, "11 seeds passed, 2 failed"), (result.ExitCode, result.LastLine));
+        Assert.Equal((1, "12 seeds passed, 2 failed"), (result.ExitCode, result.LastLine));
         Assert.Contains("FAILED moves seed 41 A record is lost:\n    ./simulate.sh moves --first 41 --seeds 1 --trace\n", result.Output, StringComparison.Ordinal);
         Assert.Contains(
             "FAILED nodes seed 40 crashed with exit code 134\n    ./simulate.sh nodes --first 40 --seeds 1 --trace\n    | Unhandled exception.\n",
@@ -45,7 +45,7 @@ public sealed class SimulateScriptTests : IDisposable
     [Fact]
     public async Task A_seed_that_hangs_is_stopped_and_reported()
     {
-        ScriptResult result = await FinishAsync(Start("all --minutes 0 --jobs 11 --first 40", "migration) ;;", seedSeconds: 1));
+        ScriptResult result = await FinishAsync(Start("all --minutes 0 --jobs 12 --first 40", "migration) ;;", seedSeconds: 1));
 
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("FAILED migration seed 40 has not finished after 1 s\n", result.Output, StringComparison.Ordinal);

@@ -76,7 +76,8 @@ internal sealed class Node
         }
 
         var features = BootstrapRecords.Create(MetadataVersion.Latest)
-            .Where(record => !settings.Has(Features.OldTransactions) || record.Message is not FeatureLevelRecord { Name: FeatureName.TransactionVersion });
+            .Where(record => !settings.Has(Features.OldTransactions) || record.Message is not FeatureLevelRecord { Name: FeatureName.TransactionVersion })
+            .Where(record => settings.HasElr || record.Message is not FeatureLevelRecord { Name: FeatureName.EligibleLeaderReplicasVersion });
         new StorageFormatter(new StorageContext(time, random) { Disk = _disk }, random).Format(new()
         {
             LogDirectories = [.. settings.LogDirectories.Prepend(settings.MetadataDirectory).Distinct()],
@@ -89,6 +90,8 @@ internal sealed class Node
     }
 
     public string Name => NameOf(_id);
+
+    public PowerCutDisk Disk => _disk;
 
     public bool IsRunning => _process is not null;
 

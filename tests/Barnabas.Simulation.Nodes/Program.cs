@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Barnabas.Simulation.Nodes;
 using Barnabas.Simulation.Nodes.Balancing;
+using Barnabas.Simulation.Nodes.Blackouts;
 using Barnabas.Simulation.Nodes.Queues;
 using Barnabas.Simulation.Nodes.Tiering;
 using Barnabas.Simulation.Nodes.Transactions;
@@ -25,6 +26,7 @@ for (int seed = first; seed < first + seeds; seed++)
     Outcome outcome = args switch
     {
         _ when args.Contains("balancer") => BalancerRun.Run(seed, log, draw),
+        _ when args.Contains("blackouts") => BlackoutRun.Run(seed, log, draw),
         _ when args.Contains("tiering") => TieringRun.Run(seed, Enum.Parse<TieringMistake>(mistake, ignoreCase: true), log, draw),
         _ when args.Contains("queues") => QueueRun.Run(seed, Enum.Parse<QueueMistake>(mistake, ignoreCase: true), log, draw),
         _ when args.Contains("transactions") => TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake, ignoreCase: true), log, draw),

@@ -30,6 +30,9 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
 
     public int Brokers { get; init; } = Machines.Count;
 
+    /// <summary>Whether a KRaft cluster has eligible leader replicas.</summary>
+    public bool HasElr { get; init; } = true;
+
     public MetadataHome Home { get; init; }
 
     public Features Features { get; init; }

@@ -18,6 +18,11 @@ internal sealed class SimulatedLog(World world, string node) : ILoggerFactory, I
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
+        if (logLevel >= LogLevel.Warning)
+        {
+            world.OnWarning?.Invoke(node, formatter(state, exception));
+        }
+
         if (logLevel >= LogLevel.Warning && exception?.GetBaseException() is ArgumentException or NullReferenceException or IndexOutOfRangeException or KeyNotFoundException
             or InvalidCastException or (InvalidOperationException and not ObjectDisposedException))
         {

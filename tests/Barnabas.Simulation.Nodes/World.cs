@@ -25,6 +25,9 @@ internal sealed class World(Trace trace)
     /// <summary>Loggers that take the place of the nodes' own for some categories, so that a check can read them.</summary>
     public Dictionary<string, ILogger> Listeners { get; } = [];
 
+    /// <summary>Gets each warning or error, after the name of the node that has logged it.</summary>
+    public Action<string, string>? OnWarning { get; init; }
+
     /// <summary>Runs a simulation on a thread of its own. A deep stack keeps the runtime from continuing elsewhere.</summary>
     public static T OnOwnThread<T>(Func<T> simulation)
     {

@@ -10,6 +10,7 @@ using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Credentials;
 using Barnabas.Broker.Discovery;
 using Barnabas.Broker.DynamicConfigs;
+using Barnabas.Broker.Elections;
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Groups.Shares;
@@ -86,6 +87,11 @@ internal sealed class BrokerParts
         RemoteTier? tier = remote?.Tier;
         var replication = parts.Add(new ReplicationPart(node, links, storage, metadata, tier));
         var cluster = parts.Add(new DiscoveryPart(node, links, metadata));
+        if (isBroker)
+        {
+            parts.Add(new ElectionsPart(node, metadata, replication.Partitions, cluster.Peers));
+        }
+
         var requests = new RequestMetrics(node.Instruments, replication.Traffic, node.Time);
         _controllers = parts.Add(new ListenersPart(node, isOfController: true, tls, authentication.Sasl, () => Dispatcher(Handlers!.Controller, null)));
         var following = parts.Add(new FollowingPart(node, metadata));

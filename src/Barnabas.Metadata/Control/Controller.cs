@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Barnabas.Metadata.Control.Cluster;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Control.Features;
+using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Metadata.Control.Security;
 using Barnabas.Metadata.Control.Topics;
 using Barnabas.Metadata.Images;
@@ -38,7 +39,8 @@ public sealed class Controller
     public Controller(ControllerOptions options, IConfigValidator validator, Random random)
     {
         var assignment = new ReplicaAssignment(options.MaxReplicationFactor, random);
-        var rules = new PartitionRules(options);
+        var survey = new LogSurvey();
+        var rules = new PartitionRules(options, survey);
         var leadership = new PartitionLeadership(options, rules);
         _sessions = new BrokerSessions(options.BrokerSessionTimeoutMs);
         _configs = new ConfigControl(validator);
@@ -53,6 +55,7 @@ public sealed class Controller
         _cluster = new ClusterControl(options, _sessions, leadership);
         _heartbeats = new HeartbeatControl(options, _sessions, leadership);
         _acls = new AclControl(random);
+        Recovery = new RecoveryControl(options, rules, survey);
         Repairs = new LeaderRepair(rules);
         Migration = new MigrationControl(options, Repairs);
         Options = options;
@@ -62,6 +65,8 @@ public sealed class Controller
 
     /// <summary>The metadata after every replayed record, committed or not.</summary>
     public MetadataImage Image => _replay.Image;
+
+    internal RecoveryControl Recovery { get; }
 
     internal LeaderRepair Repairs { get; }
 
@@ -94,6 +99,7 @@ public sealed class Controller
     public ControllerResult<bool> Activate(IReadOnlyList<VersionedRecord> bootstrap, ControllerContext context)
     {
         _elections.Restart(context.MonotonicMs);
+        Recovery.Restart();
         _sessions.Clear();
         foreach (BrokerRegistration broker in Image.Cluster.Brokers.Values.Where(static broker => !broker.Fenced))
         {
@@ -146,7 +152,10 @@ public sealed class Controller
     public ControllerResult<ElectLeadersResponse> ElectLeaders(ElectLeadersRequest request) => _elections.Elect(Image, request);
 
     /// <summary>Call this periodically. The reply says whether elections were due; if so, call again, because there may be more.</summary>
-    public ControllerResult<bool> ElectLeadersWhenDue(ControllerContext context) => _elections.ElectWhenDue(Image, context);
+    public ControllerResult<bool> ElectLeadersWhenDue(ControllerContext context) =>
+        Recovery.Review(Image, context.MonotonicMs) is [_, ..] records
+            ? ControllerResults.InBatches(records, true)
+            : _elections.ElectWhenDue(Image, context);
 
     public ControllerResult<AlterPartitionReassignmentsResponse> AlterPartitionReassignments(AlterPartitionReassignmentsRequest request) =>
         _reassignments.Alter(Image, request);
@@ -172,8 +181,19 @@ public sealed class Controller
     public ControllerResult<ControllerRegistrationResponse> RegisterController(ControllerRegistrationRequest request) =>
         ClusterControl.RegisterController(Image, request);
 
-    public ControllerResult<BrokerHeartbeatResponse> Heartbeat(BrokerHeartbeatRequest request, ControllerContext context) =>
-        _heartbeats.Heartbeat(Image, request, context);
+    public ControllerResult<BrokerHeartbeatResponse> Heartbeat(BrokerHeartbeatRequest request, ControllerContext context)
+    {
+        if (Image.Cluster.Broker(request.BrokerId)?.Epoch != request.BrokerEpoch)
+        {
+            return _heartbeats.Heartbeat(Image, request, context);
+        }
+
+        // First, because unfencing the broker leads to elections, which depend on whether it reports logs.
+        List<LogReport>? reports = SurveyField.ReportsIn(request.UnknownTaggedFields);
+        Recovery.Survey.Receive(Image, request.BrokerId, reports);
+        var result = _heartbeats.Heartbeat(Image, request, context);
+        return reports is null ? result : Recovery.AfterHeartbeat(Image, request.BrokerId, result, context.MonotonicMs);
+    }
 
     /// <summary>Call this periodically. The reply says whether a broker was fenced; if so, call again.</summary>
     public ControllerResult<bool> FenceStaleBroker(ControllerContext context) => _heartbeats.FenceStaleBroker(Image, context);

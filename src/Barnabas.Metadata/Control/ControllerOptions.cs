@@ -57,6 +57,12 @@ public sealed record ControllerOptions
     /// <summary>The incarnation id of the broker in this process. Its registration is alive for as long as this controller is.</summary>
     internal Guid? LocalIncarnation { get; init; }
 
+    /// <summary>Logs the reason for an election, which its record lacks.</summary>
+    internal Action<string> Inform { get; init; } = static _ => { };
+
+    /// <summary>Logs an election that may lose records, or one that waits.</summary>
+    internal Action<string> Warn { get; init; } = static _ => { };
+
     /// <summary>zookeeper.metadata.migration.enable</summary>
     internal bool IsMigrating { get; init; }
 

@@ -47,6 +47,12 @@ public sealed record PartitionRegistration
 
     public required int PartitionEpoch { get; init; }
 
+    /// <summary>
+    /// Whether the last in-sync replica may have lost records. Without eligible replicas the ISR cannot be empty, so the
+    /// controller marks this as <see cref="Recovering"/> without a leader.
+    /// </summary>
+    internal bool IsLastInSyncDoubted => Leader == NoLeader && LeaderRecoveryState == Recovering && Isr.Length == 1;
+
     /// <summary>The directory assigned to the broker's replica. The broker must be a replica.</summary>
     public Guid DirectoryOf(int brokerId)
     {

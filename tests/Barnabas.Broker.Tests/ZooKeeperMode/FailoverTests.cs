@@ -40,6 +40,22 @@ public sealed class FailoverTests
     }
 
     [Fact]
+    public async Task The_best_log_leads_when_the_last_replica_in_sync_comes_back_empty()
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 3);
+        await site.CreateTopicAsync("orders", 2, 3);
+        await site.ProduceAsync(2, "orders");
+        await site[3].StopAsync();
+        await site[2].StopAsync();
+        Directory.Delete(site.DirectoryOf("2"), recursive: true);
+
+        await site.StartBrokerAsync(3);
+        await site.StartBrokerAsync(2);
+
+        Assert.Equal(1, await site.ProduceAsync(3, "orders"));
+    }
+
+    [Fact]
     public async Task The_replicas_on_a_failed_disk_are_led_by_others()
     {
         await using var site = await ZooKeeperSite.StartAsync(brokers: 1);

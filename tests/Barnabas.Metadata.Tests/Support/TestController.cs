@@ -1,4 +1,5 @@
 using Barnabas.Metadata.Control;
+using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
@@ -15,7 +16,15 @@ internal sealed class TestController
     public TestController(int brokers = 1, int seed = 1, bool isCombined = false, MetadataVersion? version = null, bool balancesLeaders = true)
     {
         Controller = new Controller(
-            new ControllerOptions { NodeId = 1, ClusterId = "cluster", IsCombined = isCombined, QuorumNodeIds = [1], AutoLeaderRebalance = balancesLeaders },
+            new ControllerOptions
+            {
+                NodeId = 1,
+                ClusterId = "cluster",
+                IsCombined = isCombined,
+                QuorumNodeIds = [1],
+                AutoLeaderRebalance = balancesLeaders,
+                Warn = Warnings.Add,
+            },
             new PermissiveConfigs(),
             new Random(seed));
         Apply(Controller.Activate(BootstrapRecords.Create(version ?? MetadataVersion.Latest), Context));
@@ -32,6 +41,11 @@ internal sealed class TestController
     public MetadataImage Image => Controller.Image;
 
     public List<VersionedRecord> Log { get; } = [];
+
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>What each broker reports in its heartbeats. One without an entry cannot report, like Apache Kafka's.</summary>
+    public Dictionary<int, List<LogReport>> Reports { get; } = [];
 
     public long NowMs { get; set; } = 1_000_000;
 
@@ -83,6 +97,7 @@ internal sealed class TestController
             WantShutDown = wantShutDown,
             OfflineLogDirs = [.. offline],
             CordonedLogDirs = [],
+            UnknownTaggedFields = Reports.TryGetValue(id, out var reports) ? SurveyField.Of(reports) : null,
         },
         Context));
 

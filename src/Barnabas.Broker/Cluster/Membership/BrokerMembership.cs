@@ -2,6 +2,8 @@ using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Metadata;
+using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Threading;
@@ -75,6 +77,9 @@ internal sealed partial class BrokerMembership : IDisposable
 
     /// <summary>Whether this node's own controller is the only one.</summary>
     public required Func<bool> IsOnlyController { get; init; }
+
+    /// <summary>Null if this broker reports no logs.</summary>
+    public SurveyMailbox? Survey { get; init; }
 
     /// <summary>The epoch of the latest registration; -1 before the first.</summary>
     public long BrokerEpoch => Volatile.Read(ref _brokerEpoch);
@@ -201,9 +206,11 @@ internal sealed partial class BrokerMembership : IDisposable
                 WantShutDown = _machine.State == MembershipState.Leaving,
                 OfflineLogDirs = [.. LostDirectories()],
                 CordonedLogDirs = [.. CordonedDirectories()],
+                UnknownTaggedFields = Survey?.Take() is { } reports ? SurveyField.Of(reports) : null,
             };
             var answer = await _tasks.UntilStopping(_controller.HeartbeatAsync(heartbeat)).ConfigureAwait(false);
             Interlocked.Add(ref _heartbeats, answer.ErrorCode == ErrorCode.None ? 1 : 0);
+            Survey?.Ask(SurveyField.QuestionsIn(answer.UnknownTaggedFields));
             TimeSpan backoff = _machine.OnHeartbeat(answer, Now, IsIdRegistered());
 
             // Only right after an accepted heartbeat, which shows that no other process has taken the id.

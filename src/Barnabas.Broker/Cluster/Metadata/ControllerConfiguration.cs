@@ -3,13 +3,14 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Metadata.Control;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>The keys of server.properties that the controller uses. Stateless.</summary>
 internal static class ControllerConfiguration
 {
-    public static ControllerOptions Of(BrokerConfiguration configuration, BrokerIdentity identity, LogManager logs) => new()
+    public static ControllerOptions Of(BrokerConfiguration configuration, BrokerIdentity identity, LogManager logs, ILogger logger) => new()
     {
         NodeId = identity.NodeId,
         ClusterId = identity.ClusterId,
@@ -25,6 +26,8 @@ internal static class ControllerConfiguration
         LeaderImbalanceCheckIntervalMs = configuration.LeaderImbalanceCheckIntervalMs,
         BrokerSessionTimeoutMs = configuration.BrokerSessionTimeoutMs,
         TokenExpiryCheckIntervalMs = configuration.TokenExpiryCheckIntervalMs,
+        Inform = text => ControllerLog.Election(logger, LogLevel.Information, text),
+        Warn = text => ControllerLog.Election(logger, LogLevel.Warning, text),
         IgnoresCase = logs.IgnoresCase,
         IsNameReserved = DirectoryNames.IsReserved,
     };

@@ -19,4 +19,7 @@ internal static partial class ControllerLog
 
     [LoggerMessage(5, LogLevel.Error, "Metadata snapshot at offset {Offset} could not be written; the log is kept, and the snapshot will be retried later")]
     public static partial void SnapshotFailed(ILogger logger, Exception exception, long offset);
+
+    [LoggerMessage(EventId = 6, Message = "{Election}")]
+    public static partial void Election(ILogger logger, LogLevel level, string election);
 }

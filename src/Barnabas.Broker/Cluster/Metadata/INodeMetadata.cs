@@ -44,6 +44,9 @@ internal interface INodeMetadata : IAsyncDisposable
     /// <summary>The quorum's APIs on the controller listeners.</summary>
     IReadOnlyList<IApiHandler> ControllerHandlers { get; }
 
+    /// <summary>The controller's questions about logs, and this broker's reports.</summary>
+    SurveyMailbox Survey { get; }
+
     /// <summary>How many heartbeats a controller has accepted. Null in ZooKeeper mode, which has none.</summary>
     long? Heartbeats { get; }
 

@@ -1,8 +1,10 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Quotas;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control;
+using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Metadata.Control.Topics;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.Messages;
@@ -14,17 +16,24 @@ namespace Barnabas.Broker.Metadata;
 /// <summary>The active controller of a node that is its own controller: every call becomes a decision on the metadata loop. Thread-safe.</summary>
 internal sealed class LocalController(IDecisionLoop loop) : IClusterController
 {
+    private const int ReportPollMs = 100;
+
     /// <summary>Updates <c>kraft.version</c>, which belongs to the quorum and not to the controller.</summary>
     public QuorumUpgrade? QuorumUpgrade { get; init; }
 
     /// <summary>Limits how fast clients create and delete partitions.</summary>
     public MutationQuotas? Mutations { get; init; }
 
+    /// <summary>Lets an unclean election wait for the replicas' reports.</summary>
+    public NodeTasks? Tasks { get; init; }
+
     /// <summary>The limit of the client that this instance acts for.</summary>
     private MutationBudget? Budget { get; init; }
 
     public IClusterController For(RequestContext client) =>
-        Mutations is not null && MutationBudget.Of(Mutations, client) is { } budget ? new LocalController(loop) { QuorumUpgrade = QuorumUpgrade, Budget = budget } : this;
+        Mutations is not null && MutationBudget.Of(Mutations, client) is { } budget
+            ? new LocalController(loop) { QuorumUpgrade = QuorumUpgrade, Tasks = Tasks, Budget = budget }
+            : this;
 
     public Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request) => MutateAsync((controller, admit) => controller.CreateTopics(request, admit));
 
@@ -63,7 +72,20 @@ internal sealed class LocalController(IDecisionLoop loop) : IClusterController
 
     public Task<AlterPartitionResponse> AlterPartitionAsync(AlterPartitionRequest request) => AskAsync((controller, _) => controller.AlterPartition(request));
 
-    public Task<ElectLeadersResponse> ElectLeadersAsync(ElectLeadersRequest request) => AskAsync((controller, _) => controller.ElectLeaders(request));
+    public async Task<ElectLeadersResponse> ElectLeadersAsync(ElectLeadersRequest request)
+    {
+        int leftMs = request.ElectionType == ElectionControl.Unclean ? Math.Min(RecoveryControl.MaxReportWaitMs, request.TimeoutMs / 2) : 0;
+        while (leftMs > 0 && Tasks is { IsStopping: false } && await AskAsync(AwaitsReports).ConfigureAwait(false))
+        {
+            await Tasks.DelayAsync(TimeSpan.FromMilliseconds(ReportPollMs)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            leftMs -= ReportPollMs;
+        }
+
+        return await AskAsync((controller, _) => controller.ElectLeaders(request)).ConfigureAwait(false);
+
+        ControllerResult<bool> AwaitsReports(Controller controller, ControllerContext _) =>
+            ControllerResults.Reply(controller.Recovery.AwaitsReports(controller.Image, request));
+    }
 
     public Task<AlterPartitionReassignmentsResponse> AlterPartitionReassignmentsAsync(AlterPartitionReassignmentsRequest request) =>
         AskAsync((controller, _) => controller.AlterPartitionReassignments(request));

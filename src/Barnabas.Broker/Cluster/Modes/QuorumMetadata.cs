@@ -53,6 +53,7 @@ internal sealed class QuorumMetadata : INodeMetadata
         var (identity, _, bootstrap, voters) = node;
         (_options, _logs, _logger) = (options, logs, options.Logging.CreateLogger(BrokerLog.Name));
         _tasks = tasks;
+        Survey = new SurveyMailbox(() => _membership?.SendHeartbeat());
         var log = new MetadataLogOptions
         {
             LogDirectory = LogDirectory.FullPath(configuration.MetadataLogDir),
@@ -65,7 +66,7 @@ internal sealed class QuorumMetadata : INodeMetadata
         };
         _member = new(options, links, node, log, action => Loop!.Post(action), new Random(random.Next()));
         var controller = new Controller(
-            ControllerConfiguration.Of(configuration, identity, logs) with { QuorumNodeIds = voters, LocalIncarnation = incarnation },
+            ControllerConfiguration.Of(configuration, identity, logs, _logger) with { QuorumNodeIds = voters, LocalIncarnation = incarnation },
             new ControllerConfigValidator(configuration) { Logger = options.Logging.CreateLogger<Controller>() },
             random);
         _registration = Registration.OfController(configuration, identity, random);
@@ -108,6 +109,7 @@ internal sealed class QuorumMetadata : INodeMetadata
         LocalController = new LocalController(Loop)
         {
             QuorumUpgrade = new QuorumUpgrade(peer, () => Loop.Quorum.KRaftVersion, isReachable: _registration is not null),
+            Tasks = tasks,
             Mutations = new(() => Loop.Image, configuration.ControllerQuotaWindowsMs, options.Time),
         };
         var self = new LocalReplica(identity.ClusterId, identity.NodeId);
@@ -149,6 +151,8 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     /// <summary>The connections to the active controller.</summary>
     public IControllerChannel Controllers => _member.Controllers;
+
+    public SurveyMailbox Survey { get; }
 
     public MetadataWaitList Applied { get; }
 
@@ -208,6 +212,7 @@ internal sealed class QuorumMetadata : INodeMetadata
                 IsIdRegistered = () => Applied.Image.Cluster.Broker(broker.BrokerId) is not null,
                 LacksDirectories = () => Applied.Image is { Features.MetadataVersion.SupportsDirectoryAssignment: true } image
                     && image.Cluster.Broker(broker.BrokerId) is { Directories.IsEmpty: true },
+                Survey = Survey,
                 IsOnlyController = () => _member.IsOnlyVoter,
                 LostDirectories = () => DirectoryIds(static directory => !directory.IsOnline),
                 CordonedDirectories = () => DirectoryIds(static directory => directory.IsCordoned),

@@ -73,6 +73,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
         IsrController = new NearestController(elected, new RemoteController(_channel, Applied, options.Time), () => IsController);
         ActiveController = new LocalController(new ZnodeDecisions(_loop, Applied, needsControl: false))
         {
+            Tasks = tasks,
             Mutations = new(() => Image, configuration.ControllerQuotaWindowsMs, options.Time),
         };
         if (configuration.ZooKeeper.IsMigrating)
@@ -85,6 +86,8 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
     }
 
     public MetadataImage Image => _loop.Feed.Image;
+
+    public SurveyMailbox Survey => _loop.Control.Survey;
 
     public MetadataWaitList Applied { get; }
 

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Metadata;
 using Barnabas.Broker.ZooKeeperMode.Controlling;
 using Barnabas.Broker.ZooKeeperMode.Membership;
 using Barnabas.Broker.ZooKeeperMode.Store;
@@ -54,7 +55,7 @@ internal sealed class BrokerLoop
         Store = new(options, _steps.Wake);
         Feed = new(options.Threads, options.Time);
         Presence = new(identity.NodeId, Store, options, logger);
-        Control = new(options, identity, logs, Store, updaters, random, logger);
+        Control = new(options, identity, logs, Store, updaters, random, logger) { Survey = new SurveyMailbox(_steps.Wake) };
     }
 
     public ZnodeStore Store { get; }

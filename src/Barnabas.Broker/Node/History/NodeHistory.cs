@@ -32,6 +32,9 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>Describes the two tiers of a topic's partitions. Null without a remote store.</summary>
     public Func<HistoryQuery, IEnumerable<HistoryEvent>>? TieringStatus { get; set; }
 
+    /// <summary>Describes what the leaderless partitions of a topic wait for, on all brokers. Set before the node starts.</summary>
+    public Func<HistoryQuery, Task<List<(int Partition, string Text)>>>? ElectionStatus { get; set; }
+
     /// <summary>Describes the memory budget for one owner or, if the name is empty, for all.</summary>
     public Func<string, Task<List<string>>>? MemoryStatus { get; set; }
 
@@ -62,7 +65,8 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
         HistoryKind.Group when GroupStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
         HistoryKind.Memory when MemoryStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
         HistoryKind.Balancer when BalancerStatus is { } status => status().Select(Now),
-        HistoryKind.Topic => (DiskStatus?.Invoke(query) ?? []).Concat(TieringStatus?.Invoke(query) ?? []),
+        HistoryKind.Topic => (DiskStatus?.Invoke(query) ?? []).Concat(TieringStatus?.Invoke(query) ?? [])
+            .Concat(await FindElectionsAsync(query).ConfigureAwait(false)),
         _ => [],
     };
 
@@ -111,6 +115,12 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
         {
             Of(HistoryKind.Producer).Add($"{producerId}", -1, Now(text) with { Topic = id.Topic, Partition = id.Partition }, $"{id} {error}");
         }
+    }
+
+    private async Task<List<HistoryEvent>> FindElectionsAsync(HistoryQuery query)
+    {
+        var waits = query.IsLocal || ElectionStatus is null ? [] : await ElectionStatus(query).ConfigureAwait(false);
+        return waits.ConvertAll(wait => Now(wait.Text) with { Topic = query.Name, Partition = wait.Partition });
     }
 
     private EventRings Of(HistoryKind kind) => kind == HistoryKind.Balancer ? _ofBalancer : _rings[(int)kind];

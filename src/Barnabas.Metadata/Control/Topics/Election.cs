@@ -9,6 +9,6 @@ internal enum Election
     /// <summary>Like <see cref="Online"/>, but the preferred replica takes over from any other if it is eligible.</summary>
     Preferred,
 
-    /// <summary>Like <see cref="Online"/>, but if that finds no leader, choose any live replica, even though records may be lost.</summary>
+    /// <summary>Like <see cref="Online"/>, but if that finds no leader, choose the live replica with the best log, even though records may be lost.</summary>
     Unclean,
 }

@@ -12,11 +12,12 @@ namespace Barnabas.Metadata.Control.Topics;
 /// </summary>
 internal sealed class ElectionControl(ControllerOptions options, PartitionRules rules)
 {
+    public const sbyte Unclean = 1;
+
     /// <summary>The maximum number of periodic elections in one decision.</summary>
     private const int MaxElections = 1000;
 
     private const sbyte Preferred = 0;
-    private const sbyte Unclean = 1;
 
     private long _nextBalanceMs;
     private long _nextUncleanMs;
@@ -152,6 +153,7 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
 
         PartitionChange change = rules.Change(image, topic, index);
         change.Election = election;
+        change.IsOverdue = true;
         if (election == Election.Unclean && isNamed)
         {
             RestartIfLost(image.Cluster, partition, change);

@@ -30,9 +30,13 @@ internal sealed class LeaderRepair(PartitionRules rules)
                 change.NeedsLeaderEpoch = isTakeover && !isNew && change.Assignment.IsUnderWay;
                 if (change.Isr.IsEmpty && alive.Length > 0)
                 {
-                    // No replica is known to have every record. The last leader had the most, and the others have to reconcile their logs with it.
+                    // No replica is known to have every record. The last leader had the most, but may have lost its end.
                     change.Isr = [alive.Contains(partition.Leader) ? partition.Leader : alive[0]];
                     change.NeedsLeaderEpoch = true;
+                    if (partition.Replicas.Count(change.IsAcceptableLeader) > 1)
+                    {
+                        change.DoubtLastInSync();
+                    }
                 }
 
                 if (change.Build() is { } record)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
@@ -13,6 +14,7 @@ namespace Barnabas.Metadata.Control.Topics;
 internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRegistration partition)
 {
     private ImmutableArray<int> _elr = partition.EligibleLeaderReplicas;
+    private bool _doubtsIsr = partition.IsLastInSyncDoubted;
 
     /// <summary>Whether a broker may lead: it must be alive and not shutting down, and the directory of its replica online.</summary>
     public required Func<int, bool> IsAcceptableLeader { get; set; }
@@ -53,8 +55,46 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
     /// <summary>Whether the leader has proposed the ISR, and so learns it from the reply.</summary>
     public bool IsProposal { get; set; }
 
+    /// <summary>Looks up the replicas' logs. It returns null if there is nothing to compare, or nobody to ask.</summary>
+    public Func<Candidates?>? FindCandidates { get; init; }
+
+    /// <summary>Called with a leader that is not known to have every acknowledged record.</summary>
+    public Action<int>? OnUncleanChoice { get; init; }
+
+    /// <summary>Whether the running replicas have had their time to report.</summary>
+    public bool IsOverdue { get; set; }
+
+    /// <summary>Whether there is a choice between running replicas, and one of them has not reported its log.</summary>
+    public bool AwaitsReports => Candidates is { } candidates
+        && Assignment.Replicas.Where(IsAcceptableLeader).ToArray() is { Length: > 1 } running
+        && !Array.TrueForAll(running, candidates.HasReported);
+
+    private Candidates? Candidates => field ??= FindCandidates?.Invoke();
+
+    private bool IsInDoubt => _doubtsIsr && Assignment.Replicas.Length > 1 && Candidates is not null;
+
+    /// <summary>The last leader, if no replica is known to be complete any more.</summary>
+    private int? CrashedLeader
+    {
+        get
+        {
+            ImmutableArray<int> known = ElrEnabled && Isr.IsEmpty && _elr.IsEmpty ? partition.LastKnownElr : [];
+            return (IsInDoubt && !Isr.IsEmpty ? Isr : known) is [var last] && Assignment.Replicas.Contains(last) ? last : null;
+        }
+    }
+
     /// <summary>Brokers older than 3.6 only noticed a smaller ISR if the leader epoch changed with it.</summary>
     private bool NeedsLeaderEpochForSmallerIsr => MetadataVersion.Level < 12;
+
+    /// <summary>Makes the last in-sync replica, which may have lost records, wait for a comparison of the logs.</summary>
+    public void DoubtLastInSync()
+    {
+        if (Candidates is not null)
+        {
+            _doubtsIsr = true;
+            LeaderRecoveryState = PartitionRegistration.Recovering;
+        }
+    }
 
     /// <summary>The record, or null if nothing changes.</summary>
     public VersionedRecord? Build()
@@ -195,28 +235,48 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             }
         }
 
-        // If no other replica is eligible, the last known leader has at least everything that was committed while it led (balanced recovery, KIP-966).
-        if (ElrEnabled && Isr.IsEmpty && _elr.IsEmpty && partition.LastKnownElr is [var lastLeader]
-            && Assignment.Replicas.Contains(lastLeader) && IsAcceptableLeader(lastLeader))
+        int[] running = [.. Assignment.Replicas.Where(IsAcceptableLeader)];
+        if (running.Length > 0 && (Candidates is { } candidates ? ChooseByLogs(candidates, running) : Guess(running)) is { } chosen)
         {
-            return (lastLeader, true);
-        }
-
-        if (Election == Election.Unclean)
-        {
-            foreach (int replica in Assignment.Replicas)
-            {
-                if (IsAcceptableLeader(replica))
-                {
-                    return (replica, true);
-                }
-            }
+            OnUncleanChoice?.Invoke(chosen);
+            return (chosen, true);
         }
 
         return (PartitionRegistration.NoLeader, false);
     }
 
-    private bool MayLead(int replica) => (Isr.Contains(replica) || (Isr.IsEmpty && _elr.Contains(replica))) && IsAcceptableLeader(replica);
+    private int? ChooseByLogs(Candidates candidates, int[] running)
+    {
+        // ZooKeeper cannot tell a crash from a clean restart or an expired session, which must not wait for absent brokers.
+        if (Election == Election.Unclean || (UsesZooKeeper && CrashedLeader is { } last && running.Contains(last)))
+        {
+            if (AwaitsReports && !IsOverdue)
+            {
+                return null;
+            }
+
+            bool mayChoose = Election == Election.Unclean || candidates.HasLog(CrashedLeader!.Value);
+            return (mayChoose ? FirstRunning(candidates.Best(running)) : null) ?? Guess(running);
+        }
+
+        return CrashedLeader is null || candidates.Missing.Any() ? null : FirstRunning(candidates.Best(Assignment.Replicas));
+
+        int? FirstRunning(IEnumerable<int> replicas) => replicas.Intersect(running).Cast<int?>().FirstOrDefault();
+    }
+
+    /// <summary>Kafka's rule, which looks at no log: the last leader has lost only what it had not flushed (KIP-966).</summary>
+    private int? Guess(int[] running)
+    {
+        if (CrashedLeader is { } last && running.Contains(last))
+        {
+            return last;
+        }
+
+        return Election == Election.Unclean ? running[0] : null;
+    }
+
+    private bool MayLead(int replica) =>
+        (Isr.Contains(replica) || (Isr.IsEmpty && _elr.Contains(replica))) && IsAcceptableLeader(replica) && !IsInDoubt;
 
     /// <summary>Bumps the leader epoch, even if the leader stays, because that is how brokers notice some changes.</summary>
     private void BumpLeaderEpoch(PartitionChangeRecord record)

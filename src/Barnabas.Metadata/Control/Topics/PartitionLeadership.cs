@@ -37,8 +37,8 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
 
     /// <summary>
     /// Handles a broker that has restarted. After an unclean shutdown its log may lack records that it acknowledged, so it counts neither as in sync nor as
-    /// eligible (KIP-966). Nor does a replica whose directory is gone, because it starts over empty. Without eligible replicas, no other replica could take the
-    /// place of the last in-sync replica.
+    /// eligible (KIP-966). Nor does a replica whose directory is gone, because it starts over empty. Without eligible replicas, the last in-sync replica stays in
+    /// the ISR, but is doubted.
     /// </summary>
     public void RemoveRestartedBroker(MetadataImage image, int brokerId, bool wasCleanShutdown, List<Guid> directories, List<VersionedRecord> records)
     {
@@ -59,7 +59,7 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
         bool Keeps(TopicImage topic, PartitionRegistration partition) =>
             resumes && LeadsAlone(partition, brokerId) && !IsGone(partition.DirectoryOf(brokerId)) && !MayHaveUploaded(image, topic);
 
-        bool MayLackRecords(PartitionRegistration partition) => image.Features.IsElrEnabled && (!wasCleanShutdown || IsGone(partition.DirectoryOf(brokerId)));
+        bool MayLackRecords(PartitionRegistration partition) => !wasCleanShutdown || IsGone(partition.DirectoryOf(brokerId));
 
         bool IsGone(Guid directory) => directory != KafkaUuid.UnassignedDirectory && directory != KafkaUuid.MigratingDirectory && !directories.Contains(directory);
     }
@@ -95,6 +95,10 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
         {
             change.Isr = change.Isr.Remove(brokerId);
             change.UncleanShutdownReplica = isUnclean ? brokerId : null;
+            if (isUnclean && change.Isr.IsEmpty && !change.ElrEnabled)
+            {
+                change.DoubtLastInSync();
+            }
         },
         records);
 

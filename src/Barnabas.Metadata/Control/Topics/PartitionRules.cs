@@ -1,10 +1,11 @@
+using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Control.Topics;
 
 /// <summary>Prepares the change of a partition: who may lead it, and how many replicas it needs in sync. Stateless: the image is the state.</summary>
-internal sealed class PartitionRules(ControllerOptions options)
+internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey)
 {
     private const string MinInSyncReplicas = "min.insync.replicas";
     private const string UncleanLeaderElection = "unclean.leader.election.enable";
@@ -26,6 +27,8 @@ internal sealed class PartitionRules(ControllerOptions options)
             ElrEnabled = image.Features.IsElrEnabled,
             MinInSyncReplicas = EffectiveMinInSyncReplicas(image, topic.Name, partition),
             Election = IsUncleanElectionEnabled(image, topic.Name) ? Election.Unclean : Election.Online,
+            FindCandidates = () => survey.CanCompare(image, partition) ? survey.CandidatesOf(image, topic, partitionId) : null,
+            OnUncleanChoice = partition.Replicas.Length > 1 ? leader => Explain(image, topic, partitionId, leader) : null,
         };
     }
 
@@ -35,6 +38,20 @@ internal sealed class PartitionRules(ControllerOptions options)
     private static string? TopicOrCluster(MetadataImage image, string topic, string key) =>
         image.Configurations.OfTopic(topic).GetValueOrDefault(key)
         ?? image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(key);
+
+    private void Explain(MetadataImage image, TopicImage topic, int index, int leader)
+    {
+        Candidates candidates = survey.CandidatesOf(image, topic, index);
+        string elected = $"{topic.Name}-{index} has no replica that is known to be complete. Broker {leader} is elected";
+        if (!candidates.Missing.Any() && candidates.Best(topic.Partitions[index].Replicas).Contains(leader))
+        {
+            options.Inform($"{elected} for having the best log: {candidates.DescribeLogs()}");
+        }
+        else
+        {
+            options.Warn($"{elected}, although others may have records that it lacks: {candidates.DescribeLogs()}");
+        }
+    }
 
     private int EffectiveMinInSyncReplicas(MetadataImage image, string topic, PartitionRegistration partition)
     {

@@ -32,13 +32,16 @@ internal sealed class ZnodeController
     {
         (_brokerId, _store, _updaters, _time, _random, _logger) = (identity.NodeId, store, updaters, options.Time, random, logger);
         _controller = new(
-            ControllerConfiguration.Of(options.Configuration, identity, logs) with
+            ControllerConfiguration.Of(options.Configuration, identity, logs, logger) with
             {
                 IsNameTaken = name => (store.Znodes[KafkaPaths.Topic(name)] ?? store.Znodes[KafkaPaths.Deletion(name)]) is not null,
             },
             new ControllerConfigValidator(options.Configuration) { Logger = logger },
             random);
     }
+
+    /// <summary>Brokers send no heartbeats in this mode, so the controller's own broker reports the logs of all.</summary>
+    public required SurveyMailbox Survey { get; init; }
 
     /// <summary>Null unless this broker is the controller.</summary>
     public ZnodeTerm? Term { get; private set; }
@@ -68,7 +71,12 @@ internal sealed class ZnodeController
 
         try
         {
-            await (Term?.StepAsync(_time.MonotonicMs) ?? Task.CompletedTask).ConfigureAwait(false);
+            if (Term is { } term)
+            {
+                _controller.Recovery.Survey.Receive(_store.Reader.Image, _brokerId, Survey.Take());
+                await term.StepAsync(_time.MonotonicMs).ConfigureAwait(false);
+                Survey.Ask(_controller.Recovery.Survey.QuestionsFor(_controller.Image, _brokerId));
+            }
         }
         catch (Exception failure) when (failure is not ZooKeeperException)
         {

@@ -1,0 +1,136 @@
+using System.Collections.Concurrent;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Peers;
+using Barnabas.Metadata.Control.Recovery;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Diagnostics;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Elections;
+
+/// <summary>Tells the controller and <c>barnabas why</c> what the replicas of leaderless partitions hold.</summary>
+internal sealed partial class ElectionsPart : BackgroundPart
+{
+    private const int MaxExplainedPartitions = 100;
+
+    private readonly int _brokerId;
+    private readonly MetadataPart _metadata;
+    private readonly PartitionTable _partitions;
+    private readonly PeerQuestions _peers;
+    private readonly OnceAMinute _warnings;
+    private readonly ILogger _logger;
+
+    /// <summary>The brokers that are being asked. The controller repeats its questions meanwhile.</summary>
+    private readonly ConcurrentDictionary<int, bool> _asked = [];
+
+    public ElectionsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, PeerQuestions peers)
+        : base(node.NewTasks(node.Logging.CreateLogger<ElectionsPart>()))
+    {
+        _brokerId = node.Id;
+        _metadata = metadata;
+        _partitions = partitions;
+        _peers = peers;
+        _warnings = new OnceAMinute(node.Time);
+        _logger = node.Logging.CreateLogger<ElectionsPart>();
+        metadata.Source.Survey.Reporter = Report;
+        node.History.ElectionStatus = ExplainAsync;
+    }
+
+    private void Report(IReadOnlyList<LogQuestion> questions)
+    {
+        foreach (var ofBroker in questions.GroupBy(static question => question.BrokerId))
+        {
+            if (!Tasks.IsStopping && _asked.TryAdd(ofBroker.Key, true))
+            {
+                Tasks.Start("reporting logs for an election", () => ReportAsync(ofBroker));
+            }
+        }
+    }
+
+    private async Task ReportAsync(IGrouping<int, LogQuestion> ofBroker)
+    {
+        try
+        {
+            _metadata.Source.Survey.Add(await Tasks.UntilStopping(AnswerAsync(ofBroker)).ConfigureAwait(false));
+        }
+        finally
+        {
+            _asked.TryRemove(ofBroker.Key, out _);
+        }
+    }
+
+    private async Task<List<LogReport>> AnswerAsync(IGrouping<int, LogQuestion> ofBroker)
+    {
+        if (ofBroker.Key == _brokerId)
+        {
+            return [.. from question in ofBroker let log = OwnLog(question) where log is not null select new LogReport(question, log)];
+        }
+
+        var peer = new PeerLogs(_peers, ofBroker.Key);
+        var reports = await peer.AskAsync(ofBroker, _metadata.Image().Topics).ConfigureAwait(false);
+        if (peer.Problem is { } problem && _warnings.TryPass())
+        {
+            LogUnanswered(ofBroker.Key, problem);
+        }
+
+        return reports;
+    }
+
+    /// <summary>Returns null until the replica is in the question's epoch, in which it appends nothing. Touches no disk.</summary>
+    private ReplicaLog? OwnLog(LogQuestion question)
+    {
+        if (_partitions.FindReplica(question.TopicId, question.Partition, out var replica) == ErrorCode.KafkaStorageError)
+        {
+            return ReplicaLog.Unreadable;
+        }
+
+        if (replica is null || replica.LeaderEpoch != question.LeaderEpoch)
+        {
+            return null;
+        }
+
+        var log = replica.Log;
+        long end = log.LogEndOffset;
+        var epochs = from entry in log.Epochs.Entries where entry.StartOffset < end select (entry.Epoch, entry.StartOffset);
+        return new ReplicaLog(end, [.. epochs.TakeLast(ReplicaLog.MaxEpochs)]);
+    }
+
+    /// <summary>Asks the replicas anew, because the controller may be another process, or Apache Kafka.</summary>
+    private async Task<List<(int Partition, string Text)>> ExplainAsync(HistoryQuery query)
+    {
+        MetadataImage image = _metadata.Image();
+        if (image.Topics.Find(query.Name) is not { } topic)
+        {
+            return [];
+        }
+
+        var leaderless = topic.Partitions.Index()
+            .Where(found => found.Item.Leader == PartitionRegistration.NoLeader && (query.Partition < 0 || query.Partition == found.Index))
+            .Take(MaxExplainedPartitions)
+            .ToList();
+        var questions = from partition in leaderless
+                        from broker in partition.Item.Replicas.Select(image.Cluster.Broker)
+                        where broker is { Fenced: false }
+                        group new LogQuestion(topic.Id, partition.Index, partition.Item.LeaderEpoch, broker.Id, broker.Epoch) by broker.Id;
+        var logs = (await Task.WhenAll(questions.Select(AnswerAsync)).ConfigureAwait(false))
+            .SelectMany(static reports => reports)
+            .ToDictionary(static report => (report.Question.Partition, report.Question.BrokerId), static report => report.Log);
+        return
+        [
+            .. from partition in leaderless
+               let candidates = new Candidates(image.Cluster, partition.Item, replica => logs.GetValueOrDefault((partition.Index, replica)))
+               from text in candidates.DescribeWait(topic.Name, partition.Index)
+               select (partition.Index, text),
+        ];
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "An election needs to know what the logs of broker {Broker} hold, but {Problem}. This broker keeps asking on the "
+            + "inter-broker listener, where it needs the Read permission on the topics")]
+    private partial void LogUnanswered(int broker, string problem);
+}

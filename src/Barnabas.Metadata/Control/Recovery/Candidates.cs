@@ -1,0 +1,94 @@
+using Barnabas.Metadata.Images;
+
+namespace Barnabas.Metadata.Control.Recovery;
+
+/// <summary>Compares the replicas of a leaderless partition by their logs (decision 41). Pure.</summary>
+/// <param name="cluster">The brokers.</param>
+/// <param name="partition">The partition.</param>
+/// <param name="logOf">Returns what a broker has reported, or null if it has not.</param>
+internal sealed class Candidates(ClusterImage cluster, PartitionRegistration partition, Func<int, ReplicaLog?> logOf)
+{
+    private int LastLeader => partition.LastKnownElr.Concat(partition.Isr).FirstOrDefault(PartitionRegistration.NoLeader);
+
+    /// <summary>
+    /// The replicas that may hold records which no reported log has. One whose disk has failed or whose broker was
+    /// unregistered is given up, except for the last leader: it alone is known to have been in sync until the end.
+    /// </summary>
+    public IEnumerable<int> Missing =>
+        partition.Replicas.Where(replica => !HasLog(replica) && (replica == LastLeader || !IsGivenUp(replica)));
+
+    public bool HasReported(int replica) => logOf(replica) is not null;
+
+    public bool HasLog(int replica) => logOf(replica) is { IsReadable: true };
+
+    /// <summary>Returns those of the replicas that have the best reported log, the last leader first.</summary>
+    public IEnumerable<int> Best(IEnumerable<int> replicas)
+    {
+        (int Id, ReplicaLog Log)[] logs = [.. replicas.Where(HasLog).Select(replica => (replica, logOf(replica)!))];
+
+        // The last leader had every committed record, and a crash cuts only its end. So a log that branches off from
+        // it has no more of them, even if its epoch is later.
+        if (Array.Find(logs, replica => replica.Id == LastLeader).Log is { } trunk)
+        {
+            logs = Array.FindAll(logs, replica => replica.Log.Covers(trunk));
+        }
+
+        ReplicaLog? best = logs.Select(static replica => replica.Log)
+            .Where(log => !Array.Exists(logs, other => other.Log.End > log.End && other.Log.Covers(log)))
+            .MaxBy(Rank);
+        return from replica in logs
+               where Rank(replica.Log) == Rank(best!)
+               orderby replica.Id != LastLeader
+               select replica.Id;
+    }
+
+    /// <summary>Says what each replica holds.</summary>
+    public string DescribeLogs() => string.Join(", ", partition.Replicas.Select(replica => $"broker {replica} {StateOf(replica)}"));
+
+    /// <summary>Says for whom the partition waits and, if a replica could lead, how to go on without waiting.</summary>
+    public IEnumerable<string> DescribeWait(string topic, int index)
+    {
+        yield return $"the election waits for {Awaited()}: {DescribeLogs()}";
+        if (partition.Replicas.Any(MayLead))
+        {
+            yield return "to elect the best available log now, and give up any records that only the others have, run: "
+                + $"kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type unclean --topic {topic} --partition {index}";
+        }
+    }
+
+    private static (int Epoch, long End) Rank(ReplicaLog log) => (log.LastEpoch, log.End);
+
+    private static string Names(string conjunction, IEnumerable<int> brokers) =>
+        string.Join($" {conjunction} ", brokers.Select(static broker => $"broker {broker}"));
+
+    private string Awaited()
+    {
+        if (!partition.IsLastInSyncDoubted && partition.Isr.Union(partition.EligibleLeaderReplicas).ToArray() is [_, ..] complete)
+        {
+            return $"{Names("or", complete)}, which had every acknowledged record";
+        }
+
+        if (Missing.Any())
+        {
+            return $"{Names("and", Missing)}, which may have acknowledged records that the others lack";
+        }
+
+        return partition.Replicas.Contains(LastLeader)
+            ? $"{Names("or", Best(partition.Replicas))}, which has the best log"
+            : "an operator, because the last leader is not among the replicas";
+    }
+
+    private bool MayLead(int replica) => cluster.IsActive(replica) && IsOnline(replica);
+
+    private bool IsOnline(int replica) => cluster.Broker(replica)!.IsOnline(partition.DirectoryOf(replica));
+
+    private bool IsGivenUp(int replica) => cluster.Broker(replica) is null || (HasReported(replica) && !IsOnline(replica));
+
+    private string StateOf(int replica) => logOf(replica) switch
+    {
+        null => cluster.Broker(replica) is { Fenced: false } ? "has not reported its log" : "is down",
+        { IsReadable: false } => "cannot read its log",
+        { LastEpoch: < 0 } log => $"ends at offset {log.End}",
+        var log => $"ends at offset {log.End} in leader epoch {log.LastEpoch}",
+    };
+}

@@ -1,0 +1,40 @@
+using System.Collections.Immutable;
+
+namespace Barnabas.Metadata.Control.Recovery;
+
+/// <summary>What the log of a replica holds. Immutable.</summary>
+/// <param name="End">The log end offset.</param>
+/// <param name="Epochs">The latest leader epochs that have records, oldest first, each with its first offset.</param>
+internal sealed record ReplicaLog(long End, ImmutableArray<(int Epoch, long Start)> Epochs)
+{
+    public const int MaxEpochs = 8;
+
+    private const int NoEpoch = -1;
+
+    /// <summary>The broker runs, but has answered that it cannot open the log.</summary>
+    public static ReplicaLog Unreadable { get; } = new(-1, []);
+
+    public bool IsReadable => End >= 0;
+
+    /// <summary>The epoch of the last batch; -1 if there is none, or if its format has no epochs.</summary>
+    public int LastEpoch => EpochOf(End - 1);
+
+    /// <summary>Whether this log is the same as the other or continues it, as far as their epochs show.</summary>
+    public bool Covers(ReplicaLog other)
+    {
+        if (End < other.End)
+        {
+            return false;
+        }
+
+        if (LastEpoch == NoEpoch || other.LastEpoch == NoEpoch)
+        {
+            return true;
+        }
+
+        int shared = EpochOf(other.End - 1);
+        return shared == NoEpoch ? Epochs[0].Epoch >= other.LastEpoch : shared == other.LastEpoch;
+    }
+
+    private int EpochOf(long offset) => Epochs.LastOrDefault(entry => entry.Start <= offset, (Epoch: NoEpoch, Start: 0)).Epoch;
+}

@@ -1,0 +1,94 @@
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Metadata.Control.Recovery;
+
+/// <summary>
+/// The tagged field of BrokerHeartbeat that carries reports in the request and questions in the response. Apache Kafka
+/// ignores it. A broker that can answer sends it even without reports. Later releases may append to it. Stateless.
+/// </summary>
+internal static class SurveyField
+{
+    /// <summary>Keeps a heartbeat below a megabyte.</summary>
+    public const int MaxEntries = 5000;
+
+    private const int Tag = 0xBA45;
+
+    private delegate T Read<T>(ref MessageReader reader);
+
+    public static List<RawTaggedField> Of(IReadOnlyList<LogQuestion> questions) => Encode(questions, Write);
+
+    public static List<RawTaggedField> Of(IReadOnlyList<LogReport> reports) => Encode(reports, Write);
+
+    /// <exception cref="ProtocolException">The field is malformed.</exception>
+    public static List<LogQuestion> QuestionsIn(List<RawTaggedField>? fields) => Decode(fields, ReadQuestion) ?? [];
+
+    /// <summary>Returns null if the field is absent.</summary>
+    /// <exception cref="ProtocolException">The field is malformed.</exception>
+    public static List<LogReport>? ReportsIn(List<RawTaggedField>? fields) => Decode(fields, ReadReport);
+
+    private static List<RawTaggedField> Encode<T>(IReadOnlyList<T> entries, Action<MessageWriter, T> write)
+    {
+        using var writer = new MessageWriter();
+        writer.WriteInt32(entries.Count);
+        foreach (T entry in entries)
+        {
+            write(writer, entry);
+        }
+
+        return [new RawTaggedField(Tag, writer.WrittenSpan.ToArray())];
+    }
+
+    private static List<T>? Decode<T>(List<RawTaggedField>? fields, Read<T> read)
+    {
+        if (fields?.Find(static tagged => tagged.Tag == Tag) is not { Tag: Tag } found)
+        {
+            return null;
+        }
+
+        var reader = new MessageReader(found.Data);
+        List<T> entries = [];
+        for (int left = Math.Min(reader.ReadInt32(), MaxEntries); left > 0; left--)
+        {
+            entries.Add(read(ref reader));
+        }
+
+        return entries;
+    }
+
+    private static void Write(MessageWriter writer, LogQuestion question)
+    {
+        writer.WriteUuid(question.TopicId);
+        writer.WriteInt32(question.Partition);
+        writer.WriteInt32(question.LeaderEpoch);
+        writer.WriteInt32(question.BrokerId);
+        writer.WriteInt64(question.BrokerEpoch);
+    }
+
+    private static void Write(MessageWriter writer, LogReport report)
+    {
+        Write(writer, report.Question);
+        writer.WriteInt64(report.Log.End);
+        writer.WriteInt8((sbyte)report.Log.Epochs.Length);
+        foreach (var (epoch, start) in report.Log.Epochs)
+        {
+            writer.WriteInt32(epoch);
+            writer.WriteInt64(start);
+        }
+    }
+
+    private static LogQuestion ReadQuestion(ref MessageReader reader) =>
+        new(reader.ReadUuid(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt64());
+
+    private static LogReport ReadReport(ref MessageReader reader)
+    {
+        LogQuestion question = ReadQuestion(ref reader);
+        long end = reader.ReadInt64();
+        List<(int, long)> epochs = [];
+        for (int left = reader.ReadInt8(); left > 0; left--)
+        {
+            epochs.Add((reader.ReadInt32(), reader.ReadInt64()));
+        }
+
+        return new LogReport(question, new ReplicaLog(end, [.. epochs]));
+    }
+}

@@ -1,0 +1,241 @@
+using Barnabas.Metadata.Control.Recovery;
+using Barnabas.Metadata.Features;
+using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Tests.Support;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Metadata.Tests.Control;
+
+/// <summary>Elections after brokers 1, 2 and 3 have crashed in this order, which makes 3 the last leader.</summary>
+public sealed class RecoveryTests
+{
+    private const int Nobody = PartitionRegistration.NoLeader;
+
+    private TestController _controller = null!;
+
+    private PartitionRegistration Partition => _controller.Image.Topics.Partition("orders", 0)!;
+
+    /// <summary>A log is its end, followed by its epochs with their first offsets.</summary>
+    [Theory]
+    [InlineData("1000 0@0", "900 0@0", "700 0@0", 1)]
+    [InlineData("1000 0@0", "1000 0@0", "1000 0@0", 3)]
+    [InlineData("900 0@0", "1000 0@0", "0", 2)]
+    [InlineData("1000 0@0", "850 0@0 1@800", "700 0@0", 2)]
+    [InlineData("900 0@0", "1100 0@0 1@900", "1000 0@0", 3)]
+    [InlineData("1050 0@0", "1100 0@0 1@900", "1000 0@0", 1)]
+    [InlineData("500 1@0", "1000", "0", 2)]
+    [InlineData("700 0@0", "1000 1@900", "700 0@0", 2)]
+    public void The_best_log_leads_when_all_have_reported(string first, string second, string third, int leader)
+    {
+        foreach (bool hasElr in new[] { true, false })
+        {
+            CrashAll(hasElr);
+            Return(3, third);
+            Return(1, first);
+            Assert.Equal(Nobody, Partition.Leader);
+            Return(2, second);
+
+            Assert.Equal((leader, PartitionRegistration.Recovering), (Partition.Leader, Partition.LeaderRecoveryState));
+            Assert.Equal(leader, Assert.Single(Partition.Isr));
+            Assert.Empty(Partition.LastKnownElr);
+            Assert.Empty(_controller.Warnings);
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_absent_replica_is_awaited_until_the_operator_goes_on(bool hasElr)
+    {
+        CrashAll(hasElr);
+        Return(3, "700 0@0");
+        Return(2, "900 0@0");
+        Tick(24 * 3_600_000);
+        Tick(1000);
+
+        Assert.Equal(Nobody, Partition.Leader);
+        string warning = Assert.Single(_controller.Warnings);
+        Assert.Contains("waits for broker 1,", warning);
+        Assert.Contains("broker 1 is down, broker 2 ends at offset 900 in leader epoch 0, broker 3 ends at offset 700", warning);
+        Assert.EndsWith("--election-type unclean --topic orders --partition 0", warning);
+
+        _controller.Apply(_controller.Controller.ElectLeaders(new ElectLeadersRequest { ElectionType = 1, TopicPartitions = null }));
+        Assert.Equal(2, Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(3, Nobody)]
+    public void An_unregistered_broker_is_given_up_unless_it_led_last(int gone, int leader)
+    {
+        CrashAll();
+        Return(2, "900 0@0");
+        Return(4 - gone, "700 0@0");
+        _controller.Apply(_controller.Controller.UnregisterBroker(new UnregisterBrokerRequest { BrokerId = gone }));
+        Tick(0);
+
+        Assert.Equal(leader, Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(1, true, 2)]
+    [InlineData(1, false, Nobody)]
+    [InlineData(3, true, Nobody)]
+    public void An_unreadable_log_is_given_up_if_its_disk_is_gone_unless_it_led_last(int unlucky, bool isDiskGone, int leader)
+    {
+        CrashAll();
+        var other = new Guid(9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9);
+        _controller.Register(unlucky, incarnation: other, directories: isDiskGone ? [other] : null);
+        Return(unlucky, "-1");
+        Return(2, "900 0@0");
+        Return(4 - unlucky, "700 0@0");
+
+        Assert.Equal(leader, Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_report_ends_with_its_broker_or_its_controller(bool isFailover)
+    {
+        CrashAll();
+        Return(1, "1000 0@0");
+        if (isFailover)
+        {
+            _controller.Apply(_controller.Controller.Activate([], _controller.Context));
+        }
+        else
+        {
+            _controller.Crash(1);
+        }
+
+        Return(2, "900 0@0");
+        Return(3, "700 0@0");
+        Assert.Equal(Nobody, Partition.Leader);
+        Return(1, "800 0@0");
+        Assert.Equal(2, Partition.Leader);
+    }
+
+    [Fact]
+    public void One_broker_reports_for_those_that_cannot()
+    {
+        CrashAll();
+        _controller.Reports.Remove(2);
+        _controller.Reports.Remove(3);
+        Assert.Null(_controller.Heartbeat(3).UnknownTaggedFields);
+        _controller.Heartbeat(2);
+        Answer(1, broker => broker == 2 ? "1000 0@0" : "700 0@0");
+
+        Assert.Equal(2, Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_last_leader_leads_if_no_broker_can_report(bool hasElr)
+    {
+        CrashAll(hasElr);
+        _controller.Reports.Clear();
+        Array.ForEach([3, 2, 1], id => _controller.Heartbeat(id));
+
+        Assert.Equal(3, Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_unclean_election_takes_the_best_running_replica_that_reports_in_time(bool isFirstSilent)
+    {
+        Start(hasElr: true);
+        _controller.ReportIsr(_controller.Assign("orders", [3, 1, 2], ("unclean.leader.election.enable", "true")), 3);
+        _controller.Fence(3);
+        Return(2, "900 0@0");
+        Tick(4999);
+        Assert.Equal(Nobody, Partition.Leader);
+        if (isFirstSilent)
+        {
+            Tick(1);
+        }
+        else
+        {
+            Return(1, "700 0@0");
+        }
+
+        Assert.Equal(2, Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Nobody_is_asked_if_there_is_no_choice_or_a_complete_replica(bool hasElr)
+    {
+        Start(hasElr);
+        _controller.Assign("orders", [1, 2, 3]);
+        Guid single = _controller.Assign("single", [1]);
+        _controller.Crash(1);
+        Assert.Equal(2, Partition.Leader);
+
+        Assert.Null(_controller.Heartbeat(1).UnknownTaggedFields);
+        Assert.Equal(1, _controller.Image.Topics.Partition(single, 0)!.Leader);
+    }
+
+    [Fact]
+    public void More_partitions_than_fit_into_a_heartbeat_all_get_a_leader()
+    {
+        Start(hasElr: true);
+        _controller.Create("orders", SurveyField.MaxEntries + 1, replicas: 3);
+        Array.ForEach([1, 2, 3], _controller.Crash);
+        Array.ForEach([1, 2, 3, 1, 2, 3], id => Return(id, id == 2 ? "2" : "1"));
+
+        Assert.All(_controller.Image.Topics.Find("orders")!.Partitions, static partition => Assert.Equal(2, partition.Leader));
+    }
+
+    [Fact]
+    public void A_field_that_is_cut_short_is_refused()
+    {
+        RawTaggedField field = SurveyField.Of([new LogReport(default, Parse("10 0@0"))])[0];
+        Assert.ThrowsAny<ProtocolException>(() => SurveyField.ReportsIn([new RawTaggedField(field.Tag, field.Data[..^1])]));
+    }
+
+    private static ReplicaLog Parse(string log)
+    {
+        int[] numbers = Array.ConvertAll(log.Split(' ', '@'), int.Parse);
+        return new ReplicaLog(numbers[0], [.. numbers.Skip(1).Chunk(2).Select(static pair => (pair[0], (long)pair[1]))]);
+    }
+
+    private void Start(bool hasElr)
+    {
+        _controller = new TestController(brokers: 0, version: hasElr ? null : MetadataVersion.FromLevel(21));
+        for (int id = 1; id <= 3; id++)
+        {
+            _controller.Reports[id] = [];
+            _controller.Start(id);
+        }
+    }
+
+    private void CrashAll(bool hasElr = true)
+    {
+        Start(hasElr);
+        _controller.Assign("orders", [1, 2, 3], ("min.insync.replicas", "2"));
+        Array.ForEach([1, 2, 3], _controller.Crash);
+    }
+
+    private void Return(int broker, string log) => Answer(broker, _ => log);
+
+    private void Answer(int reporter, Func<int, string> logOf)
+    {
+        var questions = SurveyField.QuestionsIn(_controller.Heartbeat(reporter).UnknownTaggedFields);
+        _controller.Reports[reporter] = questions.ConvertAll(question => new LogReport(question, Parse(logOf(question.BrokerId))));
+        _controller.Heartbeat(reporter);
+        _controller.Reports[reporter] = [];
+    }
+
+    private void Tick(long afterMs)
+    {
+        _controller.NowMs += afterMs;
+        while (_controller.Apply(_controller.Controller.ElectLeadersWhenDue(_controller.Context)))
+        {
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Messages;
+using Barnabas.Simulation.Nodes.Records;
+using Barnabas.Simulation.Nodes.ZooKeeperMode;
+
+namespace Barnabas.Simulation.Nodes.Blackouts;
+
+/// <summary>
+/// All machines lose their power at once, with records that they have not flushed. Six seeds in a row have the six orders
+/// of return. Each acknowledged record that any disk has kept must be served in the end. Only if the operator has gone on
+/// without the last broker may it instead be in a stray that a warning has named.
+/// </summary>
+internal sealed class BlackoutRun
+{
+    private const Features Possible =
+        Features.Pauses | Features.CutLinks | Features.ShortTimeouts | Features.ShortMetadataLog | Features.SlowSyncs;
+
+    private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(90);
+    private static readonly TopicPlan Topic = new(TopicPlan.Lasting, Partitions: 3);
+    private static readonly int[][] Orders = [[1, 2, 3], [1, 3, 2], [2, 1, 3], [2, 3, 1], [3, 1, 2], [3, 2, 1]];
+
+    private readonly Random _random;
+    private readonly Settings _settings;
+    private readonly World _world;
+    private readonly Ledger _ledger;
+    private readonly Machines _machines;
+    private readonly NumberWriter _writer;
+
+    /// <summary>In the order of their return.</summary>
+    private readonly Node[] _brokers;
+    private readonly List<(string Node, string Text)> _warnings = [];
+
+    /// <summary>The records that a disk had after a blackout.</summary>
+    private readonly HashSet<int> _kept = [];
+    private int _lastBeforeBlackout;
+
+    private BlackoutRun(int seed, TextWriter? log, FeatureDraw draw)
+    {
+        _random = new Random(seed);
+        _settings = Settings.Of(_random, (draw.Of(seed) & Possible) | Features.UnflushedRecords) with { HasElr = _random.Next(3) > 0 };
+        _world = new World(new Trace(log)) { OnWarning = (node, text) => _warnings.Add((node, text)) };
+        _world.Trace.Line(0, "world", $"seed {seed}, {_settings}");
+        _ledger = new Ledger(_world, MetadataHome.KRaft, []);
+        _machines = new Machines(_world, _ledger, _settings, _random);
+        _writer = new NumberWriter(_machines.NewClient(), Topic);
+        _brokers = Array.ConvertAll(Orders[seed % Orders.Length], id => _machines[id]);
+    }
+
+    private static IEnumerable<int> Partitions => Enumerable.Range(0, Topic.Partitions);
+
+    public static Outcome Run(int seed, TextWriter? log = null, FeatureDraw draw = default) =>
+        World.OnOwnThread(() => new BlackoutRun(seed, log, draw).RunAll(seed));
+
+    private Outcome RunAll(int seed)
+    {
+        _writer.Start();
+        Require(() => _writer.Acknowledged.Count > 20, "The new cluster acknowledges no records.");
+        _machines.PlanFault();
+        _world.RunFor(UpTo(seconds: 15));
+        _machines.Heal();
+        CutPower();
+        bool goesOn = _random.Next(3) == 0;
+        if (goesOn)
+        {
+            GoOnWithout(_brokers[^1]);
+        }
+        else if (_random.Next(2) == 0)
+        {
+            _world.Poll(Recovery, () => _brokers[^1].IsRunning);
+            _world.RunFor(UpTo(seconds: 8));
+            CutPower();
+        }
+
+        Require(() => Partitions.All(index => IsServed(index, inSync: Machines.Count)), "All brokers are back, but not in sync.");
+        int[] promised = [.. _writer.Acknowledged.Where(number => number > _lastBeforeBlackout || _kept.Contains(number))];
+        int[] unserved = [.. promised.Except(_world.Failure is null ? Served() : promised)];
+        if (unserved.Except(goesOn ? SetAside() : []).ToArray() is [_, ..] lost)
+        {
+            _world.Fail($"Acknowledged records have survived the blackout, but are lost now: {string.Join(", ", lost)}.");
+        }
+
+        string work = $"{promised.Length} of {_writer.Acknowledged.Count} records kept, {unserved.Length} set aside";
+        return new Outcome(seed, _world.Trace.Hash, work, _settings.Features, _world.Failure);
+    }
+
+    private void CutPower()
+    {
+        _machines.KillAll();
+        _lastBeforeBlackout = _writer.LastSent;
+        TimeSpan absence = TimeSpan.Zero;
+        foreach (Node broker in _brokers)
+        {
+            _kept.UnionWith(Partitions.SelectMany(index => RecordsIn(broker, $"{Topic.Name}-{index}")));
+            absence += TimeSpan.FromMilliseconds(200) + (UpTo(seconds: 20) * _random.NextDouble());
+            broker.Rest(absence);
+        }
+    }
+
+    private void GoOnWithout(Node absent)
+    {
+        absent.Rest(2 * Recovery);
+        bool isDone = false;
+        Client client = _machines.NewClient();
+        client.Start(async () =>
+        {
+            var unclean = new ElectLeadersRequest { ElectionType = 1, TimeoutMs = Client.TimeoutMs, TopicPartitions = null };
+            while (!isDone)
+            {
+                await client.AskAsync(client.AnyNode(), ApiKey.ElectLeaders, unclean);
+                await client.PauseAsync(TimeSpan.FromSeconds(3));
+            }
+        });
+        Require(() => Partitions.All(index => IsServed(index, inSync: 2)), "Unclean elections do not bring the partitions back.");
+        isDone = true;
+        absent.Rest(TimeSpan.Zero);
+    }
+
+    private bool IsServed(int partition, int inSync) =>
+        _writer.Acknowledged.Exists(number => number > _lastBeforeBlackout && number % Topic.Partitions == partition)
+        && _ledger.Find(Topic.Name, partition) is { Leader: > 0 } state
+        && state.Isr.Length == inSync;
+
+    private IEnumerable<int> Served() =>
+        Partitions.SelectMany(index => RecordsIn(_machines[_ledger.Find(Topic.Name, index)!.Leader], $"{Topic.Name}-{index}"));
+
+    private IEnumerable<int> SetAside() =>
+        from broker in _brokers
+        from folder in broker.Disk.Directories(_settings.LogDirectories[0])
+        where folder.EndsWith("-stray", StringComparison.Ordinal)
+            && _warnings.Exists(warning => warning.Node == broker.Name && warning.Text.Contains(folder, StringComparison.Ordinal))
+        from number in RecordsIn(broker, folder)
+        select number;
+
+    private List<int> RecordsIn(Node broker, string folder) => StoredRecords.In(broker.Disk, Path.Combine(_settings.LogDirectories[0], folder));
+
+    private TimeSpan UpTo(int seconds) => TimeSpan.FromSeconds(seconds * _random.NextDouble());
+
+    private void Require(Func<bool> condition, string otherwise)
+    {
+        if (!_world.Poll(Recovery, condition))
+        {
+            _world.Fail(otherwise);
+        }
+    }
+}
