@@ -212,6 +212,10 @@ public sealed class LostDiskTests
         var record = new ProducerRecord<int, string>(Topic, partition, null, 0, new('x', 600));
         await using var patient = kafka.CreateProducer<int, string>(new() { Acks = Acks.Leader, EnableIdempotence = false });
         await patient.SendAsync(record);
+
+        // A new log is synced in the background. If that missed the folder first, the write would go to the next leader.
+        var log = kafka.Node(Unlucky).Broker.Partitions.FindTopic(Topic, Guid.Empty)!.Find(partition)!.Log;
+        Assert.Equal(ErrorCode.None, await log.FlushAsync());
         kafka.Node(Unlucky).Disk.DeleteDirectory($"{Disk}/{Topic}-{partition}");
         await using var once = kafka.CreateProducer<int, string>(new() { Acks = Acks.Leader, EnableIdempotence = false, Retries = 0 });
         Assert.Equal(ErrorCode.KafkaStorageError, (await Assert.ThrowsAnyAsync<KafkaException>(() => once.SendAsync(record))).Code);
