@@ -3,6 +3,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Client.Clusters;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage;
@@ -54,6 +55,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private readonly Dictionary<FollowedPartition, Partition> _partitions = [];
+    private readonly Dictionary<ErrorCode, OnceAMinute> _warnings = [];
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _running;
     private Completion _work;
@@ -428,8 +430,15 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         bool awaitsStore = error == ErrorCode.OffsetMovedToTieredStorage && followed.Lookup is not null;
         if (followed.Failures > UsualFailures && !awaitsStore)
         {
-            partition.Report(new ReplicationEvent.FetchRefused(partition.Id, Leader, error));
+            partition.Report(new ReplicationEvent.FetchRefused(partition.Id, Leader, error) { Level = LevelOf(error) });
         }
+    }
+
+    /// <summary>A leader may refuse thousands of partitions for the same reason, so one warning stands for all.</summary>
+    private LogLevel LevelOf(ErrorCode error)
+    {
+        _warnings.TryAdd(error, new OnceAMinute(_time));
+        return _warnings[error].TryPass() ? LogLevel.Warning : LogLevel.Debug;
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {Leader} cannot be followed at the moment: {Reason}")]
