@@ -56,6 +56,9 @@ public sealed class KafkaBroker : IAsyncDisposable
     /// <summary>The metadata that the broker has applied so far.</summary>
     internal MetadataImage Image => _parts.Metadata.Image;
 
+    /// <summary>How many of this broker's heartbeats a controller has accepted.</summary>
+    internal long? Heartbeats => _parts.Metadata.Heartbeats;
+
     /// <summary>The replicas on this node.</summary>
     internal PartitionTable Partitions => _parts.Partitions;
 

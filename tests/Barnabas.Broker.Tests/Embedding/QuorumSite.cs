@@ -31,6 +31,21 @@ internal sealed class QuorumSite : IAsyncDisposable
         return site;
     }
 
+    /// <summary>Starts a site whose controller is also broker 9.</summary>
+    public static async Task<QuorumSite> StartCombinedAsync(Func<BrokerOptions, BrokerOptions> adjust, params string[] settings)
+    {
+        string[] combined =
+        [
+            "node.id=9",
+            "process.roles=broker,controller",
+            "listeners=PLAINTEXT://127.0.0.1:0,BROKERS://controller:9092,CONTROLLERS://controller:9093",
+            "inter.broker.listener.name=BROKERS",
+        ];
+        var site = new QuorumSite();
+        site.Controller = await site.StartNodeAsync("controller", adjust, [.. combined, .. settings]);
+        return site;
+    }
+
     public static Task UntilAsync(Func<bool> reached) => Wait.UntilAsync(() => Task.FromResult(reached()));
 
     /// <summary>Writes one record to partition 0 with acks=all.</summary>

@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>
-/// The metadata loop of a node: one thread for the quorum, for the <see cref="MetadataFollower"/>, and, while this node leads the quorum, for its
+/// The quorum loop of a node: one thread for the quorum, for the <see cref="MetadataFollower"/>, and, while this node leads the quorum, for its
 /// <see cref="ControllerTerm"/>. Decisions that are waiting together share one flush. <see cref="Image"/>, <see cref="SubmitAsync"/>, <see cref="Post"/> and
 /// <see cref="Completion"/> are thread-safe; everything else belongs to the loop.
 /// </summary>
@@ -70,14 +70,14 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     /// </summary>
     public Task Completion => _completion.Task;
 
-    /// <summary>Adds a subscriber. Call it only before the start.</summary>
+    /// <summary>Adds a subscriber, which must not wait for a disk. Call it only before the start.</summary>
     public void Subscribe(IMetadataPublisher publisher) => _metadata.Subscribe(publisher);
 
     /// <summary>Loads the metadata and publishes the first image. When this returns, the node is the active controller, or follows it.</summary>
     /// <exception cref="RaftStorageException">The metadata log cannot be used.</exception>
     public async Task StartAsync()
     {
-        _loop = _options.Threads.Run("metadata", Run());
+        _loop = _options.Threads.Run("quorum", Run());
         await _started.Task.ConfigureAwait(false);
         var interval = TimeSpan.FromMilliseconds(_options.TickIntervalMs);
         _timer = _time.CreateTimer(

@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Metadata;
 
 /// <summary>
 /// One term of this node as the active controller: makes decisions and appends their records, and replies once these are committed. Decisions build on each other
-/// before they are committed, so the whole state is dropped at the end of the term. Owned by the metadata loop.
+/// before they are committed, so the whole state is dropped at the end of the term. Owned by the quorum loop.
 /// </summary>
 internal sealed class ControllerTerm
 {

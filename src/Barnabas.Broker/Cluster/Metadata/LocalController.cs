@@ -13,7 +13,7 @@ using Barnabas.Raft;
 
 namespace Barnabas.Broker.Metadata;
 
-/// <summary>The active controller of a node that is its own controller: every call becomes a decision on the metadata loop. Thread-safe.</summary>
+/// <summary>The active controller of a node that is its own controller: every call becomes a decision on the quorum loop. Thread-safe.</summary>
 internal sealed class LocalController(IDecisionLoop loop) : IClusterController
 {
     private const int ReportPollMs = 100;
@@ -27,12 +27,18 @@ internal sealed class LocalController(IDecisionLoop loop) : IClusterController
     /// <summary>Lets an unclean election wait for the replicas' reports.</summary>
     public NodeTasks? Tasks { get; init; }
 
+    /// <summary>
+    /// Waits until this node has applied what is committed, so that a client can use its change at once. The requests that
+    /// keep the cluster running never wait for that, because applying may wait for the disk of any partition.
+    /// </summary>
+    public Func<Task> CatchUp { get; init; } = static () => Task.CompletedTask;
+
     /// <summary>The limit of the client that this instance acts for.</summary>
     private MutationBudget? Budget { get; init; }
 
     public IClusterController For(RequestContext client) =>
         Mutations is not null && MutationBudget.Of(Mutations, client) is { } budget
-            ? new LocalController(loop) { QuorumUpgrade = QuorumUpgrade, Tasks = Tasks, Budget = budget }
+            ? new LocalController(loop) { QuorumUpgrade = QuorumUpgrade, Tasks = Tasks, CatchUp = CatchUp, Budget = budget }
             : this;
 
     public Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request) => MutateAsync((controller, admit) => controller.CreateTopics(request, admit));
@@ -43,14 +49,14 @@ internal sealed class LocalController(IDecisionLoop loop) : IClusterController
     public Task<CreatePartitionsResponse> CreatePartitionsAsync(CreatePartitionsRequest request) =>
         MutateAsync((controller, admit) => controller.CreatePartitions(request, admit));
 
-    public Task<AlterConfigsResponse> AlterConfigsAsync(AlterConfigsRequest request) => AskAsync((controller, _) => controller.AlterConfigs(request));
+    public Task<AlterConfigsResponse> AlterConfigsAsync(AlterConfigsRequest request) => ApplyAsync((controller, _) => controller.AlterConfigs(request));
 
     public Task<IncrementalAlterConfigsResponse> IncrementalAlterConfigsAsync(IncrementalAlterConfigsRequest request) =>
-        AskAsync((controller, _) => controller.IncrementalAlterConfigs(request));
+        ApplyAsync((controller, _) => controller.IncrementalAlterConfigs(request));
 
     public Task<UpdateFeaturesResponse> UpdateFeaturesAsync(UpdateFeaturesRequest request, short version) => QuorumUpgrade is { } quorum
-        ? quorum.UpdateAsync(request, version, others => AskAsync((controller, _) => controller.UpdateFeatures(others, version)))
-        : AskAsync((controller, _) => controller.UpdateFeatures(request, version));
+        ? quorum.UpdateAsync(request, version, others => ApplyAsync((controller, _) => controller.UpdateFeatures(others, version)))
+        : ApplyAsync((controller, _) => controller.UpdateFeatures(request, version));
 
     public Task<AllocateProducerIdsResponse> AllocateProducerIdsAsync(AllocateProducerIdsRequest request) =>
         AskAsync((controller, _) => controller.AllocateProducerIds(request));
@@ -62,7 +68,7 @@ internal sealed class LocalController(IDecisionLoop loop) : IClusterController
         SubmitAsync((controller, context) => controller.Heartbeat(request, context));
 
     public Task<UnregisterBrokerResponse> UnregisterBrokerAsync(UnregisterBrokerRequest request) =>
-        SubmitAsync((controller, _) => controller.UnregisterBroker(request));
+        WhenAppliedAsync(SubmitAsync((controller, _) => controller.UnregisterBroker(request)));
 
     public Task<ControllerRegistrationResponse> RegisterControllerAsync(ControllerRegistrationRequest request) =>
         SubmitAsync((controller, _) => controller.RegisterController(request));
@@ -81,26 +87,38 @@ internal sealed class LocalController(IDecisionLoop loop) : IClusterController
             leftMs -= ReportPollMs;
         }
 
-        return await AskAsync((controller, _) => controller.ElectLeaders(request)).ConfigureAwait(false);
+        return await ApplyAsync((controller, _) => controller.ElectLeaders(request)).ConfigureAwait(false);
 
         ControllerResult<bool> AwaitsReports(Controller controller, ControllerContext _) =>
             ControllerResults.Reply(controller.Recovery.AwaitsReports(controller.Image, request));
     }
 
     public Task<AlterPartitionReassignmentsResponse> AlterPartitionReassignmentsAsync(AlterPartitionReassignmentsRequest request) =>
-        AskAsync((controller, _) => controller.AlterPartitionReassignments(request));
+        ApplyAsync((controller, _) => controller.AlterPartitionReassignments(request));
 
     public Task<ListPartitionReassignmentsResponse> ListPartitionReassignmentsAsync(ListPartitionReassignmentsRequest request) =>
-        AskAsync((controller, _) => controller.ListPartitionReassignments(request));
+        ApplyAsync((controller, _) => controller.ListPartitionReassignments(request));
 
     public Task<TResponse> ChangeAsync<TResponse>(ControllerChange<TResponse> change)
-        where TResponse : class, IResponse, IMessageType<TResponse>, new() => AskAsync(change.Decide);
+        where TResponse : class, IResponse, IMessageType<TResponse>, new() => ApplyAsync(change.Decide);
 
     private async Task<TReply> MutateAsync<TReply>(Func<Controller, PartitionAdmission?, ControllerResult<TReply>> decide)
         where TReply : IThrottleable
     {
-        TReply reply = await AskAsync((controller, _) => decide(controller, Budget is null ? null : Budget.Admit)).ConfigureAwait(false);
+        TReply reply = await ApplyAsync((controller, _) => decide(controller, Budget is null ? null : Budget.Admit)).ConfigureAwait(false);
         reply.ThrottleTimeMs = Budget?.DelayMs ?? 0;
+        return reply;
+    }
+
+    private Task<TReply> ApplyAsync<TReply>(Func<Controller, ControllerContext, ControllerResult<TReply>> decide) =>
+        WhenAppliedAsync(AskAsync(decide));
+
+    private async Task<TReply> WhenAppliedAsync<TReply>(Task<TReply> decision)
+    {
+        TReply reply = await decision.ConfigureAwait(false);
+
+        // The change is committed, so the reply holds even if this node is too slow to apply it, or stops.
+        await CatchUp().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return reply;
     }
 

@@ -14,7 +14,7 @@ namespace Barnabas.Broker.Metadata;
 
 /// <summary>
 /// Follows the committed metadata on every node: replays the metadata log, publishes each new image, and writes snapshots. <see cref="Image"/> is thread-safe;
-/// everything else belongs to the metadata loop.
+/// everything else belongs to the quorum loop.
 /// </summary>
 internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum quorum, Action<Action> post, TimeProvider time, ILogger logger)
 {

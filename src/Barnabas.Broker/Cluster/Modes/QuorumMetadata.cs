@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
@@ -10,6 +11,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Quorum;
+using Barnabas.Broker.Quotas;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.ZooKeeperMode;
 using Barnabas.Metadata.Control;
@@ -26,10 +28,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Modes;
 
-/// <summary>A KRaft node's metadata loop, its channel to the active controller, and its broker's membership.</summary>
+/// <summary>A KRaft node's quorum and metadata loops, its channel to the active controller, and its broker's membership.</summary>
 internal sealed class QuorumMetadata : INodeMetadata
 {
     private readonly QuorumMember _member;
+    private readonly MetadataLoop _applying;
     private readonly NodeTasks _tasks;
     private readonly ControllerRegistrationRequest? _registration;
     private readonly BrokerOptions _options;
@@ -84,6 +87,8 @@ internal sealed class QuorumMetadata : INodeMetadata
             controller,
             options.Time,
             options.Logging.CreateLogger<ControllerLoop>());
+        _applying = new MetadataLoop(options.Threads, failure => Loop.Post(() => ExceptionDispatchInfo.Throw(failure)));
+        Loop.Subscribe(_applying);
         if (configuration.IsController)
         {
             var watch = new DeadBrokerWatch(
@@ -103,18 +108,20 @@ internal sealed class QuorumMetadata : INodeMetadata
         }
 
         // Posted, so that the heartbeat follows after all subscribers have applied the change.
-        Loop.Subscribe(new ShutdownWatch(identity.NodeId, () => Loop.Post(() => _membership?.SendHeartbeat())));
+        Subscribe(new ShutdownWatch(identity.NodeId, () => _applying.Post(() => _membership?.SendHeartbeat())));
         Applied = new MetadataWaitList(options.Threads, options.Time);
         IQuorumPeer peer = _member.Quorum;
-        LocalController = new LocalController(Loop)
-        {
-            QuorumUpgrade = new QuorumUpgrade(peer, () => Loop.Quorum.KRaftVersion, isReachable: _registration is not null),
-            Tasks = tasks,
-            Mutations = new(() => Loop.Image, configuration.ControllerQuotaWindowsMs, options.Time),
-        };
+        var upgrade = new QuorumUpgrade(peer, () => Loop.Quorum.KRaftVersion, isReachable: _registration is not null);
+        var mutations = new MutationQuotas(() => Loop.Image, configuration.ControllerQuotaWindowsMs, options.Time);
+        LocalController Local(Func<Task> catchUp) =>
+            new(Loop) { QuorumUpgrade = upgrade, Tasks = tasks, Mutations = mutations, CatchUp = catchUp };
+
+        // The clients of other brokers must not depend on the disks of this one.
+        LocalController = Local(() => _applying.CatchUpAsync().WaitAsync(RemoteController.MaxLag, options.Time));
+        var own = Local(_applying.CatchUpAsync);
         var self = new LocalReplica(identity.ClusterId, identity.NodeId);
         ActiveController = new NearestController(
-            LocalController, new RemoteController(_member.Controllers, Applied, options.Time), () => _member.Quorum.Leader.IsLeader(identity.NodeId));
+            own, new RemoteController(_member.Controllers, Applied, options.Time), () => _member.Quorum.Leader.IsLeader(identity.NodeId));
         if (_registration is not null)
         {
             Loop.Subscribe(new ControllerRegistrationWatch(_registration, ActiveController, tasks, _logger));
@@ -132,12 +139,22 @@ internal sealed class QuorumMetadata : INodeMetadata
     /// <summary>Called on the metadata loop, before the broker registers, if the settings leave open whether this is a single node and it turns out to be one.</summary>
     public Action? OnSingleNode { get; init; }
 
-    public MetadataImage Image => Loop.Image;
+    /// <summary>A broker's image keeps in step with its replicas.</summary>
+    public MetadataImage Image => _options.Configuration.IsBroker ? _applying.Image : Loop.Image;
 
     public QuorumDescription Quorum => Loop.Quorum;
 
     /// <inheritdoc cref="ControllerLoop.AppliedEnd"/>
-    public long AppliedEnd => Loop.AppliedEnd;
+    public long AppliedEnd
+    {
+        get
+        {
+            // Read first, so that the quorum's image below has at least these records.
+            long replayed = Loop.AppliedEnd;
+            long applied = Applied.Image.Provenance.LastOffset;
+            return applied == Loop.Image.Provenance.LastOffset ? replayed : applied + 1;
+        }
+    }
 
     /// <summary>Null unless this controller takes part in a migration from ZooKeeper.</summary>
     private MigrationDriver? Migration { get; }
@@ -160,7 +177,7 @@ internal sealed class QuorumMetadata : INodeMetadata
     {
         get
         {
-            if (!_isLoaded && !Applied.Image.IsEmpty && _member.HasCaughtUp)
+            if (!_isLoaded && !Applied.Image.IsEmpty && AppliedEnd >= _member.FirstHighWatermark)
             {
                 _isLoaded = true;
             }
@@ -190,9 +207,15 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     private ControllerLoop Loop { get; }
 
-    public void Subscribe(IMetadataPublisher publisher) => Loop.Subscribe(publisher);
+    public void Subscribe(IMetadataPublisher publisher) => _applying.Subscribe(publisher);
 
-    public Task StartAsync() => new LeaderWait(_options.Configuration, _member, Loop.Post, _options.Threads, _options.Time, _logger).UntilAsync(Loop.StartAsync());
+    public async Task StartAsync()
+    {
+        _applying.Start();
+        var wait = new LeaderWait(_options.Configuration, _member, Loop.Post, _options.Threads, _options.Time, _logger);
+        await wait.UntilAsync(Loop.StartAsync()).ConfigureAwait(false);
+        await _applying.CatchUpAsync().ConfigureAwait(false);
+    }
 
     public async Task JoinAsync(BrokerRegistrationRequest? broker, Action listen, CancellationToken cancellation)
     {
@@ -218,16 +241,20 @@ internal sealed class QuorumMetadata : INodeMetadata
                 CordonedDirectories = () => DirectoryIds(static directory => directory.IsCordoned),
             };
             await _membership.RegisterAsync().WaitAsync(cancellation).ConfigureAwait(false);
+
+            // The registration makes the broker open its replicas.
+            await _applying.CatchUpAsync().ConfigureAwait(false);
             await _membership.UnfenceAsync().ConfigureAwait(false);
         }
 
+        await _applying.CatchUpAsync().ConfigureAwait(false);
         listen();
 
         IEnumerable<Guid> DirectoryIds(Func<LogDirectory, bool> isMeant) =>
             _logs.Directories.Where(isMeant).Select(static directory => directory.Meta?.DirectoryId).OfType<Guid>();
     }
 
-    public Task PublishAgainAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions) => Loop.PublishAgainAsync(partitions);
+    public Task PublishAgainAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions) => _applying.PublishAgainAsync(partitions);
 
     public void ReportLostDirectory() => _membership?.SendHeartbeat();
 
@@ -238,6 +265,9 @@ internal sealed class QuorumMetadata : INodeMetadata
             membership.Dispose();
             BrokerLog.LastToStop(_logger);
         }
+
+        // Clients learn from this broker that it no longer leads. A failure of the loop has been reported already.
+        await _applying.CatchUpAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public async Task ResignAsync()
@@ -254,6 +284,7 @@ internal sealed class QuorumMetadata : INodeMetadata
     {
         _membership?.Dispose();
         await Loop.DisposeAsync().ConfigureAwait(false);
+        await _applying.DisposeAsync().ConfigureAwait(false);
         await (Migration?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
         await _member.DisposeAsync().ConfigureAwait(false);
     }
@@ -268,7 +299,7 @@ internal sealed class QuorumMetadata : INodeMetadata
     /// <summary>A quorum that only shares its id with a cluster on ZooKeeper has none of that cluster's topics.</summary>
     private void RequireMigration()
     {
-        if (Image is { IsEmpty: false, Features.Migration: MigrationState.None } && _logs.Directories.FirstOrDefault(static directory => directory.Meta?.IsOfZooKeeperMode == true) is { } old)
+        if (Loop.Image is { IsEmpty: false, Features.Migration: MigrationState.None } && _logs.Directories.FirstOrDefault(static directory => directory.Meta?.IsOfZooKeeperMode == true) is { } old)
         {
             throw new BrokerStartException($"{old.DirectoryPath} belongs to a cluster on ZooKeeper, but the controllers were started without zookeeper.metadata.migration.enable.");
         }
@@ -325,9 +356,9 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     private void ReportSingleNode()
     {
-        if (_member.IsOnlyVoter)
+        if (_member.IsOnlyVoter && OnSingleNode is { } report)
         {
-            OnSingleNode?.Invoke();
+            _applying.Post(report);
         }
     }
 }

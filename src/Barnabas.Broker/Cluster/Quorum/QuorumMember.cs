@@ -16,7 +16,7 @@ namespace Barnabas.Broker.Quorum;
 
 /// <summary>
 /// A node's part in the metadata quorum: its copy of the log, the connections to the other nodes, and the handlers of their requests. The quorum itself belongs to the
-/// metadata loop, which disposes it.
+/// quorum loop, which disposes it.
 /// </summary>
 internal sealed partial class QuorumMember : IAsyncDisposable
 {
@@ -32,7 +32,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
     private readonly QuorumNetwork _network;
     private readonly StoppedVotersWatch _vacancy;
 
-    /// <summary>The quorum does all its work through <paramref name="post"/>, which runs it on the metadata loop.</summary>
+    /// <summary>The quorum does all its work through <paramref name="post"/>, which runs it on the quorum loop.</summary>
     public QuorumMember(BrokerOptions options, NodeLinks nodes, PreparedNode prepared, MetadataLogOptions log, Action<Action> post, Random random)
     {
         var configuration = options.Configuration;
@@ -109,8 +109,8 @@ internal sealed partial class QuorumMember : IAsyncDisposable
     /// <summary>Recent problems with the other controllers.</summary>
     public IEnumerable<string> Problems => _reachability.Problems;
 
-    /// <summary>Whether the node has replayed everything that was committed before its start.</summary>
-    public bool HasCaughtUp => Quorum.Describe().HighWatermark >= _network.FirstHighWatermark;
+    /// <summary>The end of what was committed before this node's start; -1 if it has not fetched from a leader.</summary>
+    public long FirstHighWatermark => _network.FirstHighWatermark;
 
     /// <summary>The handlers for the controller listeners.</summary>
     public IReadOnlyList<IApiHandler> Handlers { get; }
@@ -154,7 +154,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
         await _forwardingLinks.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>May do a DNS lookup, so it runs off the metadata loop.</summary>
+    /// <summary>May do a DNS lookup, so it runs off the quorum loop.</summary>
     private static void WarnIfAlone(BrokerConfiguration configuration, ILogger logger)
     {
         if (BootstrapServers.FirstMalformed(configuration) is null && BootstrapServers.AreThisNode(configuration))

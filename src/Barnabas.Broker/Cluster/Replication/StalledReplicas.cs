@@ -5,7 +5,7 @@ using Barnabas.Storage.Disk.Watching;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>
-/// Keeps the metadata loop away from log directories that hang, because it also serves the quorum and all other partitions. Deletions there are put off, and new
+/// Keeps the metadata loop away from log directories that hang, because it also serves all other partitions. Deletions there are put off, and new
 /// logs go elsewhere. Owned by the metadata loop; <see cref="HasDueDeletions"/> is thread-safe.
 /// </summary>
 internal sealed class StalledReplicas(LogManager logs, DiskWatch watch)

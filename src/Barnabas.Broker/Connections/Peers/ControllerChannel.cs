@@ -28,7 +28,7 @@ internal sealed class ControllerChannel(
     public async Task<TResponse> AskAsync<TResponse>(ApiKey key, Func<short, IRequest<TResponse>> request, CancellationToken cancellation = default)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
-        QuorumLinks route = key == ApiKey.Envelope ? Forwarding ?? links : links;
+        QuorumLinks route = MayWaitForDisks(key) ? Forwarding ?? links : links;
         long began = time.GetTimestamp();
         string reason = "none is elected";
         while (!links.IsDisposed && time.GetElapsedTime(began) < timeout)
@@ -56,6 +56,11 @@ internal sealed class ControllerChannel(
             ? "This node is stopping."
             : $"No active controller has answered {key} within {timeout.TotalSeconds} s: {reason}");
     }
+
+    /// <summary>The controller's node applies these before it responds, so no heartbeat may queue behind them.</summary>
+    private static bool MayWaitForDisks(ApiKey key) => key
+        is ApiKey.Envelope or ApiKey.CreateTopics or ApiKey.IncrementalAlterConfigs
+        or ApiKey.AlterPartitionReassignments or ApiKey.ElectLeaders;
 
     /// <summary>The content of an envelope is a slice of the connection's buffer, which is about to be reused.</summary>
     private static TResponse Detach<TResponse>(TResponse response)

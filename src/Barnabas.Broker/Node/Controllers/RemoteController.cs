@@ -36,7 +36,8 @@ internal sealed class RemoteController(IControllerChannel channel, MetadataWaitL
     private const sbyte Upgrade = 1;
     private const sbyte SafeDowngrade = 2;
 
-    private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(2);
+    /// <summary>How long a forwarded change waits for each node on its way to apply it.</summary>
+    internal static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(2);
 
     /// <summary>Enough for several elections.</summary>
     private static readonly TimeSpan MaxVacancy = TimeSpan.FromSeconds(15);
