@@ -78,6 +78,11 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
             state.Change(() =>
             {
                 (int count, reason) = SegmentRetention.Deletable(state.Segments, state.Config, now, state.LogStartOffset, state.LogEndOffset, state.HighWatermark);
+                if (count < state.Segments.Count && IsStuckWithDeletedRecords())
+                {
+                    count = state.Segments.Count;
+                    reason = "log start offset";
+                }
 
                 // The closed segments go first, because the roll that frees the active one needs space.
                 deleted = RemoveFirst(Math.Min(count, state.Segments.Count - 1));
@@ -95,6 +100,10 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
             return deleted;
         }
     }
+
+    /// <summary>Deleted records stay in the active segment until an append rolls it, but a full disk takes no appends.</summary>
+    private bool IsStuckWithDeletedRecords() =>
+        state.Phase == LogPhase.Full && state.LogStartOffset == state.LogEndOffset && state.Segments.Active.Size > 0;
 
     /// <summary>Applies the local retention. The log start, the epochs and the producers stay.</summary>
     private int DeleteUploaded(long now)

@@ -9,6 +9,7 @@ using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing;
 using Barnabas.Testing.Disks;
@@ -67,6 +68,47 @@ public sealed class FullDiskTests
         Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(leader, deletion, 2)).Topics[0].Partitions[0].ErrorCode);
         full.Partitions.FindReplica(Topic, 0, out var replica);
         await Wait.UntilAsync(() => Task.FromResult(replica!.Log.LogStartOffset == 1), () => time.Skip(1), mostMoves: 31);
+    }
+
+    /// <summary>Whether the broker has made its reserves by the time that the disk is full depends on the load.</summary>
+    [Theory]
+    [InlineData(1 << 20, false)]
+    [InlineData(1 << 20, true)]
+    [InlineData(1 << 30, false)]
+    [InlineData(1 << 30, true)]
+    public async Task Deleting_records_frees_the_disk(int segmentBytes, bool awaitsReserve)
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var disk = SmallDisk.Create(4 << 20);
+        string[] settings =
+        [
+            $"log.segment.bytes={segmentBytes}", "log.initial.task.delay.ms=0", "log.retention.check.interval.ms=1",
+            "log.segment.delete.delay.ms=0",
+        ];
+        var broker = await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk }, settings: settings);
+        await QuorumSite.CreateTopicAsync(broker, Topic, 1);
+        await QuorumSite.UntilWrittenAsync(broker, Topic);
+        await QuorumSite.UntilAsync(() => !awaitsReserve || disk.FileExists($"{QuorumSite.DataDirectory}/{DirectorySpace.ReserveFile}"));
+        long end = 1;
+        await Wait.UntilAsync(async () => await ProduceAsync() == ErrorCode.KafkaStorageError);
+
+        var deletion = new DeleteRecordsRequest { Topics = [new() { Name = Topic, Partitions = [new() { Offset = -1 }] }] };
+        Assert.Equal(end, (await ZooKeeperSite.CallAsync(broker, deletion, 2)).Topics[0].Partitions[0].LowWatermark);
+
+        long halfFullAgain = end + 4;
+        await Wait.UntilAsync(async () => await ProduceAsync() == ErrorCode.None && end == halfFullAgain);
+
+        async Task<ErrorCode> ProduceAsync()
+        {
+            var request = EmbeddedBroker.ProduceRequestOf(Topic, 0, new string('x', 500_000));
+            var response = (await ZooKeeperSite.CallAsync(broker, request, 9)).Responses[0].PartitionResponses[0];
+            if (response.ErrorCode == ErrorCode.None)
+            {
+                Assert.Equal(end++, response.BaseOffset);
+            }
+
+            return response.ErrorCode;
+        }
     }
 
     /// <summary>Such a consumer sends no leader epoch, so only an error makes it look for another broker.</summary>

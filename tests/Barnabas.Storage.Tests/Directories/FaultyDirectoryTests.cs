@@ -74,6 +74,32 @@ public sealed class FaultyDirectoryTests : IDisposable
     }
 
     [Fact]
+    public void Deleted_records_leave_a_full_disk_while_their_segments_are_being_sealed()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Create(manager, TwoBatches, records: 5);
+
+        DuringSyncOf(() => log.Flush(), () =>
+        {
+            _disk.Free = 0;
+            log.Home!.Room.OnRefused(bytes: 1);
+            Assert.Equal(ErrorCode.None, log.DeleteRecords(5));
+            log.DeleteOldSegments(Batch.Time);
+            log.DeleteFilesDueAt(0);
+        });
+
+        Assert.Equal(0, new DirectoryInfo(log.DirectoryPath).GetFiles("*.log*").Sum(static file => file.Length));
+        _disk.Free = long.MaxValue;
+        manager.Tick(Batch.Time);
+        while (_background.TryDequeue(out Action? work))
+        {
+            work();
+        }
+
+        Assert.Equal(5, log.Add(Batch.Of()).BaseOffset);
+    }
+
+    [Fact]
     public void Full_directory_releases_its_reserve_and_takes_no_records_until_it_can_refill_it()
     {
         using LogManager manager = Open();
