@@ -8,7 +8,7 @@ public sealed partial class AutoTopicCreation
 {
     /// <summary>Creates an instance that logs nothing.</summary>
     public AutoTopicCreation(IActiveController controller, Func<BrokerConfiguration> configuration, TimeProvider time)
-        : this(controller, _ => configuration(), time, NullLogger.Instance)
+        : this(controller, _ => Task.FromResult(configuration()), time, NullLogger.Instance)
     {
     }
 }

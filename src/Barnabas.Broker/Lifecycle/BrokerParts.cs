@@ -144,6 +144,11 @@ internal sealed class BrokerParts
             parts.Add(new BalancerPart(node, links, metadata));
         }
 
+        if (isKRaft && isBroker && !node.Options.HasConfigurationFile)
+        {
+            parts.Add(new TopicGrowthPart(node, metadata));
+        }
+
         var pushed = parts.Add(new ClientMetricsPart(node));
         if (isKRaft && isBroker && node.Configuration.Monitoring.IsExported)
         {

@@ -37,6 +37,6 @@ public sealed class AutoTopicCreationTests
     private AutoTopicCreation CreationOf(string key, string value)
     {
         var configuration = BrokerConfiguration.Parse(new Dictionary<string, string> { ["node.id"] = "1", [key] = value });
-        return new(_controller, _ => configuration, TimeProvider.System, _log);
+        return new(_controller, _ => Task.FromResult(configuration), TimeProvider.System, _log);
     }
 }

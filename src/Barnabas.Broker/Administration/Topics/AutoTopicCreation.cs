@@ -22,12 +22,12 @@ public sealed partial class AutoTopicCreation
     private const short ControllersDefault = -1;
 
     private readonly IActiveController _controller;
-    private readonly Func<string, BrokerConfiguration> _configurationFor;
+    private readonly Func<string, Task<BrokerConfiguration>> _configurationFor;
     private readonly TimeProvider _time;
     private readonly CreationWarnings _warnings;
 
     internal AutoTopicCreation(
-        IActiveController controller, Func<string, BrokerConfiguration> configurationFor, TimeProvider time, ILogger logger)
+        IActiveController controller, Func<string, Task<BrokerConfiguration>> configurationFor, TimeProvider time, ILogger logger)
     {
         _controller = controller;
         _configurationFor = configurationFor;
@@ -57,7 +57,7 @@ public sealed partial class AutoTopicCreation
             }
             else
             {
-                BrokerConfiguration current = _configurationFor(name);
+                BrokerConfiguration current = await _configurationFor(name).ConfigureAwait(false);
                 request.Topics.Add(InternalTopicSettings.Find(name, current) ?? new()
                 {
                     Name = name,

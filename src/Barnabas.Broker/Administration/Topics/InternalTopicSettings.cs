@@ -13,6 +13,9 @@ internal static class InternalTopicSettings
     /// <summary>The schema registry's topic. Unlike the others it is open to producers, because people restore a registry by producing into it.</summary>
     public const string Schemas = "_schemas";
 
+    public static IReadOnlyList<string> Names { get; } =
+        [TopicName.ConsumerOffsets, TopicName.TransactionState, TopicName.ShareGroupState, Schemas, RemoteMetadataRecords.Topic];
+
     /// <summary>Returns the creation request for an internal topic, or null for any other topic.</summary>
     public static CreateTopicsRequest.CreatableTopic? Find(string name, BrokerConfiguration configuration) => name switch
     {

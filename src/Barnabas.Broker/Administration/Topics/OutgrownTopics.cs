@@ -1,20 +1,17 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
-using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
-using Barnabas.Storage.Tiering.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Topics;
 
 /// <summary>
-/// Warns of internal topics that were created for a smaller cluster, once in each run of a broker. The warning at their
-/// creation is in the log of one container, which may be long gone. Runs on the metadata loop.
+/// Warns of internal topics that have too few replicas for their cluster, and that <see cref="TopicGrowth"/> leaves alone,
+/// once in each run of a broker. Runs on the metadata loop.
 /// </summary>
 internal sealed partial class OutgrownTopics(CurrentConfiguration configuration, ILogger logger) : IMetadataPublisher
 {
-    private readonly List<string> _unreported =
-        [TopicName.ConsumerOffsets, TopicName.TransactionState, TopicName.ShareGroupState, InternalTopicSettings.Schemas, RemoteMetadataRecords.Topic];
+    private readonly List<string> _unreported = [.. InternalTopicSettings.Names];
 
     public void OnMetadataChange(MetadataChange change) => _unreported.RemoveAll(topic => TryReport(topic, change.Image));
 
@@ -29,7 +26,7 @@ internal sealed partial class OutgrownTopics(CurrentConfiguration configuration,
         int replicas = found.Partitions.Min(static partition => partition.Replicas.Length);
         int brokers = image.Cluster.Brokers.Count;
         int wanted = Math.Min(usual.ReplicationFactor, brokers);
-        if (replicas >= wanted)
+        if (replicas >= wanted || TopicGrowth.MarkOf(topic, image) < wanted)
         {
             return false;
         }

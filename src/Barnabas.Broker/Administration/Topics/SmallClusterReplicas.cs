@@ -1,31 +1,35 @@
 using System.Globalization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Topics;
 
 /// <summary>
 /// Lets a cluster of one or two brokers without configuration files create its internal topics, which have three
-/// replicas by Kafka's defaults. Anything that hints at a larger cluster keeps those defaults. Thread-safe.
+/// replicas by Kafka's defaults. Anything that hints at a larger cluster keeps those defaults. If further brokers
+/// come all the same, the topics gain their replicas (<see cref="TopicGrowth"/>). Thread-safe.
 /// </summary>
 internal sealed partial class SmallClusterReplicas(NodeContext context, MetadataPart metadata)
 {
-    /// <summary>How long after the last broker has registered a further one is expected.</summary>
+    /// <summary>Spares brokers that start together the growth, and the moments with a single replica.</summary>
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);
 
+    private const int MarkTimeoutMs = 5_000;
     private const int UsualReplicas = 3;
     private const string MinIsr = "min.isr";
 
     private readonly ILogger _logger = context.Logging.CreateLogger<SmallClusterReplicas>();
     private bool _hasWarned;
 
-    /// <summary>The configuration from which a topic is created now.</summary>
-    public BrokerConfiguration For(string topic)
+    /// <summary>The configuration from which a topic is created now. A topic with too few replicas is marked first.</summary>
+    public async Task<BrokerConfiguration> ForAsync(string topic)
     {
         ClusterImage cluster = metadata.Image().Cluster;
         BrokerConfiguration node = context.Current.Value;
@@ -34,14 +38,29 @@ internal sealed partial class SmallClusterReplicas(NodeContext context, Metadata
             node = FollowOffsetsTopic(node, cluster.Brokers.Count);
         }
 
-        if (context.Options.HasConfigurationFile || InternalTopicSettings.Find(topic, node) is not { } usual)
+        if (context.Options.HasConfigurationFile || InternalTopicSettings.Find(topic, context.Current.Value) is not { } usual)
         {
             return node;
         }
 
         BrokerConfiguration small = Apply(node, cluster, metadata.Arrivals.QuietTimeOf(cluster));
         short replicas = InternalTopicSettings.Find(topic, small)!.ReplicationFactor;
-        if (replicas < usual.ReplicationFactor && !Interlocked.Exchange(ref _hasWarned, true))
+        if (replicas >= usual.ReplicationFactor || node.ZooKeeper.IsMode)
+        {
+            return small;
+        }
+
+        // A refusal, for lack of rights, must not keep the cluster from working. OutgrownTopics warns then.
+        var marked = await ControllerAnswer<IncrementalAlterConfigsResponse>.AskAsync(
+            () => metadata.Source.ActiveController.IncrementalAlterConfigsAsync(TopicGrowth.Mark(topic, replicas)),
+            MarkTimeoutMs,
+            context.Time).ConfigureAwait(false);
+        if (marked.Response is null)
+        {
+            return context.Current.Value;
+        }
+
+        if (!Interlocked.Exchange(ref _hasWarned, true))
         {
             LogFewerReplicas(topic, replicas);
         }
@@ -103,6 +122,6 @@ internal sealed partial class SmallClusterReplicas(NodeContext context, Metadata
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "Internal topics such as {Topic} get the replication factor {Replicas}, because no more brokers have registered. "
-            + "If you add brokers, add replicas with barnabas topics --alter --replication-factor")]
+            + "They gain replicas when further brokers join")]
     private partial void LogFewerReplicas(string topic, short replicas);
 }

@@ -1,0 +1,123 @@
+using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Parts;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Topics;
+
+/// <summary>
+/// Carries out the steps of <see cref="TopicGrowth"/> for the topics whose partition 0 has its first replica here. If several
+/// brokers did, one with old metadata could remove a replica again. Without a step to take, it has no timer. Thread-safe.
+/// </summary>
+internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart metadata)
+    : BackgroundPart(node.NewTasks(node.Logging.CreateLogger<TopicGrowthPart>())), IMetadataPublisher
+{
+    private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(10);
+
+    private readonly ILogger _logger = node.Logging.CreateLogger<TopicGrowthPart>();
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, ErrorCode> _lastErrors = [];
+    private bool _isRunning;
+
+    public override IEnumerable<IMetadataPublisher> Subscribers => [metadata.Hosting.Before(this)];
+
+    public void OnMetadataChange(MetadataChange change)
+    {
+        lock (_gate)
+        {
+            if (_isRunning || TakeSteps().Length == 0)
+            {
+                return;
+            }
+        }
+
+        Tasks.StartLoop("adding replicas to internal topics", RunAsync);
+    }
+
+    /// <summary>Returns the next step of each topic. The loop counts as running for as long as there are any.</summary>
+    private TopicGrowth.Step[] TakeSteps()
+    {
+        lock (_gate)
+        {
+            TopicGrowth.Step[] steps = [.. InternalTopicSettings.Names.Select(StepOf).OfType<TopicGrowth.Step>()];
+            _isRunning = steps.Length > 0;
+            return steps;
+        }
+    }
+
+    private TopicGrowth.Step? StepOf(string name)
+    {
+        MetadataImage image = metadata.Image();
+        return image.Topics.Find(name) is { Partitions: [var first, ..] } topic
+            && first.Replicas[0] == node.Id
+            && InternalTopicSettings.Find(name, node.Current.Value) is { } usual
+                ? TopicGrowth.Next(topic, usual, image)
+                : null;
+    }
+
+    private async Task RunAsync()
+    {
+        while (!Tasks.IsStopping && TakeSteps() is { Length: > 0 } steps)
+        {
+            bool hasFailed = false;
+            foreach (TopicGrowth.Step step in steps)
+            {
+                ErrorCode error = await Tasks.UntilStopping(SendAsync(step)).ConfigureAwait(false);
+                Report(step, error);
+                hasFailed |= error != ErrorCode.None;
+            }
+
+            if (hasFailed)
+            {
+                await Tasks.DelayAsync(Backoff).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task<ErrorCode> SendAsync(TopicGrowth.Step step)
+    {
+        var controller = metadata.Source.ActiveController;
+        try
+        {
+            if (step is TopicGrowth.Step.Configure configure)
+            {
+                var altered = await controller.IncrementalAlterConfigsAsync(configure.Request).ConfigureAwait(false);
+                return altered.Responses[0].ErrorCode;
+            }
+
+            var request = ((TopicGrowth.Step.Reassign)step).Request;
+            var moved = await controller.AlterPartitionReassignmentsAsync(request).ConfigureAwait(false);
+            return moved.Responses.SelectMany(static topic => topic.Partitions, static (_, partition) => partition.ErrorCode)
+                .FirstOrDefault(static error => error != ErrorCode.None, moved.ErrorCode);
+        }
+        catch (ControllerUnavailableException)
+        {
+            return ErrorCode.NotController;
+        }
+    }
+
+    private void Report(TopicGrowth.Step step, ErrorCode error)
+    {
+        if (error == ErrorCode.None && step is TopicGrowth.Step.Reassign reassign)
+        {
+            LogGrowing(step.Topic, reassign.Replicas);
+        }
+        else if (error != ErrorCode.None && error != _lastErrors.GetValueOrDefault(step.Topic))
+        {
+            LogRefused(step.Topic, error);
+        }
+
+        _lastErrors[step.Topic] = error;
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Topic} was created for fewer brokers, and now gets {Replicas} replicas")]
+    private partial void LogGrowing(string topic, int replicas);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Topic} cannot grow with the cluster at the moment: {Error}. This is retried. "
+            + "You can also add replicas with barnabas topics --alter --replication-factor")]
+    private partial void LogRefused(string topic, ErrorCode error);
+}

@@ -1,0 +1,74 @@
+using Barnabas.Broker.Tests.Authentication;
+using Barnabas.Broker.Tests.Cluster;
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Tests.ZooKeeperMode;
+using Barnabas.Broker.Topics;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Messages;
+
+namespace Barnabas.Broker.Tests.Topics;
+
+public sealed class TopicGrowthTests
+{
+    private const string Topic = "__transaction_state";
+
+    [Fact]
+    public async Task Topic_gains_its_replicas_and_its_minimum_when_late_brokers_join()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var time = new ShiftedTime();
+        KafkaBroker first = await StartAsync(1);
+        time.Skip(30);
+        await Wait.UntilAsync(async () =>
+        {
+            await ZooKeeperSite.CallAsync(first, new FindCoordinatorRequest { Key = "billing", KeyType = 1 }, 3);
+            return first.Image.Topics.Find(Topic) is not null;
+        });
+        Assert.Equal((1, "1"), State());
+
+        await StartAsync(2);
+        await QuorumSite.UntilAsync(() => State() == (2, "1"));
+
+        await StartAsync(3);
+        await QuorumSite.UntilAsync(() => State() == (3, "2") && TopicGrowth.MarkOf(Topic, first.Image) is null);
+        var preferred = first.Image.Topics.Find(Topic)!.Partitions.Select(static partition => partition.Replicas[0]);
+        Assert.Equal([1, 1, 2, 2, 3, 3], preferred.Order());
+
+        Task<KafkaBroker> StartAsync(int id) => site.StartBrokerAsync(
+            id,
+            adjust: options => options with { HasConfigurationFile = false, Time = time },
+            settings: "transaction.state.log.num.partitions=6");
+
+        (int InSync, string Minimum) State() => (
+            first.Image.Topics.Find(Topic)!.Partitions.Min(static partition => partition.Isr.Length),
+            first.Image.Configurations.OfTopic(Topic)["min.insync.replicas"]);
+    }
+
+    [Theory]
+    [InlineData(1, null, "mark 1")]
+    [InlineData(1, 1, null)]
+    [InlineData(2, 1, "2 replicas")]
+    [InlineData(5, 1, "3 replicas")]
+    [InlineData(2, 2, null)]
+    [InlineData(3, null, null)]
+    public async Task Single_replica_gets_others_only_if_brokers_were_missing(int brokers, int? mark, string? expected)
+    {
+        var controller = new InMemoryController();
+        TopicImage topic = controller.Create(Topic);
+        for (int id = 2; id <= brokers; id++)
+        {
+            controller.Start(id);
+        }
+
+        await controller.IncrementalAlterConfigsAsync(TopicGrowth.Mark(Topic, mark));
+
+        var usual = new CreateTopicsRequest.CreatableTopic { ReplicationFactor = 3 };
+        string? step = TopicGrowth.Next(topic, usual, controller.Image) switch
+        {
+            TopicGrowth.Step.Reassign grow => $"{grow.Request.Topics[0].Partitions[0].Replicas!.Distinct().Count()} replicas",
+            TopicGrowth.Step.Configure configure => $"mark {configure.Request.Resources[0].Configs[0].Value}",
+            _ => null,
+        };
+        Assert.Equal(expected, step);
+    }
+}
