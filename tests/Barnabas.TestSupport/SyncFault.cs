@@ -12,9 +12,13 @@ public sealed class SyncFault : IDisposable
     public const int IoError = 5;
     public const int NoSpace = 28;
 
+    /// <summary>In place of an errno: the fault concerns reads.</summary>
+    private const int EmptyRead = -1;
+
     private const ulong Receive = 0xC0502100;
     private const ulong Respond = 0xC0182101;
 
+    private static readonly uint Preadv2 = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 286u : 327u;
     private static readonly ConcurrentDictionary<SyncFault, bool> Active = [];
     private static readonly BlockingCollection<Action> Work = [];
 
@@ -39,6 +43,9 @@ public sealed class SyncFault : IDisposable
     public static SyncFault Fail(Func<string, bool> isMeant, int error = IoError) => new(isMeant, error);
 
     public static SyncFault Hold(Func<string, bool> isMeant) => new(isMeant, error: 0);
+
+    /// <summary>Leaves syncs alone, and makes the reads that must not wait return 0.</summary>
+    public static SyncFault EmptyReads(Func<string, bool> isMeant) => new(isMeant, EmptyRead);
 
     /// <summary>Runs work on a new thread that has the filter. Skips the test if the system has none to offer.</summary>
     public static Task<T> RunAsync<T>(Func<T> work)
@@ -106,12 +113,13 @@ public sealed class SyncFault : IDisposable
         int seccomp = isArm ? 277 : 317;
         uint fsync = isArm ? 82u : 74u;
         uint fdatasync = fsync + 1;
-        ulong[] code = GC.AllocateArray<ulong>(5, pinned: true);
+        ulong[] code = GC.AllocateArray<ulong>(6, pinned: true);
         code[0] = Instruction(LoadNumber, 0, 0);
-        code[1] = Instruction(JumpIfEqual, 2, fsync);
-        code[2] = Instruction(JumpIfEqual, 1, fdatasync);
-        code[3] = Instruction(Return, 0, Allow);
-        code[4] = Instruction(Return, 0, Notify);
+        code[1] = Instruction(JumpIfEqual, 3, fsync);
+        code[2] = Instruction(JumpIfEqual, 2, fdatasync);
+        code[3] = Instruction(JumpIfEqual, 1, Preadv2);
+        code[4] = Instruction(Return, 0, Allow);
+        code[5] = Instruction(Return, 0, Notify);
         long[] program = [code.Length, Marshal.UnsafeAddrOfPinnedArrayElement(code, 0)];
         long listener = Prctl(NoNewPrivileges, 1, 0, 0, 0) == 0 ? Syscall(seccomp, SetFilter, NewListener, program) : -1;
         GC.KeepAlive(code);
@@ -125,7 +133,7 @@ public sealed class SyncFault : IDisposable
         const long RunTheCall = 1L << 32;
         while (true)
         {
-            // struct seccomp_notif: the id, the thread, and from the fifth word on the arguments. The call fails if its thread was interrupted or killed.
+            // struct seccomp_notif: the id, the thread, the call, and from the fifth word on the arguments. The call fails if its thread was interrupted or killed.
             long[] call = new long[10];
             if (Ioctl(listener, Receive, call) != 0)
             {
@@ -133,9 +141,16 @@ public sealed class SyncFault : IDisposable
             }
 
             string path = PathOf(thread: (int)call[1], descriptor: (int)call[4]);
-            SyncFault? fault = Active.Keys.FirstOrDefault(candidate => candidate._isMeant(path));
+            bool isRead = (uint)call[2] == Preadv2;
+            SyncFault? fault = Active.Keys.FirstOrDefault(candidate => candidate._error == EmptyRead == isRead && candidate._isMeant(path));
             fault?._hit.TrySetResult();
-            long[] response = [call[0], 0, fault?._error > 0 ? (uint)-fault._error : RunTheCall];
+            long outcome = fault?._error switch
+            {
+                null or 0 => RunTheCall,
+                EmptyRead => 0,
+                int error => (uint)-error,
+            };
+            long[] response = [call[0], 0, outcome];
             Task released = fault is { _error: 0 } ? fault._ended.Task : Task.CompletedTask;
             _ = released.ContinueWith(_ => Ioctl(listener, Respond, response), TaskContinuationOptions.ExecuteSynchronously);
         }

@@ -134,8 +134,9 @@ public sealed class FrameSender(Transport transport, FramePool pool, int copiedR
         {
             if (!region.TryRead(offset, _gather.AsSpan(_gathered, region.Length - offset), out int read))
             {
-                await region.PrepareAsync(offset).ConfigureAwait(false);
-                continue;
+                // Some file systems refuse every read that must not wait, even of bytes that have just been loaded.
+                int ready = await region.PrepareAsync(offset).ConfigureAwait(false);
+                read = region.Read(offset, _gather.AsSpan(_gathered, ready));
             }
 
             if (read == 0)

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
@@ -25,6 +26,7 @@ public sealed record StorageContext
     private const int DefaultBackgroundThreads = 10;
 
     private readonly Lock _randomLock = new();
+    private readonly StrongBox<bool> _hasWarnedOfSyncs = new();
     private readonly Random _random;
     private readonly long _started;
     private readonly Lazy<WriteBehindQueue?> _writeBehind;
@@ -115,6 +117,18 @@ public sealed record StorageContext
         long ahead = now - Now;
         return Later(Uptime, ahead);
     }
+
+    /// <summary>Returns a syncer for a directory of logs. All of them together warn once if directories cannot be synced.</summary>
+    internal LogSyncer NewSyncer(string directory) => new(Disk, directory)
+    {
+        OnUnsupported = refusal =>
+        {
+            if (!Interlocked.Exchange(ref _hasWarnedOfSyncs.Value, true))
+            {
+                StorageLog.SyncUnsupported(Logger, refusal.Message);
+            }
+        },
+    };
 
     internal void Report(PartitionEvent happened) => happened.Report(Logger, OnEvent);
 

@@ -68,6 +68,11 @@ internal static partial class StorageLog
         "{Directory} cannot be renamed yet, probably because a file in it is open. It is no longer used, and the rename is retried")]
     public static partial void RenameDeferred(ILogger logger, string directory);
 
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Reason}. Files are still synced, but whether new and renamed ones survive a power failure is up to the file system")]
+    public static partial void SyncUnsupported(ILogger logger, string reason);
+
     [LoggerMessage(32, LogLevel.Warning, "Work in {Directory} is put off: {Message}")]
     public static partial void InUse(ILogger logger, string directory, string message);
 

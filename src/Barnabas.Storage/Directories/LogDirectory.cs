@@ -33,7 +33,7 @@ public sealed class LogDirectory
     {
         DirectoryPath = FullPath(path);
         _context = context;
-        Syncer = new LogSyncer(context.Disk, DirectoryPath);
+        Syncer = context.NewSyncer(DirectoryPath);
         Threads = context.NewSyncThreads(context);
         Checkpoints = new DirectoryCheckpoints(DirectoryPath, Syncer, context);
         Room = new DirectorySpace(context.Disk, DirectoryPath);

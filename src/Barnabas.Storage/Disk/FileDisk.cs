@@ -1,11 +1,14 @@
 namespace Barnabas.Storage.Disk;
 
-/// <summary>The operating system's file system. On Windows it waits for files that are in use (<see cref="InUseRetry"/>). Stateless and thread-safe.</summary>
+/// <summary>The operating system's file system. It waits for files that are in use (<see cref="InUseRetry"/>). Stateless and thread-safe.</summary>
 public sealed class FileDisk : IDisk
 {
 #pragma warning disable RS0030 // This is the real disk, which blocks its caller in real time anyway.
-    private static readonly InUseRetry? Retry = OperatingSystem.IsWindows() ? new(Thread.Sleep) : null;
+    private static readonly InUseRetry DirectoryRetry = new(Thread.Sleep);
 #pragma warning restore RS0030
+
+    /// <summary>Only Windows refuses to open, rename or delete a single file because it is in use.</summary>
+    private static readonly InUseRetry? Retry = OperatingSystem.IsWindows() ? DirectoryRetry : null;
 
     public static FileDisk Instance { get; } = new();
 
@@ -32,50 +35,16 @@ public sealed class FileDisk : IDisk
 
     public void CreateDirectory(string path) => Translated(path, static p => Directory.CreateDirectory(p));
 
-    public void MoveDirectory(string from, string to) => Change(from, () => Directory.Move(from, to));
+    public void MoveDirectory(string from, string to) =>
+        Translated(from, source => DirectoryRetry.MoveDirectory(source, () => Directory.Move(source, to)));
 
-    public void DeleteDirectory(string path) => Change(path, () =>
-    {
-        Directory.Delete(path, recursive: true);
-        // On Windows a deleted file stays until it is closed, and .NET then leaves the directory without an error. This call reports it, so it is retried.
-        if (OperatingSystem.IsWindows() && Directory.Exists(path))
-        {
-            Directory.Delete(path);
-        }
-    });
+    public void DeleteDirectory(string path) => Translated(path, static p => DirectoryRetry.DeleteDirectory(p, () => DeleteTree(p)));
 
     public string[] Files(string directory) => Names(Translated(directory, static d => Directory.GetFiles(d)));
 
     public string[] Directories(string directory) => Names(Translated(directory, static d => Directory.GetDirectories(d)));
 
-    public IDisposable? TryLock(string path)
-    {
-        FileStream file;
-        try
-        {
-            // FileShare.None (flock) keeps out other handles of this process. The record lock (fcntl) below is the one that Apache Kafka takes.
-            file = Translated(path, static p => new FileStream(p, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0));
-        }
-        catch (IOException failure) when (failure.InnerException is not UnauthorizedAccessException && File.Exists(path))
-        {
-            return null;
-        }
-
-        try
-        {
-            if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows())
-            {
-                file.Lock(0, long.MaxValue);
-            }
-
-            return file;
-        }
-        catch (IOException)
-        {
-            file.Dispose();
-            return null;
-        }
-    }
+    public IDisposable? TryLock(string path) => Translated(path, FileLock.TryTake);
 
     public (long Total, long Usable) Space(string path)
     {
@@ -84,6 +53,17 @@ public sealed class FileDisk : IDisk
     }
 
     public void SyncDirectory(string path) => SystemSync.Directory(path);
+
+    private static void DeleteTree(string path)
+    {
+        Directory.Delete(path, recursive: true);
+
+        // On Windows a deleted file stays until it is closed, and .NET then leaves the directory without an error. This call reports it, so it is retried.
+        if (OperatingSystem.IsWindows() && Directory.Exists(path))
+        {
+            Directory.Delete(path);
+        }
+    }
 
     // Share everything, or else .NET takes advisory locks. The directory's .lock file is the only lock, as in Kafka.
     private static DiskFile OpenShared(string path, bool create) =>

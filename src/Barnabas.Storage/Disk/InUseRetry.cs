@@ -3,7 +3,7 @@ using Barnabas.Threading;
 namespace Barnabas.Storage.Disk;
 
 /// <summary>
-/// Retries an operation that Windows refuses because a file is open, usually in a virus scanner and only for a moment. Waits for up to <see cref="MaxWait"/>,
+/// Retries an operation that Windows or a share refuses because a file is open, usually in a virus scanner and only for a moment. Waits for up to <see cref="MaxWait"/>,
 /// unless the calling thread has set another limit with <see cref="Within"/>. Thread-safe.
 /// </summary>
 /// <param name="sleep">Blocks the thread between two attempts.</param>
@@ -14,7 +14,11 @@ internal sealed class InUseRetry(Action<TimeSpan> sleep)
     public const int DirectoryNotEmpty = unchecked((int)0x80070091);
     private const int LockViolation = unchecked((int)0x80070021);
     private const int UserMappedFile = unchecked((int)0x800704C8);
+    private const int UnixAccessDenied = 13;
+    private const int UnixBusy = 16;
     private const int MaxBackoffMs = 100;
+
+    private static readonly int UnixNotEmpty = OperatingSystem.IsLinux() ? 39 : 66;
 
     [ThreadStatic]
     private static Limit? _limit;
@@ -42,14 +46,29 @@ internal sealed class InUseRetry(Action<TimeSpan> sleep)
 
     /// <summary>Renames, replaces or deletes. Windows reports an open target, or an open file in a directory, as "access denied".</summary>
     /// <exception cref="FileInUseException">A file was still in use when the timeout expired.</exception>
-    public void Change(string path, Action change) => Run(
+    public void Change(string path, Action change) => Change(path, change, IsInUseOnWindows);
+
+    /// <summary>A Windows share that is mounted on Unix refuses to rename a directory with an open file too.</summary>
+    /// <exception cref="FileInUseException">A file was still in use when the timeout expired.</exception>
+    public void MoveDirectory(string path, Action move) =>
+        Change(path, move, static code => IsInUseOnWindows(code) || code is UnixAccessDenied or UnixBusy);
+
+    /// <summary>NFS and SMB keep a deleted file in its directory until it is closed.</summary>
+    /// <exception cref="FileInUseException">A file was still in use when the timeout expired.</exception>
+    public void DeleteDirectory(string path, Action delete) => Change(
+        path, delete, static code => code == UnixBusy || code == UnixNotEmpty || (OperatingSystem.IsWindows() && IsInUseOnWindows(code)));
+
+    private static bool IsInUseOnWindows(int code) =>
+        code is SharingViolation or LockViolation or UserMappedFile or AccessDenied or DirectoryNotEmpty;
+
+    private void Change(string path, Action change, Func<int, bool> isInUse) => Run(
         path,
         () =>
         {
             change();
             return true;
         },
-        static code => code is SharingViolation or LockViolation or UserMappedFile or AccessDenied or DirectoryNotEmpty);
+        isInUse);
 
     private T Run<T>(string path, Func<T> operation, Func<int, bool> isInUse)
     {

@@ -15,6 +15,9 @@ internal sealed class LogSyncer(IDisk disk, string directory)
     private long _changes;
     private long _synced;
 
+    /// <summary>Called for each sync that the file system does not offer. Names are then as durable as it makes them.</summary>
+    public Action<SyncUnsupportedException>? OnUnsupported { get; init; }
+
     /// <summary>Returns a syncer for a file that belongs to no loaded log directory.</summary>
     public static LogSyncer Beside(IDisk disk, string path) => new(disk, Path.GetDirectoryName(path)!);
 
@@ -98,6 +101,10 @@ internal sealed class LogSyncer(IDisk disk, string directory)
         try
         {
             sync();
+        }
+        catch (SyncUnsupportedException refusal)
+        {
+            OnUnsupported?.Invoke(refusal);
         }
         catch (IOException failure) when (HasReachedDisk(failure))
         {

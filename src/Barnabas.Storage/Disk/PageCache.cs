@@ -80,7 +80,8 @@ internal static unsafe partial class PageCache
 
             if (read >= 0)
             {
-                return true;
+                // Linux 5.9 and 5.10 may also return 0 for bytes that are not in memory.
+                return read > 0 || position >= RandomAccess.GetLength(file);
             }
 
             if (Marshal.GetLastPInvokeError() == WouldWait)

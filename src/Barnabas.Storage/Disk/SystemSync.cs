@@ -12,9 +12,10 @@ internal static partial class SystemSync
     private const int NotFound = 2;
     private const int Interrupted = 4;
     private const int MacFullSync = 51;
-    private const int MacInvalidArgument = 22;
+    private const int InvalidArgument = 22;
     private const int MacWrongDevice = 25;
     private const int MacNotSupported = 45;
+    private const int LinuxNotSupported = 95;
 
     /// <exception cref="SyncFailedException">The system reported an error.</exception>
     public static void File(SafeFileHandle file, string path)
@@ -43,6 +44,7 @@ internal static partial class SystemSync
 
     /// <summary>Does nothing on Windows, which has no such call: names are as durable there as the file system makes them.</summary>
     /// <exception cref="SyncFailedException">The system reported an error.</exception>
+    /// <exception cref="SyncUnsupportedException">The file system has no such call.</exception>
     /// <exception cref="IOException">The directory cannot be opened.</exception>
     public static void Directory(string path)
     {
@@ -62,6 +64,11 @@ internal static partial class SystemSync
 
         int error = ErrorOf(Fsync, descriptor);
         _ = Close(descriptor);
+        if (error == InvalidArgument || error == (OperatingSystem.IsLinux() ? LinuxNotSupported : MacNotSupported))
+        {
+            throw new SyncUnsupportedException(path, Marshal.GetPInvokeErrorMessage(error));
+        }
+
         ThrowIfFailed(error, path);
     }
 
@@ -83,7 +90,7 @@ internal static partial class SystemSync
     private static int SyncOnMac(int descriptor)
     {
         int error = ErrorOf(static file => Fcntl(file, MacFullSync), descriptor);
-        return error is MacInvalidArgument or MacWrongDevice or MacNotSupported ? ErrorOf(Fsync, descriptor) : error;
+        return error is InvalidArgument or MacWrongDevice or MacNotSupported ? ErrorOf(Fsync, descriptor) : error;
     }
 
     /// <summary>Returns the errno of a call, or 0. A call that a signal has interrupted has not failed, so it is repeated.</summary>

@@ -35,7 +35,7 @@ internal sealed class LogLoader
         _started = _context.Time.GetTimestamp();
         _disk = _context.Disk;
         _directory = options.Directory;
-        _syncer = options.Home?.Syncer ?? LogSyncer.Beside(_disk, _directory);
+        _syncer = options.Home?.Syncer ?? options.Context.NewSyncer(Path.GetDirectoryName(_directory)!);
         _epochs = new LeaderEpochCache(_disk, _directory);
         _snapshots = new ProducerSnapshots(_disk, _directory, _context.Logger);
         _isNew = !_disk.DirectoryExists(_directory);

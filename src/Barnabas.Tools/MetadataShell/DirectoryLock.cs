@@ -1,3 +1,4 @@
+using Barnabas.Storage.Disk;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.MetadataShell;
@@ -18,21 +19,12 @@ internal static class DirectoryLock
             return null;
         }
 
-        FileStream? held = null;
         try
         {
-            // FileShare.None takes an flock, which Java does not see. The record lock (fcntl) is the one that Apache Kafka takes.
-            held = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
-            if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows())
-            {
-                held.Lock(0, long.MaxValue);
-            }
-
-            return held;
+            return FileLock.TryTake(path) ?? throw new IOException("Another process holds its lock.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            held?.Dispose();
             throw new ToolException(
                 $"Unable to lock {Path.GetFullPath(directory)}: {e.Message.TrimEnd('.')}. "
                 + "Stop the broker or controller that uses this directory, or open a copy of the file.",

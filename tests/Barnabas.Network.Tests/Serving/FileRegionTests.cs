@@ -48,6 +48,18 @@ public sealed class FileRegionTests
         Assert.Equal(0, file.OpenRegions);
     }
 
+    [Theory, BothTransports]
+    public async Task Small_range_arrives_although_it_is_never_said_to_be_in_memory(TransportKind kind)
+    {
+        using var file = new TestFile(1000) { AlwaysWaits = true };
+        await using var server = new TestServer(new ScriptedProcessor(request => request.Complete(Response(file.Region(7, 100)))));
+        using FrameClient client = await server.ConnectAsync(kind);
+
+        await client.SendAsync([0]);
+
+        Assert.Equal(Expected(file, [(7, 100)]), await client.ReceiveAsync());
+    }
+
     [Fact]
     public async Task Slow_reader_gets_megabytes_by_partial_sends_byte_by_byte()
     {

@@ -26,6 +26,9 @@ internal sealed class TestFile : IDisposable
     /// <summary>Whether its ranges claim to hold their bytes in memory.</summary>
     public bool IsInMemory { get; init; }
 
+    /// <summary>Whether every read that must not wait is refused.</summary>
+    public bool AlwaysWaits { get; init; }
+
     public Counter Disposed { get; } = new();
 
     public FileRegionSource Region(long position, int length) => new TestRegion(this, position, length);
@@ -59,6 +62,12 @@ internal sealed class TestFile : IDisposable
 
         public override int Read(int offset, Span<byte> destination) =>
             RandomAccess.Read(_file.Handle, destination[..Math.Min(destination.Length, Length - offset)], Position + offset);
+
+        public override bool TryRead(int offset, Span<byte> destination, out int read)
+        {
+            read = 0;
+            return !_file.AlwaysWaits && base.TryRead(offset, destination, out read);
+        }
 
         public override void Dispose()
         {
