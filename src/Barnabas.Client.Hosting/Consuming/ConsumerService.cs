@@ -35,10 +35,11 @@ internal sealed class ConsumerService(IServiceProvider services, string name, Fu
     };
 
     /// <exception cref="ClientConfigurationException">An option cannot be used, so the host does not start.</exception>
-    public override Task StartAsync(CancellationToken cancellationToken)
+    public override async Task StartAsync(CancellationToken cancellationToken)
     {
         _loop = create(_abort.Token);
-        return base.StartAsync(cancellationToken);
+        await base.StartAsync(cancellationToken).ConfigureAwait(false);
+        await _loop.DelayStartAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public Task StartingAsync(CancellationToken cancellationToken)

@@ -1,7 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Handling;
+using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Records.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -22,6 +25,12 @@ public sealed class ConsumerServiceBuilder<TKey, TValue>
         _services = services;
         _handlers = handlers;
     }
+
+    /// <summary>Resolves the options of the service's consumer.</summary>
+    internal Func<IServiceProvider, ClientOptions> Client { get; init; } = null!;
+
+    /// <summary>Null unless the service reads a queue.</summary>
+    internal Dictionary<string, string>? GroupSettings { get; init; }
 
     /// <summary>
     /// Reads each value as JSON of the type that a header names. The types are those that have a handler. A
@@ -102,6 +111,47 @@ public sealed class ConsumerServiceBuilder<TKey, TValue>
     {
         ArgumentNullException.ThrowIfNull(filter);
         _handlers.AddFilter(filter);
+        return this;
+    }
+
+    /// <summary>
+    /// Takes an exception of a handler or filter for the outage of a dependency, also if it is an inner exception. The record
+    /// or batch keeps its handler's place, and is tried again after a backoff for as long as it fails in this way. That uses
+    /// up no retries and no deliveries. Each call adds an exception.
+    /// </summary>
+    /// <param name="when">Narrows the exceptions. Leave out those that a record can cause, or it is tried for ever.</param>
+    public ConsumerServiceBuilder<TKey, TValue> PauseOn<TException>(Func<TException, bool>? when = null)
+        where TException : Exception
+    {
+        _handlers.Outages.Add(failure => failure is TException match && (when is null || when(match)));
+        return this;
+    }
+
+    /// <summary>
+    /// Creates the topics that are missing before the host starts its services, with this service's connection settings.
+    /// During an outage the host starts without them, and keeps trying. An existing topic that differs causes a warning.
+    /// </summary>
+    public ConsumerServiceBuilder<TKey, TValue> DeclareTopics(params IEnumerable<NewTopic> topics)
+    {
+        DeclaredTopics.Register(_services, topics, Client);
+        return this;
+    }
+
+    /// <summary>
+    /// Gives a queue's group these settings, such as <c>share.delivery.count.limit</c>, before the service joins it. If the
+    /// group has another value of its own, or the brokers refuse one, the service warns and runs with the group's.
+    /// </summary>
+    /// <exception cref="ClientConfigurationException">This is not a queue service.</exception>
+    public ConsumerServiceBuilder<TKey, TValue> DeclareGroup(params IEnumerable<(string Key, string Value)> settings)
+    {
+        ArgumentNullException.ThrowIfNull(settings);
+        Dictionary<string, string> declared = GroupSettings ?? throw new ClientConfigurationException(
+            "DeclareGroup needs a queue service. A hosted consumer takes its settings from its ConsumerOptions.");
+        foreach (var (key, value) in settings)
+        {
+            declared[key] = value;
+        }
+
         return this;
     }
 

@@ -5,8 +5,10 @@ using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Consuming.Handling;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Consuming.Scheduling;
+using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Producing.Transactions;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -14,7 +16,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Hosting.Consuming;
 
 /// <summary>Puts a hosted consumer together. The options are resolved and checked when the host starts it.</summary>
-internal sealed class ConsumerServiceFactory(IServiceProvider services, ConsumerServiceOptions service, Func<ConsumerOptions> consumerOptions)
+internal sealed class ConsumerServiceFactory(
+    IServiceProvider services, ConsumerServiceOptions service, IConfiguration? section, Func<ConsumerOptions> consumerOptions)
 {
     public IHostedService Create<TKey, TValue>(HandlerTable<TKey, TValue> handlers) =>
         handlers.ForBatches is { } batches ? ForBatches(handlers, batches) : ForSingleRecords(handlers);
@@ -29,7 +32,7 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
             handlers.Check();
             string remedy = $"return {nameof(AfterFailure)}.{nameof(AfterFailure.Skip)} from "
                 + $"{batches.Name}.{nameof(IBatchHandler<,>.OnUnreadableAsync)}";
-            return BatchLoop<TKey, TValue>(Context(name, options, abort), batches.Resolve, remedy, timesBatches: service.HasHandlerTimeout);
+            return BatchLoop<TKey, TValue>(Context(name, options, handlers, abort), batches.Resolve, remedy, timesBatches: service.HasHandlerTimeout);
         });
     }
 
@@ -47,7 +50,7 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
                     + "the inbox would skip a record whose output is gone. Send through the outbox instead.");
             }
 
-            return Context(name, options with { ValueDeserializer = handlers.DeserializerOf(options.ValueDeserializer) }, abort);
+            return Context(name, options with { ValueDeserializer = handlers.DeserializerOf(options.ValueDeserializer) }, handlers, abort);
         }
 
         if (service.TransactionalProducer is null)
@@ -128,16 +131,25 @@ internal sealed class ConsumerServiceFactory(IServiceProvider services, Consumer
 
     private ConsumerOptions Resolve()
     {
-        // The service commits offsets itself, once their records are processed or skipped.
-        ConsumerOptions options = consumerOptions() with { EnableAutoCommit = false };
+        ConsumerOptions options = consumerOptions();
         ConsumerServiceRules.Check(service, options);
         return service.TransactionalProducer is null ? options : options with { IsolationLevel = IsolationLevel.ReadCommitted };
     }
 
-    private ServiceContext Context(string name, ConsumerOptions options, CancellationToken abort)
+    private ServiceContext Context<TKey, TValue>(string name, ConsumerOptions options, HandlerTable<TKey, TValue> handlers, CancellationToken abort)
     {
         ILogger logger = services.GetRequiredService<ILoggerFactory>().CreateLogger($"Barnabas.Client.Hosting.Consuming.{name}");
-        return new(service, options, Control(), services.GetRequiredService<IServiceScopeFactory>(), logger, abort);
+        new IneffectiveOptions(section, logger).Report(service, options);
+
+        // The service commits offsets itself, once their records are processed or skipped.
+        options = options with { EnableAutoCommit = false };
+        var context = new ServiceContext(service, options, Control(), services.GetRequiredService<IServiceScopeFactory>(), logger, abort)
+        {
+            Outages = handlers.Outages,
+            Declared = DeclaredTopics.Of(services, options, service.Reads),
+        };
+        services.GetRequiredService<HostedGroups>().Add(context, handlers.Methods);
+        return context;
     }
 
     private ConsumerServiceControl Control() => service.Name is null ? new() : services.GetKeyedServices<ConsumerServiceControl>(service.Name).ToArray() switch

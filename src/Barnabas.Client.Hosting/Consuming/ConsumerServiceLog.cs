@@ -79,6 +79,16 @@ internal static partial class ConsumerServiceLog
     [LoggerMessage(24, LogLevel.Warning, "Share group {Group} delivers a record only {Limit} times, so that is used instead of DeadLetterAfter = {After}.")]
     public static partial void DeliveryLimitIsLower(ILogger logger, string group, int limit, int after);
 
+    [LoggerMessage(50, LogLevel.Warning, "A dependency is down, so {Partition}@{Offset} is tried again in {Backoff}. That counts as no attempt.")]
+    public static partial void DependencyDown(ILogger logger, Exception failure, TopicPartition partition, long offset, TimeSpan backoff);
+
+    [LoggerMessage(51, LogLevel.Warning, "Two services with different handlers read {Topics} in the group {Group}, so each gets only "
+        + "a part of the records. Give each service a GroupId of its own.")]
+    public static partial void GroupIsShared(ILogger logger, string group, string topics);
+
+    [LoggerMessage(52, LogLevel.Warning, "{Option} does not apply, because {Reason}.")]
+    public static partial void WithoutEffect(ILogger logger, string option, string reason);
+
     [LoggerMessage(25, LogLevel.Information, "DeadLetterAfter cannot be checked against the share.delivery.count.limit of share group {Group}: {Reason}")]
     public static partial void DeliveryLimitUnknown(ILogger logger, string group, string reason);
 

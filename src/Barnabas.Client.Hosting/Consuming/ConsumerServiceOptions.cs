@@ -84,6 +84,8 @@ public sealed record ConsumerServiceOptions
 
     internal bool HasHandlerTimeout => HandlerTimeout != Timeout.InfiniteTimeSpan;
 
+    internal bool Reads(string topic) => Pattern?.IsMatch(topic) ?? Topics.Contains(topic);
+
     internal bool IsWorthRetrying(Exception failure) => RetryIf?.Invoke(failure) ?? true;
 
     internal TimeSpan PauseAfter(int failures) => ExponentialBackoff.After(failures, RetryPause, RetryPauseMax);

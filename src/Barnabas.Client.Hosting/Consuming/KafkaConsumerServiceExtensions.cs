@@ -3,6 +3,7 @@ using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Hosting.Consuming.Handling;
 using Barnabas.Client.Hosting.Registration;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -39,12 +40,11 @@ public static partial class KafkaConsumerServiceExtensions
             }
 
             var handlers = new HandlerTable<TKey, TValue>();
-            services.AddSingleton(provider =>
-            {
-                ConsumerOptions Options() => configure(provider, ClientDefaults.HostedConsumer(provider, section));
-                return new ConsumerServiceFactory(provider, service, Options).Create(handlers);
-            });
-            return new(services, handlers);
+            services.TryAddSingleton(static _ => new HostedGroups());
+            services.AddSingleton(provider => new ConsumerServiceFactory(provider, service, section, () => Options(provider)).Create(handlers));
+            return new(services, handlers) { Client = Options };
+
+            ConsumerOptions Options(IServiceProvider provider) => configure(provider, ClientDefaults.HostedConsumer(provider, section));
         }
     }
 }

@@ -4,6 +4,7 @@ using Barnabas.Client.Hosting.Consuming.Queues;
 using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Sharing;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -32,9 +33,12 @@ public static partial class KafkaQueueServiceExtensions
             ArgumentNullException.ThrowIfNull(service);
             configure ??= static options => options;
             var handlers = new HandlerTable<TKey, TValue>();
-            services.AddSingleton(
-                provider => QueueServiceFactory.Create(provider, service, handlers, () => configure(ClientDefaults.ShareConsumer(provider, section))));
-            return new(services, handlers);
+            Dictionary<string, string> declared = [];
+            services.TryAddSingleton(static _ => new HostedGroups());
+            services.AddSingleton(provider => QueueServiceFactory.Create(provider, service, section, handlers, declared, () => Options(provider)));
+            return new(services, handlers) { Client = Options, GroupSettings = declared };
+
+            ShareConsumerOptions Options(IServiceProvider provider) => configure(ClientDefaults.ShareConsumer(provider, section));
         }
     }
 }

@@ -56,7 +56,7 @@ public sealed record QueueServiceOptions
 
     /// <summary>
     /// The delivery whose failure moves a record to the <see cref="DeadLetters"/>. Keep it below the group's <c>share.delivery.count.limit</c>, 5 by default,
-    /// because a record that has crashed the service is moved at its next delivery, without running the handler.
+    /// because a record that has crashed the service is moved at the group's last delivery, without running the handler.
     /// If that limit is lower when the service starts, it applies.
     /// </summary>
     public int DeadLetterAfter { get; init; } = 4;

@@ -28,10 +28,30 @@ internal static class ClientDefaults
 
     public static ShareConsumerOptions ShareConsumer(IServiceProvider services, IConfiguration? section)
     {
-        // The application's defaults may have keys for its ordinary consumers, such as auto.offset.reset. Only the service's own are worth a warning.
+        // The application's defaults may have keys for its ordinary consumers, such as session.timeout.ms. Only the service's own are worth a warning.
         var own = KafkaProperties.Of(ClientKind.Consumer, [], section);
-        var properties = Properties(ClientKind.Consumer, services, section).Where(pair => own.Contains(pair) || !ShareConsumerTable.IsOnlyForOthers(pair.Key));
+        var properties = Properties(ClientKind.Consumer, services, section)
+            .Where(pair => !IsOfShareGroup(pair.Key) && (own.Contains(pair) || !ShareConsumerTable.IsOnlyForOthers(pair.Key)));
         return WithTime(ShareConsumerOptions.FromProperties(properties, Logging(services)), services);
+    }
+
+    /// <summary>The consumer keys that a queue has to take from its group, under the group's names.</summary>
+    public static Dictionary<string, string> ShareGroup(IServiceProvider services, IConfiguration? section)
+    {
+        Dictionary<string, string> settings = [];
+        foreach (var (key, value) in Properties(ClientKind.Consumer, services, section).Where(static pair => IsOfShareGroup(pair.Key)))
+        {
+            settings[$"share.{KeyNames.Find(ClientKind.Consumer, key)}"] = Spelling.Plain(value.Trim()) switch
+            {
+                "earliest" or "smallest" or "beginning" => "earliest",
+                "latest" or "largest" or "end" => "latest",
+                "readcommitted" => "read_committed",
+                "readuncommitted" => "read_uncommitted",
+                _ => value,
+            };
+        }
+
+        return settings;
     }
 
     public static AdminOptions Admin(IServiceProvider services, IConfiguration? section, object? serviceKey = null) =>
@@ -56,6 +76,8 @@ internal static class ClientDefaults
 
         return properties;
     }
+
+    private static bool IsOfShareGroup(string key) => KeyNames.Find(ClientKind.Consumer, key) is "auto.offset.reset" or "isolation.level";
 
     private static ILoggerFactory Logging(IServiceProvider services) => services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
 

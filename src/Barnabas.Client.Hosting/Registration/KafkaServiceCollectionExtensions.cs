@@ -1,4 +1,5 @@
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Producing;
@@ -65,6 +66,20 @@ public static class KafkaServiceCollectionExtensions
         /// <inheritdoc cref="AddKafkaAdmin(IServiceCollection, Func{AdminOptions, AdminOptions}?, object?)"/>
         public IServiceCollection AddKafkaAdmin(IConfiguration section, Func<AdminOptions, AdminOptions>? configure = null, object? serviceKey = null) =>
             services.AddAdmin(section, (_, options) => configure?.Invoke(options) ?? options, serviceKey);
+
+        /// <summary>
+        /// Creates the topics that are missing before the host starts its services, in the cluster of the application's defaults.
+        /// During an outage the host starts without them, and keeps trying. An existing topic that differs causes a warning.
+        /// </summary>
+        public IServiceCollection AddKafkaTopics(params IEnumerable<NewTopic> topics) => services.AddKafkaTopics(topics, static options => options);
+
+        /// <summary>Creates the topics that are missing when the host starts, with connection settings from code.</summary>
+        public IServiceCollection AddKafkaTopics(IEnumerable<NewTopic> topics, Func<AdminOptions, AdminOptions> configure)
+        {
+            ArgumentNullException.ThrowIfNull(configure);
+            DeclaredTopics.Register(services, topics, provider => configure(ClientDefaults.Admin(provider, null)));
+            return services;
+        }
 
         private IServiceCollection AddProducer<TKey, TValue>(IConfiguration? section, Func<IServiceProvider, ProducerOptions, ProducerOptions> configure, object? serviceKey)
         {

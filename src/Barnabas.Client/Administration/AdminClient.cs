@@ -50,7 +50,7 @@ public sealed class AdminClient : IAdminClient
     internal AdminClient(AdminOptions options, Random random)
     {
         AdminTable.Table.Start(options, options.Logging.CreateLogger<AdminClient>());
-        _cluster = Cluster(options, new Random(random.Next()));
+        _cluster = ClusterOf(options, new Random(random.Next()));
         _pusher = new(options, _cluster, new("admin.client"), options.Logging.CreateLogger<AdminClient>());
         var runner = new CallRunner(_cluster, options, random);
         _clusters = new(runner);
@@ -299,7 +299,9 @@ public sealed class AdminClient : IAdminClient
     /// <summary>As <see cref="DisposeAsync"/>, for callers that cannot await it; blocks.</summary>
     public void Dispose() => Blocking.Dispose(this);
 
-    private static ClusterClient Cluster(AdminOptions options, Random random)
+    internal ClusterClient Cluster => _cluster;
+
+    private static ClusterClient ClusterOf(AdminOptions options, Random random)
     {
         if (options.BootstrapControllers.Length == 0)
         {

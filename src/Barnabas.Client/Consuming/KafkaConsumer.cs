@@ -92,8 +92,8 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     /// <summary>For a hosted consumer's health check, which reads the metadata.</summary>
     internal ClusterClient Cluster => _cluster;
 
-    /// <summary>Whether the consumer has joined its group, and has not dropped out since.</summary>
-    internal bool IsMember => !Member.IsOutside;
+    /// <inheritdoc cref="GroupParticipation.IsConfirmed"/>
+    internal bool IsMember => _group.IsConfirmed;
 
     private MemberIdentity Member => _group.Identity;
 

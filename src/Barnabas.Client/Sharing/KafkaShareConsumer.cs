@@ -74,6 +74,8 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
 
     internal ShareLoop Loop => _loop;
 
+    internal ClusterClient Cluster => _cluster;
+
     internal QueueInspector Inspector { get; }
 
     /// <summary>Replaces the subscription, and joins the group in the background. With no topics, the consumer leaves the group.</summary>

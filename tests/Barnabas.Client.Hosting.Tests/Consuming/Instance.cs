@@ -82,6 +82,44 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
             .AddKafkaConsumerService<string, TValue>(WithProducer(service), options => Configure(options) with { ValueDeserializer = values })
             .HandleBatches<THandler>());
 
+    /// <summary>Starts a service of any kind. A handler of batches is called with each record in turn.</summary>
+    public Task<Instance> StartAsync(
+        ServiceKind kind,
+        string topic,
+        Func<ConsumerRecord<string, string>, CancellationToken, Task> handle,
+        Action<ConsumerServiceBuilder<string, string>>? more = null) => StartAsync(services =>
+    {
+        ConsumerServiceOptions service = WithProducer(Reading(topic)) with { DeadLetters = kind != ServiceKind.Batches };
+        QueueServiceOptions queue = new() { Topics = [topic], DeadLetters = true, DeadLetterAfter = 1, RetryPause = TimeSpan.Zero };
+        var builder = kind == ServiceKind.Queue
+            ? services.AddKafkaQueueService<string, string>(queue, options => options with { GroupId = group, Dialer = this })
+            : services.AddKafkaConsumerService<string, string>(service, Configure);
+        if (kind == ServiceKind.Queue && Reset is { } reset)
+        {
+            builder.DeclareGroup(("share.auto.offset.reset", $"{reset}"));
+        }
+
+        more?.Invoke(builder);
+        if (kind != ServiceKind.Batches)
+        {
+            builder.Handle((record, _, cancellation) => handle(record, cancellation));
+            return;
+        }
+
+        services.AddSingleton(new Batches(HandleEachAsync, static _ => AfterFailure.Skip));
+        builder.HandleBatches<Batches>();
+
+        async Task HandleEachAsync(ConsumerRecords<string, string> records, CancellationToken cancellation)
+        {
+            foreach (var record in records)
+            {
+                await handle(record, cancellation);
+            }
+        }
+    });
+
+    public Task LogsAsync(string text) => Poll.UntilAsync($"the log says: {text}", Cluster.Bound, () => Log.Any(line => line.Contains(text)));
+
     public async Task<HealthReportEntry> HealthAsync() =>
         (await Host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["kafka-consumers"];
 
@@ -165,7 +203,7 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
         Log.Enqueue($"{formatter(state, exception)} {exception?.Message}".TrimEnd());
     }
 
-    private async Task<Instance> StartAsync(Action<IServiceCollection> add)
+    public async Task<Instance> StartAsync(Action<IServiceCollection> add)
     {
         HostApplicationBuilder builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new());
         builder.Configuration.AddInMemoryCollection(Settings.Select(static pair => KeyValuePair.Create($"Kafka:{pair.Key}", (string?)pair.Value)));

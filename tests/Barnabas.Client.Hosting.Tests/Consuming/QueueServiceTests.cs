@@ -378,6 +378,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
     public async Task A_job_whose_deliveries_have_ended_in_crashes_is_moved_without_running_again()
     {
         await FillAsync(1);
+        await _kafka.ConfigureGroupAsync(_group, ("share.delivery.count.limit", "2"));
         await using (var crashing = _kafka.CreateShareConsumer<string, string>(_group))
         {
             crashing.Subscribe([_topic]);

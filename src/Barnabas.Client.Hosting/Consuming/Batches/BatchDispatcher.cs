@@ -60,6 +60,8 @@ internal sealed class BatchDispatcher<TKey, TValue>(
 
     public IDeadLetteringHandler<TKey, TValue>? DeadLetters { get; init; }
 
+    private bool CanRepeat => !context.Abort.IsCancellationRequested && transactions is not { CanBegin: false };
+
     private TimeSpan PauseLeft => _pause == TimeSpan.Zero ? TimeSpan.Zero : _pause - context.Time.GetElapsedTime(_failedAt);
 
     public async Task StartAsync(CancellationToken stopping)
@@ -103,13 +105,13 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         }
 
         _pause = TimeSpan.Zero;
-        if (_backlog.Count > 0 && !context.Control.IsPaused)
+        if (_backlog.Count > 0 && !context.Control.IsPaused && (_handedOut == 0 || context.IsMember()))
         {
             stopping.ThrowIfCancellationRequested();
             int count = _suspects > 0 ? 1 : _sizer.Size;
             if (Take(count) is { } batch)
             {
-                await HandleAsync(batch).ConfigureAwait(false);
+                await HandleUnlessDownAsync(batch).ConfigureAwait(false);
             }
 
             return TimeSpan.Zero;
@@ -130,7 +132,8 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         AsyncServiceScope scope = context.Scopes.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
-            switch (await handlerOf(scope.ServiceProvider).OnUnreadableAsync(unreadable, _attempts, context.Abort).ConfigureAwait(false))
+            var answer = handlerOf(scope.ServiceProvider).OnUnreadableAsync(unreadable, _attempts, context.Abort);
+            switch (await answer.UnlessCancelledAsync(context.Abort).ConfigureAwait(false))
             {
                 case AfterFailure.Retry:
                     context.Outcomes.BatchRetried([unreadable.TopicPartition.Topic], new RecordFailure(unreadable, IsUnreadable: true));
@@ -199,6 +202,20 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         Forget(partitions);
     }
 
+    /// <summary>The handler's constructor and its <c>OnFailureAsync</c> may need the dependency too.</summary>
+    private async Task HandleUnlessDownAsync(ConsumerRecords<TKey, TValue> batch)
+    {
+        try
+        {
+            await HandleAsync(batch).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (CanRepeat && context.Outages.Include(failure))
+        {
+            PauseAfter(OnFailed(ref _aborts, failure));
+            ConsumerServiceLog.DependencyDown(context.Logger, failure, batch[0].TopicPartition, batch[0].Offset, _pause);
+        }
+    }
+
     private async Task HandleAsync(ConsumerRecords<TKey, TValue> batch)
     {
         AsyncServiceScope scope = context.Scopes.CreateAsyncScope();
@@ -213,7 +230,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
             {
                 await RunAsync(handler, batch, late?.Token ?? context.Abort).ConfigureAwait(false);
             }
-            catch (Exception failure) when (!context.Abort.IsCancellationRequested && transactions is not { CanBegin: false })
+            catch (Exception failure) when (CanRepeat)
             {
                 bool isLate = late is { IsCancellationRequested: true };
                 // A handler may also run transactions of its own.
@@ -229,8 +246,14 @@ internal sealed class BatchDispatcher<TKey, TValue>(
                     _sizer.Restart();
                 }
 
+                if (context.Outages.Include(failure))
+                {
+                    throw;
+                }
+
                 ConsumerServiceLog.Failed(context.Logger, failure, batch.Count, OnFailed(ref _attempts, failure));
-                AfterFailure answer = await handler.OnFailureAsync(batch, failure, _attempts, context.Abort).ConfigureAwait(false);
+                AfterFailure answer = await handler.OnFailureAsync(batch, failure, _attempts, context.Abort)
+                    .UnlessCancelledAsync(context.Abort).ConfigureAwait(false);
                 if (DeadLetters is not null && answer == AfterFailure.Skip)
                 {
                     await MoveAsync(DeadLetters, batch, failure).ConfigureAwait(false);
@@ -291,7 +314,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
                 ? HandlerTimeouts.RunAsync(
                     context, $"the batch from {batch[0].TopicPartition}@{batch[0].Offset}", token => handler.HandleAsync(batch, token), cancellation)
                 : handler.HandleAsync(batch, cancellation);
-            await handling.ConfigureAwait(false);
+            await handling.UnlessCancelledAsync(cancellation).ConfigureAwait(false);
             elapsed = context.Time.GetElapsedTime(start);
             _sizer.OnHandled(batch.Count, elapsed);
         }

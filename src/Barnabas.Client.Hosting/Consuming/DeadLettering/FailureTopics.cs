@@ -71,16 +71,18 @@ internal sealed partial class FailureTopics
         return stage < _delays.Count ? RetryTopicOf(original, stage + 1) : null;
     }
 
-    /// <summary>When a record may be handled. It waits no longer than its topic's delay from now, even if another member's clock is ahead.</summary>
-    public DateTimeOffset DueTime(ConsumerRecord<byte[]?, byte[]?> record, DateTimeOffset now)
+    /// <summary>Null outside the retry topics. A record waits no longer than its topic's delay from now, even if another member's clock is ahead.</summary>
+    public RetryDelay? DelayOf(ConsumerRecord<byte[]?, byte[]?> record, TimeProvider time)
     {
         if (StageOf(record.Topic) is not { } from || from.Stage == 0
             || FailureHeaders.TimeOf(record.Headers, FailureHeaders.FailedAt) is not { } failed)
         {
-            return DateTimeOffset.MinValue;
+            return null;
         }
 
-        return (failed < now ? failed : now) + _delays[from.Stage - 1];
+        DateTimeOffset now = time.GetUtcNow();
+        DateTimeOffset due = (failed < now ? failed : now) + _delays[from.Stage - 1];
+        return new RetryDelay(due, time.GetTimestamp(), due - now);
     }
 
     /// <summary>

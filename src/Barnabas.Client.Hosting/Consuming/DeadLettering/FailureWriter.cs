@@ -5,6 +5,7 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Health;
+using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Client.Redriving;
@@ -44,9 +45,6 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
 
     /// <summary>The metadata of a consumer with a pattern, which has to learn of new retry topics.</summary>
     public ClusterClient? Reader { get; init; }
-
-    /// <summary>The caller disposes the client.</summary>
-    public AdminClient CreateAdmin() => new(Connect(new AdminOptions(), context.Client));
 
     public Task CreateTopicsAsync(CancellationToken cancellation) => CreateTopicsAsync(topics.All, cancellation);
 
@@ -160,7 +158,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
             return _producers[codec] = Create();
         }
 
-        KafkaProducer<byte[]?, byte[]?> Create() => new(Connect(
+        KafkaProducer<byte[]?, byte[]?> Create() => new(SideClients.Connect(
             new ProducerOptions { LingerMs = 0, CompressionType = codec, MaxRequestSize = MaxRecordBytes, BufferMemory = MaxRecordBytes },
             context.Client));
     }
@@ -177,7 +175,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
 
     private async Task CreateTopicsAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
-        AdminClient admin = CreateAdmin();
+        AdminClient admin = SideClients.AdminLike(context.Client);
         await using (admin.ConfigureAwait(false))
         {
             FailureTopicCreator creator = new(admin, topics, names, context.Logger);
@@ -214,7 +212,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
 
         try
         {
-            AdminClient admin = CreateAdmin();
+            AdminClient admin = SideClients.AdminLike(context.Client);
             await using (admin.ConfigureAwait(false))
             {
                 FailureTopicCreator creator = new(admin, topics, topics.Of(source), context.Logger);
@@ -234,27 +232,4 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     /// <summary>A client that may not write to any topic gets no producer id, and that missing ACL is reported as one on the cluster.</summary>
     private bool IsTransient(KafkaException failure) =>
         failure.Code == ErrorCode.ClusterAuthorizationFailed || TransientFailures.Includes(failure) || RetriesRefusals;
-
-    private static TOptions Connect<TOptions>(TOptions options, ClientOptions like)
-        where TOptions : ClientOptions
-    {
-        return (TOptions)((ClientOptions)options with
-        {
-            BootstrapServers = like.BootstrapServers,
-            ClientId = like.ClientId,
-            SecurityProtocol = like.SecurityProtocol,
-            Tls = like.Tls,
-            Sasl = like.Sasl,
-            SocketConnectionSetupTimeoutMs = like.SocketConnectionSetupTimeoutMs,
-            SocketConnectionSetupTimeoutMaxMs = like.SocketConnectionSetupTimeoutMaxMs,
-            ConnectionsMaxIdleMs = like.ConnectionsMaxIdleMs,
-            MetadataMaxAgeMs = like.MetadataMaxAgeMs,
-            MetadataRecoveryStrategy = like.MetadataRecoveryStrategy,
-            MetadataClusterCheckEnable = like.MetadataClusterCheckEnable,
-            EnableMetricsPush = options.EnableMetricsPush && like.EnableMetricsPush,
-            Time = like.Time,
-            Logging = like.Logging,
-            Dialer = like.Dialer,
-        });
-    }
 }

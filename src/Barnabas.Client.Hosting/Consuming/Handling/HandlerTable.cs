@@ -1,3 +1,4 @@
+using System.Reflection;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
@@ -24,8 +25,16 @@ internal sealed class HandlerTable<TKey, TValue>
     /// <summary>Runs inside all filters, because a filter may choose the database. Null if the service has none.</summary>
     public IInbox? Inbox { get; set; }
 
-    public void AddForBatches(string name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> resolve) =>
+    public OutageRules Outages { get; } = new();
+
+    /// <summary>The handlers' code, by which two services are compared.</summary>
+    public List<MethodInfo> Methods { get; } = [];
+
+    public void AddForBatches(string name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> resolve)
+    {
+        Methods.Add(resolve.Method);
         _batchRows.Add(new BatchRow(name, resolve));
+    }
 
     public void AddFilter(Func<ConsumerRecord<TKey, TValue>, IServiceProvider, Func<Task>, CancellationToken, Task> filter) =>
         _filters.Add(filter);
@@ -33,6 +42,7 @@ internal sealed class HandlerTable<TKey, TValue>
     public void Add<TDerived>(Func<ConsumerRecord<TKey, TDerived>, IServiceProvider, CancellationToken, Task> handler)
         where TDerived : TValue
     {
+        Methods.Add(handler.Method);
         _rows.Add(handler is Func<ConsumerRecord<TKey, TValue>, IServiceProvider, CancellationToken, Task> forAll
             ? new(typeof(TValue), static _ => true, forAll)
             : new(
@@ -117,14 +127,15 @@ internal sealed class HandlerTable<TKey, TValue>
             return Task.CompletedTask;
         }
 
-        return Inbox is null ? row.Handle(call.Record, services, cancellation) : RunOnceAsync(row, call, services, cancellation);
+        return Inbox is null ? row.RunAsync(call.Record, services, cancellation) : RunOnceAsync(row, call, services, cancellation);
     }
 
     private Task FilterAsync(int filter, Call call, IServiceProvider services, CancellationToken cancellation) =>
-        _filters[filter](call.Record, services, () => RunFromAsync(filter + 1, call, services, cancellation), cancellation);
+        _filters[filter](call.Record, services, () => RunFromAsync(filter + 1, call, services, cancellation), cancellation)
+            .UnlessCancelledAsync(cancellation);
 
     private Task RunOnceAsync(Row row, Call call, IServiceProvider services, CancellationToken cancellation) =>
-        Inbox!.HandleOnceAsync(call.Context.Group, call.Bytes!, services, () => row.Handle(call.Record, services, cancellation), cancellation);
+        Inbox!.HandleOnceAsync(call.Context.Group, call.Bytes!, services, () => row.RunAsync(call.Record, services, cancellation), cancellation);
 
     /// <summary>Null if the record is skipped.</summary>
     private Row? Find(ConsumerRecord<TKey, TValue> record, HandlingContext context)
@@ -151,5 +162,10 @@ internal sealed class HandlerTable<TKey, TValue>
 
     internal sealed record BatchRow(string Name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> Resolve);
 
-    private sealed record Row(Type Type, Func<TValue, bool> Takes, Func<ConsumerRecord<TKey, TValue>, IServiceProvider, CancellationToken, Task> Handle);
+    private sealed record Row(Type Type, Func<TValue, bool> Takes, Func<ConsumerRecord<TKey, TValue>, IServiceProvider, CancellationToken, Task> Handle)
+    {
+        /// <summary>Checked here, so that neither a filter nor the inbox commits the work of a cancelled handler.</summary>
+        public Task RunAsync(ConsumerRecord<TKey, TValue> record, IServiceProvider services, CancellationToken cancellation) =>
+            Handle(record, services, cancellation).UnlessCancelledAsync(cancellation);
+    }
 }

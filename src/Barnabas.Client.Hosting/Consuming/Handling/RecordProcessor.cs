@@ -20,7 +20,13 @@ internal sealed class RecordProcessor<TKey, TValue>(RecordAttempts<TKey, TValue>
         ConsumerRecord<byte[]?, byte[]?> original = topics.Original(delivery.Record);
         try
         {
-            if (await handler.AttemptAsync(original, onHandling: null, delivery.Leaving, delivery.Cancellation).ConfigureAwait(false) is not { } failure)
+            RecordFailure? failure = await AttemptAsync().ConfigureAwait(false);
+            if (context.Outages.Include(failure?.Exception))
+            {
+                failure = await context.OutlastOutageAsync(original, failure, AttemptAsync, delivery.Leaving).ConfigureAwait(false);
+            }
+
+            if (failure is null)
             {
                 return AttemptResult.Finished;
             }
@@ -46,6 +52,8 @@ internal sealed class RecordProcessor<TKey, TValue>(RecordAttempts<TKey, TValue>
             ConsumerServiceLog.Interrupted(context.Logger, e, original.TopicPartition, original.Offset);
             return AttemptResult.Interrupted;
         }
+
+        Task<RecordFailure?> AttemptAsync() => handler.AttemptAsync(original, onHandling: null, delivery.Leaving, delivery.Cancellation);
     }
 
     public ValueTask DisposeAsync() => writer?.DisposeAsync() ?? ValueTask.CompletedTask;

@@ -1,7 +1,9 @@
 using Barnabas.Client.Clusters;
+using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Health;
+using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Hosting.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -43,6 +45,52 @@ internal class HandlingContext(
 
     public Waits Waits { get; } = new(client.Time);
 
+    public OutageRules Outages { get; init; } = new();
+
+    /// <summary>The host's declarations of topics that the service reads.</summary>
+    public IReadOnlyList<DeclaredTopics> Declared { get; init; } = [];
+
+    /// <summary>Whether the service can count on still having its partitions. Set by the poll loop.</summary>
+    public Func<bool> IsMember { get; set; } = static () => true;
+
+    /// <inheritdoc cref="DeclaredTopics.IsNew"/>
+    public bool IsNewTopic(string topic) => Declared.Any(declared => declared.IsNew(topic));
+
+    public async Task AwaitDeclaredTopicsAsync(CancellationToken stopping)
+    {
+        using Waits.Call wait = Waits.Begin("create its declared topics");
+        await Task.WhenAll(Declared.Select(static declared => declared.Created)).WaitAsync(stopping).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Call after a backoff. If a jump of the clock has ended it, the membership may have run out too, and the next attempt
+    /// could not be committed.
+    /// </summary>
+    public async Task AwaitMembershipAsync(CancellationToken leaving)
+    {
+        while (!IsMember())
+        {
+            await Task.Delay(PollTimes.Idle, Time, leaving).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Repeats a record's attempt while it fails with one of the <see cref="Outages"/>, and returns the first other outcome.</summary>
+    public async Task<RecordFailure?> OutlastOutageAsync(
+        ConsumerRecord<byte[]?, byte[]?> record, RecordFailure? failure, Func<Task<RecordFailure?>> attempt, CancellationToken leaving)
+    {
+        using Waits.Call wait = Waits.Begin($"handle {record.TopicPartition}@{record.Offset} while a dependency is down");
+        for (int failures = 1; failure is not null && Outages.Include(failure.Exception); failures++)
+        {
+            wait.Failure = failure.Exception;
+            ConsumerServiceLog.DependencyDown(logger, failure.Exception, record.TopicPartition, record.Offset, BackoffAfter(failures));
+            await Task.Delay(BackoffAfter(failures), Time, leaving).ConfigureAwait(false);
+            await AwaitMembershipAsync(leaving).ConfigureAwait(false);
+            failure = await attempt().ConfigureAwait(false);
+        }
+
+        return failure;
+    }
+
     /// <summary>Repeats a call for as long as its failures are transient.</summary>
     /// <param name="action">Continues "The consumer cannot".</param>
     /// <param name="call">The call.</param>
@@ -64,8 +112,7 @@ internal class HandlingContext(
                 wait.Failure = failure;
             }
 
-            TimeSpan pause = service.PauseAfter(attempt);
-            await Task.Delay(pause > ShortestPause ? pause : ShortestPause, Time, cancellation).ConfigureAwait(false);
+            await Task.Delay(BackoffAfter(attempt), Time, cancellation).ConfigureAwait(false);
         }
     }
 
@@ -102,4 +149,6 @@ internal class HandlingContext(
             service.Topics.Contains(topic) || topics.IsRead(topic) || (service.Pattern?.IsMatch(topic) == true && topics.IsSubscribed(topic));
         return new LocalWorker.Reader(client, group, Reads).Register();
     }
+
+    private TimeSpan BackoffAfter(int failures) => new(Math.Max(service.PauseAfter(failures).Ticks, ShortestPause.Ticks));
 }

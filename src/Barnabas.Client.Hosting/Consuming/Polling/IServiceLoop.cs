@@ -10,4 +10,7 @@ internal interface IServiceLoop
 
     /// <summary>Runs until the host stops or the service fails, and closes the clients.</summary>
     Task RunAsync(CancellationToken stopping);
+
+    /// <summary>Completes when the host may go on with its start.</summary>
+    Task DelayStartAsync(CancellationToken cancellation) => Task.CompletedTask;
 }

@@ -51,6 +51,8 @@ internal sealed class PollLoop<TKey, TValue>(
         using var age = new WaitingAge(context.Group, context.Time, () => dispatcher.OldestTimestamp);
         try
         {
+            context.IsMember = () => consumer.IsMember;
+            await context.AwaitDeclaredTopicsAsync(stopping).ConfigureAwait(false);
             await resets.StartAsync(consumer, stopping).ConfigureAwait(false);
             await dispatcher.StartAsync(stopping).ConfigureAwait(false);
             Subscribe();

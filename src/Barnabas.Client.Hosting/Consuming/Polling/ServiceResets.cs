@@ -180,7 +180,7 @@ internal sealed class ServiceResets(FailureTopics topics, ServiceContext context
         TopicView? now = _cluster!.View.FindTopic(topic);
         bool isRecreated = now is { Error: ErrorCode.UnknownTopicOrPartition }
             || (now is { Error: ErrorCode.None } && first.Id != Guid.Empty && now.Id != first.Id);
-        return isRecreated ? 0 : Math.Min(noted, first.Partitions);
+        return isRecreated || context.IsNewTopic(topic) ? 0 : Math.Min(noted, first.Partitions);
     }
 
     private async Task<IReadOnlyDictionary<TopicPartition, long>> StartsOfAsync<TKey, TValue>(

@@ -1,7 +1,4 @@
-using System.Collections.Concurrent;
 using System.Globalization;
-using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
@@ -22,16 +19,10 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
 {
     // Stopping at a refused dead letter would cost the record a delivery at every restart, until the group gives up on it.
     private readonly FailureWriter? _writer = queue.DeadLetters ? new(topics, context) { RetriesRefusals = true } : null;
-    private readonly ConcurrentDictionary<Task, string> _overdue = [];
     private int _deadLetterAfter = queue.DeadLetterAfter;
 
-    /// <summary>Null unless handlers still run after their records were settled.</summary>
-    public Trouble? Trouble => _overdue.Values is { Count: > 0 } records
-        ? new($"waits for {records.Count} of its {queue.Concurrency} handlers, which were cancelled but have not returned, such as that of {records.First()}")
-        : null;
-
     /// <summary>Called once, before the first delivery.</summary>
-    public async Task StartAsync(CancellationToken stopping)
+    public async Task StartAsync(QueueSettings settings, CancellationToken stopping)
     {
         if (_writer is null)
         {
@@ -39,7 +30,14 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
         }
 
         await _writer.CreateTopicsAsync(stopping).ConfigureAwait(false);
-        if (await DeliveryLimitAsync(_writer.CreateAdmin(), stopping).ConfigureAwait(false) is not { } limit || limit > _deadLetterAfter)
+        if (!int.TryParse(settings["share.delivery.count.limit"], CultureInfo.InvariantCulture, out int limit))
+        {
+            ConsumerServiceLog.DeliveryLimitUnknown(context.Logger, context.Group, settings.ReadError ?? "The broker does not report it.");
+            return;
+        }
+
+        watch.OnDeliveryLimit(limit);
+        if (limit > _deadLetterAfter)
         {
             return;
         }
@@ -57,23 +55,22 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
     {
         using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(delivery.LockLost, context.Abort);
         using var leaving = CancellationTokenSource.CreateLinkedTokenSource(interrupted.Token, stopping);
-        using var handling = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Time);
-        using CancellationTokenRegistration link = interrupted.Token.Register(handling.Cancel);
         ConsumerRecord<byte[]?, byte[]?> original = topics.Original(delivery.Record);
-        // On another thread, so that a handler that blocks times out too.
-        Task<RecordFailure?> attempt = FailureOfEarlier(delivery) is { } earlier ? Task.FromResult<RecordFailure?>(earlier) : Task.Run(
-            () => handler.AttemptAsync(original, () => handling.CancelAfter(queue.HandlerTimeout), leaving.Token, handling.Token), CancellationToken.None);
+        Task running = Task.CompletedTask;
         try
         {
-            await watch.WatchHandlerAsync(original, EndOfAsync(attempt, handling.Token)).ConfigureAwait(false);
-
-            RecordFailure? failure = handling.IsCancellationRequested && !interrupted.IsCancellationRequested
-                ? new(new TimeoutException($"The handler has not finished within the HandlerTimeout of {queue.HandlerTimeout}."), IsUnreadable: false)
-                : await attempt.ConfigureAwait(false);
+            RecordFailure? failure = await FailureOfEarlierAsync(delivery, leaving.Token).ConfigureAwait(false);
             if (failure is null)
             {
-                // A handler may return early because its token is cancelled.
-                interrupted.Token.ThrowIfCancellationRequested();
+                failure = await AttemptAsync().ConfigureAwait(false);
+                if (context.Outages.Include(failure?.Exception))
+                {
+                    failure = await context.OutlastOutageAsync(original, failure, AttemptAsync, leaving.Token).ConfigureAwait(false);
+                }
+            }
+
+            if (failure is null)
+            {
                 delivery.Accept();
                 watch.OnProgress();
             }
@@ -88,12 +85,29 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
             delivery.Release();
         }
 
-        // A handler that has timed out counts against the concurrency until it returns.
-        if (!attempt.IsCompleted)
+        await AwaitOverdueAsync(running, original, stopping).ConfigureAwait(false);
+
+        async Task<RecordFailure?> AttemptAsync()
         {
-            _overdue[attempt] = $"{original.TopicPartition} at offset {original.Offset}";
-            await EndOfAsync(attempt, stopping).ConfigureAwait(false);
-            _overdue.TryRemove(attempt, out _);
+            if (!running.IsCompleted)
+            {
+                await AwaitOverdueAsync(running, original, leaving.Token).ConfigureAwait(false);
+                leaving.Token.ThrowIfCancellationRequested();
+            }
+
+            using var handling = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Time);
+            using CancellationTokenRegistration link = interrupted.Token.Register(handling.Cancel);
+            CancellationToken cancellation = handling.Token;
+
+            // On another thread, so that a handler that blocks times out too.
+            Task<RecordFailure?> attempt = Task.Run(
+                () => handler.AttemptAsync(original, () => handling.CancelAfter(queue.HandlerTimeout), leaving.Token, cancellation),
+                CancellationToken.None);
+            running = attempt;
+            await watch.WatchHandlerAsync(original, EndOfAsync(attempt, cancellation)).ConfigureAwait(false);
+            return handling.IsCancellationRequested && !interrupted.IsCancellationRequested
+                ? new(new TimeoutException($"The handler has not finished within the HandlerTimeout of {queue.HandlerTimeout}."), IsUnreadable: false)
+                : await attempt.ConfigureAwait(false);
         }
     }
 
@@ -102,10 +116,24 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
     private static async Task EndOfAsync(Task attempt, CancellationToken cancellation) =>
         await attempt.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>A record that kills its process never gets as far as a failure, so its count has to decide.</summary>
-    private RecordFailure? FailureOfEarlier(Delivery<byte[]?, byte[]?> delivery)
+    /// <summary>A handler that has timed out counts against the concurrency until it returns.</summary>
+    private async Task AwaitOverdueAsync(Task attempt, ConsumerRecord<byte[]?, byte[]?> record, CancellationToken cancellation)
     {
-        if (_writer is null || delivery.DeliveryCount <= _deadLetterAfter)
+        if (!attempt.IsCompleted)
+        {
+            using Waits.Call wait = context.Waits.Begin($"end the cancelled handler of {record.TopicPartition} at offset {record.Offset}");
+            await EndOfAsync(attempt, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// A record that kills its process never gets as far as a failure, so its count has to decide. Stops and lost locks raise
+    /// the count too, so only the group's last delivery is spent on that.
+    /// </summary>
+    private async Task<RecordFailure?> FailureOfEarlierAsync(Delivery<byte[]?, byte[]?> delivery, CancellationToken leaving)
+    {
+        if (_writer is null || delivery.DeliveryCount <= _deadLetterAfter
+            || delivery.DeliveryCount < (await watch.DeliveryLimitAsync(leaving).ConfigureAwait(false) ?? QueueWatch.DefaultDeliveryLimit))
         {
             return null;
         }
@@ -113,23 +141,6 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
         string message = $"The record was delivered {delivery.DeliveryCount - 1} times without being finished. "
             + "The service has crashed, was stopped, or has lost the record's lock.";
         return new RecordFailure(new InvalidOperationException(message), IsUnreadable: false);
-    }
-
-    /// <summary>Null if the service may not read the group's settings, or the brokers do not report that one. Disposes the client.</summary>
-    private async Task<int?> DeliveryLimitAsync(AdminClient admin, CancellationToken stopping)
-    {
-        await using (admin.ConfigureAwait(false))
-        {
-            var group = ConfigResource.Group(context.Group);
-            var described = (await admin.DescribeConfigsAsync([group], cancellation: stopping).ConfigureAwait(false))[group];
-            if (described.IsSuccess && int.TryParse(described.Value.Find("share.delivery.count.limit")?.Value, CultureInfo.InvariantCulture, out int limit))
-            {
-                return limit;
-            }
-
-            ConsumerServiceLog.DeliveryLimitUnknown(context.Logger, context.Group, described.Error?.Message ?? "The broker does not report it.");
-            return null;
-        }
     }
 
     private async Task OnFailureAsync(

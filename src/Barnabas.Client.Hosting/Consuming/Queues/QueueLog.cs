@@ -14,4 +14,19 @@ internal static partial class QueueLog
 
     [LoggerMessage(103, LogLevel.Debug, "The brokers cannot be asked about share group {Group}.")]
     public static partial void NotInspected(ILogger logger, Exception failure, string group);
+
+    [LoggerMessage(104, LogLevel.Information, "Set {Key}={Value} for share group {Group}.")]
+    public static partial void SettingApplied(ILogger logger, string key, string value, string group);
+
+    [LoggerMessage(105, LogLevel.Warning, "The queue service cannot apply {Setting}, so its group's value counts. {Reason} "
+        + "To change it, run: kafka-configs.sh --bootstrap-server ... --alter {Arguments}")]
+    public static partial void SettingNotApplied(ILogger logger, string setting, string reason, string arguments);
+
+    [LoggerMessage(106, LogLevel.Warning, "The start offsets of share group {Group} are unknown. In a topic that is new to it, "
+        + "it skips the jobs before its first fetch, unless its share.auto.offset.reset is earliest.")]
+    public static partial void StartUnknown(ILogger logger, Exception failure, string group);
+
+    [LoggerMessage(107, LogLevel.Warning, "Share group {Group} has not read {Partition} before. It skips the {Count} jobs there, "
+        + "unless its share.auto.offset.reset is earliest.")]
+    public static partial void OlderJobs(ILogger logger, string group, TopicPartition partition, long count);
 }

@@ -16,6 +16,7 @@ internal sealed class QueueLoop<TKey, TValue>(
     string[] topics,
     int concurrency,
     DeliveryProcessor<TKey, TValue> processor,
+    QueueStart start,
     QueueWatch watch,
     HandlingContext context)
     : IServiceLoop
@@ -27,7 +28,7 @@ internal sealed class QueueLoop<TKey, TValue>(
     private readonly ConcurrentDictionary<Delivery<byte[]?, byte[]?>, long> _unfinished = [];
     private Refusal? _refusal;
 
-    public Trouble? Trouble => context.Waits.Failing ?? ReadTrouble ?? processor.Trouble ?? context.Waits.Overdue ?? watch.Trouble;
+    public Trouble? Trouble => context.Waits.Failing ?? ReadTrouble ?? context.Waits.Overdue ?? watch.Trouble;
 
     private Trouble? ReadTrouble
     {
@@ -43,6 +44,8 @@ internal sealed class QueueLoop<TKey, TValue>(
         }
     }
 
+    public Task DelayStartAsync(CancellationToken cancellation) => start.DelayHostAsync(cancellation);
+
     public async Task RunAsync(CancellationToken stopping)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
@@ -52,11 +55,13 @@ internal sealed class QueueLoop<TKey, TValue>(
         Task workers = Task.CompletedTask;
         try
         {
-            await processor.StartAsync(stopping).ConfigureAwait(false);
+            await start.BeforeJoinAsync(stopping).ConfigureAwait(false);
+            await processor.StartAsync(start.Settings, stopping).ConfigureAwait(false);
             consumer.Loop.Rejected += (partition, range) =>
                 context.Outcomes.Skipped(partition, range.First, range.Last, range.Last - range.First + 1, SkipReason.Corrupt);
             consumer.Subscribe(topics);
             workers = Task.WhenAll(Enumerable.Range(0, concurrency).Select(_ => Task.Run(() => WorkAsync(ending), CancellationToken.None)));
+            await start.AfterJoinAsync(ending.Token).ConfigureAwait(false);
             await watch.RunAsync(ending.Token).ConfigureAwait(false);
             ConsumerServiceLog.Stopping(context.Logger, context.Service.Subscription);
             await workers.WaitAsync(context.Abort).ConfigureAwait(false);
@@ -136,6 +141,7 @@ internal sealed class QueueLoop<TKey, TValue>(
                 await consumer.CloseAsync(limit.Token).ConfigureAwait(false);
             }
 
+            await start.DisposeAsync().ConfigureAwait(false);
             await processor.DisposeAsync().ConfigureAwait(false);
         }
     }

@@ -3,7 +3,9 @@ using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Consuming.Handling;
 using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Sharing;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -14,7 +16,12 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 internal static class QueueServiceFactory
 {
     public static IHostedService Create<TKey, TValue>(
-        IServiceProvider services, QueueServiceOptions queue, HandlerTable<TKey, TValue> handlers, Func<ShareConsumerOptions> consumerOptions)
+        IServiceProvider services,
+        QueueServiceOptions queue,
+        IConfiguration? section,
+        HandlerTable<TKey, TValue> handlers,
+        Dictionary<string, string> declared,
+        Func<ShareConsumerOptions> consumerOptions)
     {
         string name = queue.Name ?? "Queue";
         var service = new ConsumerServiceOptions
@@ -57,10 +64,17 @@ internal static class QueueServiceFactory
             {
                 // RetryPause is zero for a group with a back-off, which does not slow down the service's own calls.
                 ShortestPause = TimeSpan.FromSeconds(1),
+                Outages = handlers.Outages,
+                Declared = DeclaredTopics.Of(services, options, service.Reads),
             };
+            new IneffectiveOptions(section, logger).Report(queue, options);
+            services.GetRequiredService<HostedGroups>().Add(context, handlers.Methods);
+
+            var wanted = declared.UnionBy(ClientDefaults.ShareGroup(services, section), static pair => pair.Key).ToDictionary();
+            var start = new QueueStart(new QueueSettings(wanted, context), context);
             var watch = new QueueWatch(queue, consumer.Inspector, context);
             var processor = new DeliveryProcessor<TKey, TValue>(queue, new(handlers, deserializer, context), topics, watch, context);
-            return new QueueLoop<TKey, TValue>(consumer, [.. queue.Topics, .. topics.Read], queue.Concurrency, processor, watch, context);
+            return new QueueLoop<TKey, TValue>(consumer, [.. queue.Topics, .. topics.Read], queue.Concurrency, processor, start, watch, context);
         });
     }
 

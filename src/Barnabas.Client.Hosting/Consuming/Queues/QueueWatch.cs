@@ -15,7 +15,7 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 /// </summary>
 internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector inspector, HandlingContext context)
 {
-    private const int DefaultDeliveryLimit = 5;
+    public const int DefaultDeliveryLimit = 5;
     private static readonly TimeSpan Interval = Waits.MaxQuietTime / 2;
     private static readonly TimeSpan LimitLifetime = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxFailureGap = TimeSpan.FromMinutes(1);
@@ -82,14 +82,23 @@ internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector ins
             return false;
         }
 
+        return await DeliveryLimitAsync(cancellation).ConfigureAwait(false) is { } limit ? count >= limit : count == DefaultDeliveryLimit;
+    }
+
+    public void OnDeliveryLimit(int limit) => _limit = new KnownLimit(limit, context.Time.GetTimestamp());
+
+    /// <summary>Null if the brokers do not tell.</summary>
+    public async Task<int?> DeliveryLimitAsync(CancellationToken cancellation)
+    {
         if (_limit is not { } known || context.Time.GetElapsedTime(known.ReadAt) > LimitLifetime)
         {
             int? limit = await AskAsync(inspector.DeliveryLimitAsync, _limit?.Value, cancellation).ConfigureAwait(false);
+            limit ??= (await AskAsync(inspector.StatusesAsync, null, cancellation).ConfigureAwait(false))?.Min(static queue => (int?)queue.DeliveryLimit);
             known = new KnownLimit(limit, context.Time.GetTimestamp());
             _limit = known;
         }
 
-        return known.Value is { } value ? count >= value : count == DefaultDeliveryLimit;
+        return known.Value;
     }
 
     /// <summary>Asks the brokers whenever there was no progress for a while, until the service stops.</summary>

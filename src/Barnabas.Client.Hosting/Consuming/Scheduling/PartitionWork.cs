@@ -1,4 +1,5 @@
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
 
 namespace Barnabas.Client.Hosting.Consuming.Scheduling;
 
@@ -9,7 +10,7 @@ namespace Barnabas.Client.Hosting.Consuming.Scheduling;
 internal sealed class PartitionWork
 {
     /// <summary>Polled records that are not in the schedule yet, oldest first. Those of a retry topic wait here until they are due.</summary>
-    public Queue<(ConsumerRecord<byte[]?, byte[]?> Record, DateTimeOffset Due)> Waiting { get; } = [];
+    public Queue<(ConsumerRecord<byte[]?, byte[]?> Record, RetryDelay? Delay)> Waiting { get; } = [];
 
     /// <summary>The offset of the record that was polled last.</summary>
     public long LastOffset { get; set; } = -1;

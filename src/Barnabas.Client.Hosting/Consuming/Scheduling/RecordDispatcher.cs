@@ -94,7 +94,6 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
     public void Add(ConsumerRecords<byte[]?, byte[]?> records)
     {
         _hasNewRecords = records.Count > 0;
-        DateTimeOffset now = context.Time.GetUtcNow();
         foreach (ConsumerRecord<byte[]?, byte[]?> record in records)
         {
             if (!_partitions.TryGetValue(record.TopicPartition, out PartitionWork? work))
@@ -104,7 +103,7 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
 
             work.HasJumpedBack |= record.Offset <= work.LastOffset;
             work.LastOffset = record.Offset;
-            work.Waiting.Enqueue((record, topics.DueTime(record, now)));
+            work.Waiting.Enqueue((record, topics.DelayOf(record, context.Time)));
         }
     }
 
@@ -220,12 +219,14 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
 
     private Task NextChange() => (_changed ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
+    /// <summary>A jump of the clock that ends a delay may end the membership too, and the record would be handled twice.</summary>
+    private bool IsOver(RetryDelay? delay) => delay is null || (delay.IsOver(context.Time) && context.IsMember());
+
     private void ScheduleDueRecords()
     {
-        DateTimeOffset now = context.Time.GetUtcNow();
         foreach (var (partition, work) in _partitions)
         {
-            while (work.Waiting.TryPeek(out var next) && next.Due <= now)
+            while (work.Waiting.TryPeek(out var next) && IsOver(next.Delay))
             {
                 ConsumerRecord<byte[]?, byte[]?> record = work.Waiting.Dequeue().Record;
                 byte[]? orderKey = _isByKey ? record.Key : [];
@@ -311,6 +312,7 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
         {
             await Task.Delay(context.Service.PauseAfter(delivery.Failures), context.Time, delivery.Leaving)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+            await context.AwaitMembershipAsync(delivery.Leaving).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         catch (ArgumentOutOfRangeException tooLong)
         {

@@ -44,6 +44,9 @@ internal sealed class GroupLoop(
 
     public Lock Gate { get; } = new();
 
+    /// <summary>When the last request was sent that the coordinator has accepted. Guarded by <see cref="Gate"/>.</summary>
+    public long? ConfirmedMs { get; private set; }
+
     private long Now => options.Time.MonotonicMs;
 
     /// <summary>Call when the membership may have something to do. The first call starts the loop.</summary>
@@ -189,6 +192,7 @@ internal sealed class GroupLoop(
     {
         try
         {
+            long sentMs = Now;
             IResponse response = await SendAsync(ask with { Request = UnlessLeft }, _closing.Token).ConfigureAwait(false);
             ErrorCode error = ErrorOf(response);
             if (error.Facts.RefreshesCoordinator)
@@ -200,6 +204,7 @@ internal sealed class GroupLoop(
             lock (Gate)
             {
                 membership.OnResponse(ask, response, Now);
+                ConfirmedMs = error is ErrorCode.None or ErrorCode.RebalanceInProgress ? sentMs : ConfirmedMs;
                 awaitsInstance = membership.AwaitsInstance;
             }
 

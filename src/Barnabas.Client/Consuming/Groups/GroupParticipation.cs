@@ -29,6 +29,23 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
 
     public bool IsActive => _wanted is not null;
 
+    /// <summary>Whether the consumer is a member, and the group has said so within a session timeout. Thread-safe.</summary>
+    public bool IsConfirmed
+    {
+        get
+        {
+            if (_loop is not { } loop)
+            {
+                return false;
+            }
+
+            lock (loop.Gate)
+            {
+                return !_membership!.Identity.IsOutside && Now - loop.ConfirmedMs < options.SessionTimeoutMs;
+            }
+        }
+    }
+
     public MemberIdentity Identity
     {
         get

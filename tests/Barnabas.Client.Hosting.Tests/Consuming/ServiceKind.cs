@@ -1,0 +1,8 @@
+namespace Barnabas.Client.Hosting.Tests.Consuming;
+
+public enum ServiceKind
+{
+    Records,
+    Batches,
+    Queue,
+}
