@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Barnabas.Client.Outbox;
 using Barnabas.Client.Records;
+using Barnabas.OutboxLoad;
 using Barnabas.Testing;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -11,6 +12,12 @@ const int Records = 20_000;
 const int Rounds = 5;
 
 await using var kafka = await KafkaCluster.StartAsync();
+if (args is ["inbox", var connection])
+{
+    await InboxLoad.RunAsync(kafka, connection);
+    return;
+}
+
 await kafka.CreateTopicAsync("orders", 3, ("cleanup.policy", "compact"));
 await RateAsync(refuses: true);
 List<double> plain = [];

@@ -43,6 +43,12 @@ public sealed class PostgresServer : IAsyncLifetime
         string data = Path.Combine(_directory, "data"), passwordFile = Path.Combine(_directory, "password");
         await RunAsync("sh", "-c", "echo \"$0\" >\"$1\"", _password, passwordFile);
         await RunAsync($"{Programs}/initdb", "-D", data, "-U", "test", "-A", "password", "--pwfile", passwordFile, "-E", "UTF8", "--no-locale", "--no-sync");
+        await StartAsync();
+    }
+
+    public async Task StartAsync()
+    {
+        string data = Path.Combine(_directory, "data");
         string[] command = AsServerUser(
             $"{Programs}/postgres", "-D", data, "-h", "127.0.0.1", "-p", $"{_port}", "-k", "", "-F", "-c", "shared_buffers=16MB", "-c", "autovacuum=off");
         _server = Process.Start(Tool.Describe(command[0], command[1..], null))!;
@@ -51,15 +57,21 @@ public sealed class PostgresServer : IAsyncLifetime
             _server.HasExited ? throw new InvalidOperationException($"PostgreSQL has exited: {await log}") : await AcceptsAsync());
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Ends all connections, and rolls their transactions back.</summary>
+    public async Task StopAsync()
     {
         if (_server is not null)
         {
             Signal.SendInterrupt(_server.Id);
             await _server.WaitForExitAsync().WaitAsync(Bound);
             _server.Dispose();
+            _server = null;
         }
+    }
 
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
         if (_directory.Length > 0)
         {
             Directory.Delete(_directory, recursive: true);
@@ -80,7 +92,7 @@ public sealed class PostgresServer : IAsyncLifetime
 
     private async Task<bool> AcceptsAsync()
     {
-        await using var connection = new NpgsqlConnection(ConnectionString("postgres"));
+        await using var connection = new NpgsqlConnection(ConnectionString("postgres") + ";Pooling=false");
         try
         {
             await connection.OpenAsync();

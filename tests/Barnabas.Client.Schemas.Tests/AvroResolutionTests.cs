@@ -113,7 +113,7 @@ public sealed class AvroResolutionTests : IAsyncDisposable
     public void A_generic_record_is_read_even_if_the_library_refuses_its_schema(string fields, string hex)
     {
         SchemaSource source = new(SchemaType.Avro, RecordOf(fields + ",{'name':'last','type':'int'}"));
-        var read = new AvroReading<GenericRecord>().ReaderOf(new RemoteSchema(source, []));
+        var read = new AvroReading<GenericRecord>().ReaderOf(new RemoteSchema(source, []), "orders");
 
         Assert.Equal(7, read([], Convert.FromHexString(hex + "0E"))["last"]);
     }

@@ -65,7 +65,9 @@ public abstract class OutboxFixture : IAsyncLifetime
     /// <param name="faults">Applies to this instance only.</param>
     /// <param name="user">The relay's user, if the cluster has security.</param>
     /// <param name="maxDelay">Of the health check.</param>
-    protected async Task<Instance> StartAsync(OutboxRelayOptions? relay, DatabaseFaults? faults = null, string user = TestUser.Admin, TimeSpan? maxDelay = null)
+    /// <param name="more">Adds further services.</param>
+    protected async Task<Instance> StartAsync(
+        OutboxRelayOptions? relay, DatabaseFaults? faults = null, string user = TestUser.Admin, TimeSpan? maxDelay = null, Action<IServiceCollection>? more = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Configuration.AddInMemoryCollection(Kafka.ClientProperties(user)!);
@@ -77,6 +79,7 @@ public abstract class OutboxFixture : IAsyncLifetime
             builder.Services.AddKafkaOutboxRelay<ShopDb>(relay);
         }
 
+        more?.Invoke(builder.Services);
         IHost host = builder.Build();
         await host.StartAsync();
         return new(host);

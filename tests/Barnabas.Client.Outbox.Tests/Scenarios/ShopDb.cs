@@ -9,7 +9,7 @@ public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         modelBuilder.Entity<Order>().Property(static order => order.Version).IsConcurrencyToken();
-        modelBuilder.AddKafkaOutbox();
+        modelBuilder.AddKafkaOutbox().AddKafkaInbox();
     }
 }
 

@@ -31,7 +31,7 @@ internal static class AnyCaseJson
     {
         try
         {
-            return Copies.GetValue(exact.Options, Copy).GetTypeInfo(exact.Type);
+            return exact.Type == typeof(JsonObject) ? exact : Copies.GetValue(exact.Options, Copy).GetTypeInfo(exact.Type);
         }
         catch (InvalidOperationException)
         {
@@ -45,21 +45,21 @@ internal static class AnyCaseJson
         var copy = new JsonSerializerOptions(exact)
         {
             PropertyNameCaseInsensitive = true,
-            TypeInfoResolver = exact.TypeInfoResolver?.WithAddedModifier(KeepExtensionData),
-            Converters = { new ExactNodes<JsonNode>(), new ExactNodes<JsonObject>(), new ExactNodes<JsonArray>() },
+            TypeInfoResolver = exact.TypeInfoResolver?.WithAddedModifier(KeepKeysOfObjects),
+            Converters = { new ExactNodes<JsonNode>(), new ExactNodes<JsonArray>() },
         };
         copy.MakeReadOnly();
         return copy;
     }
 
-    /// <summary>The serializer allows only its own converter there.</summary>
-    private static void KeepExtensionData(JsonTypeInfo type)
+    /// <summary>Property by property, because extension data allows no converter.</summary>
+    private static void KeepKeysOfObjects(JsonTypeInfo type)
     {
         foreach (JsonPropertyInfo property in type.Properties)
         {
-            if (property.IsExtensionData && property.PropertyType == typeof(JsonObject))
+            if (!property.IsExtensionData && property.PropertyType == typeof(JsonObject))
             {
-                property.CustomConverter = JsonMetadataServices.JsonObjectConverter;
+                property.CustomConverter ??= new ExactNodes<JsonObject>();
             }
         }
     }

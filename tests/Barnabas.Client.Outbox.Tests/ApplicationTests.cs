@@ -1,0 +1,169 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming;
+using Barnabas.Client.Outbox.Inbox;
+using Barnabas.Client.Outbox.Tests.Scenarios;
+using Barnabas.Client.Serialization;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Client.Outbox.Tests;
+
+/// <summary>The outbox and the inbox among an application's other services, on SQLite.</summary>
+public sealed class ApplicationTests : InboxScenarios
+{
+    private readonly SqliteFile _file = new();
+    private readonly ConcurrentQueue<string> _log = [];
+
+    /// <summary>The expected value is from Python's hashlib.</summary>
+    [Fact]
+    public void Id_of_a_note_never_changes() => Assert.Equal(Guid.Parse("eda65ceefd799d5c74b3deff2319dd3f"), NoteId.Of("billing", Sample));
+
+    [Fact]
+    public async Task Inbox_refuses_a_context_that_the_handler_would_not_share()
+    {
+        var refusal = await Assert.ThrowsAsync<ClientConfigurationException>(() => StartAsync(
+            relay: null,
+            more: services => AddBilling(services.AddTransient(_ => Open())).UseInbox(typeof(ShopDb)).Handle(static (_, _, _) => Task.CompletedTask)));
+
+        Assert.Contains("needs ShopDb as a scoped service", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Waits_follow_work_through_outboxes_consumers_and_queues()
+    {
+        await Kafka.CreateTopicAsync("mails");
+        await Kafka.ConfigureGroupAsync("mailers", ("share.auto.offset.reset", "earliest"));
+        TaskCompletionSource mailing = new(TaskCreationOptions.RunContinuationsAsynchronously), mailed = new();
+        await using Instance shop = await StartAsync(new OutboxRelayOptions(), more: services =>
+        {
+            AddBilling(services).UseInbox(typeof(ShopDb)).Handle(static async (record, scope, cancellation) =>
+                await Outbox.AddAsync(scope.GetRequiredService<ShopDb>(), new("mails", record.Key, record.Value), cancellation));
+            services.AddKafkaQueueService<string, string>(new QueueServiceOptions { Topics = ["mails"] }, static options => options with { GroupId = "mailers" })
+                .UseInbox(typeof(ShopDb))
+                .Handle(static (_, scope, _) => SaveOrderAsync(scope.GetRequiredService<ShopDb>()))
+                .AddFilter(async (_, _, next, _) =>
+                {
+                    mailing.TrySetResult();
+                    await mailed.Task;
+                    await next();
+                });
+        });
+
+        await SaveAsync("a book");
+        await Kafka.ConsumedAsync("billing", "orders", Bound);
+        Assert.Equal(1, await QueryAsync<long>("SELECT COUNT(*) FROM kafka_inbox"));
+
+        await mailing.Task.WaitAsync(Bound);
+        Assert.Contains("in group mailers, mails-0 has", await BusyAsync());
+        mailed.SetResult();
+        await SaveAsync("a pen");
+        await Kafka.IdleAsync(Bound);
+        Assert.Equal(2, await OrderCountAsync());
+
+        await SaveAsync(new string('x', 2_000_000));
+        Assert.Contains("the outbox of ShopDb has 1 to send", await BusyAsync());
+        await Kafka.ConsumedAsync("billing", "orders", Bound);
+    }
+
+    [Fact]
+    public async Task Cluster_without_services_is_not_taken_for_idle() => Assert.Contains("no hosted service or outbox relay", await BusyAsync());
+
+    [Fact]
+    public async Task Only_the_statements_of_the_application_are_logged()
+    {
+        await using Instance shop = await StartAsync(Steady, more: AddLog);
+
+        await SaveInScopeAsync(shop, "a book");
+        await Kafka.IdleAsync(Bound);
+        await shop.HealthAsync();
+
+        Assert.Contains("INSERT INTO \"kafka_outbox\"", Assert.Single(_log, static line => line.StartsWith("Executed DbCommand", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task Listed_databases_are_relayed_and_checked_and_another_causes_a_warning()
+    {
+        using var folder = new TemporaryDirectory();
+        foreach (string tenant in (string[])["north", "south", "west"])
+        {
+            await using ShopDb db = OpenTenant(tenant, null);
+            await db.Database.EnsureCreatedAsync();
+        }
+
+        var relay = Steady with { Producer = static options => options with { TransactionalId = "shop" } };
+        await using Instance shop = await StartAsync(relay, more: services => AddLog(services
+            .AddScoped(static _ => new StrongBox<string>())
+            .AddScoped(scope => OpenTenant(scope.GetRequiredService<StrongBox<string>>().Value!, scope))
+            .AddKafkaOutboxDatabases<ShopDb>(static _ => ["north", "south"], static (scope, name) => scope.GetRequiredService<StrongBox<string>>().Value = name)));
+
+        foreach (string tenant in (string[])["north", "south", "west", "west"])
+        {
+            await SaveInScopeAsync(shop, tenant, tenant);
+        }
+
+        await Kafka.IdleAsync(Bound);
+        Assert.Equal(["north", "south"], (await ValuesAsync()).Order());
+        Assert.Contains("west.db", Assert.Single(_log, static line => line.Contains("no relay of this process")));
+        await SaveInScopeAsync(shop, new string('x', 2_000_000), "south");
+        await shop.BecomesAsync(HealthStatus.Degraded, "ShopDb/south: Refused records: 1.");
+
+        ShopDb OpenTenant(string name, IServiceProvider? scope) => new(new DbContextOptionsBuilder<ShopDb>()
+            .UseSqlite($"Data Source={folder.Path}/{name}.db;Pooling=False").UseApplicationServiceProvider(scope).Options);
+    }
+
+    [Fact]
+    public async Task Serializer_takes_the_registry_of_the_application()
+    {
+        var settings = new ConfigurationManager { ["schema.registry.url"] = Kafka.SchemaRegistryUrl };
+        await using Instance shop = await StartAsync(Steady, more: services => services.AddKafkaDefaults(settings));
+        await using var scope = shop.Host.Services.CreateAsyncScope();
+        var db = scope.ServiceProvider.GetRequiredService<ShopDb>();
+
+        await new KafkaOutbox<string, string>(valueSerializer: Serializers.Avro<string>()).AddAsync(db, new("orders", "key", "a"));
+        await db.SaveChangesAsync();
+
+        await Kafka.IdleAsync(Bound);
+        Assert.Equal(["\0\0\0\0\u0001\u0002a"], await ValuesAsync());
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        _file.Dispose();
+    }
+
+    protected override void UseDatabase(DbContextOptionsBuilder options) => _file.Use(options);
+
+    private static async Task SaveInScopeAsync(Instance shop, string value, string tenant = "")
+    {
+        await using var scope = shop.Host.Services.CreateAsyncScope();
+        scope.ServiceProvider.GetService<StrongBox<string>>()?.Value = tenant;
+        var db = scope.ServiceProvider.GetRequiredService<ShopDb>();
+        await Outbox.AddAsync(db, new("orders", "key", value));
+        await db.SaveChangesAsync();
+    }
+
+    private async Task<string> BusyAsync() => (await Assert.ThrowsAsync<TimeoutException>(() => Kafka.IdleAsync(TimeSpan.Zero))).Message;
+
+    private void AddLog(IServiceCollection services) => services.AddSingleton<ILoggerProvider>(new Lines(_log));
+
+    private sealed class Lines(ConcurrentQueue<string> lines) : ILoggerProvider, ILogger
+    {
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            lines.Enqueue(formatter(state, exception));
+
+        public void Dispose() => lines.Clear();
+    }
+}

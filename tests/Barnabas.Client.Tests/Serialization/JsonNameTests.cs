@@ -1,0 +1,75 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using Barnabas.Client.Records.Serialization;
+using Barnabas.Client.Serialization;
+using Barnabas.Client.Tests.Configuration;
+
+namespace Barnabas.Client.Tests.Serialization;
+
+public sealed partial class JsonNameTests
+{
+    [Theory]
+    [InlineData("""{"customer":"alice","totalAmount":12.5}""")]
+    [InlineData("""{"Customer":"alice","TotalAmount":12.5}""")]
+    public void Names_match_in_any_case(string json)
+    {
+        Assert.Equal(new Bill("alice", 12.5m), Read(Deserializers.Json<Bill>(), json));
+        Assert.Equal(new Bill("alice", 12.5m), Read(Deserializers.Json(BillContext.Default.Bill), json));
+    }
+
+    [Fact]
+    public void Names_that_differ_only_in_case_stay_apart()
+    {
+        const string Twins = """{"s":1,"S":2}""";
+        Assert.Equal(new Tick { Small = 1, Large = 2 }, Read(Deserializers.Json<List<Tick>>(), $"[{Twins}]")![0]);
+        Assert.Equal(2, Read(Deserializers.Json<JsonNode>(), Twins)!.AsObject().Count);
+        Envelope envelope = Read(Deserializers.Json<Envelope>(), $$"""{"body":{{Twins}},"other":3}""")!;
+        Assert.Equal((2, 3), (envelope.Body!.Count, (int)envelope.Rest!["other"]!));
+    }
+
+    [Theory]
+    [InlineData("""{"total_amount":12.5}""", 1)]
+    [InlineData("""{"bill":{"Customer":"alice"}}""", 1)]
+    [InlineData("""{"customer":"alice"}""", 1)]
+    [InlineData("""{"new":[1],"Customer":"alice"}""", 0)]
+    [InlineData("{}", 0)]
+    [InlineData("null", 0)]
+    public void An_object_without_any_known_property_causes_one_warning(string json, int warnings)
+    {
+        using var log = new RecordingLoggerFactory();
+        var exact = Deserializers.Json<Bill>(JsonSerializerOptions.Default);
+        var reader = (IDeserializer<Bill>)IWarningDeserializer.Bind(exact, log, TimeProvider.System)!;
+
+        Read(reader, json);
+        Read(reader, json);
+
+        Assert.Equal(warnings, log.Lines.Count);
+        Assert.All(log.Lines, static line => Assert.StartsWith("A JSON object in bills was read as an empty Bill", line));
+    }
+
+    private static T Read<T>(IDeserializer<T> reader, string json) => reader.Deserialize(Encoding.UTF8.GetBytes(json), isNull: false, "bills", null);
+
+    private sealed record Bill(string Customer, decimal TotalAmount);
+
+    private sealed record Tick
+    {
+        [JsonPropertyName("s")]
+        public int Small { get; init; }
+
+        [JsonPropertyName("S")]
+        public int Large { get; init; }
+    }
+
+    private sealed class Envelope
+    {
+        public JsonObject? Body { get; init; }
+
+        [JsonExtensionData]
+        public JsonObject? Rest { get; init; }
+    }
+
+    [JsonSerializable(typeof(Bill))]
+    private sealed partial class BillContext : JsonSerializerContext;
+}
