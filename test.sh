@@ -90,5 +90,6 @@ if [ $tier != quick ]; then check_sources; fi
 run_projects
 run_failures_again
 summarize_failures
-if [ "$CI" = true ]; then refuse_unlisted_skips; fi
+# The first tier runs on any system, and skips what belongs to another system or to a higher tier.
+if [[ $CI == true && $tier != quick ]]; then refuse_unlisted_skips; fi
 finish

@@ -21,11 +21,14 @@ public sealed class SkipTests : IDisposable
     }
 
     [Fact]
+    public void The_first_tier_may_skip_in_CI_too() => Assert.Equal(0, _repository.Test(isCi: true).ExitCode);
+
+    [Fact]
     public void Listed_skips_pass()
     {
         _repository.AllowSkips("A.T.Mixes: Runs with --storm.", "A.T.Listens: No IPv6");
 
-        Assert.Equal(0, _repository.Test(isCi: true).ExitCode);
+        Assert.Equal(0, _repository.Test("--all", isCi: true).ExitCode);
     }
 
     [Theory]
@@ -35,7 +38,7 @@ public sealed class SkipTests : IDisposable
     {
         _repository.AllowSkips("A.T.Mixes: Runs with --storm.", listed);
 
-        ScriptResult result = _repository.Test(isCi: true);
+        ScriptResult result = _repository.Test("--all", isCi: true);
 
         Assert.Equal((1, "3 passed, 1 failed, 2 skipped"), (result.ExitCode, result.LastLine));
         Assert.Contains("    A.T.Listens: No IPv6 on this machine.\n", result.Output);
