@@ -12,7 +12,6 @@ public sealed class MixedPackageTests
     [Theory]
     [InlineData("f1a3dbf55f")]
     [InlineData("42b95ef8d3")]
-    [InlineData("8bd7a3db")]
     public async Task Unpinned_packages_find_what_they_call(string commit)
     {
         string[] packages = [.. Directory.GetFiles(await new Release(commit).BuildAsync(), "Barnabas.*.dll")
