@@ -45,7 +45,7 @@ internal sealed partial class SmallClusterReplicas(NodeContext context, Metadata
 
         BrokerConfiguration small = Apply(node, cluster, metadata.Arrivals.QuietTimeOf(cluster));
         short replicas = InternalTopicSettings.Find(topic, small)!.ReplicationFactor;
-        if (replicas >= usual.ReplicationFactor || node.ZooKeeper.IsMode)
+        if (replicas >= usual.ReplicationFactor)
         {
             return small;
         }
