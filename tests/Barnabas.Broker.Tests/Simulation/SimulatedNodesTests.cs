@@ -1,5 +1,6 @@
 using Barnabas.Simulation.Nodes;
 using Barnabas.Simulation.Nodes.Balancing;
+using Barnabas.Simulation.Nodes.Blackouts;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 namespace Barnabas.Broker.Tests.Simulation;
@@ -66,6 +67,10 @@ public sealed class SimulatedNodesTests
             AssertPassed(SimulatedCluster.Run(seed, home: home, onWindows: true));
         }
     }
+
+    [Fact]
+    public void Blackouts_lose_no_record_that_a_disk_has_kept() =>
+        Assert.All(Enumerable.Range(18, Storm.IsOn ? 60 : 6), static seed => AssertPassed(BlackoutRun.Run(seed)));
 
     [Fact]
     public void Balancers_keep_their_promises()

@@ -38,6 +38,12 @@ internal sealed class BlackoutRun
     {
         _random = new Random(seed);
         _settings = Settings.Of(_random, (draw.Of(seed) & Possible) | Features.UnflushedRecords) with { HasElr = _random.Next(3) > 0 };
+        if (_random.Next(4) > 0)
+        {
+            // A log that was never flushed mostly vanishes as a whole, instead of losing its end.
+            _settings.Properties["log.flush.interval.messages"] = $"{_random.Next(5, 20)}";
+        }
+
         _world = new World(new Trace(log)) { OnWarning = (node, text) => _warnings.Add((node, text)) };
         _world.Trace.Line(0, "world", $"seed {seed}, {_settings}");
         _ledger = new Ledger(_world, MetadataHome.KRaft, []);

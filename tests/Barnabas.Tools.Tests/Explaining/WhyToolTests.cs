@@ -39,6 +39,25 @@ public sealed class WhyToolTests
     }
 
     [Fact]
+    public async Task A_partition_tells_for_whom_it_waits_and_its_command_elects_the_best_log()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(3);
+        string server = $"--bootstrap-server {cluster.Node(3).Address} --topic orders";
+        (await OurTool.RunAsync("topics", $"{server} --create --replica-assignment 3:1:2 --config min.insync.replicas=3")).Succeeded();
+        (await OurTool.RunAsync("console-producer", server, "first\nsecond\n")).Succeeded();
+        await cluster.KillAsync();
+        cluster.Node(1).Disk.DeleteDirectory(Path.Combine(cluster.Node(1).DataDirectory, "orders-0"));
+        await Task.WhenAll(cluster.Node(1).StartAgainAsync(), cluster.Node(2).StartAgainAsync());
+
+        var told = await UntilToldAsync(
+            cluster, "partition orders-0", "waits for broker 3", "broker 3 is down, broker 1 ends at offset 0, broker 2 ends at offset 2 in leader epoch");
+        string command = told.Lines.Single(static line => line.Contains("run: ")).Split("kafka-leader-election.sh ")[1];
+        (await OurTool.RunAsync("leader-election", command.Replace("HOST:PORT", cluster.Node(1).Address))).Succeeded();
+
+        Assert.Equal(2, (await cluster.LeaderAsync(new TopicPartition("orders", 0))).Id);
+    }
+
+    [Fact]
     public async Task A_group_and_its_partition_tell_what_a_service_has_skipped()
     {
         await using var cluster = await KafkaCluster.StartAsync();

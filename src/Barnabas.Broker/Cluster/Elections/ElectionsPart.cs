@@ -17,6 +17,9 @@ internal sealed partial class ElectionsPart : BackgroundPart
 {
     private const int MaxExplainedPartitions = 100;
 
+    /// <summary>A broker that is starting is unfenced before it listens.</summary>
+    private const int MaxQuietFailures = 5;
+
     private readonly int _brokerId;
     private readonly MetadataPart _metadata;
     private readonly PartitionTable _partitions;
@@ -26,6 +29,9 @@ internal sealed partial class ElectionsPart : BackgroundPart
 
     /// <summary>The brokers that are being asked. The controller repeats its questions meanwhile.</summary>
     private readonly ConcurrentDictionary<int, bool> _asked = [];
+
+    /// <summary>How often in a row each broker has failed to answer.</summary>
+    private readonly ConcurrentDictionary<int, int> _failures = [];
 
     public ElectionsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, PeerQuestions peers)
         : base(node.NewTasks(node.Logging.CreateLogger<ElectionsPart>()))
@@ -72,7 +78,9 @@ internal sealed partial class ElectionsPart : BackgroundPart
 
         var peer = new PeerLogs(_peers, ofBroker.Key);
         var reports = await peer.AskAsync(ofBroker, _metadata.Image().Topics).ConfigureAwait(false);
-        if (peer.Problem is { } problem && _warnings.TryPass())
+        int failures = peer.Problem is null ? 0 : _failures.GetValueOrDefault(ofBroker.Key) + 1;
+        _failures[ofBroker.Key] = failures;
+        if (peer.Problem is { } problem && failures > MaxQuietFailures && _warnings.TryPass())
         {
             LogUnanswered(ofBroker.Key, problem);
         }

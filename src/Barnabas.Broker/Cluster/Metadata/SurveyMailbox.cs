@@ -42,9 +42,14 @@ internal sealed class SurveyMailbox(Action send)
     {
         lock (_gate)
         {
+            if (_reports.Count == 0)
+            {
+                return Reporter is null ? null : [];
+            }
+
             List<LogReport> taken = [.. _reports.Take(SurveyField.MaxEntries).Select(static pair => new LogReport(pair.Key, pair.Value))];
             taken.ForEach(report => _reports.Remove(report.Question));
-            return Reporter is null ? null : taken;
+            return taken;
         }
     }
 }

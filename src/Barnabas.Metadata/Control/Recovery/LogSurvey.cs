@@ -14,7 +14,7 @@ internal sealed class LogSurvey
     private readonly Dictionary<int, bool> _isReporter = [];
     private readonly Dictionary<LogQuestion, ReplicaLog> _logs = [];
     private TopicsImage? _scanned;
-    private (TopicImage Topic, int Index)[] _leaderless = [];
+    private List<(TopicImage Topic, int Index)> _leaderless = [];
 
     /// <summary>Rises with everything that the survey learns.</summary>
     public long Revision { get; private set; }
@@ -86,33 +86,39 @@ internal sealed class LogSurvey
         new(image.Cluster, topic.Partitions[index], replica => _logs.GetValueOrDefault(QuestionOf(image, topic, index, replica)));
 
     /// <summary>The partitions that have several replicas and no leader, by name.</summary>
-    public (TopicImage Topic, int Index)[] Leaderless(MetadataImage image)
+    public List<(TopicImage Topic, int Index)> Leaderless(MetadataImage image)
     {
         if (!ReferenceEquals(_scanned, image.Topics))
         {
             _scanned = image.Topics;
-            _leaderless = [.. Scan(image.Topics).OrderBy(static found => found.Topic.Name, StringComparer.Ordinal)];
-            foreach (LogQuestion outdated in _logs.Keys.Where(question => !IsCurrent(image, question)).ToArray())
+            _leaderless = Scan(image.Topics);
+            foreach (LogQuestion question in _logs.Keys)
             {
-                _logs.Remove(outdated);
+                if (!IsCurrent(image, question))
+                {
+                    _logs.Remove(question);
+                }
             }
         }
 
         return _leaderless;
     }
 
-    private static IEnumerable<(TopicImage Topic, int Index)> Scan(TopicsImage topics)
+    private static List<(TopicImage Topic, int Index)> Scan(TopicsImage topics)
     {
+        List<(TopicImage Topic, int Index)> found = [];
         foreach (TopicImage topic in topics.ById.Values)
         {
             for (int index = 0; index < topic.Partitions.Length; index++)
             {
                 if (topic.Partitions[index] is { Leader: PartitionRegistration.NoLeader, Replicas.Length: > 1 })
                 {
-                    yield return (topic, index);
+                    found.Add((topic, index));
                 }
             }
         }
+
+        return found.Count == 0 ? found : [.. found.OrderBy(static partition => partition.Topic.Name, StringComparer.Ordinal)];
     }
 
     private static LogQuestion QuestionOf(MetadataImage image, TopicImage topic, int index, int replica) =>

@@ -40,7 +40,7 @@ internal sealed class RecoveryControl(ControllerOptions options, PartitionRules 
     public ControllerResult<BrokerHeartbeatResponse> AfterHeartbeat(
         MetadataImage image, int brokerId, ControllerResult<BrokerHeartbeatResponse> result, long nowMs)
     {
-        if (survey.Leaderless(image).Length == 0)
+        if (survey.Leaderless(image).Count == 0)
         {
             return result;
         }
