@@ -31,6 +31,7 @@ internal readonly record struct FeatureDraw(Features With = Features.None, Featu
         return features & ~(Unless(Features.SeveralDirectories, Features.DirectoryMoves | Features.FailedDisks)
             | Unless(Features.SeveralDirectories | Features.DirectoryMoves, Features.SlowMoves)
             | Unless(Features.FullDisks, Features.LastingFullDisks)
+            | Unless(Features.UnflushedRecords, Features.LostFolders)
             | Unless(Features.Compaction, Features.ExpiringTombstones)
             | Unless(Features.Transactions, Features.OldTransactions | Features.ExpiringIds)
             | Unless(Features.ConsumerGroups | Features.ClassicGroups, Features.MixedGroups));
@@ -43,7 +44,7 @@ internal readonly record struct FeatureDraw(Features With = Features.None, Featu
         Features.Crashes or Features.Pauses or Features.CutLinks or Features.FullDisks or Features.DirectoryMoves => 75,
         Features.Transactions or Features.UnflushedRecords or Features.ClockJumps or Features.SchemaRegistry => 33,
         Features.OldTransactions or Features.ExpiringIds or Features.DuplicateProcesses => 25,
-        Features.KillsWithoutFlush or Features.FetchMinimums => 25,
+        Features.KillsWithoutFlush or Features.FetchMinimums or Features.HungDisks => 25,
         _ => 50,
     };
 }

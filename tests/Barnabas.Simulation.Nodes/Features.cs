@@ -95,5 +95,11 @@ internal enum Features : long
     /// <summary>Followers and share consumers ask for a minimum of bytes, and so do the readers of transactions.</summary>
     FetchMinimums = 1L << 33,
 
-    All = (1L << 34) - 1,
+    /// <summary>A write to a log directory does not return for longer than <c>log.dir.failure.timeout.ms</c>.</summary>
+    HungDisks = 1L << 34,
+
+    /// <summary>The broker that may lose records stops cleanly, and starts without some directories of partitions.</summary>
+    LostFolders = 1L << 35,
+
+    All = (1L << 36) - 1,
 }

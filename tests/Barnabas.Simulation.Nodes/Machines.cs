@@ -66,6 +66,8 @@ internal sealed class Machines
         FailedDisk,
         SlowSyncs,
         FailedSync,
+        HungDisk,
+        LostFolders,
         CrashOfAll,
         ZooKeeperPowerCut,
         CutToZooKeeper,
@@ -137,6 +139,8 @@ internal sealed class Machines
         FaultKind.FailedDisk => settings.Has(Features.FailedDisks),
         FaultKind.SlowSyncs => settings.Has(Features.SlowSyncs),
         FaultKind.FailedSync => settings.Has(Features.FailedSyncs),
+        FaultKind.HungDisk => settings.Has(Features.HungDisks),
+        FaultKind.LostFolders => settings.Has(Features.LostFolders) && !settings.IsOneReplicaSafe,
         FaultKind.CrashOfAll => settings.Has(Features.KillsWithoutFlush),
         FaultKind.FullDisk => settings.Has(Features.FullDisks),
         _ => settings.Home != MetadataHome.KRaft && settings.Has(kind == FaultKind.ZooKeeperPowerCut ? Features.Crashes : Features.CutLinks),
@@ -229,6 +233,12 @@ internal sealed class Machines
             case FaultKind.FailedSync:
                 node.Disks.FailsNextSync = _random.Next(4) == 0 ? _settings.MetadataDirectory : _settings.LogDirectories[^1];
                 break;
+            case FaultKind.HungDisk:
+                node.Hang(AnyDirectory(), Settings.DiskTimeout + duration);
+                break;
+            case FaultKind.LostFolders:
+                LoseFolders(this[_settings.OnlyCrashingNode!.Value], duration);
+                break;
             case FaultKind.CrashOfAll:
                 foreach (Node killed in _nodes)
                 {
@@ -251,6 +261,25 @@ internal sealed class Machines
                 Cut(other, node, duration);
                 break;
         }
+    }
+
+    /// <summary>The others may stop too and return later, so that the broker is eligible and the first that could lead.</summary>
+    private void LoseFolders(Node loser, TimeSpan duration)
+    {
+        foreach (Node other in _nodes.Where(other => other != loser && _random.Next(3) > 0))
+        {
+            other.Rest(3 * duration * _random.NextDouble());
+            other.Stop();
+        }
+
+        _network.In(duration / 4, () =>
+        {
+            if (!_isHealed)
+            {
+                loser.Disks.LosesFolders = true;
+                loser.Stop();
+            }
+        });
     }
 
     private string AnyDirectory()

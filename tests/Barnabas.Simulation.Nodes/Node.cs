@@ -187,6 +187,11 @@ internal sealed class Node
             Kill();
         }
 
+        if (Disks.LosesFolders)
+        {
+            LoseFolders();
+        }
+
         Log("starts");
         if (DoubledPartitions.On(_disk, _settings.LogDirectories).FirstOrDefault(partition => !MayBeDoubled(partition)) is { } doubled)
         {
@@ -276,6 +281,17 @@ internal sealed class Node
         }
     }
 
+    /// <summary>Does nothing unless the process serves a replica in that directory.</summary>
+    public void Hang(string directory, TimeSpan duration)
+    {
+        var replicas = _broker?.Partitions.Topics.SelectMany(static topic => topic.Hosted);
+        if (replicas?.FirstOrDefault(replica => DiskFaults.Covers(directory, replica.Log.DirectoryPath)) is { } any)
+        {
+            Log($"gets no response from {directory} for {duration.TotalSeconds:0.000} s");
+            _processDisk!.Hang(any.Log.Activity, duration);
+        }
+    }
+
     /// <summary>Sets the wall clock so far ahead of the true time.</summary>
     public void SetClock(TimeSpan error)
     {
@@ -314,6 +330,25 @@ internal sealed class Node
             Log("is asked to stop");
             _broker = null;
             process.Post(() => _ = StopAsync(process, broker));
+        }
+    }
+
+    /// <summary>Unlike <see cref="Wipe"/>, this leaves the marker of a clean stop.</summary>
+    private void LoseFolders()
+    {
+        Disks.LosesFolders = false;
+        foreach (string directory in _settings.LogDirectories.Where(directory => !IsLosingPower && _disk.DirectoryExists(directory)))
+        {
+            foreach (string name in _disk.Directories(directory))
+            {
+                if (TopicPartition.TryParse(name, out var id) && _ledger.Topics.Any(topic => topic.Name == id.Topic) && _random.Next(2) == 0)
+                {
+                    Log($"has lost {name}");
+                    _disk.DeleteDirectory(Path.Combine(directory, name));
+                }
+            }
+
+            _disk.SyncDirectory(directory);
         }
     }
 
@@ -380,6 +415,11 @@ internal sealed class Node
         catch (Exception failure) when (process == _replaced)
         {
             _world.Fail($"The replaced process of {Name} has failed without saying that its id was taken: {failure}");
+        }
+        catch (IOException failure) when (_settings.Has(Features.HungDisks) && failure.Message.Contains("log.dir.failure.timeout.ms", StringComparison.Ordinal))
+        {
+            // These runs have a short timeout, which also limits how long a broker with a failed disk may lack a controller.
+            OnFailure(failure, isExcused: disk.HasFailed);
         }
         catch (BrokerStartException failure) when (FindOutdatedLog(failure.Message) is { } outdated)
         {

@@ -14,6 +14,8 @@ namespace Barnabas.Simulation.Nodes;
 /// <param name="BytesBetweenSnapshots">How often the nodes write snapshots.</param>
 internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan BetweenFaults, long BytesBetweenSnapshots)
 {
+    public static readonly TimeSpan DiskTimeout = TimeSpan.FromSeconds(3);
+
     private const int MostMinBytes = 500;
 
     public static Settings Of(Random random, Features features, MetadataHome home = MetadataHome.KRaft) => new(
@@ -116,6 +118,11 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
         {
             properties["replica.fetch.min.bytes"] = $"{random.Next(1, MostMinBytes)}";
             properties["replica.fetch.wait.max.ms"] = "100";
+        }
+
+        if (features.HasFlag(Features.HungDisks))
+        {
+            properties["log.dir.failure.timeout.ms"] = $"{DiskTimeout.TotalMilliseconds}";
         }
 
         if (features.HasFlag(Features.ShortTimeouts))

@@ -102,6 +102,7 @@ internal sealed class SimulatedCluster
             Settle();
             _coordinated?.Finish(Recovery);
             _schemas?.Finish(Recovery);
+            HangDiskOfLeader();
             FillDiskOfLeader();
             ReadBack();
             FreeFullDisk();
@@ -141,6 +142,28 @@ internal sealed class SimulatedCluster
         if (!_world.Poll(Recovery, () => _ledger.FindUnsettled() is null))
         {
             _world.Fail($"Topic {_ledger.FindUnsettled()} was acknowledged, but a node lacks it, or its replicas do not get in sync.");
+        }
+    }
+
+    private void HangDiskOfLeader()
+    {
+        if (_world.Failure is not null || !_settings.Has(Features.HungDisks)
+            || _ledger.Find(TopicPlan.Lasting, 0) is not { Leader: > 0 and var id, Isr.Length: > 1 }
+            || _machines[id].DirectoryOf(TopicPlan.Lasting, 0) is not { } directory)
+        {
+            return;
+        }
+
+        long end = _world.Now + Handover.Ticks;
+        _machines[id].Hang(directory, Handover);
+        if (!_world.Poll(Handover, () => _ledger.Find(TopicPlan.Lasting, 0)!.Leader != id || _machines[id].DirectoryOf(TopicPlan.Lasting, 0) is { } now && now != directory))
+        {
+            _world.Fail($"{_machines[id].Name} still leads {Handover.TotalSeconds} s after its disk has hung, although another replica is in sync.");
+        }
+
+        if (!_world.Poll(Recovery, () => _world.Now > end && _ledger.FindUnsettled() is null))
+        {
+            _world.Fail($"The replicas of {_ledger.FindUnsettled()} do not get in sync after the disk of {_machines[id].Name} has hung.");
         }
     }
 

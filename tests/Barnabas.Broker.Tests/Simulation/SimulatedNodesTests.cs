@@ -15,7 +15,8 @@ public sealed class SimulatedNodesTests
     private const int SeedsToHitRace = 20;
 
     /// <summary>These replace other behaviour or rule it out, so they get a run of their own.</summary>
-    private const Features Alternatives = Features.OldTransactions | Features.MixedGroups | Features.UnflushedRecords | Features.SeparateMetadataDisk;
+    private const Features Alternatives =
+        Features.OldTransactions | Features.MixedGroups | Features.UnflushedRecords | Features.LostFolders | Features.SeparateMetadataDisk;
 
     [Fact]
     public void Nodes_keep_their_promises_with_all_other_features()

@@ -57,6 +57,9 @@ internal sealed class DiskFaults(Action<string> log)
     /// <summary>The directory in which the next sync fails, if any. Only that one fails, so a retry would seem to succeed.</summary>
     public string? FailsNextSync { get; set; }
 
+    /// <summary>Whether some directories of partitions are removed before the next start.</summary>
+    public bool LosesFolders { get; set; }
+
     public static bool Covers(string? directory, string path) =>
         directory is not null && path.StartsWith(Path.GetFullPath(directory), StringComparison.Ordinal);
 
@@ -73,5 +76,6 @@ internal sealed class DiskFaults(Action<string> log)
         FailedDirectory = null;
         SlowDirectory = null;
         FailsNextSync = null;
+        LosesFolders = false;
     }
 }

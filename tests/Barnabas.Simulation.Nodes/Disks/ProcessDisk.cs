@@ -1,4 +1,5 @@
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Disk.Watching;
 using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Simulation.Nodes.Disks;
@@ -25,6 +26,8 @@ internal sealed class ProcessDisk(IDisk disk, Process process, DiskFaults faults
     /// <summary>The files and directories whose sync has failed. No later sync makes up for that.</summary>
     private readonly HashSet<string> _unsynced = [];
 
+    private (string? Directory, long Until) _hang;
+
     /// <summary>The directory in which a sync of this process has failed, if any.</summary>
     public string? UnsyncedDirectory { get; private set; }
 
@@ -35,6 +38,13 @@ internal sealed class ProcessDisk(IDisk disk, Process process, DiskFaults faults
 
     /// <summary>Whether the process has been refused space in a directory.</summary>
     public bool HasRefused(string directory) => _refusing.Contains(directory);
+
+    /// <summary>No event can block, so the broker's watch is shown a write that lasts, and each sync holds up its threads meanwhile.</summary>
+    public void Hang(DiskActivity activity, TimeSpan duration)
+    {
+        _hang = (activity.Directory, process.World.Now + duration.Ticks);
+        process.In(duration, activity.Begin(DiskCall.Write, activity.Directory).Dispose);
+    }
 
     public IDiskFile Open(string path, bool create) =>
         create && IsFull(path) && Room == 0 && !disk.FileExists(path) ? throw Refuse() : new OpenFile(this, path, disk.Open(create ? Writable(path) : path, create));
@@ -107,6 +117,11 @@ internal sealed class ProcessDisk(IDisk disk, Process process, DiskFaults faults
         if (Has(faults.SlowDirectory, path))
         {
             process.Working?.Occupy(SlowestSync * process.Random.NextDouble());
+        }
+
+        if (Has(_hang.Directory, path))
+        {
+            process.Working?.Occupy(new TimeSpan(_hang.Until - process.World.Now));
         }
 
         if (Has(faults.FailsNextSync, path))
