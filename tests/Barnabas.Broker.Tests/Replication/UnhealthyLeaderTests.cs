@@ -5,6 +5,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing.Disks;
+using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.Broker.Tests.Replication;
 
@@ -84,6 +85,31 @@ public sealed class UnhealthyLeaderTests
         await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);
 
         Assert.Equal(records, _disk.ReadFile(Segment));
+    }
+
+    [Fact]
+    public async Task Leader_that_has_lost_its_log_while_zookeeper_had_no_controller_gives_way()
+    {
+        await using var site = await ZooKeeperSite.StartAsync();
+        await site.StartBrokerAsync(2);
+        await site.StartBrokerAsync(1, "controlled.shutdown.enable=false");
+        await site.CreateTopicAsync(Topic, 1, 2);
+        long last = await site.ProduceAsync(1, Topic);
+        var absent = Operation.Create("/controller", """{"brokerid":9}"""u8.ToArray());
+        await site.Tool.SendAsync(Operation.Multi(Operation.Delete("/controller"), absent));
+        await site.SetAsync("/controller_epoch", "9");
+        await site[1].StopAsync();
+        await site.UntilGoneAsync("/brokers/ids/1");
+
+        Directory.Delete(Path.Combine(site.DirectoryOf("1"), $"{Topic}-0"), recursive: true);
+        var starting = site.StartBrokerAsync(1);
+        await Wait.UntilAsync(async () => await site.GetAsync("/brokers/ids/1") is not null);
+        Assert.Contains("\"leader\":1", await site.GetAsync($"/brokers/topics/{Topic}/partitions/0/state"), StringComparison.Ordinal);
+        await site.DeleteAllAsync("/controller");
+        await starting;
+
+        await ZooKeeperSite.UntilAsync(() => site[2].Image.Topics.Partition(Topic, 0) is { Leader: 2, Isr.Length: 2 });
+        Assert.Equal(last + 1, await site.ProduceAsync(2, Topic));
     }
 
     private static Task<KafkaBroker> StartAsync(QuorumSite site, int id, IDisk disk, params string[] settings) =>

@@ -41,6 +41,26 @@ public sealed class StoreCatchUpTests
     }
 
     [Fact]
+    public async Task Unclean_leader_keeps_a_copy_of_its_records_that_the_store_lacks()
+    {
+        await using var site = await TieredSite.StartWithUncleanTopicAsync(Topic);
+        await site.ProduceAsync(Topic, 1);
+        await site.StopBrokerAsync(2);
+        await site.ProduceAsync(Topic, 1);
+        await site.StopBrokerAsync(1);
+        await site.StartBrokerAsync(2);
+        await UntilLedAsync(site);
+        await site.ProduceAsync(Topic, 7);
+        await UntilUploadedAsync(site, segments: 2);
+
+        await site.StopBrokerAsync(2);
+        await site.StartBrokerAsync(1);
+
+        Assert.Equal(6, (await UntilLedAsync(site)).LogEndOffset);
+        await site.UntilLoggedAsync("orders-0 gives up the offsets 1 to 1");
+    }
+
+    [Fact]
     public async Task Only_replica_gets_its_records_back_although_the_metadata_topic_was_on_the_lost_disk()
     {
         await using var site = await StartAsync();
