@@ -539,15 +539,14 @@ public sealed class PartitionLog
     /// <summary>How many producers the log remembers. Read without the lock, so it may be slightly out of date.</summary>
     internal int ProducerCount => _state.Producers.Producers.Count;
 
-    /// <summary>Set by the node: how many producers its memory budget has counted.</summary>
-    internal int CountedProducers { get; set; }
+    /// <inheritdoc cref="LogAppends.KnowsProducer"/>
+    internal bool KnowsProducer(long producerId) => _appends.KnowsProducer(producerId);
 
-    /// <inheritdoc cref="ProducerStateManager.NewProducerRefusal"/>
-    internal string? NewProducerRefusal
-    {
-        get => _state.Producers.NewProducerRefusal;
-        set => _state.Producers.NewProducerRefusal = value;
-    }
+    /// <inheritdoc cref="ProducerStateManager.IdleTimes"/>
+    internal long[] ProducerIdleTimes() => _appends.UnlessStalled(() => _state.Producers.IdleTimes(_state.Context.Now)) ?? [];
+
+    /// <inheritdoc cref="ProducerStateManager.Evict"/>
+    internal void EvictProducers(int count) => _appends.EvictProducers(count);
 
     /// <summary>Forgets producers that have been idle for <c>producer.id.expiration.ms</c>.</summary>
     public void ExpireProducers(long now)

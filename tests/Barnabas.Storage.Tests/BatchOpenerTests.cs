@@ -1,6 +1,8 @@
+using Barnabas.Memory;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
+using Barnabas.Threading;
 
 namespace Barnabas.Storage.Tests;
 
@@ -12,7 +14,7 @@ public sealed class BatchOpenerTests
     public void Of_batches_that_unfold_to_much_one_is_open_at_a_time()
     {
         const int Threads = 6;
-        var opener = new BatchOpener(Ordinary);
+        var opener = OpenerOf(Ordinary);
         byte[] large = Batch.Of(1, codec: CompressionCodec.Gzip, valueSize: 10 * Ordinary);
         Assert.InRange(large.Length, 1, Ordinary);
         int open = 0;
@@ -46,7 +48,7 @@ public sealed class BatchOpenerTests
     [Fact]
     public void Ordinary_batches_wait_for_nobody()
     {
-        var opener = new BatchOpener(Ordinary);
+        var opener = OpenerOf(Ordinary);
         byte[] ordinary = Batch.Of(3, codec: CompressionCodec.Gzip);
         using BatchOpener.OpenBatch large = opener.Open(Batch.Of(1, codec: CompressionCodec.Gzip, valueSize: 10 * Ordinary));
 
@@ -68,7 +70,7 @@ public sealed class BatchOpenerTests
     [Fact]
     public void Batch_that_cannot_be_read_keeps_nobody_out()
     {
-        var opener = new BatchOpener(0);
+        var opener = OpenerOf(0);
         byte[] broken = Batch.Of(1, codec: CompressionCodec.Gzip);
         broken[^1] ^= 0xFF;
         Assert.Throws<InvalidRecordsException>(() => opener.Open(broken).Dispose());
@@ -78,4 +80,6 @@ public sealed class BatchOpenerTests
 
         Assert.True(other.Join(TimeSpan.FromSeconds(30)));
     }
+
+    private static BatchOpener OpenerOf(int ordinaryBytes) => new(new MemoryBudget(128L * ordinaryBytes, Threads.System, TimeProvider.System));
 }

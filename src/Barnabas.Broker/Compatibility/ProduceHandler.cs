@@ -1,5 +1,6 @@
 using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.Transactions;
+using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Threading;
@@ -15,7 +16,9 @@ public sealed partial class ProduceHandler
             static (_, _) => Task.FromResult(PartitionsAnswer.Refused(ErrorCode.InvalidTxnState)),
             static (_, _, _) => throw new InvalidOperationException("Only a broker can validate the schemas of records."),
             new(static () => MetadataImage.Empty),
-            new StalledAppends(Threads.System, TimeProvider.System, queuedRequests: int.MaxValue, queuedBytes: -1))
+            new StalledAppends(Threads.System, TimeProvider.System, queuedRequests: int.MaxValue, queuedBytes: -1),
+            new RefusedSequences(MemoryBudget.Unlimited()),
+            static (_, _) => true)
     {
     }
 }

@@ -114,7 +114,8 @@ internal sealed class BrokerParts
         parts.Add(new CoordinatorLookupPart(node, metadata, topics, groups, transactions, shares?.Coordinator));
         Schemas = parts.Add(new SchemasPart(node, links, metadata, context, replication.Partitions, groups.Coordinator, authorization.Authorizer));
         RegistryEndpoint = new(() => new(node, tls, authentication.Sasl, Schemas, metadata.Image));
-        var producing = parts.Add(new ProducingPart(node, metadata, replication.Partitions, transactions, Schemas));
+        var producers = parts.Add(new ProducerMemory(node, replication.Partitions, context));
+        var producing = parts.Add(new ProducingPart(node, metadata, replication.Partitions, transactions, Schemas, producers));
         parts.Add(new FetchingPart(node, metadata, replication));
         if (shares is not null && isBroker)
         {
@@ -156,7 +157,7 @@ internal sealed class BrokerParts
         }
 
         parts.Add(new MemoryReport(
-            node, producing.Memory.RefreshAsync, groups.Coordinator.Memory!.RefreshAsync, transactions.Coordinator.Memory!.RefreshAsync));
+            node, producers.RefreshAsync, groups.Coordinator.Memory!.RefreshAsync, transactions.Coordinator.Memory!.RefreshAsync));
         Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, pushed.Instances, _clients, _controllers) { Tiering = tiering?.Report });
 
         metadata.Subscribe(parts.Parts);

@@ -11,6 +11,7 @@ using Barnabas.Broker.ZooKeeperMode.Membership;
 using Barnabas.Memory;
 using Barnabas.Raft.Log;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
@@ -53,7 +54,8 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         var memory = MemoryBudget.OfHeap(options.HeapBytes, options.Threads, options.Time);
         var storage = new StorageContext(options.Time, new Random(random.Next()))
         {
-            Batches = BatchOpener.Within(memory),
+            Batches = new BatchOpener(memory),
+            Producers = new ProducerCounts(memory),
             Disk = disk,
             Watch = watch,
             Logger = options.Logging.CreateLogger<LogManager>(),

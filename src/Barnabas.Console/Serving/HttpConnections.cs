@@ -76,9 +76,9 @@ internal sealed partial class HttpConnections(Func<MemoryBudget> memory, TimePro
 
             if (_watched != budget)
             {
-                _watched?.Shortage -= CloseSlow;
+                _watched?.Shortage -= CloseStalled;
                 _watched = budget;
-                budget.Shortage += CloseSlow;
+                budget.Shortage += CloseStalled;
             }
 
             entry.WasUsed = true;
@@ -137,17 +137,22 @@ internal sealed partial class HttpConnections(Func<MemoryBudget> memory, TimePro
         return surplus;
     }
 
-    private void CloseSlow()
+    private void CloseStalled()
     {
-        List<Entry> slow;
+        List<Entry> stalled;
         lock (_gate)
         {
-            slow = _open.FindAll(static entry => entry.Transfer?.IsTooSlow() == true);
+            stalled = _open.FindAll(static entry => entry.Transfer?.HasStalled() == true);
         }
 
-        foreach (Entry entry in slow)
+        if (_watched!.WantedBytes() == 0)
         {
-            LogSlow(entry.Address);
+            return;
+        }
+
+        foreach (Entry entry in stalled)
+        {
+            LogStalled(entry.Address);
             entry.Connection.Abort();
         }
     }
@@ -168,8 +173,8 @@ internal sealed partial class HttpConnections(Func<MemoryBudget> memory, TimePro
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Closed an HTTP connection from {Address}: the node's memory budget is used up, and the peer sends or reads too slowly")]
-    private partial void LogSlow(IPAddress? address);
+        Message = "Closed an HTTP connection from {Address}: the node's memory budget is used up, and the peer has stopped sending or reading")]
+    private partial void LogStalled(IPAddress? address);
 
     private sealed class Entry(ConnectionContext connection, IPAddress? address)
     {

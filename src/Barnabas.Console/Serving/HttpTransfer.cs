@@ -25,9 +25,9 @@ internal sealed class HttpTransfer : Stream
     private MemoryLease? _lease;
     private long _read;
     private long _written;
-    private long _awaited;
+    private volatile bool _holdsMemory;
     private long _waitingSince = NotWaiting;
-    private SlowPeerWatch _speed;
+    private PeerProgress _peer;
 
     public HttpTransfer(HttpContext http, MemoryBudget memory, TimeProvider time)
     {
@@ -64,18 +64,18 @@ internal sealed class HttpTransfer : Stream
     /// <summary>Returns an empty lease for a response.</summary>
     public MemoryLease OpenLease() => _memory.Open(Owner, MemoryUse.Http);
 
-    /// <summary>Called repeatedly while memory is short.</summary>
-    public bool IsTooSlow()
+    /// <summary>Whether the peer holds memory without making progress. Called once at each shortage.</summary>
+    public bool HasStalled()
     {
-        bool isWaiting = Volatile.Read(ref _waitingSince) != NotWaiting;
-        return _speed.IsTooSlow(isWaiting ? Volatile.Read(ref _awaited) : 0, Volatile.Read(ref _read) + Volatile.Read(ref _written), _time);
+        bool isAwaited = _holdsMemory && Volatile.Read(ref _waitingSince) != NotWaiting;
+        return _peer.HasStalled(isAwaited, Volatile.Read(ref _read) + Volatile.Read(ref _written), _memory, _time);
     }
 
     /// <summary>Returns the memory. The server may still have to wait for the peer to finish the response.</summary>
     public void End()
     {
         _lease?.Dispose();
-        BeginWait(0);
+        BeginWait(holdsMemory: false);
     }
 
     /// <exception cref="MemoryLimitException">There was no room for the body in time.</exception>
@@ -87,7 +87,7 @@ internal sealed class HttpTransfer : Stream
             _lease = await _memory.ReserveAsync(Owner, MemoryUse.Http, _maxBodyBytes * CostOfBodyByte, cancellationToken);
         }
 
-        BeginWait(_lease is null ? 0 : _maxBodyBytes);
+        BeginWait(holdsMemory: _lease is not null);
         int read = await _input.ReadAsync(buffer, cancellationToken);
         _read += read;
         if (read == 0 && !buffer.IsEmpty)
@@ -106,7 +106,7 @@ internal sealed class HttpTransfer : Stream
         for (int sent = 0; sent < buffer.Length; sent += PieceBytes)
         {
             ReadOnlyMemory<byte> piece = buffer.Slice(sent, Math.Min(PieceBytes, buffer.Length - sent));
-            BeginWait(buffer.Length);
+            BeginWait(holdsMemory: true);
             await _output.WriteAsync(piece, cancellationToken);
             _written += piece.Length;
         }
@@ -116,7 +116,7 @@ internal sealed class HttpTransfer : Stream
 
     public override async Task FlushAsync(CancellationToken cancellationToken)
     {
-        BeginWait(0);
+        BeginWait(holdsMemory: false);
         await _output.FlushAsync(cancellationToken);
         EndWait();
     }
@@ -137,9 +137,9 @@ internal sealed class HttpTransfer : Stream
 
     public override void SetLength(long value) => throw new NotSupportedException();
 
-    private void BeginWait(long awaited)
+    private void BeginWait(bool holdsMemory)
     {
-        Volatile.Write(ref _awaited, awaited);
+        _holdsMemory = holdsMemory;
         Volatile.Write(ref _waitingSince, _time.GetTimestamp());
     }
 

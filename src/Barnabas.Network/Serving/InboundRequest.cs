@@ -16,7 +16,7 @@ public sealed class InboundRequest
     private byte[]? _buffer;
     private int _completed;
 
-    internal InboundRequest(ServerConnection owner, byte[] buffer, int length, RequestMemory? memory)
+    internal InboundRequest(ServerConnection owner, byte[] buffer, int length, RequestMemory memory)
     {
         Memory = memory;
         _owner = owner;
@@ -35,8 +35,7 @@ public sealed class InboundRequest
     /// <summary>Guarded by the response queue.</summary>
     internal RequestOutcome Outcome { get; set; }
 
-    /// <summary>Null if the server has no memory budget.</summary>
-    internal RequestMemory? Memory { get; }
+    internal RequestMemory Memory { get; }
 
     internal MessageWriter? Response { get; private set; }
 
@@ -65,7 +64,7 @@ public sealed class InboundRequest
     {
         if (ReleaseBuffer())
         {
-            Memory?.Return(_length);
+            Memory.Return(_length);
         }
     }
 
@@ -90,7 +89,7 @@ public sealed class InboundRequest
         }
 
         long bytes = _owner.Responses.MemoryOf(response);
-        if (Memory?.TryKeepResponse(bytes) == false)
+        if (!Memory.TryKeepResponse(bytes))
         {
             CloseReason = Memory.Budget.Refusal(Memory.Owner, MemoryUse.Responses, bytes);
             DisposeResponse();
@@ -111,7 +110,7 @@ public sealed class InboundRequest
     public void CompleteWithoutResponse()
     {
         CompleteOnce();
-        Memory?.Dispose();
+        Memory.Dispose();
         _owner.Responses.Completed(this, RequestOutcome.NoResponse);
     }
 
@@ -119,7 +118,7 @@ public sealed class InboundRequest
     public void CloseConnection(string reason)
     {
         CompleteOnce();
-        Memory?.Dispose();
+        Memory.Dispose();
         CloseReason = reason;
         _owner.Responses.Completed(this, RequestOutcome.Close);
     }
@@ -146,7 +145,7 @@ public sealed class InboundRequest
 
         response.Dispose();
         Response = null;
-        Memory?.Dispose();
+        Memory.Dispose();
     }
 
     private void CompleteOnce()

@@ -42,7 +42,7 @@ internal sealed class ServerConnection
     private readonly WakeUps _wakeUps = new();
     private readonly ILogger _logger;
     private readonly bool _isOverRate;
-    private readonly ConnectionMemory? _memory;
+    private readonly ConnectionMemory _memory;
     private long _framesReceived;
     private int _framesWithoutWait;
     private long _bytesWithoutWait;
@@ -55,7 +55,7 @@ internal sealed class ServerConnection
 
     /// <summary>The size of the frame that the peer is sending, or 0.</summary>
     private volatile int _awaitedFrame;
-    private SlowPeerWatch _speed;
+    private PeerProgress _peer;
 
     // Used by the idle sweep only.
     private long _progressSeen = -1;
@@ -73,10 +73,10 @@ internal sealed class ServerConnection
         _isOverRate = transport.RemoteEndPoint is IPEndPoint peer && !server.Rates.TryAdmit(peer.Address);
         Index = index;
         Context = new ConnectionContext(index, listener, transport.LocalEndPoint, transport.RemoteEndPoint, _closed.Token);
-        _memory = server.Options.Memory is { } budget ? new ConnectionMemory(budget, Context) : null;
+        _memory = new ConnectionMemory(server.Memory, Context);
         var sender = new FrameSender(transport, _pool, server.Options.CopiedRegionBytes)
         {
-            TryReserveBuffers = _memory is null ? null : _memory.TryReserveSendBuffers,
+            TryReserveBuffers = _memory.TryReserveSendBuffers,
         };
         Responses = new ResponseQueue(sender, server.Options, server.Metrics, Close);
     }
@@ -194,7 +194,7 @@ internal sealed class ServerConnection
     public bool IsIdle(TimeProvider time, TimeSpan limit)
     {
         // Bytes that trickle in but never complete a frame do not count as progress.
-        long progress = Volatile.Read(ref _framesReceived) + _transport.BytesSent;
+        long progress = Volatile.Read(ref _framesReceived) + _transport.SendProgress;
         if (progress == _progressSeen && !Responses.IsProcessing)
         {
             return time.GetElapsedTime(_progressSeenAt) >= limit;
@@ -205,25 +205,13 @@ internal sealed class ServerConnection
         return false;
     }
 
-    /// <summary>Called repeatedly while memory is short.</summary>
-    public void CloseIfSlow()
+    /// <summary>The memory that the peer holds without making progress, or 0. Called once at each shortage.</summary>
+    public long StalledBytes(bool onlyRemoteRecords)
     {
-        long awaited = _awaitedFrame + Responses.UnreadBytes;
-        long counted = awaited > ConnectionMemory.Allowance ? awaited : 0;
-        if (_speed.IsTooSlow(counted, _reader.BodyBytesReceived + _transport.BytesSent, _server.Time))
-        {
-            Close(CloseCause.Memory, $"the node's memory budget is used up, and the peer is too slow to send or read {awaited} bytes", null);
-        }
-    }
-
-    /// <summary>Called repeatedly while only the memory for remote records is short.</summary>
-    public void CloseIfSlowWithRemoteRecords()
-    {
-        long awaited = Responses.UnreadSourceBytes;
-        if (_speed.IsTooSlow(awaited, _reader.BodyBytesReceived + _transport.BytesSent, _server.Time))
-        {
-            Close(CloseCause.Memory, $"the memory for remote records is used up, and the peer is too slow to read {awaited} bytes", null);
-        }
+        long held = onlyRemoteRecords ? Responses.UnreadSourceBytes : _awaitedFrame + Responses.UnreadBytes;
+        bool isAwaited = held > (onlyRemoteRecords ? 0 : ConnectionMemory.Allowance);
+        long transferred = _reader.BodyBytesReceived + _transport.SendProgress;
+        return _peer.HasStalled(isAwaited, transferred, _server.Memory, _server.Time) ? held : 0;
     }
 
     /// <summary>Returns a request's buffer to the pool and its share to the server's budgets.</summary>
@@ -312,7 +300,7 @@ internal sealed class ServerConnection
                 return;
             }
 
-            _arriving?.Key = KeyOf(buffer.AsSpan(0, length));
+            _arriving!.Key = KeyOf(buffer.AsSpan(0, length));
             var received = new InboundRequest(this, buffer, length, _arriving);
             _arriving = null;
 
@@ -338,11 +326,6 @@ internal sealed class ServerConnection
 
     private Task ReserveAsync(int length)
     {
-        if (_memory is null)
-        {
-            return Task.CompletedTask;
-        }
-
         _arriving = new RequestMemory(_memory) { Key = KeyOf(_reader.StagedBody) };
         Task admitted = _arriving.AdmitAsync(length, Context.Closed);
         if (!admitted.IsCompleted)
@@ -406,7 +389,7 @@ internal sealed class ServerConnection
         {
             Close(CloseCause.ProcessorFailed, e.Message, e);
             request.Release();
-            request.Memory?.Dispose();
+            request.Memory.Dispose();
         }
 
         _framesSinceWakeUp = _wakeUps.IsEmpty ? 0 : _framesSinceWakeUp + 1;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Barnabas.Memory;
 using Barnabas.Network.Frames;
 using Barnabas.Network.Transports;
 using Microsoft.Extensions.Logging;
@@ -10,7 +11,7 @@ namespace Barnabas.Network.Serving;
 /// <see cref="StopAsync"/> lets requests in progress finish, and <see cref="DisposeAsync"/> closes everything immediately. One owner must call these four in
 /// this order; everything else is thread-safe.
 /// </summary>
-public sealed class SocketServer : IAsyncDisposable
+public sealed partial class SocketServer : IAsyncDisposable
 {
     private const int MaxIdleFrameBytes = 64 << 20;
     private const int SweepsPerIdlePeriod = 4;
@@ -35,16 +36,17 @@ public sealed class SocketServer : IAsyncDisposable
     private long _budgetWaitsReported;
     private volatile bool _stopped;
 
-    public SocketServer(SocketServerOptions options, IRequestProcessor processor, TimeProvider time, ILogger<SocketServer> logger)
+    internal SocketServer(
+        SocketServerOptions options, MemoryBudget memory, IRequestProcessor processor, TimeProvider time, ILogger<SocketServer> logger)
     {
         Options = options;
+        Memory = memory;
         Processor = processor;
         _time = time;
         _logger = logger;
         _quotas = new ConnectionQuotas(options, time, logger);
         _handshakeThreads = new(() => options.Threads.Pool("tls handshake", static () => Environment.ProcessorCount));
-        long maxIdleBytes = options.Memory is { } memory ? Math.Min(memory.Limit / 8, MaxIdleFrameBytes) : MaxIdleFrameBytes;
-        Pools = new FramePools(maxIdleBytes, PoolCount);
+        Pools = new FramePools(Math.Min(memory.Limit / 8, MaxIdleFrameBytes), PoolCount);
         Requests = new RequestBudget(options.QueuedMaxRequests, options.Threads);
         RequestBytes = new RequestBudget(options.QueuedMaxRequestBytes < 0 ? long.MaxValue : options.QueuedMaxRequestBytes, options.Threads);
     }
@@ -56,6 +58,8 @@ public sealed class SocketServer : IAsyncDisposable
     public int ConnectionCount => _quotas.Total;
 
     internal SocketServerOptions Options { get; }
+
+    internal MemoryBudget Memory { get; }
 
     internal IRequestProcessor Processor { get; }
 
@@ -108,8 +112,8 @@ public sealed class SocketServer : IAsyncDisposable
         }
 
         _sweep = _time.CreateTimer(static server => ((SocketServer)server!).OnSweepTimer(), this, period, period);
-        Options.Memory?.Shortage += CloseSlowConnections;
-        Options.Memory?.RemoteShortage += CloseSlowRemoteReaders;
+        Memory.Shortage += OnShortage;
+        Memory.RemoteShortage += OnRemoteShortage;
     }
 
     /// <summary>
@@ -279,19 +283,34 @@ public sealed class SocketServer : IAsyncDisposable
         }
     }));
 
-    private void CloseSlowConnections()
-    {
-        foreach ((_, ServerConnection connection) in _connections)
-        {
-            connection.CloseIfSlow();
-        }
-    }
+    private void OnShortage() => CloseStalled(onlyRemoteRecords: false);
 
-    private void CloseSlowRemoteReaders()
+    private void OnRemoteShortage() => CloseStalled(onlyRemoteRecords: true);
+
+    /// <summary>Closes as few as possible, because a consumer that is busy with its records does not read either.</summary>
+    private void CloseStalled(bool onlyRemoteRecords)
     {
+        List<(ServerConnection Connection, long Bytes)> stalled = [];
         foreach ((_, ServerConnection connection) in _connections)
         {
-            connection.CloseIfSlowWithRemoteRecords();
+            if (connection.StalledBytes(onlyRemoteRecords) is > 0 and long bytes)
+            {
+                stalled.Add((connection, bytes));
+            }
+        }
+
+        long wanted = Memory.WantedBytes();
+        foreach ((ServerConnection connection, long bytes) in stalled.OrderByDescending(static peer => peer.Bytes))
+        {
+            if (wanted <= 0)
+            {
+                return;
+            }
+
+            wanted -= bytes;
+            Memory.NoteProgress();
+            connection.Close(
+                CloseCause.Memory, $"the peer has stopped sending or reading, and others need its {bytes} bytes of the memory budget", null);
         }
     }
 
@@ -338,8 +357,8 @@ public sealed class SocketServer : IAsyncDisposable
             _stopped = true;
         }
 
-        Options.Memory?.Shortage -= CloseSlowConnections;
-        Options.Memory?.RemoteShortage -= CloseSlowRemoteReaders;
+        Memory.Shortage -= OnShortage;
+        Memory.RemoteShortage -= OnRemoteShortage;
         if (_sweep is not null)
         {
             await _sweep.DisposeAsync().ConfigureAwait(false);

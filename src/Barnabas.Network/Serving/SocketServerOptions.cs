@@ -1,4 +1,3 @@
-using Barnabas.Memory;
 using Barnabas.Network.Tls;
 using Barnabas.Network.Transports.Polling;
 using Barnabas.Threading;
@@ -80,9 +79,6 @@ public sealed record SocketServerOptions
 
     /// <summary>The connection creation rate limits.</summary>
     internal ConnectionRateLimits Rates { get; init; } = new();
-
-    /// <summary>Counts requests and responses; null outside a node.</summary>
-    internal MemoryBudget? Memory { get; init; }
 
     /// <summary>Binds a listener.</summary>
     internal Func<ListenerEndpoint, SocketServerOptions, IAcceptor> Bind { get; init; } = Acceptor.Bind;

@@ -40,6 +40,8 @@ internal sealed class TlsTransport : Transport
     /// <inheritdoc cref="CipherStream.PeerSpeaksTls"/>
     public bool? PeerSpeaksTls => _cipher.PeerSpeaksTls;
 
+    internal override long SendProgress => _inner.SendProgress;
+
     internal override bool BlocksWhileReceiving => _inner.BlocksWhileReceiving;
 
     internal override int SendBufferBytes => base.SendBufferBytes + CipherStream.LargeBuffer;

@@ -16,6 +16,9 @@ public sealed class SocketTransport : Transport
     /// </summary>
     private const int ChunkAfterFull = 4 * 1024;
 
+    /// <summary>The runtime reports only the end of a send, so a longer one would hide the progress of a slow peer.</summary>
+    private const int MaxUnpolledSend = 256 * 1024;
+
     private readonly Socket _socket;
     private readonly PolledSocket? _polled;
 
@@ -42,6 +45,8 @@ public sealed class SocketTransport : Transport
     /// <summary>If false, file ranges are copied.</summary>
     internal bool UsesSendFile { get; init; } = NativeSocket.HasSendFile;
 
+    internal override long SendProgress => BytesSent + (_polled?.PartlySent ?? 0);
+
     internal override int SendBufferBytes => UsesSendFile ? ChunkAfterFull : base.SendBufferBytes;
 
     internal override int SmallSendBufferBytes => UsesSendFile ? ChunkAfterFull : base.SmallSendBufferBytes;
@@ -66,6 +71,11 @@ public sealed class SocketTransport : Transport
             }
 
             // If the call failed, the ordinary send below fails as well, and reports the error properly.
+        }
+
+        if (_polled is null && bytes.Length > MaxUnpolledSend)
+        {
+            return SendInPiecesAsync(bytes);
         }
 
         ValueTask<int> send = _polled?.SendAsync(bytes) ?? _socket.SendAsync(bytes, SocketFlags.None);
@@ -120,6 +130,16 @@ public sealed class SocketTransport : Transport
         IPEndPoint local when reportsIPv4Loopback && local.Address.Equals(IPAddress.IPv6Loopback) => new IPEndPoint(IPAddress.Loopback, local.Port),
         _ => end,
     };
+
+    private async ValueTask SendInPiecesAsync(ReadOnlyMemory<byte> bytes)
+    {
+        while (!bytes.IsEmpty)
+        {
+            int sent = await _socket.SendAsync(bytes[..Math.Min(bytes.Length, MaxUnpolledSend)], SocketFlags.None).ConfigureAwait(false);
+            CountSent(sent);
+            bytes = bytes[sent..];
+        }
+    }
 
     private async ValueTask FinishAsync(ValueTask<int> send) => CountSent(await send.ConfigureAwait(false));
 

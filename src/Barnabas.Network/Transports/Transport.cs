@@ -25,6 +25,9 @@ public abstract class Transport : IDisposable
     /// <summary>Bytes that the layer below has accepted so far. Grows while a long send makes progress. Readable from any thread.</summary>
     public long BytesSent => Volatile.Read(ref _bytesSent);
 
+    /// <summary>Like <see cref="BytesSent"/>, in the smallest steps that the transport can observe.</summary>
+    internal virtual long SendProgress => BytesSent;
+
     /// <summary>Whether <see cref="ReceiveAsync"/> blocks the calling thread, which must then serve this connection alone.</summary>
     internal virtual bool BlocksWhileReceiving => false;
 

@@ -16,6 +16,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     /// <summary>Work of up to this size may exceed its owner's share, so that it passes the same user's large requests.</summary>
     public const int SmallBytes = 2 << 20;
 
+    /// <summary>A request that has not been read yet waits longer, for as long as the others make progress.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     public static readonly TimeSpan ShortageInterval = TimeSpan.FromSeconds(2);
@@ -25,14 +26,8 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     private const int StateUseWeight = 7;
     private const int SmallWorkWeight = 7;
 
-    /// <summary>Long polls stay for a while, and must leave room for the records that they wait for.</summary>
-    private const int FetchesWeight = 2;
-
     /// <summary>For work that would starve, because its owner's small requests take every byte that becomes free.</summary>
     private const int PreferredWeight = 15;
-
-    /// <summary>Buffers that only make sending faster take at most one part in this many of what stays free.</summary>
-    private const int SendBuffersDivisor = 3;
 
     /// <summary>Work that cannot wait has usually begun, so new work must leave it room to finish.</summary>
     private const int BegunWorkWeight = 31;
@@ -48,14 +43,16 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     private Account _all;
     private long _waits;
     private long _refusals;
+    private long _progress;
     private long _lastShortage;
+    private long? _lastRefusedWork;
     private long? _lastRemoteShortage;
     private volatile bool _isShort;
     private ITimer? _shortageTimer;
 
     /// <summary>
     /// Raised at every <see cref="ShortageInterval"/> while <see cref="IsShort"/>, so that servers take memory back from
-    /// slow peers. Handlers must not throw.
+    /// stalled peers. Handlers must not throw.
     /// </summary>
     public event Action? Shortage;
 
@@ -72,6 +69,12 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     /// <summary>Whether work has recently waited or been refused because of other work.</summary>
     public bool IsShort => _isShort;
 
+    /// <summary>
+    /// Held for work on a whole batch for which the pools have no room. Such batches take turns in the other half of the
+    /// heap. Its holder waits neither for the budget nor for a disk.
+    /// </summary>
+    public Lock LargeBatchTurn { get; } = new();
+
     /// <summary>How many reservations have had to wait.</summary>
     public long Waits => Volatile.Read(ref _waits);
 
@@ -80,6 +83,9 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
 
     /// <summary>The other half of the heap is for partitions, metadata, idle buffers and garbage.</summary>
     public static MemoryBudget OfHeap(long heapBytes, Threads threads, TimeProvider time) => new(heapBytes / 2, threads, time);
+
+    /// <summary>The stand-in for code that runs outside a node.</summary>
+    public static MemoryBudget Unlimited() => new(1L << 50, Threads.System, TimeProvider.System);
 
     public static BudgetPool PoolOf(MemoryUse use) => use switch
     {
@@ -134,6 +140,19 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         }
     }
 
+    /// <summary>Work that holds memory has advanced, so the requests behind it go on waiting.</summary>
+    public void NoteProgress() => Interlocked.Increment(ref _progress);
+
+    /// <summary>How much stalled peers have to give up: what others wait for, or all if work that cannot wait was refused.</summary>
+    public long WantedBytes()
+    {
+        lock (_gate)
+        {
+            bool wasRefused = _lastRefusedWork is { } last && time.GetElapsedTime(last) < MaxWait;
+            return wasRefused ? long.MaxValue : _waiting.Sum(static waiter => waiter.Bytes);
+        }
+    }
+
     /// <summary>The error message for a reservation that was refused.</summary>
     public string Refusal(string owner, MemoryUse use, long bytes)
     {
@@ -184,7 +203,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
 
             if (!isForced && !Fits(lease.Owner, lease.Use, growth, lease.Bytes, BegunWorkWeight))
             {
-                NoteShortage(lease, growth);
+                NoteShortage(lease, growth, isRefused: true);
                 _refusals++;
                 return false;
             }
@@ -217,7 +236,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
             }
 
             _waits++;
-            NoteShortage(lease, bytes);
+            NoteShortage(lease, bytes, isRefused: false);
             place = _waiting.AddLast(new Waiter(lease, bytes, new Completion(threads)));
         }
 
@@ -255,18 +274,30 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     private async Task WaitAsync(LinkedListNode<Waiter> place, CancellationToken cancellation)
     {
         (MemoryLease lease, long bytes, Completion granted) = place.Value;
-        await granted.Task.WaitAsync(MaxWait, time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        lock (_gate)
-        {
-            // The list decides, because the grant may have come together with the timeout.
-            if (place.List is null)
-            {
-                return;
-            }
 
-            _waiting.Remove(place);
-            cancellation.ThrowIfCancellationRequested();
-            throw Refuse(lease, bytes);
+        // Such a request holds nothing that others could wait for, and its connection limits the time.
+        bool isUnread = lease is { Bytes: 0, Use: MemoryUse.Requests or MemoryUse.Fetches or MemoryUse.Http };
+        while (true)
+        {
+            long progress = Volatile.Read(ref _progress);
+            await granted.Task.WaitAsync(MaxWait, time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            lock (_gate)
+            {
+                // The list decides, because the grant may have come together with the timeout.
+                if (place.List is null)
+                {
+                    return;
+                }
+
+                if (!isUnread || progress == _progress || cancellation.IsCancellationRequested)
+                {
+                    _waiting.Remove(place);
+                    cancellation.ThrowIfCancellationRequested();
+                    throw Refuse(lease, bytes);
+                }
+
+                NoteShortage(lease, bytes, isRefused: false);
+            }
         }
     }
 
@@ -276,11 +307,16 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         return new MemoryLimitException(Refusal(lease.Owner, lease.Use, bytes));
     }
 
-    private void NoteShortage(MemoryLease lease, long bytes)
+    private void NoteShortage(MemoryLease lease, long bytes, bool isRefused)
     {
         if (PoolOf(lease.Use) != BudgetPool.Work || lease.Bytes + bytes > MaxShare(lease.Use))
         {
             return;
+        }
+
+        if (isRefused)
+        {
+            _lastRefusedWork = time.GetTimestamp();
         }
 
         // Memory that other work gave up would not help a read that waits for this limit.
@@ -341,12 +377,14 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
 
         if (use == MemoryUse.SendBuffers)
         {
-            return _all.Uses[(int)use] + bytes <= free / SendBuffersDivisor;
+            // They only make sending faster, so they leave a whole share free.
+            return (_all.Uses[(int)use] + bytes) * OwnerWeight <= free;
         }
 
         if (use == MemoryUse.Fetches && leased == 0)
         {
-            return (account.Uses[(int)use] + bytes) / FetchesWeight <= free && held / PreferredWeight <= free;
+            // Long polls stay for a while, and must leave room for the records that they wait for.
+            return (account.Uses[(int)use] + bytes) / OwnerWeight <= free && held / PreferredWeight <= free;
         }
 
         if (use == MemoryUse.RemoteReads && !LeavesRoomBesideRemoteReads(account, bytes))
@@ -421,6 +459,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
             {
                 Count(lease, bytes);
                 _waiting.Remove(place);
+                NoteProgress();
                 granted.Complete();
             }
         }

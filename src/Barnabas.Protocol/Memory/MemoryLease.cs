@@ -28,7 +28,7 @@ internal sealed class MemoryLease(MemoryBudget budget, string owner, MemoryUse u
         }
     }
 
-    /// <summary>Waits for room for up to <see cref="MemoryBudget.MaxWait"/>.</summary>
+    /// <summary>Waits for room: see <see cref="MemoryBudget.MaxWait"/>.</summary>
     /// <exception cref="MemoryLimitException">There was no room in time, or there can never be.</exception>
     public Task GrowAsync(long bytes, CancellationToken cancellation) => budget.GrowAsync(this, bytes, cancellation);
 

@@ -33,6 +33,12 @@ internal static class SharedArrays
 
         public static byte[] Take(int length)
         {
+            if (length > MaxLength)
+            {
+                // The pool would round it up to a power of two, and never get it back. The margin is for the fields after a large value.
+                return LargeArrays.Allocate(length <= Array.MaxLength - MaxUncounted ? length + MaxUncounted : length);
+            }
+
             ref int idle = ref IdleOf(length);
             if (Interlocked.Decrement(ref idle) < 0)
             {

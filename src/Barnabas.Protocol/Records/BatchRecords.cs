@@ -1,3 +1,5 @@
+using Barnabas.Protocol.Records.Walking;
+
 namespace Barnabas.Protocol.Records;
 
 /// <summary>
@@ -7,20 +9,21 @@ namespace Barnabas.Protocol.Records;
 public readonly struct BatchRecords : IDisposable
 {
     private readonly ReadOnlyMemory<byte> _batch;
-    private readonly ReadOnlyMemory<byte> _body;
     private readonly PooledBuffer? _decompressed;
 
-    private BatchRecords(ReadOnlyMemory<byte> batch, ReadOnlyMemory<byte> body, PooledBuffer? decompressed)
+    private BatchRecords(ReadOnlyMemory<byte> batch, PooledBuffer? decompressed)
     {
         _batch = batch;
-        _body = body;
         _decompressed = decompressed;
     }
 
     public RecordBatchHeader Header => new(_batch.Span);
 
     /// <summary>The size of the decompressed records.</summary>
-    internal int Size => _body.Length;
+    internal int Size => Body.Length;
+
+    /// <summary>Not a field, which would keep a disposed buffer's array alive.</summary>
+    private ReadOnlyMemory<byte> Body => _decompressed?.WrittenMemory ?? _batch[Math.Min(RecordBatchHeader.Size, _batch.Length)..];
 
     /// <summary>Opens the first batch in <paramref name="bytes"/> without checking its CRC.</summary>
     /// <param name="bytes">Starts at the base offset of a batch.</param>
@@ -40,14 +43,39 @@ public readonly struct BatchRecords : IDisposable
         CompressionCodec codec = new RecordBatchHeader(batch.Span).Attributes.Codec;
         if (codec == CompressionCodec.None)
         {
-            return new BatchRecords(batch, body, null);
+            return new BatchRecords(batch, null);
         }
 
         PooledBuffer decompressed = Compression.Decompress(codec, body.Span, maxBytes);
-        return new BatchRecords(batch, decompressed.WrittenMemory, decompressed);
+        return new BatchRecords(batch, decompressed);
     }
 
-    public RecordIterator GetEnumerator() => new(_body, Header);
+    public RecordIterator GetEnumerator() => new(Body, Header);
 
     public void Dispose() => _decompressed?.Dispose();
+
+    /// <summary>
+    /// Like <see cref="Open"/>, but measures the records first. That takes twice the time, but a buffer that has to grow
+    /// takes up to three times the memory.
+    /// </summary>
+    internal static BatchRecords OpenLarge(ReadOnlyMemory<byte> bytes, WalkOptions limits)
+    {
+        if (RecordBatchValidator.CheckFrame(bytes.Span, out int size) != RecordBatchFault.None
+            || new RecordBatchHeader(bytes.Span).Attributes.Codec is not (var codec and not CompressionCodec.None))
+        {
+            return Open(bytes, limits.MaxBytes);
+        }
+
+        ReadOnlyMemory<byte> body = bytes[RecordBatchHeader.Size..size];
+
+        // Decoders ask for the room of a whole block before they know its size.
+        int capacity = codec == CompressionCodec.Lz4 ? 4 << 20 : PieceDecoder.HistoryBytes;
+        using (var window = new DecompressedWindow(PieceDecoder.Open(codec, body), limits))
+        {
+            capacity += (int)window.Skip(long.MaxValue);
+        }
+
+        PooledBuffer decompressed = Compression.Decompress(Compression.For(codec), body.Span, limits.MaxBytes, capacity);
+        return new BatchRecords(bytes[..size], decompressed);
+    }
 }

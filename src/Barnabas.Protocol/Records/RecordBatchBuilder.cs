@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Barnabas.Memory;
 
 namespace Barnabas.Protocol.Records;
 
@@ -130,6 +131,33 @@ public sealed class RecordBatchBuilder : IDisposable
         _records.Dispose();
         _compressed?.Dispose();
     }
+
+    /// <summary>Makes room for the records of another batch at once. Their deltas may take a few more bytes here.</summary>
+    internal void Reserve(int recordBytes) => _records.GetSpan(WithMargin(recordBytes));
+
+    /// <summary>Like <see cref="ToArray"/>, but holds at most two copies at a time, and none afterwards.</summary>
+    internal byte[] BuildAndRelease()
+    {
+        _compressed?.Dispose();
+        _compressed = null;
+        if (Count > 0 && _options.Codec != CompressionCodec.None)
+        {
+            _compressed = new PooledBuffer(WithMargin(_records.Length));
+        }
+
+        ReadOnlyMemory<byte> built = Build();
+        if (_compressed is not null)
+        {
+            _records.Dispose();
+        }
+
+        byte[] batch = LargeArrays.Allocate(built.Length);
+        built.CopyTo(batch);
+        Dispose();
+        return batch;
+    }
+
+    private static int WithMargin(int bytes) => bytes + (bytes / 32);
 
     private static int SizeOf(ReadOnlyMemory<byte>? bytes) =>
         bytes is { } present ? Varint.SizeOf(present.Length) + present.Length : Varint.SizeOf(-1);

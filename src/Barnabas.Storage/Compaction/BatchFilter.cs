@@ -140,6 +140,14 @@ internal sealed class BatchFilter(
     private ReadOnlyMemory<byte> Rebuild(RecordBatchOptions options, in BatchOpener.OpenBatch records)
     {
         _builder.Reset(options);
+        _builder.Reserve(records.Size);
+        AppendKept(records);
+        records.ReleaseRecords();
+        return records.IsLarge ? _builder.BuildAndRelease() : _builder.Build();
+    }
+
+    private void AppendKept(in BatchOpener.OpenBatch records)
+    {
         int i = 0;
         foreach (Record record in records)
         {
@@ -148,8 +156,6 @@ internal sealed class BatchFilter(
                 _builder.Append(record);
             }
         }
-
-        return _builder.Build();
     }
 
     /// <summary>

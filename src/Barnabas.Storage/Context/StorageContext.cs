@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
+using Barnabas.Memory;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
@@ -93,7 +94,9 @@ public sealed record StorageContext
 
     internal SalvageCounts Salvages { get; } = new();
 
-    internal BatchOpener Batches { get; init; } = new();
+    internal BatchOpener Batches { get; init; } = new(MemoryBudget.Unlimited());
+
+    internal ProducerCounts Producers { get; init; } = new(MemoryBudget.Unlimited());
 
     /// <summary>Knows which log directories hang, if <see cref="Disk"/> reports to it.</summary>
     internal DiskWatch Watch { get; init; }

@@ -18,7 +18,7 @@ internal sealed class LogLoader
     private readonly string _directory;
     private readonly LogSyncer _syncer;
     private readonly LeaderEpochCache _epochs;
-    private readonly ProducerStateManager _producers = new();
+    private readonly ProducerStateManager _producers;
     private readonly ProducerSnapshots _snapshots;
     private readonly List<LogSegment> _segments = [];
     private readonly long _started;
@@ -34,6 +34,7 @@ internal sealed class LogLoader
         _context = options.Context;
         _started = _context.Time.GetTimestamp();
         _disk = _context.Disk;
+        _producers = new ProducerStateManager(_context.Producers);
         _directory = options.Directory;
         _syncer = options.Home?.Syncer ?? options.Context.NewSyncer(Path.GetDirectoryName(_directory)!);
         _epochs = new LeaderEpochCache(_disk, _directory);

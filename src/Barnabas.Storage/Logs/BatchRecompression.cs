@@ -1,6 +1,7 @@
 using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Records.Walking;
 using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Logs;
@@ -38,24 +39,23 @@ internal static class BatchRecompression
     public static byte[]? Rebuild(ReadOnlyMemory<byte> batches, LogConfig config, MemoryBudget? memory, out AppendResult refusal)
     {
         refusal = default;
-        var target = new MemoryStream(batches.Length);
-        using var builder = new RecordBatchBuilder();
+        List<byte[]> parts = [];
         var walk = new RecordBatchEnumerator(batches.Span);
         while (walk.MoveNext())
         {
             ReadOnlyMemory<byte> batch = batches.Slice(walk.Position, walk.CurrentBytes.Length);
             if (walk.Current.Attributes.IsControl)
             {
-                target.Write(batch.Span);
+                parts.Add(batch.ToArray());
                 continue;
             }
 
-            ReadOnlyMemory<byte> rebuilt;
+            byte[] rebuilt;
             try
             {
                 rebuilt = memory is null
-                    ? Build(batch, config, BatchOpener.MaxBytes, builder)
-                    : memory.Rewrite(MemoryOwners.Node, batch.Length, BatchOpener.MaxBytes, limit => Build(batch, config, limit, builder));
+                    ? Build(batch, config, BatchOpener.MaxBytes, memory)
+                    : memory.Rewrite(MemoryOwners.Node, batch.Length, BatchOpener.MaxBytes, limit => Build(batch, config, limit, memory));
             }
             catch (InvalidRecordsException exception)
             {
@@ -70,19 +70,26 @@ internal static class BatchRecompression
                 return null;
             }
 
-            target.Write(rebuilt.Span);
+            parts.Add(rebuilt);
         }
 
+        if (parts is [var only])
+        {
+            return only;
+        }
+
+        var target = new MemoryStream(batches.Length);
+        parts.ForEach(part => target.Write(part));
         return target.ToArray();
     }
 
     private static bool NeedsOther(in RecordBatchHeader header, LogConfig config) =>
         (byte)header.Attributes.Codec != (byte)config.CompressionType && !header.Attributes.IsControl;
 
-    private static ReadOnlyMemory<byte> Build(ReadOnlyMemory<byte> batch, LogConfig config, int maxBytes, RecordBatchBuilder builder)
+    private static byte[] Build(ReadOnlyMemory<byte> batch, LogConfig config, int maxBytes, MemoryBudget? memory)
     {
         var header = new RecordBatchHeader(batch.Span);
-        builder.Reset(RecordBatchOptions.Of(header) with
+        using var builder = new RecordBatchBuilder(RecordBatchOptions.Of(header) with
         {
             Codec = config.CompressionType == TopicCompression.Producer ? header.Attributes.Codec : (CompressionCodec)config.CompressionType,
             CompressionLevel = config.CompressionType switch
@@ -93,13 +100,19 @@ internal static class BatchRecompression
                 _ => null,
             },
         });
-        using var records = BatchRecords.Open(batch, maxBytes);
-        long offset = header.BaseOffset;
+        AppendRecords(builder, batch, maxBytes, memory);
+        return builder.BuildAndRelease();
+    }
+
+    private static void AppendRecords(RecordBatchBuilder builder, ReadOnlyMemory<byte> batch, int maxBytes, MemoryBudget? memory)
+    {
+        using BatchRecords records = memory is { LargeBatchTurn.IsHeldByCurrentThread: true }
+            ? BatchRecords.OpenLarge(batch, new WalkOptions(maxBytes) { Memory = memory })
+            : BatchRecords.Open(batch, maxBytes);
+        builder.Reserve(records.Size);
         foreach (Record record in records)
         {
-            builder.Append(record, offset++);
+            builder.Append(record, builder.NextOffset);
         }
-
-        return builder.Build();
     }
 }

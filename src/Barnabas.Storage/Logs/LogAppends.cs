@@ -121,17 +121,30 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
         }
     }
 
-    /// <summary>A new producer's later batches must not overtake one for which there was no memory.</summary>
-    private void KeepOrderOfRetry(Memory<byte> batch, in AppendResult refusal)
+    /// <summary>Whether the log checks this producer's sequence. Also false if finding out would mean waiting for the disk.</summary>
+    public bool KnowsProducer(long producerId)
     {
-        if (refusal.ErrorCode != DecompressionMemory.Busy || !TryWaitForLock(AppendOrigin.Client))
+        if (Activity.WritesHang || !state.AppendLock.TryEnter(LockTimeoutMs))
+        {
+            return false;
+        }
+
+        bool isKnown = state.Producers.Producers.ContainsKey(producerId);
+        state.AppendLock.Exit();
+        return isKnown;
+    }
+
+    /// <summary>Does nothing while a write hangs.</summary>
+    public void EvictProducers(int count)
+    {
+        if (!TryLockUnlessStalled())
         {
             return;
         }
 
         try
         {
-            state.Producers.OnRefused(new RecordBatchHeader(batch.Span), state.Context.Now);
+            state.Producers.Evict(count);
         }
         finally
         {
@@ -151,7 +164,6 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
 
         if (verdict == BatchVerdict.Refused)
         {
-            KeepOrderOfRetry(batches, result);
             return true;
         }
 
@@ -160,7 +172,6 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             var memory = origin == AppendOrigin.Client ? state.Context.Batches.Memory : null;
             if (BatchRecompression.Rebuild(batches, config, memory, out result) is not { } rebuilt)
             {
-                KeepOrderOfRetry(batches, result);
                 return true;
             }
 

@@ -74,11 +74,6 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
             result = result with { ErrorCode = ErrorCode.KafkaStorageError };
         }
 
-        if (result.ErrorCode == ErrorCode.KafkaStorageError && origin == AppendOrigin.Client)
-        {
-            state.Producers.OnRefused(new RecordBatchHeader(batches.Span), state.Context.Now);
-        }
-
         return result;
     }
 
@@ -175,11 +170,6 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
             }
 
             ProducerCheck check = state.Producers.Check(rest[..header.SizeInBytes], origin);
-            if (state.Producers.NewProducerRefusal is not null && origin == AppendOrigin.Client && check == ProducerCheck.Accepted)
-            {
-                check = state.Producers.CheckRoom(header, state.Context.Now);
-            }
-
             if (check.IsDuplicate)
             {
                 BatchMetadata first = check.Duplicate;

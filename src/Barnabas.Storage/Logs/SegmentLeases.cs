@@ -1,4 +1,5 @@
 using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;
@@ -122,7 +123,7 @@ internal static class SegmentLeases
             from--;
         }
 
-        var producers = new ProducerStateManager();
+        var producers = new ProducerStateManager(new ProducerCounts(state.Context.Batches.Memory));
         producers.Load(entries ?? [], segments[from].BaseOffset, now: 0, expirationMs: long.MaxValue);
         try
         {

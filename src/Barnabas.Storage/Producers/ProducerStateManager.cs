@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Producers;
@@ -9,8 +10,11 @@ namespace Barnabas.Storage.Producers;
 /// state machine: <see cref="Check"/> decides before a batch is written, and <see cref="Apply"/> updates the state after that, also while a log is loaded or
 /// replicated. Guarded by the log's append lock.
 /// </summary>
-internal sealed class ProducerStateManager
+internal sealed class ProducerStateManager(ProducerCounts counts)
 {
+    /// <summary>A log that evicts by itself keeps at least this many, because it cannot tell whether others hold far more.</summary>
+    private const int MinKeptProducers = 128;
+
     private readonly Dictionary<long, ProducerStateEntry> _producers = [];
 
     /// <summary>Open transactions by first offset.</summary>
@@ -19,12 +23,7 @@ internal sealed class ProducerStateManager
     /// <summary>Ended transactions whose marker is at or above the high watermark, as marker offsets by first offset. A replay may add millions.</summary>
     private readonly PriorityQueue<long, long> _unreplicated = new();
 
-    private readonly RefusedSequences _refused = new();
-
     public IReadOnlyDictionary<long, ProducerStateEntry> Producers => _producers;
-
-    /// <summary>Why there is no memory for further producers, or null. Set from any thread.</summary>
-    public string? NewProducerRefusal { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Transactions that are being verified, or whose first records have not arrived yet.</summary>
     public TransactionAdmissions Admissions { get; } = new();
@@ -70,7 +69,6 @@ internal sealed class ProducerStateManager
         {
             return header.Attributes is { IsTransactional: true, IsControl: false }
                 ? Admissions.Check(header.ProducerId, header.ProducerEpoch, header.BaseSequence, isKnown: false)
-                : origin == AppendOrigin.Client ? _refused.Check(header.ProducerId, header.ProducerEpoch, header.BaseSequence)
                 : ProducerCheck.Accepted;
         }
 
@@ -141,25 +139,24 @@ internal sealed class ProducerStateManager
         return false;
     }
 
-    /// <summary>Called when a client's batch has passed <see cref="Check"/>, and the disk has not taken it.</summary>
-    public void OnRefused(in RecordBatchHeader header, long now)
-    {
-        if (header.HasProducerId && !_producers.ContainsKey(header.ProducerId))
-        {
-            _refused.Add(header.ProducerId, header.ProducerEpoch, header.BaseSequence, now);
-        }
-    }
+    /// <summary>When each producer without an open transaction last wrote, in milliseconds since the epoch.</summary>
+    public long[] IdleTimes(long now) =>
+        [.. Evictable().Select(entry => entry.LastAppended >= 0 ? entry.LastAppended : Math.Min(entry.LastTimestamp, now))];
 
-    /// <summary>For a client's batch that has passed <see cref="Check"/>. Every client retries the error.</summary>
-    public ProducerCheck CheckRoom(in RecordBatchHeader header, long now)
+    /// <summary>Forgets the producers that have been idle longest, but none with an open transaction.</summary>
+    public void Evict(int count)
     {
-        if (NewProducerRefusal is not { } refusal || _producers.ContainsKey(header.ProducerId))
+        ProducerStateEntry[] oldest = [.. Evictable().OrderBy(static entry => entry.LastDataOffset).Take(count)];
+        foreach (ProducerStateEntry entry in oldest)
         {
-            return ProducerCheck.Accepted;
+            _producers.Remove(entry.ProducerId);
         }
 
-        OnRefused(header, now);
-        return ProducerCheck.Refused(ErrorCode.NotEnoughReplicas, refusal);
+        counts.OnEvicted(oldest.Length);
+        if (_producers.Count < _producers.Capacity / 4)
+        {
+            _producers.TrimExcess();
+        }
     }
 
     public void AdvanceMapEndOffset(long offset) => MapEndOffset = offset;
@@ -198,17 +195,18 @@ internal sealed class ProducerStateManager
             if (IsExpired(entry, now, expirationMs))
             {
                 _producers.Remove(id);
+                counts.OnRemoved(1);
             }
         }
 
         Admissions.Expire(now, expirationMs);
-        _refused.Expire(now);
     }
 
     public byte[] Snapshot() => ProducerSnapshotFile.Write(_producers);
 
     public void Clear(long mapEndOffset)
     {
+        counts.OnRemoved(_producers.Count);
         _producers.Clear();
         _ongoing.Clear();
         _unreplicated.Clear();
@@ -230,6 +228,9 @@ internal sealed class ProducerStateManager
                 }
             }
         }
+
+        counts.OnAdded(_producers.Count);
+        EvictAboveCeiling();
     }
 
     /// <summary>
@@ -304,13 +305,27 @@ internal sealed class ProducerStateManager
         return true;
     }
 
+    private IEnumerable<ProducerStateEntry> Evictable() => _producers.Values.Where(static entry => entry.CurrentTransactionFirstOffset < 0);
+
+    /// <summary>Loading a log brings back the producers that were evicted, which could be more than the heap holds.</summary>
+    private void EvictAboveCeiling()
+    {
+        long excess = counts.Total - counts.Ceiling;
+        int spare = _producers.Count - _ongoing.Count - MinKeptProducers;
+        if (excess > 0 && spare >= MinKeptProducers)
+        {
+            Evict((int)Math.Clamp(excess, spare / 2, spare));
+        }
+    }
+
     private ProducerStateEntry GetOrAdd(long producerId)
     {
         if (!_producers.TryGetValue(producerId, out ProducerStateEntry? entry))
         {
+            EvictAboveCeiling();
             entry = new ProducerStateEntry(producerId);
             _producers[producerId] = entry;
-            _refused.Remove(producerId);
+            counts.OnAdded(1);
         }
 
         return entry;

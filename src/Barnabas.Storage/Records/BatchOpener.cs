@@ -5,10 +5,10 @@ using Barnabas.Protocol.Records.Walking;
 namespace Barnabas.Storage.Records;
 
 /// <summary>
-/// Opens batches whose records must be read. A batch of one megabyte may decompress to hundreds, so batches that take more than
-/// <paramref name="ordinaryBytes"/> are opened one at a time: many of them at once cost time, not memory. Thread-safe.
+/// Opens batches whose records must be read. A batch of one megabyte may decompress to hundreds, so large batches
+/// are opened one at a time: many of them at once cost time, not memory. Thread-safe.
 /// </summary>
-internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
+internal sealed class BatchOpener(MemoryBudget memory)
 {
     /// <summary>
     /// The maximum number of bytes that a batch may take when decompressed. <c>max.message.bytes</c> counts compressed bytes, so without this second limit a
@@ -16,22 +16,13 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
     /// </summary>
     public const int MaxBytes = 512 * 1024 * 1024;
 
-    private readonly Lock _large = new();
-
-    /// <summary>Guarded by <see cref="_large"/>.</summary>
-    private MemoryLease? _lease;
-
-    /// <summary>Null outside a node.</summary>
-    public MemoryBudget? Memory { get; private init; }
+    public MemoryBudget Memory => memory;
 
     /// <summary>The options for walking over a batch from a producer.</summary>
-    public WalkOptions ForProduced => new(MaxBytes) { Memory = Memory };
+    public WalkOptions ForProduced => new(MaxBytes) { Memory = memory };
 
     /// <summary>The limit for a produced batch that has to be opened later.</summary>
-    public int MaxRewrittenBytes => Math.Min(MaxBytes, Memory?.MaxRewrittenBytes() ?? MaxBytes);
-
-    /// <summary>The opener of a node. It counts large batches, but refuses none that is stored.</summary>
-    public static BatchOpener Within(MemoryBudget memory) => new((int)Math.Min(memory.Limit / 128, 16 << 20)) { Memory = memory };
+    public int MaxRewrittenBytes => Math.Min(MaxBytes, memory.MaxRewrittenBytes());
 
     /// <summary>Opens a batch. The caller must dispose it soon, on the same thread.</summary>
     /// <exception cref="InvalidRecordsException">The batch is incomplete, cannot be decompressed, or takes more than <see cref="MaxBytes"/>.</exception>
@@ -39,28 +30,33 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
     {
         try
         {
-            return new OpenBatch(BatchRecords.Open(batch, ordinaryBytes), null);
+            return new OpenBatch(BatchRecords.Open(batch, memory.MaxOrdinaryBytes()), null);
         }
         catch (DecompressionLimitException)
         {
-            _large.Enter();
+            memory.LargeBatchTurn.Enter();
             try
             {
-                var records = BatchRecords.Open(batch, MaxBytes);
-                _lease ??= Memory?.Open(MemoryOwners.Node, MemoryUse.Decompression);
-                _lease?.ForceResize(Math.Min(records.Size, MaxRewrittenBytes));
-                return new OpenBatch(records, this);
+                return new OpenBatch(BatchRecords.OpenLarge(batch, new WalkOptions(MaxBytes)), memory.LargeBatchTurn);
             }
             catch
             {
-                _large.Exit();
+                memory.LargeBatchTurn.Exit();
                 throw;
             }
         }
     }
 
-    public readonly struct OpenBatch(BatchRecords records, BatchOpener? ofLarge) : IDisposable
+    public readonly struct OpenBatch(BatchRecords records, Lock? turn) : IDisposable
     {
+        public bool IsLarge => turn is not null;
+
+        /// <inheritdoc cref="BatchRecords.Size"/>
+        public int Size => records.Size;
+
+        /// <summary>Frees the records early. A large batch keeps its turn until it is disposed.</summary>
+        public void ReleaseRecords() => records.Dispose();
+
         public RecordIterator GetEnumerator() => records.GetEnumerator();
 
         /// <summary>Throws unless all records can be decoded and their offsets increase within the range that the header names.</summary>
@@ -80,8 +76,7 @@ internal sealed class BatchOpener(int ordinaryBytes = 16 * 1024 * 1024)
         public void Dispose()
         {
             records.Dispose();
-            ofLarge?._lease?.ForceResize(0);
-            ofLarge?._large.Exit();
+            turn?.Exit();
         }
     }
 }

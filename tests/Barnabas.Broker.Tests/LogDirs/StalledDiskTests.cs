@@ -6,6 +6,7 @@ using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker.Tests.LogDirs;
@@ -98,6 +99,31 @@ public sealed class StalledDiskTests : IAsyncLifetime
         var responses = await Task.WhenAll([stuck, .. waiting]).WaitAsync(Patience);
         Assert.Equal(7, responses.Count(static response => response.ErrorCode == ErrorCode.KafkaStorageError));
         Assert.Equal(1 + 4, LogOf(Cold)!.LogEndOffset);
+    }
+
+    [Fact]
+    public async Task A_first_batch_that_timed_out_is_not_overtaken()
+    {
+        await StartAsync([1]);
+        var connection = await ConnectAsync();
+        _disk.Freeze();
+        var stuck = ProduceAsync(await ConnectAsync(), Cold);
+        await QuorumSite.UntilAsync(() => LogOf(Cold)!.Activity.WritesHang);
+        Assert.Equal(ErrorCode.RequestTimedOut, await SendAsync(0, timeoutMs: 1));
+
+        _disk.Thaw();
+        await stuck.WaitAsync(Patience);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, await SendAsync(1));
+        Assert.Equal(ErrorCode.None, await SendAsync(0));
+        Assert.Equal(ErrorCode.None, await SendAsync(1));
+
+        async Task<ErrorCode> SendAsync(int sequence, int timeoutMs = 600_000)
+        {
+            var options = new RecordBatchOptions { ProducerId = 7, ProducerEpoch = 0, BaseSequence = sequence };
+            var request = EmbeddedBroker.ProduceRequestOf(Cold, 0, options, "x");
+            request.TimeoutMs = timeoutMs;
+            return (await EmbeddedBroker.CallAsync(connection, request, 9)).Responses[0].PartitionResponses[0].ErrorCode;
+        }
     }
 
     [Fact]

@@ -1,10 +1,8 @@
-using Barnabas.Broker.Producing;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Memory;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Tests.Requests;
@@ -85,32 +83,6 @@ public sealed class FullBudgetTests : IAsyncLifetime
 
         await Assert.ThrowsAnyAsync<IOException>(() => _broker.CallAsync(new DescribeGroupsRequest { Groups = [.. Enumerable.Repeat("", 500)] }, 5));
         Assert.Equal(1, Memory.Refusals);
-    }
-
-    [Fact]
-    public async Task Known_producers_go_on_and_a_new_one_waits_in_order()
-    {
-        MemoryLease others = UseUpState();
-        int id = 0;
-        while (id < 100 && await ProduceAsync(id, 0) == ErrorCode.None)
-        {
-            id++;
-        }
-
-        Assert.Equal(ProducerMemory.MinProducers, id);
-        Assert.Equal(ErrorCode.NotEnoughReplicas, await ProduceAsync(id, 0));
-        Assert.Equal(ErrorCode.None, await ProduceAsync(0, 1));
-
-        others.Dispose();
-        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, await ProduceAsync(id, 1));
-        Assert.Equal(ErrorCode.None, await ProduceAsync(id, 0));
-
-        async Task<ErrorCode> ProduceAsync(long producer, int sequence)
-        {
-            var options = new RecordBatchOptions { ProducerId = producer, ProducerEpoch = 0, BaseSequence = sequence };
-            var request = EmbeddedBroker.ProduceRequestOf("orders", _broker.Time.GetUtcNow().ToUnixTimeMilliseconds(), options, "a");
-            return (await _broker.CallAsync(request, 9)).Responses[0].PartitionResponses[0].ErrorCode;
-        }
     }
 
     [Fact]

@@ -153,7 +153,7 @@ public sealed class SchemaValidationTests
         site.Network.CutOff("broker-1");
         int fresh = await registry.RegisterAsync("orders-value", 2);
 
-        Assert.Equal([ErrorCode.NotEnoughReplicas, ErrorCode.OutOfOrderSequenceNumber], await SendBothAsync());
+        Assert.Equal([ErrorCode.NotEnoughReplicas, ErrorCode.NotEnoughReplicas], await SendBothAsync());
         Assert.Equal(ErrorCode.None, (await ProduceAsync(connection, Request(new(), Value(known)))).ErrorCode);
 
         site.Network.Heal("broker-1");

@@ -21,6 +21,7 @@ internal sealed class LimitedNode : IAsyncDisposable
         Process = new BrokerProcess(BrokerKind.Barnabas, null, [("barnabas.http.listener", $"127.0.0.1:{HttpPort}"), .. settings])
         {
             Command = ["env", $"DOTNET_GCHeapHardLimit={heapBytes:x}", BrokerProcess.Executable()],
+            JavaHeap = $"{heapBytes}",
         };
     }
 
@@ -48,15 +49,25 @@ internal sealed class LimitedNode : IAsyncDisposable
         return TResponse.Decode(response.Bytes[(sizeof(int) + HeaderVersions.OfResponse(request.ApiKey, version))..].ToArray(), version);
     }
 
-    public static ProduceRequest Produce(string topic, int partition, int valueBytes, CompressionCodec codec = CompressionCodec.None)
+    public static ProduceRequest Produce(string topic, int partition, int valueBytes, CompressionCodec codec = CompressionCodec.None) =>
+        Produce(topic, [partition], new RecordBatchOptions { Codec = codec }, new byte[valueBytes]);
+
+    /// <summary>All records have the same key.</summary>
+    public static ProduceRequest Produce(string topic, IEnumerable<int> partitions, RecordBatchOptions options, params byte[][] values)
     {
-        using var builder = new RecordBatchBuilder(new RecordBatchOptions { Codec = codec });
-        builder.Append(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), new byte[1], new byte[valueBytes]);
+        using var builder = new RecordBatchBuilder(options);
+        foreach (byte[] value in values)
+        {
+            builder.Append(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), new byte[1], value);
+        }
+
+        var records = new RecordData(builder.ToArray());
+        var data = partitions.Select(index => new ProduceRequest.PartitionProduceData { Index = index, Records = records });
         return new ProduceRequest
         {
             Acks = -1,
             TimeoutMs = 60_000,
-            TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition, Records = new RecordData(builder.ToArray()) }] }],
+            TopicData = [new() { Name = topic, PartitionData = [.. data] }],
         };
     }
 

@@ -163,7 +163,7 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
             }
         }
 
-        await Poll.UntilAsync("slow readers are closed", Bound, () => node.Process.Log.Contains("too slow to send or read"));
+        await Poll.UntilAsync("stalled readers are closed", Bound, () => node.Process.Log.Contains("has stopped sending or reading"));
     }
 
     private async Task SendCompressedAsync(LimitedNode node, StalledClients clients)

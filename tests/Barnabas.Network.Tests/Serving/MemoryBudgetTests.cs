@@ -23,7 +23,7 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     public MemoryBudgetTests()
     {
         _memory = new MemoryBudget(128 * MiB, Threads.System, _time);
-        _server = new TestServer(ScriptedProcessor.Echo, new SocketServerOptions { Memory = _memory }, _time);
+        _server = new TestServer(_memory, ScriptedProcessor.Echo, _time);
     }
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
@@ -93,11 +93,53 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_slow_upload_keeps_its_memory_and_the_request_behind_it_waits_for_a_minute()
+    {
+        // A piece is larger than the pipe, so the server has counted some of it when its send returns.
+        using FrameClient slow = _server.Attach(1, capacity: 1024), next = _server.Attach(2);
+        byte[][] pieces = [.. FrameClient.Frame(Request(ApiKey.Produce, 600_000)).Chunk(20_000)];
+        await slow.SendRawAsync(pieces[0]);
+        MemoryLease others = UseUp();
+        await next.SendAsync(Request(ApiKey.Produce, 20_000));
+        await UntilAsync(() => _memory.WantedBytes() > 0);
+        foreach (byte[] piece in pieces[1..^1])
+        {
+            _time.Advance(MemoryBudget.ShortageInterval);
+            await slow.SendRawAsync(piece);
+        }
+
+        others.Dispose();
+        await slow.SendRawAsync(pieces[^1]);
+        Assert.Equal(600_000, (await slow.ReceiveAsync())?.Length);
+        Assert.Equal(20_000, (await next.ReceiveAsync())?.Length);
+    }
+
+    [Fact]
+    public async Task Peers_that_only_trickle_are_closed_but_no_more_of_them_than_needed()
+    {
+        using FrameClient small = _server.Attach(1), large = _server.Attach(1);
+        await small.SendRawAsync(0, 16, 0, 0);
+        await large.SendRawAsync(2, 0, 0, 0);
+        await UntilAsync(() => _memory.UsedOf(BudgetPool.Work) == 33 * MiB);
+        Task waiting = _memory.ReserveAsync("10.0.0.1", MemoryUse.Requests, 20 * MiB, default).AsTask();
+        for (int check = 0; check <= PeerProgress.StallTimeout / MemoryBudget.ShortageInterval; check++)
+        {
+            await large.SendRawAsync(new byte[100]);
+            _time.Advance(MemoryBudget.ShortageInterval);
+        }
+
+        await waiting.Bounded();
+        _time.Advance(MemoryBudget.ShortageInterval);
+        await small.SendRawAsync(new byte[MiB]);
+        Assert.Equal(MiB, (await small.ReceiveAsync())?.Length);
+    }
+
+    [Fact]
     public async Task A_peer_that_stalls_gives_up_the_records_that_their_source_keeps_in_memory()
     {
         using var file = new TestFile(MiB) { IsInMemory = true };
         var processor = new ScriptedProcessor();
-        await using var server = new TestServer(processor, new SocketServerOptions { Memory = _memory }, _time);
+        await using var server = new TestServer(_memory, processor, _time);
         using FrameClient client = server.Attach(1);
         await client.SendAsync([1]);
         InboundRequest request = await processor.NextAsync();
@@ -116,7 +158,7 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     {
         using var file = new TestFile(MiB) { IsInMemory = true };
         var processor = new ScriptedProcessor();
-        await using var server = new TestServer(processor, new SocketServerOptions { Memory = _memory }, _time);
+        await using var server = new TestServer(_memory, processor, _time);
         using FrameClient local = server.Attach(1), remote = server.Attach(2);
         await local.SendAsync([1]);
         (await processor.NextAsync()).Complete(ScriptedProcessor.Response(new byte[MiB]));
@@ -137,13 +179,13 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     public async Task An_admitted_request_is_parsed_although_others_have_taken_the_last_room()
     {
         var processor = new ScriptedProcessor();
-        await using var server = new TestServer(processor, new SocketServerOptions { Memory = _memory }, _time);
+        await using var server = new TestServer(_memory, processor, _time);
         using FrameClient client = server.Attach(1);
         await client.SendAsync(Request(ApiKey.Produce, 20_000));
         InboundRequest request = await processor.NextAsync();
 
         using MemoryLease others = UseUp();
-        bool[] granted = [request.Memory!.TryReserve(4000), request.Memory.TryReserve(4000)];
+        bool[] granted = [request.Memory.TryReserve(4000), request.Memory.TryReserve(4000)];
         request.CompleteWithoutResponse();
         Assert.Equal([true, false], granted);
     }
@@ -176,7 +218,7 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     {
         using var file = new TestFile(300_000);
         var processor = new ScriptedProcessor();
-        await using var server = new TestServer(processor, new SocketServerOptions { Memory = _memory }, _time);
+        await using var server = new TestServer(_memory, processor, _time);
         using MemoryLease others = _memory.Open("others", MemoryUse.SendBuffers);
         others.ForceGrow(isCrowded ? 16 * MiB : 0);
         using FrameClient client = server.Attach(1);

@@ -1,3 +1,4 @@
+using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Transports;
 
@@ -9,8 +10,14 @@ internal sealed class TestServer : IAsyncDisposable
     private static readonly ListenerEndpoint Loopback = new("PLAINTEXT", "127.0.0.1", 0, SecurityProtocol.Plaintext);
 
     public TestServer(IRequestProcessor processor, SocketServerOptions? options = null, TimeProvider? time = null, params ListenerEndpoint[] endpoints)
+        : this(MemoryBudget.Unlimited(), processor, time, options, endpoints)
     {
-        Server = new SocketServer(options ?? new SocketServerOptions(), processor, time ?? TimeProvider.System, Log);
+    }
+
+    public TestServer(
+        MemoryBudget memory, IRequestProcessor processor, TimeProvider? time, SocketServerOptions? options = null, params ListenerEndpoint[] endpoints)
+    {
+        Server = new SocketServer(options ?? new SocketServerOptions(), memory, processor, time ?? TimeProvider.System, Log);
         Server.Bind(endpoints.Length == 0 ? [Loopback] : endpoints);
         Server.Start();
     }

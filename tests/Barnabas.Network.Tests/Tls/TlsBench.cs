@@ -28,7 +28,7 @@ internal sealed class TlsBench
 
     public Dictionary<string, string> Client { get; } = new() { [TlsSettings.HostCheck] = "https" };
 
-    public MemoryBudget? Memory { get; init; }
+    public MemoryBudget Memory { get; init; } = MemoryBudget.Unlimited();
 
     public static TlsSettings Settings(Dictionary<string, string> values) => new(values.GetValueOrDefault, static key => key);
 
@@ -45,7 +45,7 @@ internal sealed class TlsBench
     {
         TlsSettings settings = Settings(Server);
         var tls = new TlsServer(settings, TlsIdentity.Load(settings)!, TlsTrust.Load(settings), clientAuth, new("rules", rules));
-        return new(new ScriptedProcessor(static request => request.Complete(Answer(request))), new() { Tls = _ => tls, Memory = Memory }, time, new ListenerEndpoint("SSL", "127.0.0.1", 0, SecurityProtocol.Ssl));
+        return new(Memory, new ScriptedProcessor(static request => request.Complete(Answer(request))), time, new() { Tls = _ => tls }, new ListenerEndpoint("SSL", "127.0.0.1", 0, SecurityProtocol.Ssl));
     }
 
     public Task<KafkaConnection> ConnectAsync(int port, KafkaConnectionOptions? options = null)

@@ -49,18 +49,32 @@ public sealed class RecordWalkTests
     }
 
     [Fact]
-    public void Work_on_a_whole_batch_gets_as_much_as_the_budget_allows()
+    public void Work_on_a_whole_batch_takes_its_turn_if_it_is_large_or_there_is_no_room()
     {
-        var memory = new MemoryBudget(32 << 20, Threads.System, TimeProvider.System);
-        Assert.Equal(6 << 20, Rewrite(1 << 20));
-        Assert.Equal(ErrorCode.MessageTooLarge, Assert.Throws<InvalidRecordsException>(() => Rewrite(4 << 20)).ErrorCode);
+        var memory = MemoryBudget.OfHeap(384 << 20, Threads.System, TimeProvider.System);
+        Assert.False(TakesTurn(1 << 20));
+        Assert.True(TakesTurn(48 << 20));
+        Assert.Equal(ErrorCode.MessageTooLarge, Assert.Throws<InvalidRecordsException>(() => TakesTurn(49 << 20)).ErrorCode);
         Assert.Empty(memory.Holdings());
 
-        using MemoryLease? others = memory.TryReserve("bob", MemoryUse.Requests, 12 << 20);
-        Assert.Equal(DecompressionMemory.Busy, Assert.Throws<InvalidRecordsException>(() => Rewrite(1 << 20)).ErrorCode);
+        memory.Open("bob", MemoryUse.Requests).ForceGrow(memory.Limit);
+        Assert.True(TakesTurn(1 << 20));
 
-        long Rewrite(int size) => memory.Rewrite(
-            "alice", 100, int.MaxValue, limit => size <= limit ? memory.UsedOf(BudgetPool.Work) : throw new DecompressionLimitException(limit));
+        bool TakesTurn(int size) => memory.Rewrite(
+            "alice",
+            100,
+            int.MaxValue,
+            limit => size <= limit ? memory.LargeBatchTurn.IsHeldByCurrentThread : throw new DecompressionLimitException(limit));
+    }
+
+    [Theory]
+    [MemberData(nameof(Codecs))]
+    public void A_large_batch_is_opened_in_little_more_than_its_size(CompressionCodec codec)
+    {
+        byte[] batch = Build(codec, [33 << 20], static size => new byte[size]);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        using var records = BatchRecords.OpenLarge(batch, Options);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, records.Size, 40 << 20);
     }
 
     private static byte[] Build(CompressionCodec codec, int[] sizes, Func<int, byte[]>? value = null)

@@ -1,5 +1,7 @@
+using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
@@ -96,7 +98,7 @@ internal sealed class StorageProcess
     /// <summary>Makes the log continue after these batches.</summary>
     public ErrorCode SkipRemote(StoredBatch[] remote, int? leaderEpoch)
     {
-        var producers = new ProducerStateManager();
+        var producers = new ProducerStateManager(new ProducerCounts(MemoryBudget.Unlimited()));
         Array.ForEach(remote, batch => producers.Apply(batch.ToBytes(), out _));
         EpochEntry[] epochs = [.. remote.DistinctBy(static batch => batch.Epoch).Select(static batch => new EpochEntry(batch.Epoch, batch.First))];
         RemoteSegment segment = FakeUploads.Add(new RemoteCatalog(), Log!.TopicId, remote[0].First, remote[^1].Last + 1, epochs);

@@ -121,20 +121,6 @@ public sealed class FaultyDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void Second_batch_of_a_new_producer_does_not_overtake_its_refused_first()
-    {
-        using LogManager manager = Open();
-        PartitionLog log = Create(manager, LogConfig.Default, records: 0);
-        _disk.Free = 0;
-        Assert.Equal(ErrorCode.KafkaStorageError, Send(0));
-        _disk.Free = long.MaxValue;
-
-        Assert.Equal([ErrorCode.OutOfOrderSequenceNumber, ErrorCode.None, ErrorCode.None], [Send(1), Send(0), Send(1)]);
-
-        ErrorCode Send(int sequence) => log.AppendAsLeader(Batch.Of(producerId: 7, epoch: 0, sequence: sequence), 0).ErrorCode;
-    }
-
-    [Fact]
     public void Flush_that_found_no_room_is_repeated_without_another_append()
     {
         using LogManager manager = Open();

@@ -55,6 +55,9 @@ public sealed class BrokerProcess : IAsyncDisposable
     /// <summary>False passes the settings to our executable as flags, so that it uses the defaults that a container has.</summary>
     public bool HasConfigurationFile { get; init; } = true;
 
+    /// <summary>The heap of Apache Kafka, as in -Xmx.</summary>
+    public string JavaHeap { get; init; } = "512m";
+
     /// <summary>Further flags for the JVM of Apache Kafka.</summary>
     public List<string> JavaFlags { get; } = [];
 
@@ -299,6 +302,6 @@ public sealed class BrokerProcess : IAsyncDisposable
             await ApacheFormat.FormatAsync(version, configuration, node, DataDirectory);
         }
 
-        return new ProcessStartInfo("java", [.. JavaFlags, .. await JavaCommand.DescribeAsync(version, "512m", "kafka.Kafka", configuration)]);
+        return new ProcessStartInfo("java", [.. JavaFlags, .. await JavaCommand.DescribeAsync(version, JavaHeap, "kafka.Kafka", configuration)]);
     }
 }

@@ -39,11 +39,11 @@ internal sealed class ListenersPart(NodeContext node, bool isOfController, NodeT
             ListenerLimits.Of(configuration, _addresses) with
             {
                 Threads = node.Threads,
-                Memory = node.Memory,
                 Bind = node.Options.Bind,
                 Tls = name => tls.Of(name).Server!,
                 ChecksLogins = true,
             },
+            node.Memory,
             sasl.Guard(dispatcher()),
             node.Time,
             node.Logging.CreateLogger<SocketServer>());

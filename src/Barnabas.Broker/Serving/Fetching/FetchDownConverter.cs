@@ -55,10 +55,6 @@ public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logge
                     : ReadWithin(memory, file, magic, asked.FetchOffset);
                 return result with { Records = new RecordData(messages) };
             }
-            catch (InvalidRecordsException refused) when (refused.ErrorCode == DecompressionMemory.Busy)
-            {
-                return result with { Records = RecordData.Empty };
-            }
             catch (InvalidRecordsException invalid)
             {
                 LogRefusal(asked.Key.Topic, asked.Key.Partition, asked.FetchOffset, invalid.Message);
@@ -74,7 +70,7 @@ public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logge
 
     private static byte[] ReadWithin(RequestMemory memory, FileRegionSource file, sbyte magic, long offset)
     {
-        byte[] messages = memory.Budget.Rewrite(memory.Owner, file.Length, MaxUnfoldedBytes, limit => Read(file, magic, offset, limit));
+        byte[] messages = memory.Budget.Convert(memory.Owner, file.Length, MaxUnfoldedBytes, limit => Read(file, magic, offset, limit));
 
         // They are copied into the response, whose buffer grows by doubling.
         return memory.TryReserve(3L * messages.Length) ? messages : [];

@@ -81,7 +81,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
         int maxBytes = Math.Min(Math.Min(request.MaxBytes, _fetchMaxBytes), context.Quotas?.MaxFetchBytes ?? int.MaxValue);
         if (FetchDownConverter.Converts(version) && context.Memory is { } memory)
         {
-            maxBytes = Math.Min(maxBytes, memory.Budget.MaxRewrittenBytes() / 4);
+            maxBytes = Math.Min(maxBytes, memory.Budget.MaxConvertedBytes() / 4);
         }
 
         var limits = new FetchLimits(

@@ -12,18 +12,27 @@ namespace Barnabas.Broker.Fetching;
 /// continues with full requests (KIP-227). Thread-safe; finding a session takes no lock.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FetchSessionCache(int slots, TimeProvider time, Random random)
+public sealed partial class FetchSessionCache
 {
     /// <summary>How long an unused session keeps its slot, and how old a session must be before a larger one can replace it, in milliseconds.</summary>
     public const long EvictionMs = 120_000;
 
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<int, FetchSession> _sessions = new(concurrencyLevel: 1, capacity: 31);
+    private readonly int _slots;
+    private readonly MemoryBudget _memory;
+    private readonly TimeProvider _time;
+    private readonly Random _random;
+
+    internal FetchSessionCache(int slots, MemoryBudget memory, TimeProvider time, Random random)
+    {
+        _slots = slots;
+        _memory = memory;
+        _time = time;
+        _random = random;
+    }
 
     public int Count => _sessions.Count;
-
-    /// <summary>Null outside a node.</summary>
-    internal MemoryBudget? Memory { get; init; }
 
     public FetchSession? Find(int id)
     {
@@ -55,8 +64,8 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
     internal FetchSession? TryCreate(FetchSessionRequest request, FetchWatch watch, FetchTerms terms)
     {
         long bytes = request.Partitions.Sum(static partition => FetchSession.BytesOf(partition.Key));
-        MemoryLease? lease = Memory?.Open(request.MemoryOwner, MemoryUse.FetchSessions);
-        if (lease?.TryGrow(bytes) == false)
+        MemoryLease lease = _memory.Open(request.MemoryOwner, MemoryUse.FetchSessions);
+        if (!lease.TryGrow(bytes))
         {
             RemoveUnused();
             return null;
@@ -98,7 +107,7 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
         lock (_lock)
         {
             long now = NowMs();
-            if (_sessions.Count >= slots && !TryEvict(partitions.Count, isFromFollower, now, out evicted))
+            if (_sessions.Count >= _slots && !TryEvict(partitions.Count, isFromFollower, now, out evicted))
             {
                 return null;
             }
@@ -145,11 +154,11 @@ public sealed class FetchSessionCache(int slots, TimeProvider time, Random rando
         int id;
         do
         {
-            id = random.Next(1, int.MaxValue);
+            id = _random.Next(1, int.MaxValue);
         }
         while (_sessions.ContainsKey(id));
         return id;
     }
 
-    private long NowMs() => time.MonotonicMs;
+    private long NowMs() => _time.MonotonicMs;
 }

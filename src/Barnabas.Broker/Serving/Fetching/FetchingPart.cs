@@ -10,10 +10,8 @@ namespace Barnabas.Broker.Fetching;
 /// <summary>Serves consumers and followers: records, and the offsets at which to look for them.</summary>
 internal sealed class FetchingPart(NodeContext node, MetadataPart metadata, ReplicationPart replication) : NodePart
 {
-    private readonly FetchSessionCache _sessions = new(node.Configuration.MaxIncrementalFetchSessionCacheSlots, node.Time, node.NewRandom())
-    {
-        Memory = node.Memory,
-    };
+    private readonly FetchSessionCache _sessions =
+        new(node.Configuration.MaxIncrementalFetchSessionCacheSlots, node.Memory, node.Time, node.NewRandom());
 
     /// <summary>On a controller's listeners, Fetch belongs to the quorum.</summary>
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [] :

@@ -34,14 +34,20 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     private readonly ValidateSchemas _validate;
     private readonly LeaderHints _hints;
     private readonly StalledAppends _stalled;
+    private readonly RefusedSequences _refused;
+    private readonly HasRoomForProducer _hasRoom;
 
     internal ProduceHandler(
         PartitionTable partitions,
         ProducedTransaction.AskCoordinator askCoordinator,
         ValidateSchemas validate,
         LeaderHints hints,
-        StalledAppends stalled)
+        StalledAppends stalled,
+        RefusedSequences refused,
+        HasRoomForProducer hasRoom)
     {
+        _refused = refused;
+        _hasRoom = hasRoom;
         _stalled = stalled;
         _partitions = partitions;
         _askCoordinator = askCoordinator;
@@ -52,8 +58,8 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     /// <inheritdoc cref="SchemaValidator.Validate"/>
     internal delegate Task? ValidateSchemas(RequestContext context, ValidatedBatches batches, int timeoutMs);
 
-    /// <summary>Null outside a node.</summary>
-    internal ProducerMemory? Producers { get; init; }
+    /// <inheritdoc cref="ProducerMemory.HasRoom"/>
+    internal delegate bool HasRoomForProducer(Partition partition, long producerId);
 
     /// <summary>Also needs WRITE on each topic: see <see cref="TakeRefused"/>.</summary>
     private protected override ProduceResponse? Authorize(RequestContext context, ProduceRequest request) =>
@@ -65,7 +71,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         context.Authorizer is not null && TakeRefused(context, request) is { } refused ? ProduceRestAsync(context, request, refused) : ProduceAsync(context, request);
 
     /// <summary>Removes the topics that the client may not write to from the request, and returns their errors; null if there are none.</summary>
-    private static List<ProduceResponse.TopicProduceResponse>? TakeRefused(RequestContext context, ProduceRequest request)
+    private List<ProduceResponse.TopicProduceResponse>? TakeRefused(RequestContext context, ProduceRequest request)
     {
         List<ProduceResponse.TopicProduceResponse>? refused = null;
         request.TopicData.RemoveAll(topic =>
@@ -74,6 +80,10 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             if (error != ErrorCode.None)
             {
                 (refused ??= []).Add(Refused(topic, error));
+                foreach (var data in topic.PartitionData)
+                {
+                    _refused.Note(context, RefusedSequences.BatchOf(topic, data), error);
+                }
             }
 
             return error != ErrorCode.None;
@@ -202,8 +212,16 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             var topicResponse = new ProduceResponse.TopicProduceResponse { Name = topic.Name, TopicId = topic.TopicId };
             foreach (var data in topic.PartitionData)
             {
-                topicResponse.PartitionResponses.Add(
-                    transaction == ErrorCode.None ? Append(context, request, topic, data, mayWait, produced, admission) : Refused(data.Index, transaction));
+                var answer = transaction == ErrorCode.None
+                    ? Append(context, request, topic, data, mayWait, produced, admission)
+                    : Refused(data.Index, transaction);
+                topicResponse.PartitionResponses.Add(answer);
+
+                // The verification of a transaction keeps the order by itself, once it has found the partition.
+                if (answer.ErrorCode != ErrorCode.None && (TransactionalBatch(data) is null || IsNotHere(answer.ErrorCode)))
+                {
+                    _refused.Note(context, RefusedSequences.BatchOf(topic, data), answer.ErrorCode);
+                }
             }
 
             produced.Response.Responses.Add(topicResponse);
@@ -211,6 +229,9 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
 
         return produced;
     }
+
+    private static bool IsNotHere(ErrorCode error) =>
+        error is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotLeaderOrFollower or ErrorCode.KafkaStorageError;
 
     private ProduceResponse? Answer(RequestContext context, ProduceRequest request, ProduceResponse response)
     {
@@ -299,15 +320,40 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             return answer;
         }
 
-        Producers?.BeforeAppend(partition);
-        var appended = Append(context, partition, batches, mayWait, request.TimeoutMs, produced);
+        var batch = RefusedSequences.BatchOf(topic, data);
+        if (batch is { } sequenced && ReasonToRetry(context, sequenced, partition) is { } reason)
+        {
+            // Every client retries this error, and knows that nothing was written.
+            _refused.Note(context, batch, ErrorCode.NotEnoughReplicas);
+            return Refused(data.Index, ErrorCode.NotEnoughReplicas, reason);
+        }
+
+        var appended = Append(context, partition, batches, batch, mayWait, request.TimeoutMs, produced);
         produced.Add(answer, partition, appended, mustBeCommitted: request.Acks == AcksAll && partition.IsReplicated);
         return answer;
     }
 
+    private string? ReasonToRetry(RequestContext context, in RefusedSequences.Batch batch, Partition partition)
+    {
+        if (_refused.WouldOvertake(context, batch, partition.Log))
+        {
+            return $"An earlier batch of producer {batch.ProducerId} has to be sent again before this one.";
+        }
+
+        return _hasRoom(partition, batch.ProducerId)
+            ? null
+            : $"The node's memory budget has no room for a new producer of {partition.Id} until idle ones are evicted or transactions end.";
+    }
+
     /// <summary>With <paramref name="mayWait"/>, the next request of the connection is held back already.</summary>
     private ValueTask<AppendResult> Append(
-        RequestContext context, Partition partition, Memory<byte> batches, bool mayWait, int timeoutMs, ProducedBatches produced)
+        RequestContext context,
+        Partition partition,
+        Memory<byte> batches,
+        RefusedSequences.Batch? batch,
+        bool mayWait,
+        int timeoutMs,
+        ProducedBatches produced)
     {
         if (_stalled.IsCrowded(context, partition, batches.Length))
         {
@@ -325,7 +371,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         }
 
         // The order needs only the write. Later requests can share the flush.
-        Task<Task<AppendResult>> writing = _stalled.WriteAsync(context, partition, batches, timeoutMs);
+        Task<Task<AppendResult>> writing = NoteRefusalAsync(context, batch, _stalled.WriteAsync(context, partition, batches, timeoutMs));
         if (mayWait)
         {
             produced.AddWrite(writing);
@@ -336,6 +382,18 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         }
 
         return new(writing.Unwrap());
+    }
+
+    private async Task<Task<AppendResult>> NoteRefusalAsync(RequestContext context, RefusedSequences.Batch? batch, Task<Task<AppendResult>> writing)
+    {
+        // An append that still waits for its flush has been written.
+        Task<AppendResult> appended = await writing.ConfigureAwait(false);
+        if (appended.IsCompletedSuccessfully)
+        {
+            _refused.Note(context, batch, (await appended.ConfigureAwait(false)).ErrorCode);
+        }
+
+        return appended;
     }
 
     private static ProduceResponse.PartitionProduceResponse Refused(int index, ErrorCode error, string? message = null) =>

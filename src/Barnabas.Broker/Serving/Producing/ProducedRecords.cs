@@ -97,7 +97,7 @@ internal static class ProducedRecords
             return Convert(MaxUnfoldedBytes);
         }
 
-        byte[] batch = memory.Budget.Rewrite(memory.Owner, messages.Length, MaxUnfoldedBytes, Convert);
+        byte[] batch = memory.Budget.Convert(memory.Owner, messages.Length, MaxUnfoldedBytes, Convert);
         return memory.TryReserve(batch.Length)
             ? batch
             : throw new InvalidRecordsException(memory.Budget.Refusal(memory.Owner, MemoryUse.Requests, batch.Length), DecompressionMemory.Busy);

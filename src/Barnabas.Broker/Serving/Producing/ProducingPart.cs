@@ -9,11 +9,12 @@ using Barnabas.Broker.Transactions;
 namespace Barnabas.Broker.Producing;
 
 /// <summary>Serves producers: their records and their ids.</summary>
-internal sealed class ProducingPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, TransactionsPart transactions, SchemasPart schemas) : NodePart
+internal sealed class ProducingPart(
+    NodeContext node, MetadataPart metadata, PartitionTable partitions, TransactionsPart transactions, SchemasPart schemas, ProducerMemory memory)
+    : NodePart
 {
     private readonly StalledAppends _stalled = new(node.Threads, node.Time, node.Configuration.QueuedMaxRequests, node.Configuration.QueuedMaxRequestBytes);
-
-    public ProducerMemory Memory { get; } = new(partitions, node.Memory, node.Time);
+    private readonly RefusedSequences _refused = new(node.Memory);
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [new AllocateProducerIdsHandler(site.Controller)] :
     [
@@ -23,8 +24,11 @@ internal sealed class ProducingPart(NodeContext node, MetadataPart metadata, Par
     ];
 
     public ProduceHandler NewProduceHandler() => new(
-        partitions, transactions.Gate.AskAsync, new SchemaValidator(schemas).Validate, new LeaderHints(metadata.Image), _stalled)
-    {
-        Producers = Memory,
-    };
+        partitions,
+        transactions.Gate.AskAsync,
+        new SchemaValidator(schemas).Validate,
+        new LeaderHints(metadata.Image),
+        _stalled,
+        _refused,
+        memory.HasRoom);
 }

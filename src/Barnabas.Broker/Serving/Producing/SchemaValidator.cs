@@ -1,10 +1,7 @@
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Schemas;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.Records;
 using Barnabas.Schemas.Registry;
 using Barnabas.Storage;
 
@@ -16,12 +13,6 @@ namespace Barnabas.Broker.Producing;
 /// </summary>
 internal sealed class SchemaValidator(SchemasPart schemas)
 {
-    /// <summary>
-    /// A log takes any sequence number from a producer that it does not know, because it is new or has expired. So if such a producer's batch has to be sent
-    /// again, the batches behind it on the connection must fail too, or they would overtake it.
-    /// </summary>
-    private readonly ConditionalWeakTable<ClientConnection, Dictionary<Partition, (long Id, short Epoch, int Sequence)>> _postponed = [];
-
     /// <summary>Returns null if all verdicts are there, and otherwise the task that gets them. The connection's next request must wait for it.</summary>
     public Task? Validate(RequestContext context, ValidatedBatches batches, int timeoutMs)
     {
@@ -41,7 +32,7 @@ internal sealed class SchemaValidator(SchemasPart schemas)
             return OffloadValidationAsync(context, batches, timeoutMs);
         }
 
-        Conclude(context.Connection, batches, error: null);
+        Conclude(batches, error: null);
         return null;
     }
 
@@ -49,7 +40,7 @@ internal sealed class SchemaValidator(SchemasPart schemas)
     {
         bool isDecided = await context.RunUnordered(() => Check(context, batches, schemas.Registry.Follower.Known)).ConfigureAwait(false);
         string? error = isDecided ? null : await CatchUpAsync(context, batches, timeoutMs).ConfigureAwait(false);
-        Conclude(context.Connection, batches, error);
+        Conclude(batches, error);
     }
 
     /// <summary>Checks the undecided batches against the current registry. Returns why that was not possible, or null.</summary>
@@ -117,12 +108,11 @@ internal sealed class SchemaValidator(SchemasPart schemas)
         return areDecided;
     }
 
-    private void Conclude(ClientConnection connection, ValidatedBatches batches, string? error)
+    private void Conclude(ValidatedBatches batches, string? error)
     {
         foreach (var batch in batches.All)
         {
-            bool isPostponed = error is not null && !batch.IsDecided;
-            if (isPostponed)
+            if (error is not null && !batch.IsDecided)
             {
                 // Every client retries this error, and knows that nothing was written.
                 batch.Refusal = AppendResult.Failed(ErrorCode.NotEnoughReplicas, $"The schema registry cannot say whether the records' schema is registered: {error}.");
@@ -131,35 +121,6 @@ internal sealed class SchemaValidator(SchemasPart schemas)
             {
                 schemas.Metrics.OnRefusedBatch();
             }
-
-            KeepOrder(connection, batch, isPostponed || batch.Refusal?.ErrorCode == DecompressionMemory.Busy);
-        }
-    }
-
-    /// <summary>The requests of a connection get here one at a time.</summary>
-    private void KeepOrder(ClientConnection connection, ValidatedBatches.Batch batch, bool isPostponed)
-    {
-        if (RecordBatchValidator.CheckFrame(batch.Records.Span, out _) != RecordBatchFault.None || new RecordBatchHeader(batch.Records.Span) is not { HasProducerId: true } header)
-        {
-            return;
-        }
-
-        var (id, epoch, sequence) = (header.ProducerId, header.ProducerEpoch, header.BaseSequence);
-        if (_postponed.TryGetValue(connection, out var firsts) && firsts.TryGetValue(batch.Partition, out var first) && (first.Id, first.Epoch) == (id, epoch))
-        {
-            if (sequence > first.Sequence && !batch.Partition.Log.ActiveProducers().Any(active => active.ProducerId == id && active.ProducerEpoch == epoch))
-            {
-                batch.Refusal ??= AppendResult.Failed(
-                    ErrorCode.OutOfOrderSequenceNumber, $"An earlier batch of producer {id} has to be sent again before this one.");
-                return;
-            }
-
-            firsts.Remove(batch.Partition);
-        }
-
-        if (isPostponed)
-        {
-            _postponed.GetOrCreateValue(connection)[batch.Partition] = (id, epoch, sequence);
         }
     }
 }

@@ -12,6 +12,9 @@ internal sealed class PolledSocket(Socket socket, Action leave)
     private readonly Receiving _receiving = new(socket);
     private readonly Sending _sending = new(socket);
 
+    /// <summary>The bytes that have left of a send that still waits. Any thread may read it.</summary>
+    public int PartlySent => _sending.PartlySent;
+
     /// <summary>Returns the number of bytes received, or 0 if the peer has finished.</summary>
     public ValueTask<int> ReceiveAsync(Memory<byte> destination) => _receiving.RunAsync(destination);
 
@@ -80,6 +83,9 @@ internal sealed class PolledSocket(Socket socket, Action leave)
     {
         private ReadOnlyMemory<byte> _rest;
         private int _length;
+        private volatile int _partlySent;
+
+        public int PartlySent => _partlySent;
 
         public ValueTask<int> RunAsync(ReadOnlyMemory<byte> bytes)
         {
@@ -96,6 +102,7 @@ internal sealed class PolledSocket(Socket socket, Action leave)
                 int sent = socket.Send(_rest.Span, SocketFlags.None, out SocketError error);
                 if (error != SocketError.Success)
                 {
+                    _partlySent = _length - _rest.Length;
                     return error;
                 }
 
@@ -103,6 +110,7 @@ internal sealed class PolledSocket(Socket socket, Action leave)
             }
 
             _rest = default;
+            _partlySent = 0;
             return SocketError.Success;
         }
     }

@@ -34,10 +34,12 @@ public static class Compression
     /// The bytes were not written by this codec, or decompress to more than <paramref name="maxBytes"/>.
     /// </exception>
     public static PooledBuffer Decompress(
-        CompressionCodec codec, ReadOnlySpan<byte> source, int maxBytes, sbyte magic = RecordBatchHeader.CurrentMagic)
+        CompressionCodec codec, ReadOnlySpan<byte> source, int maxBytes, sbyte magic = RecordBatchHeader.CurrentMagic) =>
+        Decompress(For(codec, magic), source, maxBytes, (int)Math.Min(maxBytes, 4L * source.Length));
+
+    internal static PooledBuffer Decompress(ICompressionCodec implementation, ReadOnlySpan<byte> source, int maxBytes, int capacity)
     {
-        ICompressionCodec implementation = For(codec, magic);
-        var target = new PooledBuffer((int)Math.Min(maxBytes, 4L * source.Length));
+        var target = new PooledBuffer(capacity);
         try
         {
             implementation.Decompress(source, maxBytes, target);

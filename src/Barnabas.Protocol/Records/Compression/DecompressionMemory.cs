@@ -13,34 +13,58 @@ internal static class DecompressionMemory
     private const int Copies = 3;
     private const int FirstAttemptBytes = 512 * 1024;
 
-    /// <summary>The decompressed size of the largest batch that may be rewritten.</summary>
-    public static int MaxRewrittenBytes(this MemoryBudget memory) =>
-        (int)Math.Min(memory.MaxShare(MemoryUse.Decompression) / (Copies + 1), int.MaxValue);
+    /// <summary>The decompressed size of the largest batch that may be compacted or recompressed: an eighth of the heap.</summary>
+    public static int MaxRewrittenBytes(this MemoryBudget memory) => (int)Math.Min(memory.Limit / 4, int.MaxValue);
+
+    /// <summary>The same for formats v0 and v1, whose size is not known in advance, so that their buffers grow by doubling.</summary>
+    public static int MaxConvertedBytes(this MemoryBudget memory) => memory.MaxRewrittenBytes() / 2;
+
+    /// <summary>A thread may hold a batch of this decompressed size without a reservation.</summary>
+    public static int MaxOrdinaryBytes(this MemoryBudget memory) => (int)Math.Min(memory.Limit / 128, 16 << 20);
+
+    /// <summary>Like <see cref="Rewrite"/>, for a conversion from or to formats v0 and v1.</summary>
+    public static T Convert<T>(this MemoryBudget memory, string owner, int inputBytes, int maxBytes, Func<int, T> work) =>
+        memory.Rewrite(owner, inputBytes, Math.Min(maxBytes, memory.MaxConvertedBytes()), work);
 
     /// <summary>
     /// Runs work that holds a whole batch, and passes it the limit of the decompressed size. That size is not known in
-    /// advance, so the work is repeated with a larger reservation if it reaches the limit.
+    /// advance, so the work is repeated with a larger reservation if it reaches the limit. If the batch is large or there
+    /// is no room, the thread waits for its turn instead.
     /// </summary>
-    /// <exception cref="InvalidRecordsException">The work failed, or there is no room for it.</exception>
+    /// <exception cref="InvalidRecordsException">The work failed, or the batch is too large.</exception>
     public static T Rewrite<T>(this MemoryBudget memory, string owner, int inputBytes, int maxBytes, Func<int, T> work)
     {
-        using MemoryLease lease = memory.Open(owner, MemoryUse.Decompression);
-        int ceiling = Math.Min(maxBytes, memory.MaxRewrittenBytes());
-        for (long wanted = Math.Max(FirstAttemptBytes, 4L * inputBytes); ; wanted *= 4)
+        long maxReserved = Math.Min(maxBytes, 4L * memory.MaxOrdinaryBytes());
+        for (long limit = Math.Max(FirstAttemptBytes, 4L * inputBytes); limit <= maxReserved; limit *= 4)
         {
-            int limit = (int)Math.Min(wanted, ceiling);
-            memory.ResizeForRecords(lease, (long)limit * Copies);
+            if (!memory.HasRoom(owner, MemoryUse.Decompression, limit * Copies))
+            {
+                break;
+            }
+
+            using MemoryLease lease = memory.Open(owner, MemoryUse.Decompression);
+            lease.ForceGrow(limit * Copies);
             try
             {
-                return work(limit);
+                return work((int)limit);
             }
-            catch (DecompressionLimitException) when (limit < maxBytes)
+            catch (DecompressionLimitException)
             {
-                if (limit == ceiling)
-                {
-                    throw TooLargeToRewrite(ceiling);
-                }
+                // The next attempt has a larger limit.
             }
+        }
+
+        int ceiling = Math.Min(maxBytes, memory.MaxRewrittenBytes());
+        try
+        {
+            lock (memory.LargeBatchTurn)
+            {
+                return work(ceiling);
+            }
+        }
+        catch (DecompressionLimitException) when (ceiling >= memory.MaxConvertedBytes())
+        {
+            throw TooLargeToRewrite(ceiling);
         }
     }
 
@@ -54,7 +78,7 @@ internal static class DecompressionMemory
     {
         if (!lease.TryResize(total))
         {
-            ErrorCode error = total > (long)memory.MaxRewrittenBytes() * Copies ? ErrorCode.MessageTooLarge : Busy;
+            ErrorCode error = total > memory.MaxShare(lease.Use) ? ErrorCode.MessageTooLarge : Busy;
             throw new InvalidRecordsException(memory.Refusal(lease.Owner, lease.Use, total), error);
         }
     }

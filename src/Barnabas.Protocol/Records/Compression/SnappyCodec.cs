@@ -13,6 +13,9 @@ internal sealed class SnappyCodec : ICompressionCodec
     private const int FrameHeaderSize = 16;
     private const int BlockSize = 32 * 1024;
 
+    /// <summary>The library is faster than <see cref="SnappyBlock"/>, but takes three times the size of a block.</summary>
+    private const int MaxLibraryBlock = 2 << 20;
+
     /// <summary>No block expands by more than this: a copy of 64 bytes takes at least two.</summary>
     private const long MaxRatio = 64;
 
@@ -106,6 +109,12 @@ internal sealed class SnappyCodec : ICompressionCodec
                 throw new DecompressionLimitException(maxBytes);
             }
 
+            if (size > MaxLibraryBlock)
+            {
+                new SnappyBlock(block, size).Read(block, target, size);
+                return;
+            }
+
             if (!Snappy.TryDecompress(block, target.GetSpan(size)[..size], out int written) || written != size)
             {
                 throw Malformed();
@@ -119,7 +128,7 @@ internal sealed class SnappyCodec : ICompressionCodec
         }
     }
 
-    private static InvalidRecordsException Malformed(Exception? reason = null) => new("The snappy block is malformed.", innerException: reason);
+    internal static InvalidRecordsException Malformed(Exception? reason = null) => new("The snappy block is malformed.", innerException: reason);
 
     private static void SkipHeader(ref ReadOnlySpan<byte> source)
     {
@@ -132,24 +141,56 @@ internal sealed class SnappyCodec : ICompressionCodec
         source = source[FrameHeaderSize..];
     }
 
-    /// <summary>A piece is a block, which cannot be decompressed in parts.</summary>
+    /// <summary>A piece is a block, or a part of a large one.</summary>
     public sealed class Pieces(ReadOnlyMemory<byte> source) : PieceDecoder
     {
         private readonly bool _isFramed = source.Span.StartsWith(FrameMagic);
         private ReadOnlyMemory<byte> _rest = source;
+        private SnappyBlock _large;
 
-        /// <summary>The library decompresses into a buffer of its own first, and both buffers are rounded up.</summary>
-        public override long NeededBytes => TryPeek(out ReadOnlySpan<byte> block, out _) ? 3L * SizeOf(block) : 0;
+        /// <summary>Null until the next block has been looked at.</summary>
+        private int? _pieceBytes;
+
+        public override long NeededBytes => TryPeek(out ReadOnlySpan<byte> block, out _) ? PieceBytes(block) : 0;
 
         public override bool Read(PooledBuffer target)
         {
-            if (TryPeek(out ReadOnlySpan<byte> block, out int following))
+            if (!TryPeek(out ReadOnlySpan<byte> block, out int following))
+            {
+                return false;
+            }
+
+            int pieceBytes = PieceBytes(block);
+            if (_large.RemainingBytes == 0)
             {
                 ReadBlock(block, target, target.Length, int.MaxValue);
             }
+            else
+            {
+                _large.Read(block, target, pieceBytes);
+                if (_large.RemainingBytes > 0)
+                {
+                    return true;
+                }
+            }
 
+            _pieceBytes = null;
             _rest = _rest[^following..];
             return following > 0;
+        }
+
+        private int PieceBytes(ReadOnlySpan<byte> block) => _pieceBytes ??= Begin(block);
+
+        private int Begin(ReadOnlySpan<byte> block)
+        {
+            int size = SizeOf(block);
+            if (size <= MaxLibraryBlock || SnappyBlock.MaxDistance(block, size) > HistoryBytes)
+            {
+                return size;
+            }
+
+            _large = new SnappyBlock(block, size);
+            return HistoryBytes;
         }
 
         private bool TryPeek(out ReadOnlySpan<byte> block, out int following)
