@@ -79,7 +79,7 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
                         Begin();
                     }
 
-                    output.Write(kept);
+                    Add(kept, output, cleaned[^1]);
                     nextOffset = frame.LastOffset + 1;
                     if (aborted is { } transaction)
                     {
@@ -144,14 +144,32 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
         _context.Disk.SetLastModified(cleaned.Log.Path, _context.Disk.LastModified(lastSource.Log.Path));
     }
 
+    /// <summary>A large batch bypasses the buffer, which would grow to twice its size.</summary>
+    private void Add(ReadOnlySpan<byte> batch, ArrayBufferWriter<byte> output, LogSegment cleaned)
+    {
+        if (batch.Length <= options.BufferBytes)
+        {
+            output.Write(batch);
+            return;
+        }
+
+        WriteOut(output, cleaned);
+        WriteOut(batch, cleaned);
+    }
+
     private void WriteOut(ArrayBufferWriter<byte> output, LogSegment cleaned)
     {
         if (output.WrittenCount > 0)
         {
-            cleaned.PublishSize(cleaned.Append(output.WrittenSpan, state.Config.IndexIntervalBytes));
-            options.OnBytes(output.WrittenCount, stopped);
+            WriteOut(output.WrittenSpan, cleaned);
             output.ResetWrittenCount();
         }
+    }
+
+    private void WriteOut(ReadOnlySpan<byte> batches, LogSegment cleaned)
+    {
+        cleaned.PublishSize(cleaned.Append(batches, state.Config.IndexIntervalBytes));
+        options.OnBytes(batches.Length, stopped);
     }
 
     private void AddKeys(ReadOnlyMemory<byte> batch, KeyOffsets keys, TransactionTracker transactions)

@@ -1,4 +1,5 @@
 using System.Numerics;
+using Barnabas.Memory;
 
 namespace Barnabas.Storage.Segments;
 
@@ -22,7 +23,7 @@ internal sealed class ScanBuffer
         int wanted = Math.Max(size, readSize);
         if (wanted > Bytes.Length)
         {
-            byte[] bytes = new byte[wanted];
+            byte[] bytes = LargeArrays.Allocate(wanted);
             Bytes.AsSpan(0, used).CopyTo(bytes);
             Bytes = bytes;
         }
