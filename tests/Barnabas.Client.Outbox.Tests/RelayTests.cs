@@ -41,7 +41,7 @@ public sealed class RelayTests : OutboxFixture
         string nowhere = $"127.0.0.1:{Ports.Next()}";
         await SaveAsync("1");
         await using Instance cutOff = await StartAsync(Quick with { Producer = options => options with { BootstrapServers = nowhere, MaxBlockMs = 200 } });
-        await cutOff.BecomesAsync(HealthStatus.Degraded);
+        await cutOff.BecomesAsync(HealthStatus.Degraded, "max.block.ms");
         await using Instance other = await StartAsync(Quick);
         await RowsLeftAsync(0);
         Assert.Equal("1", (await ValuesAsync())[0]);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Barnabas.Client;
 using Barnabas.Client.Clusters;
@@ -15,7 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Simulation.Services;
 
 /// <summary>
-/// One process of an application, with two hosted consumers, two queue services and an outbox relay. Once it is killed, it
+/// One process of an application, with three hosted consumers, two queue services and an outbox relay. Once it is killed, it
 /// reaches neither the brokers nor the database, and its handlers and its log have no effect.
 /// </summary>
 internal sealed class Instance(World world, string name) : IBrokerDialer
@@ -56,6 +57,12 @@ internal sealed class Instance(World world, string name) : IBrokerDialer
             HandlerTimeout = TimeSpan.FromSeconds(3),
             TransactionalProducer = static provider => provider.GetRequiredService<IKafkaProducer<string, string>>(),
         });
+        services.AddSingleton(new Exporter(this))
+            .AddKafkaConsumerService<string, string>(
+                new ConsumerServiceOptions { Name = "export", Topics = ["orders", "late", "audit"], RetryPause = Backoff, RetryPauseMax = 10 * Backoff },
+                options => WithProtocol(Connect(options)) with { GroupId = "export", MaxPollRecords = 10 })
+            .PauseOn<SocketException>()
+            .HandleBatches<Exporter>();
         AddQueue(services, new QueueServiceOptions { Name = "workers", Topics = ["jobs"], DeadLetters = true, DeadLetterAfter = 2 });
         AddQueue(services, new QueueServiceOptions { Name = "mailers", Topics = ["mails"], Concurrency = 2 });
         _host = builder.Build();
@@ -79,9 +86,10 @@ internal sealed class Instance(World world, string name) : IBrokerDialer
         }
     }
 
-    public async Task StopAsync()
+    /// <param name="isHurried">Whether the shutdown timeout expires at once, which cancels the handlers.</param>
+    public async Task StopAsync(bool isHurried = false)
     {
-        using var timeout = new CancellationTokenSource(_isDead ? TimeSpan.Zero : TimeSpan.FromSeconds(15));
+        using var timeout = new CancellationTokenSource(_isDead || isHurried ? TimeSpan.Zero : TimeSpan.FromSeconds(15));
         await _host.StopAsync(timeout.Token).ConfigureAwait(_isDead ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
         await KillAsync();
         await _host.Services.GetRequiredService<IKafkaProducer<string, string>>().CloseAsync(TimeSpan.Zero);
@@ -103,12 +111,13 @@ internal sealed class Instance(World world, string name) : IBrokerDialer
 
     private T Connect<T>(T options)
         where T : ClientOptions =>
-        options with { BootstrapServers = world.Kafka.BootstrapServers, Dialer = this, MetadataMaxAgeMs = 3000 };
+        options with { BootstrapServers = world.Kafka.BootstrapServers, Dialer = this };
 
     private void AddConsumer(IServiceCollection services, ConsumerServiceOptions service) => services
         .AddKafkaConsumerService<string, string>(
             service with { DeadLetters = true, Retries = 1, RetryPause = Backoff, RetryPauseMax = 10 * Backoff },
             options => WithProtocol(Connect(options)) with { GroupId = service.Name, MaxPollRecords = 10 })
+        .PauseOn<SocketException>()
         .Handle((record, _, cancellation) => HandleAsync(service.Name!, record.Value, cancellation));
 
     private ConsumerOptions WithProtocol(ConsumerOptions options) => world.HasClassicGroups
@@ -118,6 +127,7 @@ internal sealed class Instance(World world, string name) : IBrokerDialer
     private void AddQueue(IServiceCollection services, QueueServiceOptions queue) => services
         .AddKafkaQueueService<string, string>(
             queue with { RetryPause = Backoff, HandlerTimeout = TimeSpan.FromSeconds(3) }, options => Connect(options) with { GroupId = queue.Name })
+        .PauseOn<SocketException>()
         .Handle((record, _, cancellation) => HandleAsync(queue.Name!, record.Value, cancellation));
 
     private async Task HandleAsync(string group, string value, CancellationToken cancellation)
@@ -133,6 +143,19 @@ internal sealed class Instance(World world, string name) : IBrokerDialer
             case Behaviour.CrashesOnce when isFirst:
                 await KillAsync();
                 break;
+            case Behaviour.NeedsDatabase when !world.Gate.Task.IsCompleted:
+                throw new InvalidOperationException("The changes cannot be saved.", new SocketException());
+            case Behaviour.Blocks:
+                world.Gate.Task.Wait(CancellationToken.None);
+                break;
+            case Behaviour.CatchesAll or Behaviour.ReturnsEarly:
+                await WaitPolitelyAsync(entry.Behaviour, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (cancellation.IsCancellationRequested)
+                {
+                    return;
+                }
+
+                break;
             case Behaviour.Hangs:
                 await world.Gate.Task.WaitAsync(cancellation);
                 break;
@@ -145,6 +168,30 @@ internal sealed class Instance(World world, string name) : IBrokerDialer
         await Task.Delay(_isDead ? Timeout.Infinite : 0, cancellation);
         entry.SettledBy[group] = true;
         Interlocked.Add(ref _jobs, group == "workers" ? 1 : 0);
+    }
+
+    private async Task WaitPolitelyAsync(Behaviour behaviour, CancellationToken cancellation)
+    {
+        while (!world.Gate.Task.IsCompleted && !cancellation.IsCancellationRequested)
+        {
+            await Task.Delay(Backoff, behaviour == Behaviour.CatchesAll ? cancellation : CancellationToken.None);
+        }
+    }
+
+    /// <summary>Leaves its loop when it is cancelled, and skips the records that fail.</summary>
+    private sealed class Exporter(Instance instance) : IBatchHandler<string, string>
+    {
+        public async Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation)
+        {
+            foreach (var record in records.TakeWhile(_ => !cancellation.IsCancellationRequested))
+            {
+                await instance.HandleAsync("export", record.Value, cancellation);
+            }
+        }
+
+        public ValueTask<AfterFailure> OnFailureAsync(
+            ConsumerRecords<string, string> records, Exception failure, int attempt, CancellationToken cancellation) =>
+            new(attempt == 1 ? AfterFailure.Retry : AfterFailure.SkipFailingRecord);
     }
 
     /// <summary>The default lifetime would keep Ctrl+C from ending the simulator.</summary>

@@ -16,7 +16,7 @@ internal sealed class Ledger
     {
         "jobs" => ["workers"],
         "mails" => ["mailers"],
-        _ => ["billing", "archive"],
+        _ => ["billing", "archive", "export"],
     };
 
     public Entry Add(string topic, Behaviour behaviour)
@@ -41,8 +41,15 @@ internal sealed class Ledger
         return open is [] ? null : $"{open.Length} records are not accounted for, such as {open[0]}";
     }
 
-    /// <summary>Only a queue without dead letters may give up a record that still exists.</summary>
-    private bool IsExcused(Entry entry, string group) => (entry.HasExpired || group == "mailers") && _skips.Any(
+    /// <summary>Only the services without dead letters may give up a record that still exists.</summary>
+    private static bool MayGiveUp(Entry entry, string group) => group switch
+    {
+        "mailers" => entry.Behaviour != Behaviour.NeedsDatabase,
+        "export" => entry.Behaviour is Behaviour.Fails or Behaviour.FailsOnce,
+        _ => false,
+    };
+
+    private bool IsExcused(Entry entry, string group) => (entry.HasExpired || MayGiveUp(entry, group)) && _skips.Any(
         skip => skip.Group == group && skip.Partition == entry.Place.Partition
             && entry.Place.Offset >= skip.First && entry.Place.Offset < skip.First + skip.Count);
 }

@@ -32,6 +32,8 @@ internal sealed class Scenario(World world)
                 Step.Offline => OfflineAsync,
                 Step.Fail => FailAsync,
                 Step.Hang => HangAsync,
+                Step.Interrupt => InterruptAsync,
+                Step.Outage => OutageAsync,
                 Step.Crash => CrashAsync,
                 Step.Drop => () => world.SendAsync("mails", 1, Behaviour.Crashes),
                 _ => ShareAsync,
@@ -192,8 +194,38 @@ internal sealed class Scenario(World world)
     {
         world.Gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await world.SendAsync("jobs", 1, Behaviour.Hangs);
-        var (partition, offset) = (await world.SendAsync("orders", 1, Behaviour.Hangs))[0].Place;
-        await world.DegradedAsync($"s for the handler of {partition}@{offset}");
+
+        // More records than billing has handlers, so that some wait.
+        await world.SendAsync("orders", 5, Behaviour.Hangs, partition: 0);
+        await world.DegradedAsync("s for the handler of orders-0@");
+        world.Gate.SetResult();
+    }
+
+    /// <summary>Deployments whose shutdown timeout expires under running handlers.</summary>
+    private async Task InterruptAsync()
+    {
+        foreach (Behaviour behaviour in new[] { Behaviour.CatchesAll, Behaviour.ReturnsEarly, Behaviour.Blocks })
+        {
+            await world.AccountedForAsync();
+            world.Gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            Entry[] entries = [.. await world.SendAsync("orders", 1, behaviour), .. await world.SendAsync("jobs", 1, behaviour)];
+            await world.UntilAsync(() => Task.FromResult(
+                entries.All(static entry => Ledger.GroupsOf(entry.Topic).All(entry.Attempts.ContainsKey)) ? null : "a handler does not start"));
+            await world.StopInstancesAsync(isHurried: true);
+            world.Gate.SetResult();
+            await world.StartInstancesAsync(_instances);
+        }
+    }
+
+    private async Task OutageAsync()
+    {
+        world.Gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        foreach (string topic in new[] { "orders", "jobs", "mails" })
+        {
+            await world.SendAsync(topic, Some(), Behaviour.NeedsDatabase);
+        }
+
+        await world.DegradedAsync("while a dependency is down");
         world.Gate.SetResult();
     }
 

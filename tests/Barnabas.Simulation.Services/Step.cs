@@ -10,6 +10,8 @@ internal enum Step
     Offline,
     Fail,
     Hang,
+    Interrupt,
+    Outage,
     Crash,
     Drop,
     Share,

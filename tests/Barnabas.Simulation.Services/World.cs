@@ -83,9 +83,9 @@ internal sealed class World(int seed, int slowdown, TextWriter trace) : IAsyncDi
         }
     }
 
-    public async Task StopInstancesAsync()
+    public async Task StopInstancesAsync(bool isHurried = false)
     {
-        await Task.WhenAll(Instances.Select(static instance => instance.StopAsync()));
+        await Task.WhenAll(Instances.Select(instance => instance.StopAsync(isHurried)));
         Instances.Clear();
     }
 
@@ -149,7 +149,14 @@ internal sealed class World(int seed, int slowdown, TextWriter trace) : IAsyncDi
 
             foreach (var letter in await _deadLetters.PollAsync(TimeSpan.FromMilliseconds(HeartbeatMs)))
             {
-                Ledger[letter.Value].SettledBy[letter.Headers.GetText("barnabas-group")!] = true;
+                Entry entry = Ledger[letter.Value];
+                if (entry.Behaviour is Behaviour.Succeeds or Behaviour.NeedsDatabase
+                    && letter.Headers.GetText("barnabas-exception-type") != typeof(TimeoutException).FullName)
+                {
+                    throw new BrokenRuleException($"{entry} is a good record, but was moved to {letter.Topic}");
+                }
+
+                entry.SettledBy[letter.Headers.GetText("barnabas-group")!] = true;
             }
         }
     }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Producing.Transactions;
 using Barnabas.Threading;
 
@@ -74,10 +75,13 @@ public sealed record ConsumerServiceOptions
     public TimeSpan HandlerTimeout { get; init; } = Timeout.InfiniteTimeSpan;
 
     /// <summary>
-    /// A handler that takes longer makes the service degraded, if other records wait or it has no
-    /// <see cref="HandlerTimeout"/>. It is not cancelled. The default is 10 seconds for a record, and 20 for a batch.
+    /// How long running handlers may keep other records waiting before the service is degraded: by default 10 seconds, and 20
+    /// for batches. If it is set, it also applies to a handler without a <see cref="HandlerTimeout"/> while nothing waits.
     /// </summary>
     public TimeSpan? SlowHandlerThreshold { get; init; }
+
+    /// <summary>How long work may wait without progress. Tests shorten it.</summary>
+    internal TimeSpan StallTime { get; init; } = Waits.MaxQuietTime;
 
     /// <summary>A readable description of the subscription.</summary>
     internal string Subscription => Pattern is null ? string.Join(", ", Topics) : $"topics like {Pattern}";

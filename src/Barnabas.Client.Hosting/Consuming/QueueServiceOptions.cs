@@ -1,4 +1,5 @@
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Health;
 
 namespace Barnabas.Client.Hosting.Consuming;
 
@@ -28,8 +29,8 @@ public sealed record QueueServiceOptions
     public TimeSpan HandlerTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// The service is degraded if all its handlers take longer while the group has other jobs, or if one does and has no
-    /// <see cref="HandlerTimeout"/>. They are not cancelled. The default is 10 seconds.
+    /// How long running handlers may keep other jobs waiting before the service is degraded; 10 seconds by default. If it is
+    /// set, it also applies to a handler without a <see cref="HandlerTimeout"/> while nothing waits.
     /// </summary>
     public TimeSpan? SlowHandlerThreshold { get; init; }
 
@@ -60,4 +61,7 @@ public sealed record QueueServiceOptions
     /// If that limit is lower when the service starts, it applies.
     /// </summary>
     public int DeadLetterAfter { get; init; } = 4;
+
+    /// <summary>How long work may wait without progress. Tests shorten it.</summary>
+    internal TimeSpan StallTime { get; init; } = Waits.MaxQuietTime;
 }

@@ -12,36 +12,20 @@ internal sealed class Waits(TimeProvider time)
     private readonly Lock _gate = new();
     private readonly LinkedList<Call> _calls = [];
 
-    /// <summary>The oldest call that has failed and is being repeated; null if there is none.</summary>
-    public Trouble? Failing
+    /// <summary>The calls, oldest first.</summary>
+    public WaitingWork[] Waiting
     {
         get
         {
             lock (_gate)
             {
-                Call? call = _calls.FirstOrDefault(static call => call.Failure is not null);
-                return call is null ? null : new Trouble($"cannot {call.Action}", call.Failure);
+                return [.. _calls.Select(WorkOf)];
             }
         }
     }
 
     /// <summary>The oldest call, if it has taken <see cref="MaxQuietTime"/>.</summary>
-    public Trouble? Overdue
-    {
-        get
-        {
-            lock (_gate)
-            {
-                if (_calls.First?.Value is not { } call)
-                {
-                    return null;
-                }
-
-                TimeSpan elapsed = time.GetElapsedTime(call.Start);
-                return elapsed < MaxQuietTime ? null : new Trouble($"has waited {(long)elapsed.TotalSeconds} s to {call.Action}");
-            }
-        }
-    }
+    public Trouble? Overdue => Array.Find(Waiting, static call => call.Waited >= MaxQuietTime)?.Reason;
 
     /// <summary>The wait lasts until the result is disposed.</summary>
     /// <param name="action">Continues "cannot", such as "commit its offsets".</param>
@@ -51,6 +35,14 @@ internal sealed class Waits(TimeProvider time)
         {
             return _calls.AddLast(new Call(this, action, time.GetTimestamp())).Value;
         }
+    }
+
+    private WaitingWork WorkOf(Call call)
+    {
+        TimeSpan elapsed = time.GetElapsedTime(call.Start);
+        Exception? failure = call.Failure;
+        string text = failure is null ? $"has waited {(long)elapsed.TotalSeconds} s to {call.Action}" : $"cannot {call.Action}";
+        return new WaitingWork(call, new Trouble(text, failure)) { Waited = elapsed };
     }
 
     internal sealed class Call(Waits owner, string action, long start) : IDisposable

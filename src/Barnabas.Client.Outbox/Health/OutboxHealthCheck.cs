@@ -1,3 +1,4 @@
+using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Outbox.Relaying;
 using Barnabas.Client.Outbox.Tables;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -18,8 +19,10 @@ internal sealed class OutboxHealthCheck(OutboxDatabase database, RelayService? r
         long? oldest;
         try
         {
-            refused = await database.RunAsync(db => RecordTable.CountRefusedAsync(db, cancellationToken)).ConfigureAwait(false);
-            oldest = await database.RunAsync(db => RecordTable.OldestAsync(db, cancellationToken)).ConfigureAwait(false);
+            refused = await database.RunAsync(db => RecordTable.CountRefusedAsync(db, cancellationToken))
+                .WaitAsync(Waits.MaxQuietTime, time, cancellationToken).ConfigureAwait(false);
+            oldest = await database.RunAsync(db => RecordTable.OldestAsync(db, cancellationToken))
+                .WaitAsync(Waits.MaxQuietTime, time, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -31,7 +34,9 @@ internal sealed class OutboxHealthCheck(OutboxDatabase database, RelayService? r
         [
             refused > 0 ? $"Refused records: {refused}. The column error of kafka_outbox has the reasons." : null,
             delay > maxDelay ? $"The oldest record has waited for {(long)delay.TotalSeconds} s." : null,
-            relay?.Problem,
+
+            // The relay's failures only explain. One that is over before a record has waited for long has harmed nobody.
+            delay > maxDelay || delay > Waits.MaxQuietTime ? relay?.Problem : null,
         ];
         string problems = string.Join(' ', findings.OfType<string>());
         Dictionary<string, object> data = new() { ["refused"] = refused, ["delay"] = delay };

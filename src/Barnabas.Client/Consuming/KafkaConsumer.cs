@@ -100,6 +100,8 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     /// <summary>The positions that are known, without waiting for the others, and without those in deleted topics. The caller owns the result.</summary>
     internal Dictionary<TopicPartition, OffsetAndMetadata> Positions() => _assignment.PositionsIn(Cluster.View);
 
+    internal PartitionLag[] Lags() => PartitionLag.Of(_assignment, _options);
+
     /// <summary>Passes the bytes from <see cref="ConsumerOptions.OnRead"/> through the deserializers and the interceptors again.</summary>
     /// <exception cref="RecordDeserializationException">A deserializer has thrown.</exception>
     /// <exception cref="SchemaRegistryUnavailableException">A record may be readable later.</exception>

@@ -37,7 +37,7 @@ public sealed class DeadLetterTests(Cluster cluster)
         await _kafka.ConsumedAsync(_group, topic, Cluster.Bound);
         Assert.Equal([0, 1, 2, 3, 4, 5, 5, 6, 7, 7, 8, 9, 9], _ledger.Numbers.Order());
         _ledger.AssertOrder(static record => record.Key);
-        Assert.Equal(HealthStatus.Healthy, (await second.HealthAsync()).Status);
+        await second.HealthIsAsync(HealthStatus.Healthy);
     }
 
     [Fact]

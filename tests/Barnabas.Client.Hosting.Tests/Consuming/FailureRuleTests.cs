@@ -196,7 +196,7 @@ public sealed class FailureRuleTests(Cluster cluster)
         await Poll.UntilAsync("the broker is down", Cluster.Bound, () => outage is { IsCompleted: true });
         int before = service.Log.Count;
         await Poll.UntilAsync("the service retries", Cluster.Bound, () => service.Log.Skip(before).Count(static line => line.Contains("will retry")) >= 2);
-        Assert.Equal(HealthStatus.Degraded, (await service.HealthAsync()).Status);
+        await service.HealthIsAsync(HealthStatus.Degraded);
         await kafka.StartAgainAsync();
 
         await kafka.CommittedIsAsync("billing", "orders", 3);

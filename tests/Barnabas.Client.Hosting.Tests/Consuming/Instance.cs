@@ -22,6 +22,8 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
 {
     public const string Name = "service";
 
+    public static readonly TimeSpan StallTime = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     private readonly List<KafkaConnection> _connections = [];
     private IHost? _host;
@@ -54,8 +56,14 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
     /// <summary>Completes when the consumer has stopped, with its failure if it has one.</summary>
     public Task Ended => Host.Services.GetServices<IHostedService>().OfType<BackgroundService>().Single().ExecuteTask!.WaitAsync(Cluster.Bound);
 
-    public static ConsumerServiceOptions Reading(string topic) =>
-        new() { Topics = [topic], Name = Name, RetryPause = TimeSpan.FromMilliseconds(1), RetryPauseMax = TimeSpan.FromMilliseconds(100) };
+    public static ConsumerServiceOptions Reading(string topic) => new()
+    {
+        Topics = [topic],
+        Name = Name,
+        RetryPause = TimeSpan.FromMilliseconds(1),
+        RetryPauseMax = TimeSpan.FromMilliseconds(100),
+        StallTime = StallTime,
+    };
 
     public Task<Instance> StartAsync(ConsumerServiceOptions service, Func<ConsumerRecord<string, string>, CancellationToken, Task> handle) =>
         StartAsync<string>(service, handlers => handlers.Handle((record, _, cancellation) => handle(record, cancellation)));
@@ -90,7 +98,7 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
         Action<ConsumerServiceBuilder<string, string>>? more = null) => StartAsync(services =>
     {
         ConsumerServiceOptions service = WithProducer(Reading(topic)) with { DeadLetters = kind != ServiceKind.Batches };
-        QueueServiceOptions queue = new() { Topics = [topic], DeadLetters = true, DeadLetterAfter = 1, RetryPause = TimeSpan.Zero };
+        QueueServiceOptions queue = new() { Topics = [topic], DeadLetters = true, DeadLetterAfter = 1, RetryPause = TimeSpan.Zero, StallTime = StallTime };
         var builder = kind == ServiceKind.Queue
             ? services.AddKafkaQueueService<string, string>(queue, options => options with { GroupId = group, Dialer = this })
             : services.AddKafkaConsumerService<string, string>(service, Configure);

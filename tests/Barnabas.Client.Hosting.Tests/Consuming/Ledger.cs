@@ -22,14 +22,18 @@ internal sealed class Ledger
 
     public Task Add(Instance by, params IEnumerable<ConsumerRecord<string, string>> records)
     {
+        // A dead handler must not return, or its record is committed over a connection that the kill has yet to close.
+        TaskCompletionSource done = new();
         by.Do(() =>
         {
             lock (_entries)
             {
                 _entries.AddRange(records.Select(record => (by, record)));
             }
+
+            done.SetResult();
         });
-        return Task.CompletedTask;
+        return done.Task;
     }
 
     public ConsumerRecord<string, string>[] Of(Instance by) => [.. Entries.Where(entry => entry.By == by).Select(static entry => entry.Record)];

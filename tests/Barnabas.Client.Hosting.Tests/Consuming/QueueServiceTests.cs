@@ -46,7 +46,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
 
         await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
         Assert.Equal([(0, 1), (1, 1), (1, 2), (1, 3), (2, 1)], _attempts.Order());
-        Assert.Equal(HealthStatus.Healthy, (await HealthAsync()).Status);
+        await Poll.UntilAsync("the service is healthy", Cluster.Bound, async () => (await HealthAsync()).Status == HealthStatus.Healthy);
     }
 
     [Fact]
@@ -483,6 +483,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
             new QueueServiceOptions
             {
                 RetryIf = _ => handler == "retries",
+                SlowHandlerThreshold = handler == "hangs" ? TimeSpan.FromSeconds(1) : null,
                 RetryPause = TimeSpan.FromHours(1),
                 RetryPauseMax = TimeSpan.FromHours(1),
                 HandlerTimeout = handler == "blocks" ? TimeSpan.FromDays(1) : Timeout.InfiniteTimeSpan,
@@ -532,6 +533,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         HostApplicationBuilder builder = cluster.NewHost();
         builder.Logging.AddProvider(_log);
         builder.Services.AddHealthChecks().AddKafkaConsumers();
+        service = service with { StallTime = Instance.StallTime };
         configure ??= static options => options;
         builder.Services
             .AddKafkaQueueService<string, string>(

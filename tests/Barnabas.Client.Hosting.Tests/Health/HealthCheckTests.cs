@@ -47,7 +47,7 @@ public sealed class HealthCheckTests(Cluster cluster)
         builder.Services.AddSingleton(script);
         builder.Services.Configure<HostOptions>(static options => options.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore);
         builder.Services.AddKafkaConsumerService<Handler, string, string>(
-            new() { Topics = [topic], RetryPause = TimeSpan.FromMilliseconds(1), RetryPauseMax = TimeSpan.FromMilliseconds(1) },
+            Consuming.Instance.Reading(topic),
             options => options with { GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest });
         builder.Services.AddHealthChecks().AddKafkaConsumers();
         using IHost host = builder.Build();
@@ -56,12 +56,11 @@ public sealed class HealthCheckTests(Cluster cluster)
 
         Assert.Equal(HealthStatus.Unhealthy, (await CheckAsync()).Status);
         await host.StartAsync().WaitAsync(Cluster.Bound);
-        Assert.Equal(HealthStatus.Healthy, (await CheckAsync()).Status);
+        await cluster.Kafka.UntilAsync(async _ => (await CheckAsync()).Status == HealthStatus.Healthy, "the consumer runs");
 
         await using var producer = cluster.Kafka.CreateProducer<string, string>();
         await producer.SendAsync(new(topic, "key", "value"));
-        await cluster.Kafka.UntilAsync(async _ => (await CheckAsync()).Status == HealthStatus.Degraded, "the consumer fails");
-        Assert.IsType<InvalidDataException>((await CheckAsync()).Exception);
+        await cluster.Kafka.UntilAsync(async _ => await CheckAsync() is { Status: HealthStatus.Degraded, Exception: InvalidDataException }, "the consumer fails");
 
         script.Answer = AfterFailure.Skip;
         await cluster.Kafka.UntilAsync(async _ => (await CheckAsync()).Status == HealthStatus.Healthy, "the consumer goes on");

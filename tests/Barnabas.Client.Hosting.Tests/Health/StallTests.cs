@@ -19,7 +19,7 @@ public sealed class StallTests
         TaskCompletionSource reported = new(TaskCreationOptions.RunContinuationsAsynchronously);
         kafka.Replies.Next(ApiKey.Produce, FakeReply.When(reported.Task));
         await using var service = new Instance(kafka, "billing");
-        await service.StartAsync(Instance.Reading("orders") with { DeadLetters = true }, static (_, _) => throw new IOException("down"));
+        await service.StartAsync(Instance.Reading("orders") with { DeadLetters = true, StallTime = TimeSpan.FromSeconds(10) }, static (_, _) => throw new IOException("down"));
 
         await service.HealthIsAsync(HealthStatus.Degraded, Cause);
         await Poll.UntilAsync("the stall is logged", Cluster.Bound, () => service.Log.Any(static line => line.Contains(Cause)));
@@ -31,7 +31,7 @@ public sealed class StallTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_handler_that_hangs_without_a_timeout_is_named_and_its_record_ages(bool inBatches)
+    public async Task A_handler_that_exceeds_the_chosen_threshold_is_named_and_its_record_ages(bool inBatches)
     {
         await using var kafka = await KafkaCluster.StartAsync();
         await kafka.CreateTopicAsync("orders");
@@ -39,7 +39,8 @@ public sealed class StallTests
         TaskCompletionSource hanging = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource reported = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var service = new Instance(kafka, "hanging") { Consumer = options => options with { Time = kafka.Time } };
-        await (inBatches ? service.StartBatchesAsync(Instance.Reading("orders"), HangAsync) : service.StartAsync(Instance.Reading("orders"), HangAsync));
+        var options = Instance.Reading("orders") with { SlowHandlerThreshold = TimeSpan.FromSeconds(15) };
+        await (inBatches ? service.StartBatchesAsync(options, HangAsync) : service.StartAsync(options, HangAsync));
         await hanging.Task.WaitAsync(Cluster.Bound);
 
         kafka.Time.Advance(TimeSpan.FromSeconds(20));

@@ -73,7 +73,7 @@ public abstract class OutboxFixture : IAsyncLifetime
         builder.Configuration.AddInMemoryCollection(Kafka.ClientProperties(user)!);
         builder.Services.AddKafkaDefaults(builder.Configuration);
         builder.Services.AddDbContext<ShopDb>(options => UseDatabase(options.AddInterceptors(faults is null ? [] : [faults])));
-        builder.Services.AddHealthChecks().AddKafkaOutbox<ShopDb>(maxDelay: maxDelay ?? TimeSpan.FromHours(1));
+        builder.Services.AddHealthChecks().AddKafkaOutbox<ShopDb>(maxDelay: maxDelay ?? TimeSpan.FromSeconds(1));
         if (relay is not null)
         {
             builder.Services.AddKafkaOutboxRelay<ShopDb>(relay);

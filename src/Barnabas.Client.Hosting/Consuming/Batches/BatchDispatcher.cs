@@ -42,6 +42,9 @@ internal sealed class BatchDispatcher<TKey, TValue>(
 
     /// <summary>This many records at the start of the backlog have been given to a handler, which may have changed them.</summary>
     private int _handedOut;
+    /// <summary>The size of the handler's batch.</summary>
+    private volatile int _running;
+
     private int _attempts;
     private int _aborts;
     private long _failedAt;
@@ -49,11 +52,8 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     private long _handlingSince = NotHandling;
     private volatile Trouble? _trouble;
 
-    public Trouble? Trouble =>
-        Volatile.Read(ref _handlingSince) is not NotHandling and var since && context.Time.GetElapsedTime(since) > context.MaxPollInterval ? TooSlow : _trouble;
-
-    public Trouble? SlowHandler => Volatile.Read(ref _handlingSince) is not NotHandling and var since && _backlog is [var first, ..]
-        ? HandlerTimeouts.IfSlow(context, first, since, 2 * BatchSizer.Target)
+    public RunningHandler? OldestHandler => Volatile.Read(ref _handlingSince) is not NotHandling and var since && _backlog is [var first, ..]
+        ? context.Running(first, since, 2 * BatchSizer.Target)
         : null;
 
     public long? OldestTimestamp => _backlog.DistinctBy(static record => record.TopicPartition).Min(static record => (long?)record.Timestamp);
@@ -63,6 +63,20 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     private bool CanRepeat => !context.Abort.IsCancellationRequested && transactions is not { CanBegin: false };
 
     private TimeSpan PauseLeft => _pause == TimeSpan.Zero ? TimeSpan.Zero : _pause - context.Time.GetElapsedTime(_failedAt);
+
+    public IEnumerable<WaitingWork> Waiting()
+    {
+        RunningHandler? running = OldestHandler;
+        if (_trouble is { } failure)
+        {
+            yield return new WaitingWork((this, "retry"), failure, context.Progress.Successes);
+        }
+
+        if (_backlog.Count > (running is null ? 0 : _running))
+        {
+            yield return RunningHandler.Behind(running, this, context.Progress.Finished);
+        }
+    }
 
     public async Task StartAsync(CancellationToken stopping)
     {
@@ -95,6 +109,11 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         _suspects = _backlog.Take(_suspects).Count(record => !gone.Contains(record.TopicPartition));
         _handedOut = _backlog.Take(_handedOut).Count(record => !gone.Contains(record.TopicPartition));
         _backlog = new(_backlog.Where(record => !gone.Contains(record.TopicPartition)));
+        if (_backlog.Count == 0 && _trouble != TooSlow)
+        {
+            // The records that have failed wait for their next owner.
+            _trouble = null;
+        }
     }
 
     public async Task<TimeSpan> DispatchAsync(CancellationToken stopping)
@@ -141,6 +160,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
                     break;
                 case AfterFailure.Skip or AfterFailure.SkipFailingRecord:
                     context.Skip(unreadable.TopicPartition, unreadable.Offset, unreadable.Offset, 1, SkipReason.Unreadable);
+                    context.Progress.OnFailed(unreadable.TopicPartition, unreadable.Offset, unreadable);
                     consumer.Seek(unreadable.TopicPartition, unreadable.Offset + 1);
                     OnSucceeded();
                     break;
@@ -279,6 +299,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
             return;
         }
 
+        context.Progress.OnFailed(single[0], failure);
         Remove(1);
         _suspects = 0;
         _sizer.Restart();
@@ -303,12 +324,20 @@ internal sealed class BatchDispatcher<TKey, TValue>(
             ConsumerServiceLog.TooSlow(context.Logger, batch.Count, (long)elapsed.TotalMilliseconds, context.Consumer.MaxPollIntervalMs);
             (_trouble, _failedAt) = (TooSlow, context.Time.GetTimestamp());
         }
+        else
+        {
+            foreach (TopicPartition partition in batch.Partitions)
+            {
+                context.Progress.OnSucceeded(partition.Topic);
+            }
+        }
 
         Volatile.Write(ref _handlingSince, NotHandling);
 
         async Task TimeHandlerAsync()
         {
             long start = context.Time.GetTimestamp();
+            _running = batch.Count;
             Volatile.Write(ref _handlingSince, start);
             Task handling = timesBatches
                 ? HandlerTimeouts.RunAsync(
@@ -351,6 +380,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
                 foreach (var records in batch.GroupBy(static record => record.TopicPartition))
                 {
                     context.Skip(records.Key, records.First().Offset, records.Last().Offset, records.Count(), SkipReason.Handler);
+                    context.Progress.OnFailed(records.First(), failure);
                 }
 
                 Remove(batch.Count);

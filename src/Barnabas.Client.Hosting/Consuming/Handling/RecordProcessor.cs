@@ -28,6 +28,7 @@ internal sealed class RecordProcessor<TKey, TValue>(RecordAttempts<TKey, TValue>
 
             if (failure is null)
             {
+                context.Progress.OnSucceeded(original.Topic);
                 return AttemptResult.Finished;
             }
 
@@ -71,6 +72,7 @@ internal sealed class RecordProcessor<TKey, TValue>(RecordAttempts<TKey, TValue>
         string? retryTopic = isWorthRetrying ? topics.RetryTopicAfter(delivery.Record.Topic) : null;
         string target = retryTopic ?? topics.DeadLetterTopicOf(original.Topic);
         await writer.WriteAsync(target, original, failure, attempts, delivery.Leaving, delivery.Cancellation).ConfigureAwait(false);
+        context.Progress.OnFailed(original, failure.Exception);
         context.Outcomes.Moved(original, failure, attempts, target, isDeadLetter: retryTopic is null);
     }
 }

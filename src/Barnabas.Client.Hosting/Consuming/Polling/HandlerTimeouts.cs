@@ -1,4 +1,3 @@
-using Barnabas.Client.Consuming;
 using Barnabas.Client.Hosting.Health;
 
 namespace Barnabas.Client.Hosting.Consuming.Polling;
@@ -6,15 +5,6 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 /// <summary>Applies <see cref="ConsumerServiceOptions.HandlerTimeout"/>. Stateless.</summary>
 internal static class HandlerTimeouts
 {
-    /// <summary>Reports a handler that has run for the service's threshold, which defaults to <paramref name="usual"/>.</summary>
-    public static Trouble? IfSlow<TKey, TValue>(HandlingContext context, ConsumerRecord<TKey, TValue> record, long since, TimeSpan usual)
-    {
-        TimeSpan elapsed = context.Time.GetElapsedTime(since);
-        return elapsed < (context.Service.SlowHandlerThreshold ?? usual) ? null : new Trouble(
-            $"has waited {(long)elapsed.TotalSeconds} s for the handler of {record.TopicPartition}@{record.Offset}. "
-            + "If that is normal, raise SlowHandlerThreshold");
-    }
-
     /// <param name="context">The service.</param>
     /// <param name="subject">Names the record or the batch.</param>
     /// <param name="handle">Calls the handler.</param>

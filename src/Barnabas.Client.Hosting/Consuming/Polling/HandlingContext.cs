@@ -45,6 +45,8 @@ internal class HandlingContext(
 
     public Waits Waits { get; } = new(client.Time);
 
+    public HandlerProgress Progress { get; } = new(client.Time);
+
     public OutageRules Outages { get; init; } = new();
 
     /// <summary>The host's declarations of topics that the service reads.</summary>
@@ -116,24 +118,11 @@ internal class HandlingContext(
         }
     }
 
-    /// <summary>Warns once of each stall that lasts, for applications without a health check, until the result is disposed.</summary>
-    public ITimer LogStalls(Func<Trouble?> stall)
-    {
-        int sightings = 0;
-        return Time.CreateTimer(_ => Look(), null, Waits.MaxQuietTime / 2, Waits.MaxQuietTime / 2);
-
-        void Look()
-        {
-            if (stall() is not { } trouble)
-            {
-                Volatile.Write(ref sightings, 0);
-            }
-            else if (Interlocked.Increment(ref sightings) == 2)
-            {
-                ConsumerServiceLog.Stalled(logger, trouble.Cause, service.Subscription, trouble.Description);
-            }
-        }
-    }
+    /// <param name="record">The handler's first record.</param>
+    /// <param name="since">The timestamp of its start.</param>
+    /// <param name="usual">The default of <see cref="ConsumerServiceOptions.SlowHandlerThreshold"/>.</param>
+    public RunningHandler Running<TKey, TValue>(ConsumerRecord<TKey, TValue> record, long since, TimeSpan? usual = null) =>
+        new(record.TopicPartition, record.Offset, Time.GetElapsedTime(since), service.SlowHandlerThreshold ?? usual ?? service.StallTime);
 
     public void Dispose()
     {

@@ -6,18 +6,18 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 
 /// <summary>
 /// Holds polled records until the handlers have finished them. An exception from any member stops the service. Called by the poll loop only, except for
-/// the properties.
+/// the properties and <see cref="Waiting"/>.
 /// </summary>
 internal interface IDispatcher<TKey, TValue> : IAsyncDisposable
 {
-    /// <summary>Why the handlers make no progress; null if they do.</summary>
-    Trouble? Trouble { get; }
-
-    /// <summary>A handler without a time limit that seems to hang; null if there is none.</summary>
-    Trouble? SlowHandler { get; }
+    /// <summary>The handler that has run for the longest time; null if none runs.</summary>
+    RunningHandler? OldestHandler { get; }
 
     /// <summary>The timestamp of the oldest record that is next in its partition; null if none waits.</summary>
     long? OldestTimestamp { get; }
+
+    /// <summary>The records that wait for a retry or for a handler.</summary>
+    IEnumerable<WaitingWork> Waiting();
 
     /// <summary>Called once, before the first poll.</summary>
     Task StartAsync(CancellationToken stopping);

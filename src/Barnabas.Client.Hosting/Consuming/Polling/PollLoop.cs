@@ -1,10 +1,8 @@
-using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Hosting.Telemetry;
-using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Hosting.Consuming.Polling;
 
@@ -24,9 +22,6 @@ internal sealed class PollLoop<TKey, TValue>(
     /// <summary>A refused client gets empty polls between its failures, so an empty poll shows recovery only after this time.</summary>
     private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long joining the group may take before it is reported.</summary>
-    private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(30);
-
     private readonly string[] _topics = [.. context.Service.Topics, .. failureTopics.Read];
     private readonly HashSet<TopicPartition> _assigned = [];
     private readonly HashSet<TopicPartition> _paused = [];
@@ -34,19 +29,17 @@ internal sealed class PollLoop<TKey, TValue>(
     private bool _isClosing;
     private int _failures;
     private long _retriedAt;
-    private long _memberAt = context.Time.GetTimestamp();
-    private volatile bool _isKeptOut;
+    private volatile ServiceHealth? _health;
     private volatile Trouble? _trouble;
 
     /// <summary>Why the service makes no progress; null if it does, or has nothing to do. Thread-safe.</summary>
-    public Trouble? Trouble => Stall ?? (context.Control.IsPaused ? new("is paused") : null);
-
-    private Trouble? Stall => _trouble ?? context.Waits.Failing ?? dispatcher.Trouble ?? commits.Trouble ?? ClusterTrouble()
-        ?? context.Waits.Overdue ?? dispatcher.SlowHandler;
+    public Trouble? Trouble => context.Control.IsPaused ? new("is paused") : _health?.Check();
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        using ITimer stalls = context.LogStalls(() => stopping.IsCancellationRequested ? null : Stall);
+        var backlog = new ConsumerBacklog<TKey, TValue>(consumer, dispatcher, commits, context);
+        _health = new ServiceHealth(context, consumer.Cluster, _topics, backlog.Waiting, () => _trouble);
+        _health.Start(stopping);
         using var threads = new ThreadReserve(context.Service.Concurrency);
         using var age = new WaitingAge(context.Group, context.Time, () => dispatcher.OldestTimestamp);
         try
@@ -75,6 +68,7 @@ internal sealed class PollLoop<TKey, TValue>(
         }
         finally
         {
+            _health.Stop();
             await CloseAsync(stopping.IsCancellationRequested ? DrainReason.Shutdown : DrainReason.Handover).ConfigureAwait(false);
         }
     }
@@ -154,9 +148,6 @@ internal sealed class PollLoop<TKey, TValue>(
         {
             (_failures, _trouble) = (0, null);
         }
-
-        _memberAt = consumer.IsMember ? context.Time.GetTimestamp() : _memberAt;
-        _isKeptOut = context.Time.GetElapsedTime(_memberAt) >= JoinTime;
     }
 
     /// <summary>The offset of each partition's first record that has not been handled.</summary>
@@ -272,35 +263,5 @@ internal sealed class PollLoop<TKey, TValue>(
                 }
             }
         }
-    }
-
-    /// <summary>Polls return nothing instead of failing while brokers or topics are missing, so the metadata has to tell.</summary>
-    private Trouble? ClusterTrouble()
-    {
-        if (consumer.Cluster.LastMetadataError is { } error)
-        {
-            return new($"cannot reach the cluster: {error.TrimEnd('.')}");
-        }
-
-        ClusterView view = consumer.Cluster.View;
-        if (Array.Find(_topics, topic => view.FindTopic(topic) is { Error: ErrorCode.UnknownTopicOrPartition }) is { } missing)
-        {
-            return new($"waits for the topic {missing}, which does not exist");
-        }
-
-        foreach (TopicPartition partition in consumer.Assignment)
-        {
-            if (view.FindPartition(partition) is { LeaderId: < 0 })
-            {
-                return new($"waits for a leader of {partition}");
-            }
-
-            if (view.LeaderOf(partition) is { } leader && consumer.Cluster.IsUnreachable(leader.Id))
-            {
-                return new($"cannot connect to {leader.Host}:{leader.Port}, the leader of {partition}");
-            }
-        }
-
-        return _isKeptOut ? new($"cannot join the group {context.Consumer.GroupId}") : null;
     }
 }

@@ -72,7 +72,7 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
             if (failure is null)
             {
                 delivery.Accept();
-                watch.OnProgress();
+                context.Progress.OnSucceeded(original.Topic);
             }
             else
             {
@@ -155,6 +155,7 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
             failure = failure with { Exception = unreadable.WithRemedy("Check the service's deserializers, and the producer of the record.") };
         }
 
+        context.Progress.OnFailed(original, failure.Exception);
         bool isWorthRetrying = context.Service.IsWorthRetrying(failure.Exception);
         int attempts = topics.EarlierAttempts(delivery.Record) + delivery.DeliveryCount;
         if (_writer is not null && (!isWorthRetrying || delivery.DeliveryCount >= _deadLetterAfter))
@@ -165,13 +166,11 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
             context.Outcomes.Moved(original, failure, attempts, target, isDeadLetter: true);
             // Rejecting it would make a second dead letter if the group has a topic for them.
             delivery.Accept();
-            watch.OnProgress();
         }
         else if (!isWorthRetrying)
         {
             context.Outcomes.Rejected(original, failure, attempts);
             delivery.Reject();
-            watch.OnProgress();
         }
         else if (_writer is null && await watch.IsLastDeliveryAsync(delivery.DeliveryCount, leaving).ConfigureAwait(false))
         {

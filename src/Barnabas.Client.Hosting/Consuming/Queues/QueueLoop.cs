@@ -27,29 +27,17 @@ internal sealed class QueueLoop<TKey, TValue>(
     /// <summary>The timestamps of the jobs that the workers have.</summary>
     private readonly ConcurrentDictionary<Delivery<byte[]?, byte[]?>, long> _unfinished = [];
     private Refusal? _refusal;
+    private volatile ServiceHealth? _health;
 
-    public Trouble? Trouble => context.Waits.Failing ?? ReadTrouble ?? context.Waits.Overdue ?? watch.Trouble;
-
-    private Trouble? ReadTrouble
-    {
-        get
-        {
-            if (Volatile.Read(ref _refusal) is { } refusal && IsRecent(refusal))
-            {
-                return new Trouble($"cannot read: {refusal.Failure.Message.TrimEnd('.')}", refusal.Failure);
-            }
-
-            string? reason = consumer.MembershipFailure is { } failure ? $"cannot reach its group: {failure}" : consumer.Loop.Stall;
-            return reason is null ? null : new Trouble(reason.TrimEnd('.'));
-        }
-    }
+    public Trouble? Trouble => _health?.Check();
 
     public Task DelayStartAsync(CancellationToken cancellation) => start.DelayHostAsync(cancellation);
 
     public async Task RunAsync(CancellationToken stopping)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        using ITimer stalls = context.LogStalls(() => stopping.IsCancellationRequested ? null : Trouble);
+        _health = new ServiceHealth(context, consumer.Cluster, topics, Waiting, static () => null);
+        _health.Start(stopping);
         using var threads = new ThreadReserve(concurrency);
         using var age = new WaitingAge(context.Group, context.Time, () => _unfinished.Min(static job => (long?)job.Value));
         Task workers = Task.CompletedTask;
@@ -62,7 +50,7 @@ internal sealed class QueueLoop<TKey, TValue>(
             consumer.Subscribe(topics);
             workers = Task.WhenAll(Enumerable.Range(0, concurrency).Select(_ => Task.Run(() => WorkAsync(ending), CancellationToken.None)));
             await start.AfterJoinAsync(ending.Token).ConfigureAwait(false);
-            await watch.RunAsync(ending.Token).ConfigureAwait(false);
+            await watch.RunAsync(start.Settings["share.isolation.level"] == "read_committed", ending.Token).ConfigureAwait(false);
             ConsumerServiceLog.Stopping(context.Logger, context.Service.Subscription);
             await workers.WaitAsync(context.Abort).ConfigureAwait(false);
         }
@@ -75,8 +63,31 @@ internal sealed class QueueLoop<TKey, TValue>(
         }
         finally
         {
+            _health.Stop();
             await CloseAsync().ConfigureAwait(false);
         }
+    }
+
+    private IEnumerable<WaitingWork> Waiting()
+    {
+        List<WaitingWork> waiting = [.. watch.Waiting()];
+        if (Volatile.Read(ref _refusal) is { } refusal && IsRecent(refusal))
+        {
+            waiting.Add(new WaitingWork(this, new Trouble($"cannot read: {refusal.Failure.Message.TrimEnd('.')}", refusal.Failure)));
+        }
+
+        if (consumer.MembershipFailure is { } failure)
+        {
+            waiting.Add(new WaitingWork(consumer, new Trouble($"cannot reach its group: {failure.TrimEnd('.')}")));
+        }
+
+        if (consumer.Loop.Stall is { } stall)
+        {
+            // The consumer measures how long its fetches have had no answer, by the same limit.
+            waiting.Add(new WaitingWork(consumer.Loop, new Trouble(stall.TrimEnd('.'))) { Waited = Waits.MaxQuietTime });
+        }
+
+        return waiting;
     }
 
     private async Task WorkAsync(CancellationTokenSource ending)

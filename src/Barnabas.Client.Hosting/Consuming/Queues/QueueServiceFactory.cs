@@ -32,6 +32,7 @@ internal static class QueueServiceFactory
             RetryIf = queue.RetryIf,
             DeadLetters = queue.DeadLetters,
             SlowHandlerThreshold = queue.SlowHandlerThreshold,
+            StallTime = queue.StallTime,
         };
         return new ConsumerService(services, $"{name} of {service.Subscription}", abort =>
         {

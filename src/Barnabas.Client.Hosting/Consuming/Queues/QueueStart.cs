@@ -65,7 +65,7 @@ internal sealed class QueueStart(QueueSettings settings, HandlingContext context
     /// <summary>One partition that is offline must not keep the service from the others.</summary>
     private async Task TryAsync(Func<CancellationToken, Task> step, CancellationToken stopping)
     {
-        using var bound = new CancellationTokenSource(StartDelay.Max, context.Time);
+        using var bound = new CancellationTokenSource(StartDelay.Max, TimeProvider.System);
         using CancellationTokenRegistration link = stopping.Register(bound.Cancel);
         try
         {
@@ -152,13 +152,13 @@ internal sealed class QueueStart(QueueSettings settings, HandlingContext context
     {
         while (context.Service.Topics.Except(await SubscriptionsAsync(cancellation).ConfigureAwait(false) ?? []).Any())
         {
-            await Task.Delay(StartDelay.CheckInterval, context.Time, cancellation).ConfigureAwait(false);
+            await Task.Delay(StartDelay.CheckInterval, TimeProvider.System, cancellation).ConfigureAwait(false);
         }
 
         TopicPartition[] open = _withoutStart;
         while (open.Length > 0)
         {
-            await Task.Delay(StartDelay.CheckInterval, context.Time, cancellation).ConfigureAwait(false);
+            await Task.Delay(StartDelay.CheckInterval, TimeProvider.System, cancellation).ConfigureAwait(false);
             open = await WithoutStartAsync(open, cancellation).ConfigureAwait(false);
         }
     }

@@ -10,42 +10,40 @@ using Barnabas.Protocol.History;
 namespace Barnabas.Client.Hosting.Consuming.Queues;
 
 /// <summary>
-/// Finds out why a queue service finishes no job although its fetches succeed: every handler fails or hangs, or a record
-/// holds the queue up in the broker. Thread-safe.
+/// Lists the jobs that wait for a queue service although its fetches succeed, and knows the group's delivery limit.
+/// Thread-safe.
 /// </summary>
 internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector inspector, HandlingContext context)
 {
     public const int DefaultDeliveryLimit = 5;
-    private static readonly TimeSpan Interval = Waits.MaxQuietTime / 2;
     private static readonly TimeSpan LimitLifetime = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan MaxFailureGap = TimeSpan.FromMinutes(1);
 
+    /// <summary>A released job that has not failed again by then is taken to be with another instance.</summary>
+    private static readonly TimeSpan RedeliveryTime = TimeSpan.FromSeconds(2);
     private readonly ConcurrentDictionary<Task, (ConsumerRecord<byte[]?, byte[]?> Record, long Since)> _handlers = [];
     private volatile bool _hasOtherJobs;
-    private volatile bool _hasProgressed;
-    private volatile Trouble? _heldUp;
-    private volatile Failures? _failures;
+    private volatile WaitingWork[] _heldUp = [];
+    private volatile Retry? _retry;
     private volatile KnownLimit? _limit;
 
-    public Trouble? Trouble => _failures is { } failures && context.Time.GetElapsedTime(failures.Since) >= Waits.MaxQuietTime
-        && context.Time.GetElapsedTime(failures.Last) < failures.Backoff + Waits.MaxQuietTime
-        ? new Trouble($"finishes no job, because its handlers keep failing, last at {failures.Record}", failures.Cause)
-        : _heldUp ?? SlowHandler;
-
-    /// <summary>A handler with a timeout ends by itself, so it counts only if it keeps other jobs waiting.</summary>
-    private Trouble? SlowHandler
+    public IEnumerable<WaitingWork> Waiting()
     {
-        get
+        List<WaitingWork> waiting = [.. _heldUp];
+        if (_retry is { } retry && context.Time.GetElapsedTime(retry.Since) < retry.Backoff)
         {
-            Trouble[] slow =
-            [
-                .. _handlers.Values.OrderBy(static handler => handler.Since)
-                    .Select(handler => HandlerTimeouts.IfSlow(context, handler.Record, handler.Since, Waits.MaxQuietTime))
-                    .OfType<Trouble>(),
-            ];
-            bool blocks = _hasOtherJobs && slow.Length >= options.Concurrency;
-            return blocks || options.HandlerTimeout == Timeout.InfiniteTimeSpan ? slow.FirstOrDefault() : null;
+            waiting.Add(new WaitingWork((this, "retry"), retry.Reason, context.Progress.Successes));
         }
+
+        RunningHandler[] running = [.. _handlers.Values.Select(handler => context.Running(handler.Record, handler.Since))];
+        RunningHandler? oldest = running.MaxBy(static handler => handler.Elapsed);
+        bool hasOnlyThreshold = options.SlowHandlerThreshold is not null && options.HandlerTimeout == Timeout.InfiniteTimeSpan;
+        waiting.AddRange(oldest?.AgainstLimits(hasOnlyThreshold, maxPollInterval: null) ?? []);
+        if (_hasOtherJobs && running.Length >= options.Concurrency)
+        {
+            waiting.Add(RunningHandler.Behind(oldest, this, context.Progress.Finished));
+        }
+
+        return waiting;
     }
 
     /// <summary>Counts the record's handler as running until <paramref name="ended"/>, which never fails.</summary>
@@ -56,22 +54,10 @@ internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector ins
         _handlers.TryRemove(ended, out _);
     }
 
-    /// <summary>A job has been handled, moved or rejected.</summary>
-    public void OnProgress()
-    {
-        _hasProgressed = true;
-        _failures = null;
-        _heldUp = null;
-    }
-
     public void OnRetry(string record, Exception cause, TimeSpan backoff)
     {
-        // A job that another instance has finished since leaves a failure here, which must not count for ever.
-        long now = context.Time.GetTimestamp();
-        long since = _failures is { } earlier && context.Time.GetElapsedTime(earlier.Last) < earlier.Backoff + MaxFailureGap
-            ? earlier.Since
-            : now;
-        _failures = new Failures(record, cause, since, now, backoff);
+        var reason = new Trouble($"finishes no job, because its handlers keep failing, last at {record}", cause);
+        _retry = new Retry(reason, context.Time.GetTimestamp(), backoff + RedeliveryTime);
     }
 
     /// <summary>If the group's limit cannot be read, Kafka's default is assumed.</summary>
@@ -101,34 +87,44 @@ internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector ins
         return known.Value;
     }
 
-    /// <summary>Asks the brokers whenever there was no progress for a while, until the service stops.</summary>
-    public async Task RunAsync(CancellationToken stopping)
+    /// <summary>Asks the brokers what waits, until the service stops.</summary>
+    public async Task RunAsync(bool readsCommitted, CancellationToken stopping)
     {
-        HashSet<(string, int, long)> earlier = [];
         while (true)
         {
-            _hasProgressed = false;
-            await Task.Delay(Interval, context.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            long finished = context.Progress.Finished;
+            await Task.Delay(options.StallTime / 2, context.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (stopping.IsCancellationRequested)
             {
                 return;
             }
 
-            _hasOtherJobs = !_hasProgressed && _handlers.Count >= options.Concurrency
-                && (await AskAsync(inspector.LagAsync, null, stopping).ConfigureAwait(false) ?? long.MaxValue) > options.Concurrency;
-            var queues = _hasProgressed ? [] : await AskAsync(inspector.StatusesAsync, [], stopping).ConfigureAwait(false);
-            QueueStatus[] blocked = [.. (queues ?? []).Where(IsBlocked)];
-            _heldUp = Array.Find(blocked, queue => earlier.Contains(HeadOf(queue))) is { } stuck
-                ? new Trouble($"is held up in {stuck.Topic}-{stuck.Partition}: {ReasonOf(stuck)}")
-                : null;
-            earlier = [.. blocked.Select(HeadOf)];
+            var queues = await AskAsync(inspector.StatusesAsync, null, stopping).ConfigureAwait(false) ?? [];
+            long acquired = Math.Max(options.Concurrency, queues.Sum(static queue => queue.Acquired));
+            _hasOtherJobs = finished == context.Progress.Finished && _handlers.Count >= options.Concurrency
+                && await LagAsync(stopping).ConfigureAwait(false) > (options.Prefetch > 0 ? options.Concurrency : acquired);
+
+            var transactions = readsCommitted ? await AskAsync(inspector.OpenTransactionsAsync, [], stopping).ConfigureAwait(false) : [];
+            _heldUp =
+            [
+                .. queues.Where(IsBlocked).Select(WorkIn),
+                .. transactions.Select(static open => WaitingWork.BehindTransaction(open.Partition, open.Offset)),
+            ];
         }
+    }
+
+    /// <summary>No answer counts as waiting jobs.</summary>
+    private async Task<long> LagAsync(CancellationToken cancellation)
+    {
+        var lags = await AskAsync(inspector.LagsAsync, [], cancellation).ConfigureAwait(false);
+        return lags.Count == 0 ? long.MaxValue : lags.Values.Sum();
     }
 
     private static bool IsBlocked(QueueStatus queue) =>
         queue.IsFull || queue.DeadLetterProblem is not null || queue.Head == QueueHead.Writing;
 
-    private static (string, int, long) HeadOf(QueueStatus queue) => (queue.Topic, queue.Partition, queue.StartOffset);
+    private static WaitingWork WorkIn(QueueStatus queue) => new(
+        (queue.Topic, queue.Partition), new Trouble($"is held up in {queue.Topic}-{queue.Partition}: {ReasonOf(queue)}"), queue.StartOffset);
 
     private static string? ReasonOf(QueueStatus queue) => (QueueEvents.Problem(queue) ?? QueueEvents.Head(queue, null))?.TrimEnd('.');
 
@@ -146,7 +142,7 @@ internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector ins
         }
     }
 
-    private sealed record Failures(string Record, Exception Cause, long Since, long Last, TimeSpan Backoff);
+    private sealed record Retry(Trouble Reason, long Since, TimeSpan Backoff);
 
     private sealed record KnownLimit(int? Value, long ReadAt);
 }

@@ -44,27 +44,13 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
 
     private bool _hasNewRecords;
 
-    public Trouble? Trouble
+    public RunningHandler? OldestHandler
     {
         get
         {
             lock (_gate)
             {
-                return _runningSince.Select(running => TroubleOf(running.Key, running.Value)).FirstOrDefault(static trouble => trouble is not null);
-            }
-        }
-    }
-
-    public Trouble? SlowHandler
-    {
-        get
-        {
-            lock (_gate)
-            {
-                // A handler with a timeout ends by itself, so it counts only if other records wait.
-                return context.Service.HasHandlerTimeout && !_schedule.HasWaiting ? null : _runningSince
-                    .Select(running => HandlerTimeouts.IfSlow(context, running.Key.Record, running.Value, Waits.MaxQuietTime))
-                    .FirstOrDefault(static trouble => trouble is not null);
+                return Handlers.FirstOrDefault();
             }
         }
     }
@@ -77,6 +63,27 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
             {
                 return _schedule.Heads.Min(static delivery => (long?)delivery.Record.Timestamp);
             }
+        }
+    }
+
+    /// <summary>A partition without a started record waits for its turn, so it advances with any other.</summary>
+    public IEnumerable<WaitingWork> Waiting()
+    {
+        lock (_gate)
+        {
+            RunningHandler[] handlers = [.. Handlers];
+            var started = handlers.DistinctBy(static handler => handler.Partition).ToDictionary(static handler => handler.Partition);
+            return
+            [
+                .. from delivery in _runningSince.Keys
+                   let failure = delivery.Retrying
+                   where failure is not null
+                   select new WaitingWork(delivery, failure),
+                .. from queue in _schedule.Waiting
+                   let own = started.GetValueOrDefault(queue.Partition)
+                   let progress = own is null ? context.Progress.Finished : queue.Finished
+                   select RunningHandler.Behind(own ?? handlers.FirstOrDefault(), queue.Partition, progress),
+            ];
         }
     }
 
@@ -210,9 +217,12 @@ internal sealed class RecordDispatcher(IRecordProcessor processor, FailureTopics
 
     private bool MayStart => _failure is null && !context.Control.IsPaused;
 
-    private Trouble? TroubleOf(Delivery delivery, long since) => delivery.Retrying ?? (context.Time.GetElapsedTime(since) > context.MaxPollInterval
-        ? new($"has spent more than max.poll.interval.ms on {delivery.Record.TopicPartition}@{delivery.Record.Offset}")
-        : null);
+    /// <summary>Oldest first, without the records that are being retried.</summary>
+    private IEnumerable<RunningHandler> Handlers =>
+        from running in _runningSince
+        where running.Key.Retrying is null
+        orderby running.Value
+        select context.Running(running.Key.Record, running.Value);
 
     private ConsumerRecord<byte[]?, byte[]?> LowestUnfinished(TopicPartition partition, PartitionWork work) => _schedule.Unfinished(partition)
         .Select(static delivery => delivery.Record).Concat(work.Waiting.Select(static waiting => waiting.Record)).MinBy(static record => record.Offset)!;

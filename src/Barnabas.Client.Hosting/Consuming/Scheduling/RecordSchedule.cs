@@ -25,9 +25,12 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
     /// <summary>The first unfinished record of each partition.</summary>
     public IEnumerable<T> Heads => _partitions.Keys.Select(FirstUnfinished).OfType<T>();
 
-    /// <summary>Whether a record has not started, or a partition has no room for more.</summary>
-    public bool HasWaiting => _partitions.Values.Any(
-        state => IsFull(state) || state.Window.Count(static entry => entry.Item is not null) > state.Running);
+    /// <summary>The partitions with a record that has not started, or without room for more, and how many each has finished.</summary>
+    public IEnumerable<(TopicPartition Partition, long Finished)> Waiting =>
+        from pair in _partitions
+        let state = pair.Value
+        where IsFull(state) || state.Window.Where(static entry => entry.Item is not null).Skip(state.Running).Any()
+        select (pair.Key, state.Finished);
 
     /// <summary>Adds a record after the others of its partition. Whether there is room is the caller's concern.</summary>
     /// <param name="partition">The record's partition.</param>
@@ -86,6 +89,7 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
         Unlock(entry);
         Running--;
         state.Running--;
+        state.Finished++;
         Bytes -= entry.Size;
         if (entry.NextOfKey is { } next)
         {
@@ -225,6 +229,8 @@ internal sealed class RecordSchedule<T>(int concurrency, int window, long maxByt
 
         /// <summary>Includes the suspended records.</summary>
         public int Running { get; set; }
+
+        public long Finished { get; set; }
 
         public long LastStarted { get; set; } = -1;
 

@@ -34,6 +34,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
                 return answer.Response.ErrorCode.Facts.RefreshesMetadata ? FetchOutcome.RefreshMetadata : FetchOutcome.None;
             }
 
+            session.Members.RespondedMs = nowMs;
             var outcome = FetchOutcome.None;
             foreach (var topic in answer.Response.Responses)
             {
@@ -149,7 +150,9 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         }
 
         assignment.Activate(state);
-        if (data.ErrorCode != ErrorCode.None)
+        state.RespondedMs = nowMs;
+        state.IsRefused = data.ErrorCode != ErrorCode.None;
+        if (state.IsRefused)
         {
             return Refused(state, asked, data.ErrorCode, view, nowMs);
         }

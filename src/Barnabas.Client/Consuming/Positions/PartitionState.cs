@@ -115,6 +115,12 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
     /// <summary>End of the back-off, in milliseconds of the consumer's monotonic clock: no request is sent for the partition before then.</summary>
     public long NotBeforeMs { get; set; }
 
+    /// <summary>When a fetch response last named the partition.</summary>
+    public long? RespondedMs { get; set; }
+
+    /// <summary>Whether that response had an error for it.</summary>
+    public bool IsRefused { get; set; }
+
     public long? HighWatermark { get; private set; }
 
     public long? LastStableOffset { get; private set; }

@@ -11,6 +11,9 @@ internal sealed class SessionMembers
     /// <summary>Whether a fetch for these partitions is in flight.</summary>
     public bool IsInFlight { get; set; }
 
+    /// <summary>When the broker last responded to a fetch.</summary>
+    public long? RespondedMs { get; set; }
+
     /// <summary>The partitions that have left since the last request, and that the next one tells the broker to forget.</summary>
     public HashSet<TopicPartition> Left { get; } = [];
 

@@ -53,7 +53,7 @@ public sealed class RecordScheduleTests
         var running = schedule.Start()!;
         Assert.Equal("b1", schedule.Start()!.Item);
         Assert.Null(schedule.Start());
-        Assert.True(schedule.HasWaiting);
+        Assert.NotEmpty(schedule.Waiting);
         switch (outcome)
         {
             case "finishes":
