@@ -15,6 +15,9 @@ internal sealed class QueueStart(QueueSettings settings, HandlingContext context
 {
     private const string ResetKey = "share.auto.offset.reset";
 
+    /// <summary>A new cluster first has to create its internal topics.</summary>
+    private static readonly TimeSpan MaxNewGroupTime = TimeSpan.FromMinutes(1);
+
     private readonly AdminClient _admin = SideClients.AdminLike(context.Client);
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly long _startedMs = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -41,12 +44,12 @@ internal sealed class QueueStart(QueueSettings settings, HandlingContext context
         // A value that has just been set may not have reached the leaders yet.
         if (settings[ResetKey] == "latest" || (settings[ResetKey] == "earliest" && settings.HasChanged(ResetKey)))
         {
-            await TryAsync(StartNewGroupAsync, stopping).ConfigureAwait(false);
+            await TryAsync(StartNewGroupAsync, MaxNewGroupTime, stopping).ConfigureAwait(false);
         }
 
         if (MayStartAtEnd)
         {
-            await TryAsync(FindNewTopicsAsync, stopping).ConfigureAwait(false);
+            await TryAsync(FindNewTopicsAsync, StartDelay.Max, stopping).ConfigureAwait(false);
         }
     }
 
@@ -54,7 +57,7 @@ internal sealed class QueueStart(QueueSettings settings, HandlingContext context
     {
         if (MayStartAtEnd)
         {
-            await TryAsync(AwaitStartOffsetsAsync, stopping).ConfigureAwait(false);
+            await TryAsync(AwaitStartOffsetsAsync, StartDelay.Max, stopping).ConfigureAwait(false);
         }
 
         await DisposeAsync().ConfigureAwait(false);
@@ -63,9 +66,9 @@ internal sealed class QueueStart(QueueSettings settings, HandlingContext context
     public ValueTask DisposeAsync() => _done.TrySetResult() ? _admin.DisposeAsync() : ValueTask.CompletedTask;
 
     /// <summary>One partition that is offline must not keep the service from the others.</summary>
-    private async Task TryAsync(Func<CancellationToken, Task> step, CancellationToken stopping)
+    private async Task TryAsync(Func<CancellationToken, Task> step, TimeSpan timeout, CancellationToken stopping)
     {
-        using var bound = new CancellationTokenSource(StartDelay.Max, TimeProvider.System);
+        using var bound = new CancellationTokenSource(timeout, TimeProvider.System);
         using CancellationTokenRegistration link = stopping.Register(bound.Cancel);
         try
         {
