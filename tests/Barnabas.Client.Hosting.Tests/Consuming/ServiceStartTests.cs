@@ -65,7 +65,8 @@ public sealed class ServiceStartTests(Cluster cluster)
         if (groupExists)
         {
             Dictionary<TopicPartition, long> other = new() { [new TopicPartition(await cluster.NewTopicAsync(), 0)] = 0 };
-            (await _kafka.Admin.AlterShareGroupOffsetsAsync(_group, other)).EnsureSuccess();
+            await Poll.UntilAsync("the coordinator knows the other topic", Cluster.Bound, async () =>
+                (await _kafka.Admin.AlterShareGroupOffsetsAsync(_group, other)).AllSucceeded);
         }
 
         await using var service = new Instance(_kafka, _group) { Reset = null };
