@@ -1,11 +1,6 @@
-using System.Text.Json.Serialization;
-
 namespace Shop;
 
 /// <summary>The key of every record is the customer's address, which keeps each customer's events in order.</summary>
-[JsonDerivedType(typeof(OrderPlaced), "order-placed")]
-[JsonDerivedType(typeof(PaymentReceived), "payment-received")]
-[JsonDerivedType(typeof(PaymentDeclined), "payment-declined")]
 public abstract record ShopEvent(Guid OrderId);
 
 public sealed record OrderPlaced(Guid OrderId, string Item, decimal Amount) : ShopEvent(OrderId);

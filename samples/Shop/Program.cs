@@ -1,14 +1,13 @@
 using Barnabas.Testing;
 using Shop;
 
-// The demo brings its own broker, and discards all data when it stops. A real service would find these settings in its configuration.
-await using KafkaCluster kafka = await KafkaCluster.StartAsync();
-await kafka.CreateTopicAsync(Topics.Orders, partitions: 3);
-await kafka.CreateTopicAsync(Topics.Payments, partitions: 3);
+// The demo brings its own broker and databases unless arguments name others, and discards their data when it stops.
+bool hasBrokers = new ConfigurationBuilder().AddCommandLine(args).Build().GetConnectionString("kafka") is not null;
+await using KafkaCluster? kafka = hasBrokers ? null : await KafkaCluster.StartAsync();
 DirectoryInfo data = Directory.CreateTempSubdirectory("shop-");
 string[] settings =
 [
-    $"--ConnectionStrings:kafka={kafka.BootstrapServers}",
+    $"--ConnectionStrings:kafka={kafka?.BootstrapServers}",
     $"--ConnectionStrings:orders=Data Source={data.FullName}/orders.db;Pooling=False",
     $"--ConnectionStrings:payments=Data Source={data.FullName}/payments.db;Pooling=False",
 ];
@@ -16,7 +15,7 @@ string[] settings =
 try
 {
     await using WebApplication shop = await ShopApplication.CreateAsync([.. settings, .. args]);
-    Console.WriteLine($"The broker is at {kafka.BootstrapServers}");
+    Console.WriteLine($"The broker is at {shop.Configuration.GetConnectionString("kafka")}");
     await shop.RunAsync();
 }
 finally

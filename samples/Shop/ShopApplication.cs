@@ -1,3 +1,5 @@
+using System.Text.Json;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Outbox;
 using Barnabas.Client.Serialization;
 using Shop.Mail;
@@ -12,7 +14,11 @@ public static class ShopApplication
     public static async Task<WebApplication> CreateAsync(string[] args)
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-        builder.Services.AddSingleton(new KafkaOutbox<string, ShopEvent>(valueSerializer: Serializers.Json<ShopEvent>()));
+        builder.Services.AddKafkaDefaults(builder.Configuration.GetSection("Kafka"));
+        builder.Services.AddKafkaTopics(new NewTopic(Topics.Orders, 3), new NewTopic(Topics.Payments, 3));
+
+        // As an object, an event is written with the properties of its own type.
+        builder.Services.AddSingleton(new KafkaOutbox<string, ShopEvent>(valueSerializer: Serializers.Json<object>(JsonSerializerOptions.Web)));
         builder.Services.AddHealthChecks().AddKafkaConsumers();
         builder.AddOrders();
         builder.AddPayments();

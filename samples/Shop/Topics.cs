@@ -1,17 +1,21 @@
 using Barnabas.Client.Consuming;
-using Barnabas.Client.Serialization;
+using Barnabas.Client.Records;
 
 namespace Shop;
 
 public static class Topics
 {
     public const string Orders = "orders", Payments = "payments";
+    public const string TypeHeader = "type";
+
+    /// <summary>The record of an event, with a header that names its type.</summary>
+    public static ProducerRecord<string, ShopEvent> To(this ShopEvent value, string topic, string customer) =>
+        new(topic, customer, value) { Headers = new Headers { { TypeHeader, value.GetType().Name } } };
 
     /// <summary>The options that all consumers of the shop share.</summary>
     public static ConsumerOptions InGroup(this ConsumerOptions options, string group) => options with
     {
         GroupId = group,
-        ValueDeserializer = Deserializers.Json<ShopEvent>(),
         AutoOffsetReset = AutoOffsetReset.Earliest,
 
         // Hides the transactions that an outbox relay has aborted.

@@ -2,9 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Outbox.Tests.Scenarios;
-using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
-using Barnabas.Client.Serialization;
 using Barnabas.Testing;
 using Microsoft.AspNetCore.Builder;
 using Shop;
@@ -20,8 +18,6 @@ public sealed class ShopSampleTests
     {
         using var data = new TemporaryDirectory();
         await using KafkaCluster kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { InMemoryDisk = true });
-        await kafka.CreateTopicAsync("orders");
-        await kafka.CreateTopicAsync("payments");
         await using WebApplication shop = await ShopApplication.CreateAsync(
         [
             "--Urls=http://127.0.0.1:0",
@@ -43,7 +39,7 @@ public sealed class ShopSampleTests
         await OrderAsync("nobody", "a hat", 30);
         kafka.Resume();
 
-        await Poll.UntilAsync("three mails are sent", OutboxFixture.Bound, async () => (await MailsAsync()).Length >= 3);
+        await kafka.IdleAsync(OutboxFixture.Bound);
         Assert.Equal(
             [
                 "ada@example.org: Thank you for paying 13 for a book.",
@@ -51,20 +47,18 @@ public sealed class ShopSampleTests
                 "bob@busy.example: Thank you for paying 2 for a pen.",
             ],
             (await MailsAsync()).OrderBy(static mail => mail[0]));
-        await Poll.UntilAsync(
-            "no order is open", OutboxFixture.Bound, async () => (await OrdersAsync()).All(static order => order.Status != OrderStatus.Placed));
         Assert.Equal("a piano", Assert.Single(await OrdersAsync(), static order => order.Status == OrderStatus.Declined).Item);
         Assert.Equal("bob@busy.example", (await FirstAsync("payments.mail.retry-1")).Key);
         var dead = await FirstAsync("payments.mail.dead-letter");
         Assert.Equal(("nobody", "System.FormatException"), (dead.Key, dead.Headers.GetText("barnabas-exception-type")));
 
-        // A duplicate is neither charged nor mailed again: the customer's next mail is for the next order.
-        Shop.Orders.Order book = (await OrdersAsync()).Single(static order => order.Item == "a book");
-        await using var producer = kafka.CreateProducer<string, ShopEvent>(new ProducerOptions { ValueSerializer = Serializers.Json<ShopEvent>() });
-        await producer.SendAsync(new("orders", book.Customer, new OrderPlaced(book.Id, book.Item, book.Amount)));
-        await OrderAsync(book.Customer, "a lamp", 40);
-        await Poll.UntilAsync("the fourth mail is sent", OutboxFixture.Bound, async () => (await MailsAsync()).Length >= 4);
-        Assert.Equal(["ada@example.org: Thank you for paying 40 for a lamp."], (await MailsAsync()).Skip(3));
+        // A relay's duplicate is neither charged nor mailed again.
+        var first = await FirstAsync("orders");
+        await using var producer = kafka.CreateProducer<string, string>();
+        await producer.SendAsync(new("orders", first.Key, first.Value) { Headers = new Headers(first.Headers) });
+        await kafka.IdleAsync(OutboxFixture.Bound);
+        Assert.Equal(3, (await MailsAsync()).Length);
+        Assert.Equal([0, 2, 13, 30], (await OrdersAsync()).Select(static order => order.Paid).Order());
         await Poll.UntilAsync("the shop is healthy", OutboxFixture.Bound, async () => await http.GetStringAsync("/health") == "Healthy");
         await shop.StopAsync();
 
@@ -77,8 +71,8 @@ public sealed class ShopSampleTests
 
         async Task<ConsumerRecord<string, string>> FirstAsync(string topic)
         {
-            await using var consumer = kafka.CreateConsumer<string, string>();
-            consumer.Assign([new(topic, 0)]);
+            await using var consumer = kafka.CreateConsumer<string, string>($"first-of-{topic}");
+            consumer.Subscribe([topic]);
             return (await consumer.PollAsync(OutboxFixture.Bound))[0];
         }
     }

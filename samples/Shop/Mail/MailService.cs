@@ -21,6 +21,7 @@ public static class MailService
                     DeadLetters = true,
                 },
                 options => options.InGroup("mail"))
+            .TypesByHeader(Topics.TypeHeader)
             .Handle<PaymentReceived, ReceiptHandler>()
             .Handle<PaymentDeclined, DeclineHandler>();
     }

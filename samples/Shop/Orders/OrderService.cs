@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Barnabas.Client.Outbox;
 using Microsoft.EntityFrameworkCore;
 
@@ -8,16 +9,15 @@ public static class OrderService
 {
     public static void AddOrders(this IHostApplicationBuilder builder)
     {
-        builder.Services.AddDbContext<OrdersDb>(options => options.UseSqlite(builder.Configuration.GetConnectionString("orders")));
-        builder.Services.AddKafkaOutboxRelay<OrdersDb>();
-        builder.Services.AddHealthChecks().AddKafkaOutbox<OrdersDb>("orders-outbox");
-
-        // Setting a status twice does no harm, so duplicates need no care here.
+        builder.AddDatabase<OrdersDb>("orders");
         builder.Services.AddKafkaConsumerService<string, ShopEvent>(
                 new() { Topics = [Topics.Payments], Retries = 5, DeadLetters = true },
                 options => options.InGroup("orders"))
-            .Handle<PaymentReceived>((record, services, cancellation) => SetStatusAsync(services, record.Value.OrderId, OrderStatus.Paid, cancellation))
-            .Handle<PaymentDeclined>((record, services, cancellation) => SetStatusAsync(services, record.Value.OrderId, OrderStatus.Declined, cancellation));
+            .TypesByHeader(Topics.TypeHeader)
+            .UseInbox(typeof(OrdersDb))
+            .PauseOn<DbException>(failure => failure.IsTransient)
+            .Handle<PaymentReceived>((record, services, cancellation) => BookAsync(services, record.Value, OrderStatus.Paid, record.Value.Amount, cancellation))
+            .Handle<PaymentDeclined>((record, services, cancellation) => BookAsync(services, record.Value, OrderStatus.Declined, 0, cancellation));
     }
 
     public static void MapOrders(this IEndpointRouteBuilder app)
@@ -36,15 +36,17 @@ public static class OrderService
         // The order and its event are saved in one transaction. This works even while Kafka is down.
         var order = new Order(Guid.CreateVersion7(), request.Customer, request.Item, request.Amount, OrderStatus.Placed);
         db.Orders.Add(order);
-        await outbox.AddAsync(db, new(Topics.Orders, order.Customer, new OrderPlaced(order.Id, order.Item, order.Amount)));
+        await outbox.AddAsync(db, new OrderPlaced(order.Id, order.Item, order.Amount).To(Topics.Orders, order.Customer));
         await db.SaveChangesAsync();
         return Results.Accepted("/orders", order);
     }
 
-    private static Task SetStatusAsync(IServiceProvider services, Guid id, OrderStatus status, CancellationToken cancellation) =>
+    /// <summary>Adding an amount twice would be wrong, and the inbox prevents that.</summary>
+    private static Task BookAsync(IServiceProvider services, ShopEvent payment, OrderStatus status, decimal amount, CancellationToken cancellation) =>
         services.GetRequiredService<OrdersDb>().Orders
-            .Where(order => order.Id == id)
-            .ExecuteUpdateAsync(set => set.SetProperty(order => order.Status, status), cancellation);
+            .Where(order => order.Id == payment.OrderId)
+            .ExecuteUpdateAsync(
+                set => set.SetProperty(order => order.Status, status).SetProperty(order => order.Paid, order => order.Paid + amount), cancellation);
 
     private sealed record NewOrder(string Customer, string Item, decimal Amount);
 }

@@ -7,10 +7,10 @@ public sealed class OrdersDb(DbContextOptions<OrdersDb> options) : DbContext(opt
 {
     public DbSet<Order> Orders => Set<Order>();
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddKafkaOutbox();
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddKafkaOutbox().AddKafkaInbox();
 }
 
-public sealed record Order(Guid Id, string Customer, string Item, decimal Amount, OrderStatus Status);
+public sealed record Order(Guid Id, string Customer, string Item, decimal Amount, OrderStatus Status, decimal Paid = 0);
 
 [JsonConverter(typeof(JsonStringEnumConverter<OrderStatus>))]
 public enum OrderStatus

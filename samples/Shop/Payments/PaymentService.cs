@@ -1,5 +1,5 @@
+using System.Data.Common;
 using Barnabas.Client.Hosting.Consuming;
-using Microsoft.EntityFrameworkCore;
 
 namespace Shop.Payments;
 
@@ -9,9 +9,7 @@ public static class PaymentService
     public static void AddPayments(this IHostApplicationBuilder builder)
     {
         builder.Services.AddSingleton<PaymentGateway>();
-        builder.Services.AddDbContext<PaymentsDb>(options => options.UseSqlite(builder.Configuration.GetConnectionString("payments")));
-        builder.Services.AddKafkaOutboxRelay<PaymentsDb>();
-        builder.Services.AddHealthChecks().AddKafkaOutbox<PaymentsDb>("payments-outbox");
+        builder.AddDatabase<PaymentsDb>("payments");
 
         // Retries are in place, because a retry topic would let a customer's later orders overtake.
         builder.Services.AddKafkaConsumerService<string, ShopEvent>(
@@ -25,6 +23,9 @@ public static class PaymentService
                     DeadLetters = true,
                 },
                 options => options.InGroup("payments"))
+            .TypesByHeader(Topics.TypeHeader)
+            .UseInbox(typeof(PaymentsDb))
+            .PauseOn<DbException>(failure => failure.IsTransient)
             .Handle<OrderPlaced, ChargeHandler>();
     }
 }

@@ -1,4 +1,3 @@
-using System.ComponentModel.DataAnnotations;
 using Microsoft.EntityFrameworkCore;
 
 namespace Shop.Payments;
@@ -7,7 +6,7 @@ public sealed class PaymentsDb(DbContextOptions<PaymentsDb> options) : DbContext
 {
     public DbSet<Payment> Payments => Set<Payment>();
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddKafkaOutbox();
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddKafkaOutbox().AddKafkaInbox();
 }
 
-public sealed record Payment([property: Key] Guid OrderId, decimal Amount, bool IsApproved);
+public sealed record Payment(Guid Id, Guid OrderId, decimal Amount, bool IsApproved);
