@@ -118,6 +118,49 @@ public sealed partial class EarlierProgramTests
         }
     }
 
+    /// <summary>Programs that no example showed, but that worked.</summary>
+    [Theory]
+    [MemberData(nameof(ReleasesWithShop))]
+    public async Task Import_in_chunks_and_interrupted_job_work_as_they_were_compiled(string commit)
+    {
+        const string Source = """
+            await using var kafka = await KafkaCluster.StartAsync();
+            await kafka.CreateTopicAsync("jobs");
+            await kafka.ConfigureGroupAsync("workers", ("share.auto.offset.reset", "earliest"));
+            await using var import = kafka.CreateProducer<string, string>(new() { TransactionalId = "import" });
+            await import.InitTransactionsAsync();
+            await using var scope = import.BeginTransaction();
+            await scope.CommitAsync();
+            import.BeginTransaction();
+            await import.SendAsync(new("jobs", "key", "second chunk"));
+            await scope.CommitAsync();
+
+            foreach (bool isInterrupted in new[] { true, false })
+            {
+                var called = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+                var builder = Host.CreateEmptyApplicationBuilder(null);
+                builder.Services
+                    .AddKafkaQueueService<string, string>(
+                        new() { Topics = ["jobs"], DeadLetters = true, DeadLetterAfter = 1 },
+                        options => options with { BootstrapServers = kafka.BootstrapServers, GroupId = "workers" })
+                    .Handle((record, _, token) =>
+                    {
+                        called.TrySetResult(record.Value);
+                        return Task.Delay(isInterrupted ? Timeout.Infinite : 0, token);
+                    });
+                using IHost host = builder.Build();
+                await host.StartAsync();
+                Console.WriteLine(await called.Task);
+                using var timeout = new CancellationTokenSource(isInterrupted ? 100 : Timeout.Infinite);
+                await host.StopAsync(timeout.Token);
+            }
+            """;
+        var release = new Release(commit);
+        byte[] program = Compile(await release.BuildAsync(), "Import", ("Import.cs", Source), ("Context.cs", await ContextOfAsync(release)));
+
+        Assert.Equal("second chunk\nsecond chunk\n", await SampleRun.OfAsync(Assembly.Load(program), []));
+    }
+
     /// <summary>The packages' tests build its source.</summary>
     [Theory]
     [MemberData(nameof(ReleasesWithShop))]
