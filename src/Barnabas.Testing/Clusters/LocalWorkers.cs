@@ -1,6 +1,5 @@
 using Barnabas.Client;
 using Barnabas.Client.Clusters;
-using Barnabas.Network.Brokers;
 
 namespace Barnabas.Testing.Clusters;
 

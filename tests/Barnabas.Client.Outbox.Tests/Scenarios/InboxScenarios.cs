@@ -2,7 +2,6 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Outbox.Inbox;
 using Barnabas.Client.Records;
-using Barnabas.Protocol.Records;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
