@@ -237,6 +237,19 @@ public sealed class BrokerConfigurationTests
         Assert.Equal([new("message.max.bytes", "2000", ConfigSource.DynamicDefaultBroker)], clusterDefault.Synonyms);
     }
 
+    [Theory]
+    [InlineData("barnabas.growing.topic.__consumer_offsets", "1")]
+    [InlineData("plugin.token", null)]
+    public void The_mark_of_a_growing_topic_is_not_hidden_like_an_unknown_setting(string key, string? shown)
+    {
+        BrokerConfiguration configuration = Parse("num.io.threads=2")
+            .WithDynamic(new Dictionary<string, string> { [key] = "1" }, new Dictionary<string, string>());
+
+        ConfigEntry described = Assert.Single(configuration.DescribeClusterDefaults());
+        Assert.Equal((shown, shown is null), (described.Value, described.IsSensitive));
+        Assert.Equal(shown, configuration.Describe().Single(entry => entry.Name == key).Value);
+    }
+
     [Fact]
     public void A_wrong_dynamic_value_is_reported_and_has_no_effect()
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
@@ -13,7 +14,7 @@ namespace Barnabas.Broker.Topics;
 /// </summary>
 internal static class TopicGrowth
 {
-    private const string MarkPrefix = "barnabas.growing.topic.";
+    private const string MarkPrefix = BrokerConfiguration.GrowthMarkPrefix;
 
     public static int? MarkOf(string topic, MetadataImage image) =>
         NumberOf(image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(MarkPrefix + topic));

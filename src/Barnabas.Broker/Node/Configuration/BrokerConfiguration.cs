@@ -11,6 +11,9 @@ namespace Barnabas.Broker.Configuration;
 /// </summary>
 public sealed class BrokerConfiguration
 {
+    /// <summary>Cluster-wide settings whose names begin with this mark the internal topics that still have to gain replicas.</summary>
+    internal const string GrowthMarkPrefix = "barnabas.growing.topic.";
+
     private static readonly Dictionary<string, string> Nothing = [];
     private readonly ConfigLayers _layers;
 
@@ -429,11 +432,13 @@ public sealed class BrokerConfiguration
     private ConfigEntry Describe(string name, Func<ConfigSynonym, bool> shown)
     {
         bool isKnown = ConfigTable.Broker.TryFindWithListenerPrefix(name, out ConfigDefinition? definition);
-        bool isSensitive = !isKnown || definition!.IsSensitive;
+
+        // The tools of Apache Kafka 3 refuse to change any cluster-wide setting while the value of one is hidden.
+        bool isSensitive = isKnown ? definition!.IsSensitive : !name.StartsWith(GrowthMarkPrefix, StringComparison.Ordinal);
         IReadOnlyList<ConfigSynonym> synonyms = [.. _layers.Synonyms(name, isSensitive).Where(shown)];
         return new(
             name,
-            isSensitive ? null : DescribedValue(name, definition!, synonyms),
+            isSensitive ? null : DescribedValue(name, definition, synonyms),
             synonyms.Count == 0 ? ConfigSource.Default : synonyms[0].Source,
             isSensitive,
             IsReadOnly: !isKnown || !definition!.IsDynamic,
@@ -442,9 +447,9 @@ public sealed class BrokerConfiguration
             synonyms);
     }
 
-    private string? DescribedValue(string name, ConfigDefinition definition, IReadOnlyList<ConfigSynonym> synonyms)
+    private string? DescribedValue(string name, ConfigDefinition? definition, IReadOnlyList<ConfigSynonym> synonyms)
     {
-        if (definition.Name != name)
+        if (definition?.Name != name)
         {
             return synonyms.Count == 0 ? null : synonyms[0].Value;
         }
