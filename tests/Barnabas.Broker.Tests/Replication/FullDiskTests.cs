@@ -5,9 +5,11 @@ using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Records;
+using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
@@ -46,6 +48,34 @@ public sealed class FullDiskTests
         Assert.Equal(ErrorCode.None, await QuorumSite.ProduceAsync(full, "single"));
         await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2 && site.PartitionOf("idle").Isr.Length == 2);
         Assert.False(full.Failed.IsCompleted);
+    }
+
+    [Fact]
+    public async Task Second_batch_of_a_new_producer_does_not_overtake_its_refused_first()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var both = DataDisk.Create(out var disk);
+        var broker = await site.StartBrokerAsync(1, adjust: options => options with { Disk = both });
+        await QuorumSite.CreateTopicAsync(broker, Topic, 1);
+        await QuorumSite.UntilWrittenAsync(broker, Topic);
+        await using var connection =
+            await KafkaConnection.ConnectAsync("127.0.0.1", broker.Listeners[0].Port, new KafkaConnectionOptions(), TimeProvider.System);
+
+        disk.Fill();
+        Assert.Equal(ErrorCode.KafkaStorageError, await SendAsync(0));
+        disk.MakeRoom();
+        await QuorumSite.UntilWrittenAsync(broker, Topic);
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, await SendAsync(1));
+        Assert.Equal(ErrorCode.None, await SendAsync(0));
+        Assert.Equal(ErrorCode.None, await SendAsync(1));
+
+        async Task<ErrorCode> SendAsync(int sequence)
+        {
+            var options = new RecordBatchOptions { ProducerId = 7, ProducerEpoch = 0, BaseSequence = sequence };
+            var request = EmbeddedBroker.ProduceRequestOf(Topic, 0, options, "x");
+            return (await EmbeddedBroker.CallAsync(connection, request, 9)).Responses[0].PartitionResponses[0].ErrorCode;
+        }
     }
 
     [Fact]
