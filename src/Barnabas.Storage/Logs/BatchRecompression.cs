@@ -83,6 +83,28 @@ internal static class BatchRecompression
         return target.ToArray();
     }
 
+    /// <summary>
+    /// Counts the bytes by which batches have outgrown their request. Large ones are rebuilt in turns, but their results
+    /// would pile up behind a slow disk.
+    /// </summary>
+    public static bool TryReserveGrowth(int bytes, MemoryBudget? memory, out MemoryLease? lease, out AppendResult refusal)
+    {
+        lease = null;
+        refusal = default;
+        if (memory is null || bytes <= memory.MaxOrdinaryBytes())
+        {
+            return true;
+        }
+
+        lease = memory.TryReserve(MemoryOwners.Node, MemoryUse.Decompression, bytes);
+        if (lease is null)
+        {
+            refusal = AppendResult.Failed(DecompressionMemory.Busy, memory.Refusal(MemoryOwners.Node, MemoryUse.Decompression, bytes));
+        }
+
+        return lease is not null;
+    }
+
     private static bool NeedsOther(in RecordBatchHeader header, LogConfig config) =>
         (byte)header.Attributes.Codec != (byte)config.CompressionType && !header.Attributes.IsControl;
 

@@ -1,3 +1,4 @@
+using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Disk.Watching;
@@ -167,10 +168,12 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             return true;
         }
 
+        MemoryLease? growth = null;
         if (verdict == BatchVerdict.Misnumbered || (origin != AppendOrigin.RaftLeader && BatchRecompression.IsNeeded(batches.Span, config)))
         {
             var memory = origin == AppendOrigin.Client ? state.Context.Batches.Memory : null;
-            if (BatchRecompression.Rebuild(batches, config, memory, out result) is not { } rebuilt)
+            if (BatchRecompression.Rebuild(batches, config, memory, out result) is not { } rebuilt
+                || !BatchRecompression.TryReserveGrowth(rebuilt.Length - batches.Length, memory, out growth, out result))
             {
                 return true;
             }
@@ -178,6 +181,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             batches = rebuilt;
         }
 
+        using MemoryLease? untilWritten = growth;
         if (!mayWait && !state.AppendLock.TryEnter(LockTimeoutMs))
         {
             return false;

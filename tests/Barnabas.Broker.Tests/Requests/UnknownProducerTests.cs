@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Memory;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -64,6 +65,28 @@ public sealed class UnknownProducerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_batch_that_grows_when_it_is_recompressed_needs_room_and_is_not_overtaken()
+    {
+        await CreateAsync("orders", 1);
+        using (MemoryLease others = _broker.Memory.Open("others", MemoryUse.Responses))
+        {
+            others.ForceGrow(_broker.Memory.LimitOf(BudgetPool.Work) - 50_000);
+            Assert.Equal(ErrorCode.RequestTimedOut, await SendLargeAsync());
+        }
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, await SendAsync("orders", 7, 1));
+        Assert.Equal(ErrorCode.None, await SendLargeAsync());
+        Assert.DoesNotContain(_broker.Memory.Holdings(), static held => held.Use == MemoryUse.Decompression);
+
+        async Task<ErrorCode> SendLargeAsync()
+        {
+            RecordBatchOptions gzip = OptionsOf(7, 0) with { Codec = CompressionCodec.Gzip };
+            var request = EmbeddedBroker.ProduceRequestOf("orders", 0, gzip, new string('x', 100_000));
+            return (await EmbeddedBroker.CallAsync(_connection, request, 9)).Responses[0].PartitionResponses[0].ErrorCode;
+        }
+    }
+
+    [Fact]
     public async Task Leader_and_follower_evict_the_longest_idle_producers_of_the_crowded_topic()
     {
         const int Steady = 5000;
@@ -119,7 +142,8 @@ public sealed class UnknownProducerTests : IAsyncLifetime
         return partition!;
     }
 
-    private Task<KafkaBroker> StartAsync(int id) => _site.StartBrokerAsync(id, adjust: static options => options with { HeapBytes = HeapBytes });
+    private Task<KafkaBroker> StartAsync(int id) => _site.StartBrokerAsync(
+        id, adjust: static options => options with { HeapBytes = HeapBytes }, settings: "compression.type=uncompressed");
 
     private async Task CreateAsync(string topic, params ImmutableArray<int> replicas)
     {
