@@ -30,6 +30,22 @@ public sealed partial class JsonNameTests
     }
 
     [Theory]
+    [InlineData("""{"Customer":"alice","customer":"bob","TotalAmount":1}""")]
+    [InlineData("""{"customer":7,"Customer":"alice","TotalAmount":1}""")]
+    [InlineData("""{"Customer":"bob","Customer":"alice","TotalAmount":1}""")]
+    public void The_exact_name_wins_over_one_in_another_case(string json)
+    {
+        var bill = new Bill("alice", 1);
+        Assert.Equal(bill, Read(Deserializers.Json<Bill>(), json));
+        Assert.Equal(bill, Read(Deserializers.Json(BillContext.Default.Bill), json));
+        Assert.Equal([bill], Read(Deserializers.Json<List<Bill>>(), $"[{json}]"));
+    }
+
+    [Fact]
+    public void A_bad_value_beside_such_names_is_not_read_as_an_empty_object() =>
+        Assert.Throws<JsonException>(static () => Read(Deserializers.Json<Bill>(), """{"customer":7,"s":1,"S":2}"""));
+
+    [Theory]
     [InlineData("""{"total_amount":12.5}""", 1)]
     [InlineData("""{"bill":{"Customer":"alice"}}""", 1)]
     [InlineData("""{"customer":"alice"}""", 1)]

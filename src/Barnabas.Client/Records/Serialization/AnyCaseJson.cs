@@ -11,6 +11,7 @@ namespace Barnabas.Client.Records.Serialization;
 internal static class AnyCaseJson
 {
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Copies = [];
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Originals = [];
 
     /// <summary>Options that the application passes count as they are.</summary>
     [RequiresUnreferencedCode("Reflects over the type.")]
@@ -26,6 +27,10 @@ internal static class AnyCaseJson
         type is { IsReadOnly: true, Options: { TypeInfoResolver: JsonSerializerContext, PropertyNamingPolicy: null, PropertyNameCaseInsensitive: false } }
             ? InAnyCase(type)
             : type;
+
+    /// <summary>The metadata that a result of this class replaces; null for any other.</summary>
+    public static JsonTypeInfo? ExactOf(JsonTypeInfo type) =>
+        Originals.TryGetValue(type.Options, out JsonSerializerOptions? exact) ? exact.GetTypeInfo(type.Type) : null;
 
     private static JsonTypeInfo InAnyCase(JsonTypeInfo exact)
     {
@@ -45,10 +50,14 @@ internal static class AnyCaseJson
         var copy = new JsonSerializerOptions(exact)
         {
             PropertyNameCaseInsensitive = true,
+
+            // Otherwise the value of "T" would overwrite that of "t".
+            AllowDuplicateProperties = false,
             TypeInfoResolver = exact.TypeInfoResolver?.WithAddedModifier(KeepKeysOfObjects),
             Converters = { new ExactNodes<JsonNode>(), new ExactNodes<JsonArray>() },
         };
         copy.MakeReadOnly();
+        Originals.Add(copy, exact);
         return copy;
     }
 

@@ -47,7 +47,7 @@ internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logge
         json.ValueSpan.Length <= buffer.Length ? json.CopyString(buffer) : 0;
 
     /// <summary>Empty for a type that takes any name.</summary>
-    private static HashSet<string> NamesOf(JsonTypeInfo type)
+    public static HashSet<string> NamesOf(JsonTypeInfo type)
     {
         var derived = (type.PolymorphismOptions?.DerivedTypes ?? []).Select(known => type.Options.GetTypeInfo(known.DerivedType));
         JsonPropertyInfo[] properties = [.. derived.Append(type).SelectMany(static info => info.Properties)];

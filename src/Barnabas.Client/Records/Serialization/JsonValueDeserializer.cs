@@ -9,6 +9,8 @@ namespace Barnabas.Client.Records.Serialization;
 /// <summary>Reads JSON as <paramref name="type"/>, which is <typeparamref name="T"/> or derives from it. Thread-safe.</summary>
 internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type, JsonMismatchWatch? watch = null) : IDeserializer<T?>, IWarningDeserializer
 {
+    private readonly JsonTwins? _twins = AnyCaseJson.ExactOf(type) is { } exact ? new JsonTwins(exact) : null;
+
     public IDeserializer WarningTo(ILoggerFactory logging, TimeProvider time) =>
         new JsonValueDeserializer<T>(type, new JsonMismatchWatch(type, logging.CreateLogger("Barnabas.Client.Serialization"), time));
 
@@ -29,6 +31,10 @@ internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type, JsonMismatchWa
         {
             UnknownType.Mark(failure, name);
             throw;
+        }
+        catch (JsonException) when (_twins is not null && _twins.AreIn(Open(bytes)))
+        {
+            return (T?)JsonSerializer.Deserialize(bytes, _twins.Exact);
         }
     }
 
