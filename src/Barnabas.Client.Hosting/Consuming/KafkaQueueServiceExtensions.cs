@@ -34,6 +34,7 @@ public static partial class KafkaQueueServiceExtensions
             configure ??= static options => options;
             var handlers = new HandlerTable<TKey, TValue>();
             Dictionary<string, string> declared = [];
+            StartDelay.Register(services);
             services.TryAddSingleton(static _ => new HostedGroups());
             services.AddSingleton(provider => QueueServiceFactory.Create(provider, service, section, handlers, declared, () => Options(provider)));
             return new(services, handlers) { Client = Options, GroupSettings = declared };

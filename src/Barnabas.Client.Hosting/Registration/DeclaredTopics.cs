@@ -15,7 +15,7 @@ namespace Barnabas.Client.Hosting.Registration;
 /// Creates the missing topics of one declaration before the host starts its services, or as soon as the cluster allows.
 /// Existing topics are only compared.
 /// </summary>
-internal sealed partial class DeclaredTopics(NewTopic[] topics, ClientOptions client, ILogger<DeclaredTopics> logger)
+internal sealed partial class DeclaredTopics(NewTopic[] topics, ClientOptions client, StartDelay delay, ILogger<DeclaredTopics> logger)
     : BackgroundService, IHostedLifecycleService
 {
     private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(500);
@@ -32,10 +32,11 @@ internal sealed partial class DeclaredTopics(NewTopic[] topics, ClientOptions cl
     {
         ArgumentNullException.ThrowIfNull(topics);
         NewTopic[] declared = [.. topics];
+        StartDelay.Register(services);
 
         // In first place, because only consumers with no other service between them stop together.
-        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(
-            provider => new DeclaredTopics(declared, client(provider), provider.GetRequiredService<ILogger<DeclaredTopics>>())));
+        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider => new DeclaredTopics(
+            declared, client(provider), provider.GetRequiredService<StartDelay>(), provider.GetRequiredService<ILogger<DeclaredTopics>>())));
     }
 
     /// <summary>The host's declarations that have a topic which this client reads.</summary>
@@ -57,7 +58,7 @@ internal sealed partial class DeclaredTopics(NewTopic[] topics, ClientOptions cl
 
         _admin = SideClients.AdminLike(client);
         await base.StartAsync(CancellationToken.None).ConfigureAwait(false);
-        await StartDelay.WaitAsync(ExecuteTask!, _admin.Cluster, cancellationToken).ConfigureAwait(false);
+        await delay.WaitAsync(ExecuteTask!, _admin.Cluster, cancellationToken).ConfigureAwait(false);
         if (ExecuteTask!.IsFaulted)
         {
             await ExecuteTask.ConfigureAwait(false);

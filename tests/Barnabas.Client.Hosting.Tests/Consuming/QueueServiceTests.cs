@@ -374,9 +374,12 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         Assert.Equal(0, await MembersAsync());
     }
 
-    [Fact]
-    public async Task A_job_whose_deliveries_have_ended_in_crashes_is_moved_without_running_again()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_job_whose_deliveries_have_ended_in_crashes_is_moved_without_running_again(bool isLimitKnown)
     {
+        await using KafkaCluster kafka = await StartQuickClusterAsync();
         await FillAsync(1);
         await _kafka.ConfigureGroupAsync(_group, ("share.delivery.count.limit", "2"));
         await using (var crashing = _kafka.CreateShareConsumer<string, string>(_group))
@@ -385,12 +388,20 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
             Assert.Single(await crashing.PollAsync(Cluster.Bound));
         }
 
+        if (!isLimitKnown)
+        {
+            kafka.Replies.On<DescribeClusterRequest>(static _ => new DescribeClusterResponse());
+            kafka.Replies.On<DescribeConfigsRequest>(static _ => FakeReply.Change<DescribeConfigsResponse>(static response => response.Results
+                .ForEach(static result => result.Configs.RemoveAll(static config => config.Name == "share.delivery.count.limit"))));
+        }
+
         await StartAsync(new() { DeadLetters = true, DeadLetterAfter = 1 }, static (_, _) => Task.CompletedTask);
         await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
 
         Assert.Empty(_attempts);
         var letter = Assert.Single(await _kafka.ReadAsync<string>($"{_topic}.{_group}.dead-letter", 1));
         Assert.Contains("has crashed", letter.Headers.GetText("barnabas-exception-message"));
+        await _host!.StopAsync();
     }
 
     [Fact]

@@ -128,12 +128,12 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
 
     /// <summary>
     /// A record that kills its process never gets as far as a failure, so its count has to decide. Stops and lost locks raise
-    /// the count too, so only the group's last delivery is spent on that.
+    /// the count too, so only the group's last delivery is spent on that. If the limit is unknown, any may be the last.
     /// </summary>
     private async Task<RecordFailure?> FailureOfEarlierAsync(Delivery<byte[]?, byte[]?> delivery, CancellationToken leaving)
     {
         if (_writer is null || delivery.DeliveryCount <= _deadLetterAfter
-            || delivery.DeliveryCount < (await watch.DeliveryLimitAsync(leaving).ConfigureAwait(false) ?? QueueWatch.DefaultDeliveryLimit))
+            || delivery.DeliveryCount < await watch.DeliveryLimitAsync(leaving).ConfigureAwait(false))
         {
             return null;
         }

@@ -11,7 +11,7 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 /// Sees to it that a queue gets every job that is sent after its host has started. Left alone, the brokers start a group at
 /// the end that a partition has at its first fetch, which comes seconds later. Owned by the service's loop.
 /// </summary>
-internal sealed class QueueStart(QueueSettings settings, HandlingContext context) : IAsyncDisposable
+internal sealed class QueueStart(QueueSettings settings, StartDelay delay, HandlingContext context) : IAsyncDisposable
 {
     private const string ResetKey = "share.auto.offset.reset";
 
@@ -30,7 +30,7 @@ internal sealed class QueueStart(QueueSettings settings, HandlingContext context
 
     public async Task DelayHostAsync(CancellationToken cancellation)
     {
-        await StartDelay.WaitAsync(_done.Task, _admin.Cluster, cancellation).ConfigureAwait(false);
+        await delay.WaitAsync(_done.Task, _admin.Cluster, cancellation).ConfigureAwait(false);
         _hasHostStarted = true;
     }
 
