@@ -80,7 +80,10 @@ public static class KafkaOutboxServiceExtensions
         ArgumentOutOfRangeException.ThrowIfLessThan(kept, TimeSpan.FromSeconds(1), nameof(retention));
         IServiceCollection services = builder.SetInbox(new DatabaseInbox(context, kept));
         QuietStatements.Register(services, context);
-        services.AddSingleton<IHostedService>(provider => new InboxCleaner(provider, context, kept, LoggerOf(provider, context.Name)));
+
+        // In first place, because only consumers with no other service between them stop together.
+        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(
+            provider => new InboxCleaner(provider, context, kept, LoggerOf(provider, context.Name))));
         return builder;
     }
 

@@ -3,12 +3,15 @@ using System.Runtime.CompilerServices;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Outbox.Inbox;
+using Barnabas.Client.Outbox.Relaying;
 using Barnabas.Client.Outbox.Tests.Scenarios;
 using Barnabas.Client.Serialization;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Outbox.Tests;
@@ -83,6 +86,42 @@ public sealed class ApplicationTests : InboxScenarios
         await shop.HealthAsync();
 
         Assert.Contains("INSERT INTO \"kafka_outbox\"", Assert.Single(_log, static line => line.StartsWith("Executed DbCommand", StringComparison.Ordinal)));
+    }
+
+    /// <summary>ASP.NET Core's manual replaces a database in this way.</summary>
+    [Fact]
+    public async Task Test_can_replace_the_single_configuration_of_a_context()
+    {
+        await using Instance shop = await StartAsync(Steady, more: services =>
+        {
+            services.Remove(services.Single(static service => service.ServiceType == typeof(IDbContextOptionsConfiguration<ShopDb>)));
+            services.AddDbContext<ShopDb>(UseDatabase);
+        });
+
+        await SaveInScopeAsync(shop, "a book");
+        await Kafka.IdleAsync(Bound);
+        Assert.Equal(["a book"], await ValuesAsync());
+    }
+
+    [Fact]
+    public async Task Only_relay_is_woken_whatever_the_connection_string()
+    {
+        await using Instance shop = await StartAsync(Steady);
+        await using var other = new ShopDb(new DbContextOptionsBuilder<ShopDb>().UseSqlite("Data Source=alias.db").Options);
+
+        Assert.Single(ContextRelays.WakeupsOf(shop.Host.Services, other));
+    }
+
+    [Fact]
+    public async Task Consumers_with_inboxes_stay_in_a_row_so_that_they_stop_together()
+    {
+        await using Instance shop = await StartAsync(relay: null, more: static services =>
+        {
+            AddBilling(services).UseInbox(typeof(ShopDb)).Handle(static (_, _, _) => Task.CompletedTask);
+            AddBilling(services).UseInbox(typeof(ShopDb)).Handle(static (_, _, _) => Task.CompletedTask);
+        });
+
+        Assert.All(shop.Host.Services.GetServices<IHostedService>().TakeLast(2), static service => Assert.IsNotType<InboxCleaner>(service));
     }
 
     [Fact]

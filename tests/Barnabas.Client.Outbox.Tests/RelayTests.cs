@@ -36,6 +36,20 @@ public sealed class RelayTests : OutboxFixture
     }
 
     [Fact]
+    public async Task Failing_relay_is_degraded_only_while_a_record_has_waited_for_ten_seconds()
+    {
+        await Kafka.KillAsync();
+        await SaveAsync("1");
+        await ExecuteAsync("UPDATE kafka_outbox SET added_at = added_at - 11000");
+        await using Instance instance = await StartAsync(
+            Quick with { Producer = static options => options with { MaxBlockMs = 200 } }, maxDelay: TimeSpan.FromHours(1));
+        await instance.BecomesAsync(HealthStatus.Degraded, "max.block.ms");
+
+        await ExecuteAsync("DELETE FROM kafka_outbox");
+        Assert.Equal(HealthStatus.Healthy, (await instance.HealthAsync()).Status);
+    }
+
+    [Fact]
     public async Task Instance_that_cannot_reach_the_brokers_hands_over()
     {
         string nowhere = $"127.0.0.1:{Ports.Next()}";

@@ -39,7 +39,7 @@ internal sealed class DatabaseInbox(Type contextType, TimeSpan retention) : IInb
             context.ChangeTracker.Clear();
 
             // Another instance may have been faster, or only the response to the commit was lost.
-            if (!await NoteTable.HasAsync(context, id, cancellation).ConfigureAwait(false))
+            if (!await WithoutRetriesAsync(context, () => NoteTable.HasAsync(context, id, cancellation)).ConfigureAwait(false))
             {
                 throw;
             }

@@ -61,6 +61,7 @@ internal sealed class ContextRelays(Type contextType, OutboxDatabase[] databases
             RelayLog.NotServed(logger, address, contextType.Name);
         }
 
-        return wakeups[address];
+        // One database may have several addresses, for example if an interceptor sets the connection string.
+        return databases is [var only] ? [Of(only).Wakeup] : wakeups[address];
     }
 }

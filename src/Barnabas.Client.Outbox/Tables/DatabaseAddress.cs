@@ -24,7 +24,15 @@ internal static class DatabaseAddress
 
     private static string Parse(string connection)
     {
-        var settings = new DbConnectionStringBuilder { ConnectionString = connection };
-        return string.Join('/', Keys.Where(settings.ContainsKey).Select(key => settings[key]));
+        try
+        {
+            var settings = new DbConnectionStringBuilder { ConnectionString = connection };
+            return string.Join('/', Keys.Where(settings.ContainsKey).Select(key => settings[key]));
+        }
+        catch (ArgumentException)
+        {
+            // A placeholder, or a format of the driver's own. The driver reports it if it is wrong.
+            return "";
+        }
     }
 }

@@ -2,7 +2,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Outbox.Tables;
@@ -15,11 +14,21 @@ internal sealed class QuietStatements(ILoggerFactory inner) : ILoggerFactory
 {
     private static readonly AsyncLocal<bool> IsOurs = new();
 
+    /// <summary>An open generic, because tests that replace a context's database expect its configuration to be the only one.</summary>
+    private static readonly ServiceDescriptor Descriptor =
+        ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(Configuration<>));
+
     /// <summary>Lasts until the calling asynchronous method returns.</summary>
     public static void Begin() => IsOurs.Value = true;
 
-    public static void Register(IServiceCollection services, Type context) => services.TryAddEnumerable(ServiceDescriptor.Singleton(
-        typeof(IDbContextOptionsConfiguration<>).MakeGenericType(context), typeof(Configuration<>).MakeGenericType(context)));
+    public static void Register(IServiceCollection services, Type context)
+    {
+        services.AddSingleton(new PolledContext(context));
+
+        // Last, so that it finds the logger factory of this context's registration.
+        services.Remove(Descriptor);
+        services.Add(Descriptor);
+    }
 
     public ILogger CreateLogger(string categoryName)
     {
@@ -34,11 +43,18 @@ internal sealed class QuietStatements(ILoggerFactory inner) : ILoggerFactory
         // The application owns the inner factory.
     }
 
-    private sealed class Configuration<TContext> : IDbContextOptionsConfiguration<TContext>
+    private sealed record PolledContext(Type Type);
+
+    private sealed class Configuration<TContext>(IEnumerable<PolledContext> polled) : IDbContextOptionsConfiguration<TContext>
         where TContext : DbContext
     {
         public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
         {
+            if (!polled.Any(static context => context.Type == typeof(TContext)))
+            {
+                return;
+            }
+
             // A context with its own internal service provider must not be given a logger factory.
             var core = optionsBuilder.Options.FindExtension<CoreOptionsExtension>();
             bool hasOwnServices = core?.InternalServiceProvider is not null
