@@ -197,6 +197,7 @@ public sealed class SalvageTests : IDisposable
         Assert.Equal((4, 6 * BatchBytes), (CutDamage(), Kept().Length));
 
         Assign(withdrawn with { Leader = -1, LeaderEpoch = Epoch + 1, Isr = [] });
+        Assert.True(_replica.Repair.MustNotLead);
         Assert.True(_replica.Repair.MustWithdraw);
         Assign(withdrawn with { LeaderEpoch = Epoch + 2 });
         _replica.AppendAsFollower(Batches(4, 5), Epoch + 2, highWatermark: 5, logStart: 0);

@@ -45,6 +45,58 @@ public sealed class UnhealthyLeaderTests
     }
 
     [Fact]
+    public async Task Leader_that_hangs_while_it_creates_a_log_hands_over_the_new_partitions()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var disk = FreezableDisk.Create();
+        await StartAsync(site, 1, disk.Disk, $"log.dirs={FreezableDisk.Cold}", "log.dir.failure.timeout.ms=1000");
+        var other = await site.StartBrokerAsync(2);
+        string[] topics = ["first", "second"];
+
+        disk.ColdDisk.Stall();
+        try
+        {
+            foreach (string topic in topics)
+            {
+                await QuorumSite.CreateTopicAsync(other, topic, 1, 2);
+                await QuorumSite.UntilWrittenAsync(other, topic);
+            }
+        }
+        finally
+        {
+            disk.Thaw();
+        }
+
+        await QuorumSite.UntilAsync(() => topics.All(topic => site.PartitionOf(topic).Isr.Length == 2));
+    }
+
+    [Fact]
+    public async Task Leader_whose_flush_hangs_stays_where_writes_need_it()
+    {
+        await using var site = await QuorumSite.StartAsync(settings: TwoInSync);
+        var disk = FreezableDisk.Create();
+        var slow = await StartAsync(site, 1, disk.Disk, $"log.dirs={FreezableDisk.Cold}", "log.dir.failure.timeout.ms=1000", TwoInSync);
+        await site.StartBrokerAsync(2);
+        await site.StartBrokerAsync(3);
+        await QuorumSite.CreateTopicAsync(slow, "spare", 1, 2, 3);
+        await CreateAndWriteAsync(slow);
+
+        disk.HoldSyncs();
+        var flush = slow.Partitions.FindTopic(Topic, Guid.Empty)!.Find(0)!.Log.FlushAsync();
+        try
+        {
+            await QuorumSite.UntilAsync(() => site.PartitionOf("spare").Leader != 1);
+            await QuorumSite.UntilWrittenAsync(slow, Topic);
+        }
+        finally
+        {
+            disk.Thaw();
+        }
+
+        Assert.Equal(ErrorCode.None, await flush);
+    }
+
+    [Fact]
     public async Task Leader_with_a_bad_byte_hands_over_and_copies_the_records_again()
     {
         await using var site = await QuorumSite.StartAsync(settings: TwoInSync);

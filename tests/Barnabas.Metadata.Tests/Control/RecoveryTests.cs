@@ -16,7 +16,7 @@ public sealed class RecoveryTests
 
     private PartitionRegistration Partition => _controller.Image.Topics.Partition("orders", 0)!;
 
-    /// <summary>A log is its end, followed by its epochs with their first offsets.</summary>
+    /// <summary>A log is its end, followed by its epochs with their first offsets, and by ! if it is damaged.</summary>
     [Theory]
     [InlineData("1000 0@0", "900 0@0", "700 0@0", 1)]
     [InlineData("1000 0@0", "1000 0@0", "1000 0@0", 3)]
@@ -26,6 +26,8 @@ public sealed class RecoveryTests
     [InlineData("1050 0@0", "1100 0@0 1@900", "1000 0@0", 1)]
     [InlineData("500 1@0", "1000", "0", 2)]
     [InlineData("700 0@0", "1000 1@900", "700 0@0", 2)]
+    [InlineData("0", "1000 0@0", "1000 0@0!", 2)]
+    [InlineData("0", "900 0@0", "1000 0@0!", 3)]
     public void The_best_log_leads_when_all_have_reported(string first, string second, string third, int leader)
     {
         foreach (bool hasElr in new[] { true, false })
@@ -200,8 +202,11 @@ public sealed class RecoveryTests
 
     private static ReplicaLog Parse(string log)
     {
-        int[] numbers = Array.ConvertAll(log.Split(' ', '@'), int.Parse);
-        return new ReplicaLog(numbers[0], [.. numbers.Skip(1).Chunk(2).Select(static pair => (pair[0], (long)pair[1]))]);
+        int[] numbers = Array.ConvertAll(log.TrimEnd('!').Split(' ', '@'), int.Parse);
+        return new ReplicaLog(numbers[0], [.. numbers.Skip(1).Chunk(2).Select(static pair => (pair[0], (long)pair[1]))])
+        {
+            IsDamaged = log.EndsWith('!'),
+        };
     }
 
     private void Start(bool hasElr)

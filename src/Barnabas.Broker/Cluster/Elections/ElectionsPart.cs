@@ -104,7 +104,7 @@ internal sealed partial class ElectionsPart : BackgroundPart
         var log = replica.Log;
         long end = log.LogEndOffset;
         var epochs = from entry in log.Epochs.Entries where entry.StartOffset < end select (entry.Epoch, entry.StartOffset);
-        return new ReplicaLog(end, [.. epochs.TakeLast(ReplicaLog.MaxEpochs)]);
+        return new ReplicaLog(end, [.. epochs.TakeLast(ReplicaLog.MaxEpochs)]) { IsDamaged = log.Damage.From is not null };
     }
 
     /// <summary>Asks the replicas anew, because the controller may be another process, or Apache Kafka.</summary>

@@ -53,7 +53,7 @@ internal sealed class MaintenancePart : BackgroundPart
         _mode.ReserveSpace();
         _contact.Check();
         _holds.Check();
-        _replication.Handover.Check(_metadata.Image().Topics, _replication.Publisher.Waiting);
+        _replication.Handover.Check(_metadata.Source.Committed.Topics, _replication.Publisher.Waiting);
         _replication.Directories.ReportAll();
         await _offline.CheckAsync(_replication.Publisher.Waiting).ConfigureAwait(false);
         if (_metadata.IsSubscriberBehind || _replication.Publisher.HasDueDeletions)

@@ -18,6 +18,9 @@ internal interface INodeMetadata : IAsyncDisposable
     /// <summary>The latest published metadata.</summary>
     MetadataImage Image { get; }
 
+    /// <summary>The latest known metadata. It is ahead of <see cref="Image"/> while applying a change waits for a disk.</summary>
+    MetadataImage Committed { get; }
+
     /// <summary>What this broker has applied. Subscribe it last.</summary>
     MetadataWaitList Applied { get; }
 

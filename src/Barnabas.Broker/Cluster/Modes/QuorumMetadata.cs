@@ -142,6 +142,8 @@ internal sealed class QuorumMetadata : INodeMetadata
     /// <summary>A broker's image keeps in step with its replicas.</summary>
     public MetadataImage Image => _options.Configuration.IsBroker ? _applying.Image : Loop.Image;
 
+    public MetadataImage Committed => Loop.Image;
+
     public QuorumDescription Quorum => Loop.Quorum;
 
     /// <inheritdoc cref="ControllerLoop.AppliedEnd"/>

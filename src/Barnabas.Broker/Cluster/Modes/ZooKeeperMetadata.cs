@@ -87,6 +87,8 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
 
     public MetadataImage Image => _loop.Feed.Image;
 
+    public MetadataImage Committed => Image;
+
     public SurveyMailbox Survey => _loop.Control.Survey;
 
     public MetadataWaitList Applied { get; }

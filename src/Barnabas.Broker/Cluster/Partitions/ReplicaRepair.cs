@@ -19,7 +19,7 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
     private volatile bool _isWronglyInSync;
 
     /// <summary>Whether the replica must not lead even if it is elected, because its followers would cut their logs.</summary>
-    public bool MustNotLead => _isWronglyInSync;
+    public bool MustNotLead => _isWronglyInSync || IsRefilling;
 
     public bool IsNeeded => partition.Log.Damage.From is not null || IsRefilling || _isWronglyInSync;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -53,7 +54,9 @@ internal sealed partial class ReplicaHandover(
         TopicPartition[] added;
         lock (_gate)
         {
-            withdrawn.Stalled = WithOthersInSync(unhealthy.Stalled, topics);
+            var stalled = unhealthy.HasStalled ? unhealthy.Stalled(withdrawn.Stalled) : [];
+            var notLed = unhealthy.MayBlockMetadata ? NotLedYet(topics) : [];
+            withdrawn.Stalled = WithOthersInSync(stalled.Concat(notLed), topics);
             withdrawn.Damaged = [.. from replica in unhealthy.Damaged() where replica.Repair.MustWithdraw select replica.Id];
             var unusable = withdrawn.Unwritable.Union(withdrawn.Stalled).Union(withdrawn.Damaged);
             added = [.. InOrder(unusable.Except(_reported))];
@@ -71,6 +74,18 @@ internal sealed partial class ReplicaHandover(
             table.FindTopic(id.Topic, Guid.Empty)?.Find(id.Partition)?.WatchersOf(isFollower: false).OnChanged();
         }
     }
+
+    /// <summary>If the disk has caught the metadata loop, this broker takes up no new leadership, even on its other disks.</summary>
+    private IEnumerable<TopicPartition> NotLedYet(TopicsImage topics) =>
+        from topic in topics.ById.Values
+        from partition in topic.Partitions.Index()
+        where partition.Item.Leader == brokerId && IsBehind(topic.Id, partition.Index, partition.Item.LeaderEpoch)
+        select new TopicPartition(topic.Name, partition.Index);
+
+    /// <summary>An offline replica may have records somewhere, so it must not be reported as having no log yet.</summary>
+    private bool IsBehind(Guid topicId, int index, int leaderEpoch) =>
+        table.FindReplica(topicId, index, out var replica) != ErrorCode.KafkaStorageError
+        && (replica is null || replica.LeaderEpoch < leaderEpoch);
 
     private ImmutableHashSet<TopicPartition> WithOthersInSync(IEnumerable<TopicPartition> replicas, TopicsImage topics) =>
         [.. replicas.Where(id => topics.Partition(id.Topic, id.Partition)?.Isr.Any(member => member != brokerId) == true)];

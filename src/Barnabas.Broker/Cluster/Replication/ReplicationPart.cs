@@ -75,7 +75,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
             ContextOfReplicas(disks), Partitions, withdrawn, logs, stalled, storage.Context.Disk, _fetchers, catchUps, node.Current, source.RetainedLogs, _logger);
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, Tasks, Report, _logger);
         Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
-        Tasks.Every("handing over stalled replicas", CheckInterval, () => Handover.CheckStalls(metadata.Image().Topics));
+        Tasks.Every("handing over stalled replicas", CheckInterval, () => Handover.CheckStalls(source.Committed.Topics));
     }
 
     public PartitionTable Partitions { get; } = new();

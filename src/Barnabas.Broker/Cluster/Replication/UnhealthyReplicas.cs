@@ -16,8 +16,13 @@ internal sealed class UnhealthyReplicas(PartitionTable table, LogManager logs, D
 
     public bool HasStalled => watch.Directories.Any(Hangs);
 
-    public IEnumerable<TopicPartition> Stalled =>
-        HasStalled ? logs.Logs.Where(log => Hangs(log.Activity)).Select(static log => log.TopicPartition) : [];
+    public bool MayBlockMetadata => watch.Directories.Any(disk => Hangs(disk) && BlocksMoreThanFlushes(disk));
+
+    /// <summary>Returns the replicas that should give way because their disk hangs, given those that have done so.</summary>
+    public IEnumerable<TopicPartition> Stalled(ImmutableHashSet<TopicPartition> withdrawn) =>
+        from log in logs.Logs
+        where Hangs(log.Activity) && (withdrawn.Contains(log.TopicPartition) || !ShouldStay(log))
+        select log.TopicPartition;
 
     public void OnDamaged(Partition partition) => ImmutableInterlocked.Update(ref _damaged, known => known.Add(partition));
 
@@ -28,8 +33,20 @@ internal sealed class UnhealthyReplicas(PartitionTable table, LogManager logs, D
         return _damaged.Where(replica => replica.Repair.IsNeeded && !IsReplaced(replica));
     }
 
-    private bool IsReplaced(Partition replica) =>
-        table.FindTopic(replica.Id.Topic, Guid.Empty)?.Find(replica.Id.Partition) is { } current && current != replica;
+    private static bool BlocksMoreThanFlushes(DiskActivity disk) =>
+        disk.IsStalled || (disk.Stall is { } stall && stall.Call != DiskCall.Sync);
+
+    private Partition? Find(TopicPartition id) => table.FindTopic(id.Topic, Guid.Empty)?.Find(id.Partition);
+
+    private bool IsReplaced(Partition replica) => Find(replica.Id) is { } current && current != replica;
+
+    /// <summary>
+    /// While only flushes hang, the log still takes records, and the same load may slow down every broker. So only leaders
+    /// give way, one after the other, as long as enough replicas remain for acks=all.
+    /// </summary>
+    private bool ShouldStay(PartitionLog log) =>
+        !BlocksMoreThanFlushes(log.Activity)
+        && Find(log.TopicPartition) is not { Role.IsLeader: true, HasEnoughInSyncReplicas: true, IsAtMinIsr: false };
 
     /// <summary>A healthy disk may take minutes to delete a large partition.</summary>
     private bool Hangs(DiskActivity disk) =>

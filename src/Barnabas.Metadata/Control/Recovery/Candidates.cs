@@ -21,7 +21,7 @@ internal sealed class Candidates(ClusterImage cluster, PartitionRegistration par
 
     public bool HasLog(int replica) => logOf(replica) is { IsReadable: true };
 
-    /// <summary>Returns those of the replicas that have the best reported log, the last leader first.</summary>
+    /// <summary>Returns those of the replicas that have the best reported log: intact ones first, and of those the last leader.</summary>
     public IEnumerable<int> Best(IEnumerable<int> replicas)
     {
         (int Id, ReplicaLog Log)[] logs = [.. replicas.Where(HasLog).Select(replica => (replica, logOf(replica)!))];
@@ -38,7 +38,7 @@ internal sealed class Candidates(ClusterImage cluster, PartitionRegistration par
             .MaxBy(Rank);
         return from replica in logs
                where Rank(replica.Log) == Rank(best!)
-               orderby replica.Id != LastLeader
+               orderby replica.Log.IsDamaged, replica.Id != LastLeader
                select replica.Id;
     }
 
@@ -88,6 +88,7 @@ internal sealed class Candidates(ClusterImage cluster, PartitionRegistration par
     {
         null => cluster.Broker(replica) is { Fenced: false } ? "has not reported its log" : "is down",
         { IsReadable: false } => "cannot read its log",
+        { IsDamaged: true } log => $"ends at offset {log.End} and is damaged",
         { LastEpoch: < 0 } log => $"ends at offset {log.End}",
         var log => $"ends at offset {log.End} in leader epoch {log.LastEpoch}",
     };

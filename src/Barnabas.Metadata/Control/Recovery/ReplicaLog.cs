@@ -14,6 +14,9 @@ internal sealed record ReplicaLog(long End, ImmutableArray<(int Epoch, long Star
     /// <summary>The broker runs, but has answered that it cannot open the log.</summary>
     public static ReplicaLog Unreadable { get; } = new(-1, []);
 
+    /// <summary>Whether its broker knows of a hole or a bad batch below the end.</summary>
+    public bool IsDamaged { get; init; }
+
     public bool IsReadable => End >= 0;
 
     /// <summary>The epoch of the last batch; -1 if there is none, or if its format has no epochs.</summary>

@@ -68,6 +68,7 @@ internal static class SurveyField
     {
         Write(writer, report.Question);
         writer.WriteInt64(report.Log.End);
+        writer.WriteBoolean(report.Log.IsDamaged);
         writer.WriteInt8((sbyte)report.Log.Epochs.Length);
         foreach (var (epoch, start) in report.Log.Epochs)
         {
@@ -83,12 +84,13 @@ internal static class SurveyField
     {
         LogQuestion question = ReadQuestion(ref reader);
         long end = reader.ReadInt64();
+        bool isDamaged = reader.ReadBoolean();
         List<(int, long)> epochs = [];
         for (int left = reader.ReadInt8(); left > 0; left--)
         {
             epochs.Add((reader.ReadInt32(), reader.ReadInt64()));
         }
 
-        return new LogReport(question, new ReplicaLog(end, [.. epochs]));
+        return new LogReport(question, new ReplicaLog(end, [.. epochs]) { IsDamaged = isDamaged });
     }
 }
