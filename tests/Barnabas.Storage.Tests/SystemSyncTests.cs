@@ -18,10 +18,10 @@ public sealed class SystemSyncTests
     }
 
     [Fact]
-    public void Failed_sync_of_a_directory_is_reported()
+    public void File_system_that_cannot_sync_directories_is_told_from_a_broken_one()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs Linux.");
 
-        Assert.Throws<SyncFailedException>(static () => FileDisk.Instance.SyncDirectory("/proc/self"));
+        Assert.Throws<SyncUnsupportedException>(static () => FileDisk.Instance.SyncDirectory("/proc/self"));
     }
 }
