@@ -113,6 +113,7 @@ internal sealed class TxnOffsetCommitHandler(PartitionTable partitions, GroupCoo
         error = error switch
         {
             ErrorCode.ProducerFenced => ErrorCode.InvalidProducerEpoch,
+            ErrorCode.KafkaStorageError or ErrorCode.NotLeaderOrFollower => ErrorCode.NotCoordinator,
             ErrorCode.NetworkException => ErrorCode.CoordinatorLoadInProgress,
             ErrorCode.TransactionAbortable when version < FirstVersionWithAbortable => ErrorCode.InvalidTxnState,
             _ => error,
