@@ -29,7 +29,7 @@ internal enum QueueMistake
     /// <summary>The first release rejects a record.</summary>
     RejectsOnRelease,
 
-    /// <summary>The share coordinator confirms writes from other brokers, but stores neither start offsets nor the number of finished records.</summary>
+    /// <summary>The share coordinator tells other brokers in its summaries that no record is finished.</summary>
     ForgetsProgress,
 
     /// <summary>A group without dead letters archives rejected records without reporting them.</summary>

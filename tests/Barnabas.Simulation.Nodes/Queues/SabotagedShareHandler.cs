@@ -26,8 +26,7 @@ internal sealed class SabotagedShareHandler(IApiHandler real, QueueMistake mista
         (QueueMistake.CountsTwice, ApiKey.ShareFetch) => CountTwiceAsync(context, body),
         (QueueMistake.SkipsHoles, ApiKey.ReadShareGroupState) => SkipHolesAsync(context, body),
         (QueueMistake.ForgetsBatches, ApiKey.WriteShareGroupState) => ChangeWritesAsync(context, body, static write => write.StateBatches = []),
-        (QueueMistake.ForgetsProgress, ApiKey.WriteShareGroupState) =>
-            ChangeWritesAsync(context, body, static write => (write.StartOffset, write.DeliveryCompleteCount) = (0, 0)),
+        (QueueMistake.ForgetsProgress, ApiKey.ReadShareGroupStateSummary) => ForgetProgressAsync(context, body),
         _ => real.HandleAsync(context, body),
     };
 
@@ -59,6 +58,19 @@ internal sealed class SabotagedShareHandler(IApiHandler real, QueueMistake mista
         foreach (var partition in (response as ShareFetchResponse)?.Responses.SelectMany(static topic => topic.Partitions) ?? [])
         {
             partition.AcquiredRecords.ForEach(static range => range.DeliveryCount++);
+        }
+
+        return response;
+    }
+
+    /// <summary>The stored state stays right, or its leader would load it again and fail another check first.</summary>
+    private async ValueTask<IResponse?> ForgetProgressAsync(RequestContext context, ReadOnlyMemory<byte> body)
+    {
+        var response = await real.HandleAsync(context, body);
+        foreach (var summary in (response as ReadShareGroupStateSummaryResponse)?.Results.SelectMany(static topic => topic.Partitions) ?? [])
+        {
+            summary.StartOffset = Math.Min(summary.StartOffset, 0);
+            summary.DeliveryCompleteCount = 0;
         }
 
         return response;
