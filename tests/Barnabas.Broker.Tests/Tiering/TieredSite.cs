@@ -85,7 +85,10 @@ internal sealed class TieredSite : IAsyncDisposable
     public static async Task<TieredSite> StartWithUncleanTopicAsync(string topic)
     {
         var site = await StartAsync(brokers: 3, settings: "rlmm.config.remote.log.metadata.topic.min.isr=1");
-        await QuorumSite.UntilAsync(() => site.Broker.Image.Topics.Find(RemoteMetadataRecords.Topic) is not null);
+
+        // The metadata topic may be created while broker 3 is still fenced, and so not in sync.
+        bool IsInSync(int partition) => site.Broker.Image.Topics.Partition(RemoteMetadataRecords.Topic, partition)?.Isr.Length == 3;
+        await QuorumSite.UntilAsync(() => IsInSync(0) && IsInSync(1));
         await QuorumSite.CreateTopicAsync(site.Broker, topic, 1, 2);
         Assert.Null(await site.AlterAsync(topic, ["unclean.leader.election.enable=true", .. TopicSettings]));
         await QuorumSite.UntilAsync(() => site.LogOf(topic, 1)?.Config.Tiering is not null && site.LogOf(topic, 2)?.Config.Tiering is not null);
