@@ -11,6 +11,6 @@ internal sealed record ShownCluster(string? Name, AdminOptions Client, RegistryC
 {
     public bool IsReadOnly { get; init; }
 
-    /// <summary>Whether it did not respond at the start, which then does not wait for it.</summary>
-    public bool IsDown { get; init; }
+    /// <summary>Why it did not respond at the start, which then does not wait for it. Null if it did.</summary>
+    public string? Error { get; init; }
 }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Client.Errors;
 using Barnabas.Memory;
+using Barnabas.Operations;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.History;
 using Barnabas.Threading;
@@ -30,12 +31,16 @@ internal sealed class StandaloneConsole : IAsyncDisposable
     /// <summary>The address to open in a browser, with its token if it needs one.</summary>
     public string Url => _token is null ? $"{_port!.Address}" : $"{_port!.Address}/?{OwnerSession.TokenParameter}={_token}";
 
+    /// <summary>A message for each cluster that could not be used at the start.</summary>
+    public string[] Warnings { get; private set; } = [];
+
     /// <summary>Connects to the clusters, and then opens the port.</summary>
     /// <param name="address">On loopback. If it is the default and taken, a free port is used instead.</param>
     /// <param name="clusters">At least one.</param>
     /// <param name="needsToken">Whether the console can do more than other users of this machine could do without it.</param>
     /// <param name="logging">Receives the web server's failures. Those of the cluster are shown on the pages.</param>
-    /// <exception cref="KafkaException">The cluster cannot be reached, or refuses the login.</exception>
+    /// <exception cref="KafkaException">The only cluster cannot be reached, or refuses the login.</exception>
+    /// <exception cref="OperationException">None of the named clusters can be used.</exception>
     /// <exception cref="BrokerStartException">The address cannot be bound.</exception>
     public static async Task<StandaloneConsole> StartAsync(
         HttpAddress address, IReadOnlyList<ShownCluster> clusters, bool needsToken, ILoggerFactory logging)
@@ -45,9 +50,12 @@ internal sealed class StandaloneConsole : IAsyncDisposable
         var memory = MemoryBudget.OfHeap(MemoryBudget.HeapOfProcess, Threads.System, time);
         try
         {
-            foreach (var cluster in clusters)
+            string[] names = [.. clusters.Select(static one => one.Name).OfType<string>()];
+            string?[] errors = await Task.WhenAll(clusters.Select(cluster => console.AddAsync(cluster, names, memory)));
+            console.Warnings = [.. errors.OfType<string>()];
+            if (console.Warnings.Length == clusters.Count)
             {
-                await console.AddAsync(cluster, [.. clusters.Select(static one => one.Name).OfType<string>()], memory);
+                throw new OperationException([.. console.Warnings, "No cluster can be used. Start a broker, or correct --cluster."]);
             }
 
             try
@@ -77,7 +85,8 @@ internal sealed class StandaloneConsole : IAsyncDisposable
         }
     }
 
-    private async Task AddAsync(ShownCluster cluster, string[] names, MemoryBudget memory)
+    /// <summary>Returns why a named cluster cannot be used now, or null. It must not keep the operator from the others.</summary>
+    private async Task<string?> AddAsync(ShownCluster cluster, string[] names, MemoryBudget memory)
     {
         Session session = new(null, NoNode, cluster.Client with { Logging = NullLoggerFactory.Instance }) { Registry = cluster.Registry };
         var status = new SessionStatus
@@ -87,17 +96,19 @@ internal sealed class StandaloneConsole : IAsyncDisposable
             Clusters = names,
             HasRegistry = cluster.Registry is not null,
             IsReadOnly = cluster.IsReadOnly,
+            // If the guess is wrong, the Why pages say so.
+            HasHistory = true,
         };
         var owner = new OwnerSession(session, status, _token, memory);
         _sites.Add((cluster.Name, new ConsoleSite(owner, cluster.Client.Time, isThrottled: false)));
         try
         {
-            // If the guess is wrong, the Why pages say so.
-            status.HasHistory = cluster.IsDown || await HasHistoryAsync(session.Brokers);
+            status.HasHistory = cluster.Error is not null || await HasHistoryAsync(session.Brokers);
+            return cluster.Error;
         }
         catch (KafkaException e) when (cluster.Name is not null)
         {
-            throw e.Told($"Cluster {cluster.Name}: {e.Message}");
+            return $"Cluster {cluster.Name}: {e.Message.TrimEnd('.')}.";
         }
     }
 

@@ -38,6 +38,10 @@ internal sealed class FileCredentials(string path) : AWSCredentials
         string Required(string name) => Find(name) ?? throw new FormatException($"{name} is missing.");
 
         string? Find(string name) =>
-            (keys.GetValueOrDefault(OptionalPrefix + name) ?? keys.GetValueOrDefault(name))?.Trim() is { Length: > 0 } value ? value : null;
+            Unquoted(keys.GetValueOrDefault(OptionalPrefix + name) ?? keys.GetValueOrDefault(name)) is { Length: > 0 } value ? value : null;
     }
+
+    /// <summary>Values are often pasted from a shell script or from JSON.</summary>
+    private static string? Unquoted(string? value) =>
+        value?.Trim() is [('"' or '\'') and var quote, .. var inner, var last] && last == quote ? inner : value?.Trim();
 }

@@ -24,10 +24,11 @@ public sealed class AssemblyReferenceTests
         ["Client.Outbox"] = ["Protocol", "Network", "Client", "Client.Hosting"],
         ["Client.Schemas"] = ["Protocol", "Network", "Schemas", "Client"],
         ["Monitoring"] = ["Protocol", "Network", "Broker"],
-        ["Console"] = ["Monitoring", "Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client"],
+        ["Operations"] = ["Protocol", "Network", "Metadata", "Schemas", "Client"],
+        ["Console"] = ["Operations", "Monitoring", "Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client"],
         ["Testing"] = ["Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client"],
-        ["Tools"] = ["Protocol", "Network", "Metadata", "Schemas", "Client"],
-        ["Cli"] = ["Protocol", "Network", "Storage", "ObjectStores", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client", "Client.Hosting", "Monitoring", "Console", "Testing", "Tools"],
+        ["Tools"] = ["Operations", "Protocol", "Network", "Metadata", "Schemas", "Client"],
+        ["Cli"] = ["Protocol", "Network", "Storage", "ObjectStores", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client", "Client.Hosting", "Monitoring", "Operations", "Console", "Testing", "Tools"],
         ["Aspire.Hosting"] = ["Cli"],
     };
 
@@ -57,6 +58,7 @@ public sealed class AssemblyReferenceTests
         ["Client.Schemas"] = ["Avro", "Google.Protobuf", "Microsoft.Extensions.Logging.Abstractions", "Newtonsoft.Json"],
         ["Monitoring"] = ["Microsoft.Extensions.Logging.Abstractions", "OpenTelemetry", "OpenTelemetry.Api", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "Prometheus.NetStandard"],
         ["Console"] = ["Microsoft.AspNetCore.*", "Microsoft.Extensions.Features", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options", "Microsoft.Extensions.Primitives"],
+        ["Operations"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Testing"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Tools"] = ["Microsoft.Extensions.Logging.Abstractions", "Spectre.Console", "Spectre.Console.Ansi", "System.CommandLine"],
         ["Cli"] =

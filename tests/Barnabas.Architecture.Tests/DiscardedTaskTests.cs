@@ -9,7 +9,7 @@ public sealed class DiscardedTaskTests
     private static readonly string[] Assemblies =
     [
         "Protocol", "Network", "Storage", "Raft", "Metadata", "Coordination", "ZooKeeper", "Schemas", "Broker",
-        "Monitoring", "Console", "ObjectStores",
+        "Monitoring", "Operations", "Console", "ObjectStores",
     ];
 
     /// <summary>The calls whose task may be discarded, with where a failure goes and why no owner keeps the task.</summary>

@@ -3,7 +3,6 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Client.Administration;
-using Barnabas.Client.Errors;
 using Barnabas.Network.Serving;
 using Barnabas.Schemas.Remote;
 using Barnabas.Tools.CommandLine;
@@ -88,10 +87,6 @@ internal sealed class ConsoleTool : Tool
         {
             throw new ToolException(e.Message);
         }
-        catch (KafkaException e) when (e is KafkaTimeoutException || e.IsRetriable)
-        {
-            throw new ToolException($"{e.Message.TrimEnd('.')}. Check that this machine can reach the addresses in the brokers' advertised.listeners.");
-        }
         finally
         {
             registries.ForEach(static registry => registry.Dispose());
@@ -125,17 +120,7 @@ internal sealed class ConsoleTool : Tool
         }
 
         string?[] errors = await Task.WhenAll(clusters.Select(ErrorOfAsync));
-        if (!errors.Contains(null))
-        {
-            throw new ToolException($"{string.Join(' ', errors)} Start a broker, or correct --cluster.");
-        }
-
-        foreach (string error in errors.OfType<string>())
-        {
-            await run.Context.Error.WriteLineAsync($"WARN {error} Its pages keep trying.");
-        }
-
-        return [.. clusters.Zip(errors, static (cluster, error) => cluster with { IsDown = error is not null })];
+        return [.. clusters.Zip(errors, static (cluster, error) => cluster with { Error = error })];
 
         async Task<string?> ErrorOfAsync(ShownCluster cluster) =>
             await BrokerProbe.FindErrorAsync(cluster.Client, run.Cancellation) is { } reason
@@ -158,6 +143,11 @@ internal sealed class ConsoleTool : Tool
         HttpAddress address, List<ShownCluster> clusters, bool needsToken, ToolContext context)
     {
         var console = await StandaloneConsole.StartAsync(address, clusters, needsToken, context.Logging);
+        foreach (string warning in console.Warnings)
+        {
+            await context.Error.WriteLineAsync($"WARN {warning} Its pages keep trying.");
+        }
+
         return (console, console.Url);
     }
 

@@ -45,6 +45,8 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     private bool _closed;
     private long _opened;
 
+    public AdvertisedAddresses Advertised { get; } = new(logger);
+
     /// <summary>How many connections the links have opened.</summary>
     public long Opened => Interlocked.Read(ref _opened);
 
@@ -77,11 +79,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
                 _ = link.DisposeAsync().AsTask();
             }
 
-            // Only brokers with an id carry records, so only they are worth a thread. Bootstrap addresses and coordinators get few requests.
-            KafkaConnectionOptions connection = _options.Connection with { HasOwnThread = options.IsBusy && node.Id >= 0 && !isCoordination };
-            BrokerLinkOptions own = _options with { Connection = connection, Check = Check, Connected = () => Interlocked.Increment(ref _opened) };
-            // Each link gets a random generator of its own, because links use theirs concurrently.
-            return links[node.Id] = new(node, own, new Random(random.Next()));
+            return links[node.Id] = NewLink(node, isCoordination);
         }
     }
 
@@ -146,6 +144,27 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
         }
 
         return best is null && suspect is not null ? LeastLoaded(view) : best;
+    }
+
+    private BrokerLink NewLink(BrokerNode node, bool isCoordination)
+    {
+        // Only brokers with an id carry records, so only they are worth a thread. Bootstrap addresses and coordinators get few requests.
+        KafkaConnectionOptions connection = _options.Connection with { HasOwnThread = options.IsBusy && node.Id >= 0 && !isCoordination };
+        BrokerLinkOptions own = _options with
+        {
+            Connection = connection,
+            Check = Check,
+            Connected = () => OnConnected(node),
+            ExplainFailure = reason => Advertised.OnFailure(node, reason),
+        };
+        // Each link gets a random generator of its own, because links use theirs concurrently.
+        return new(node, own, new Random(random.Next()));
+    }
+
+    private void OnConnected(BrokerNode node)
+    {
+        Interlocked.Increment(ref _opened);
+        Advertised.OnConnected(node);
     }
 
     private static BrokerNode[] NodesOf(ClusterView view)

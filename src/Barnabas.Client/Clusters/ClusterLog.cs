@@ -8,8 +8,8 @@ internal static partial class ClusterLog
     [LoggerMessage(2, LogLevel.Warning, "Cannot fetch metadata: {Reason}")]
     public static partial void NoMetadata(ILogger logger, string reason);
 
-    [LoggerMessage(3, LogLevel.Warning, "No known broker has answered for {Ms} ms: starting again from the bootstrap addresses")]
-    public static partial void Rebootstrap(ILogger logger, long ms);
+    [LoggerMessage(EventId = 3, Message = "No known broker has answered for {Ms} ms: starting again from the bootstrap addresses")]
+    public static partial void Rebootstrap(ILogger logger, LogLevel level, long ms);
 
     [LoggerMessage(4, LogLevel.Debug, "Cluster {ClusterId}: {Brokers} brokers")]
     public static partial void Found(ILogger logger, string? clusterId, int brokers);
@@ -19,4 +19,7 @@ internal static partial class ClusterLog
 
     [LoggerMessage(20, LogLevel.Debug, "{Broker} did not list the cluster's brokers: {Reason}")]
     public static partial void NoBrokerList(ILogger logger, BrokerNode broker, string reason);
+
+    [LoggerMessage(21, LogLevel.Warning, "{Explanation}")]
+    public static partial void AdvertisedAddress(ILogger logger, string explanation);
 }

@@ -42,7 +42,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
     public ClusterView View => _view;
 
     /// <summary>Why metadata requests fail, for the message of a caller that timed out; null while they succeed.</summary>
-    public string? LastMetadataError => _lastError;
+    public string? LastMetadataError => links.Advertised.Error ?? _lastError;
 
     private long Now => options.Time.MonotonicMs;
 
@@ -249,7 +249,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
             {
                 // Catch everything: if this loop died, all callers would wait forever.
                 _lastError = e.Message;
-                if (!Refuse(e))
+                if (!Refuse(e) && links.Advertised.Error is null)
                 {
                     ClusterLog.NoMetadata(logger, e.Message);
                 }
@@ -389,13 +389,13 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
             if (failing >= LongSilenceMs && !_silenceIsReported)
             {
                 _silenceIsReported = true;
-                ClusterLog.Unreachable(logger, failing / 1000, options.BootstrapServers, _lastError);
+                ClusterLog.Unreachable(logger, failing / 1000, options.BootstrapServers, LastMetadataError);
             }
 
             bool isDue = mustRebootstrap || failing >= options.MetadataRecoveryRebootstrapTriggerMs;
             if (isDue && options.MetadataRecoveryStrategy == MetadataRecoveryStrategy.Rebootstrap && !_view.Brokers.IsEmpty)
             {
-                ClusterLog.Rebootstrap(logger, failing);
+                ClusterLog.Rebootstrap(logger, links.Advertised.Error is null ? LogLevel.Warning : LogLevel.Debug, failing);
                 metadata.Rebootstrap(now);
                 _view = metadata.View;
             }

@@ -2,10 +2,9 @@ using System.Text.Json;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Errors;
-using Barnabas.Metadata.Features;
+using Barnabas.Operations.Access;
 using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
-using AddressRange = Barnabas.Metadata.Security.AddressRange;
 
 namespace Barnabas.WebConsole.Access;
 
@@ -15,15 +14,17 @@ internal static class AccessApi
     /// <summary>The name of the default user, client or address, as Kafka's tools print it.</summary>
     private const string DefaultName = "<default>";
 
+    private static readonly AclMistakes Mistakes = new("choose \"Starts with\"");
+
     public static async Task<object> ListAclsAsync(ApiCall call)
     {
         try
         {
             var stored = await call.Admin.DescribeAclsAsync(new(), null, call.Aborted);
-            bool matchesRanges = await AppliesRangesAsync(call, stored);
+            bool matchesRanges = await ChangesOf(call).AppliesRangesAsync(stored);
             var acls =
                 from acl in stored
-                let mistake = AclMistakes.Find(acl, matchesRanges)
+                let mistake = Mistakes.Find(acl, matchesRanges)
                 select new { acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.Permission, mistake };
             return new { hasAuthorizer = true, acls };
         }
@@ -39,16 +40,7 @@ internal static class AccessApi
         var body = await call.ReadAsync<JsonElement>();
         JsonElement[] items = body.ValueKind == JsonValueKind.Array ? [.. body.EnumerateArray()] : [body];
         var acls = Array.ConvertAll(items, static item => item.Deserialize<AclBinding>(ApiCall.Json) ?? throw new Refusal("An ACL must not be null."));
-        bool matchesRanges = await AppliesRangesAsync(call, acls);
-        if (acls.Select(acl => AclMistakes.Find(acl, matchesRanges)).OfType<string>().FirstOrDefault() is { } mistake)
-        {
-            throw new Refusal(mistake);
-        }
-
-        foreach (var outcome in (await call.Admin.CreateAclsAsync(acls.Distinct(), null, call.Aborted)).Values)
-        {
-            outcome.EnsureSuccess();
-        }
+        await ChangesOf(call).AddAclsAsync(acls, Mistakes, static (_, mistake) => throw new Refusal(mistake));
     }
 
     public static async Task RemoveAclAsync(ApiCall call)
@@ -94,22 +86,12 @@ internal static class AccessApi
     public static async Task AlterQuotaAsync(ApiCall call)
     {
         var quota = await call.ReadAsync<Quota>();
-        if (quota.Value is not null && $"{quota.User}{quota.ClientId}{quota.Ip}".Contains('*'))
-        {
-            throw new Refusal($"In a quota, * is only a character. Name one user, client or address, or write {DefaultName} for everybody else.");
-        }
-
-        if (quota is { Value: not null, User: { } user } && user.StartsWith("User:", StringComparison.Ordinal))
-        {
-            throw new Refusal("Unlike an ACL, a quota names the user without User: in front.");
-        }
-
-        Dictionary<QuotaEntity, IReadOnlyDictionary<string, double?>> change = new()
-        {
-            [new(NameOf(quota.User), NameOf(quota.ClientId), NameOf(quota.Ip))] = new Dictionary<string, double?> { [quota.Key] = quota.Value },
-        };
-        (await call.Admin.AlterClientQuotasAsync(change, null, call.Aborted)).Values.Single().EnsureSuccess();
+        var entity = new QuotaEntity(NameOf(quota.User), NameOf(quota.ClientId), NameOf(quota.Ip));
+        Dictionary<string, double?> values = new() { [quota.Key] = quota.Value };
+        await ChangesOf(call).AlterQuotasAsync(entity, values, DefaultName, static mistake => throw new Refusal(mistake));
     }
+
+    private static AccessChanges ChangesOf(ApiCall call) => new(call.Admin, call.Aborted);
 
     private static string? TextOf(QuotaName? name) => name is { } present ? present.Name ?? DefaultName : null;
 
@@ -121,16 +103,4 @@ internal static class AccessApi
     }
 
     private sealed record Quota(string Key, double? Value, string? User = null, string? ClientId = null, string? Ip = null);
-
-    /// <summary>Whether some of the ACLs have a range as their host, and the cluster applies it. Older clusters may store one and ignore it.</summary>
-    private static async Task<bool> AppliesRangesAsync(ApiCall call, IEnumerable<AclBinding> acls)
-    {
-        if (!acls.Any(static acl => AddressRange.Parse(acl.Host) is not null))
-        {
-            return false;
-        }
-
-        var features = await call.Admin.DescribeFeaturesAsync(null, call.Aborted);
-        return features.Finalized.GetValueOrDefault(FeatureName.MetadataVersion).Highest >= MetadataVersion.FirstLevelWithAclRanges;
-    }
 }

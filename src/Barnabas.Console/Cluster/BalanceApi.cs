@@ -1,18 +1,23 @@
-using Barnabas.Client.Administration.Calls;
+using System.Collections.Immutable;
+using System.Net;
+using Barnabas.Client;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Operations.Balancing;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
-using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.Serving;
 
 namespace Barnabas.WebConsole.Cluster;
 
-/// <summary>Shows the balancer's plan, and asks the brokers to balance, so that a closed page stops nothing. Stateless.</summary>
-internal static class BalanceApi
+/// <summary>The API calls that plan, start and revert moves. A closed page stops none of them. Thread-safe.</summary>
+internal sealed class BalanceApi
 {
+    public BalanceJobs Jobs { get; } = new();
+
     public static async Task<object> PlanAsync(ApiCall call)
     {
-        var (_, goals, plan, error) = await PrepareAsync(call);
+        await using var work = call.Session.OpenBalancer(call.Aborted);
+        var (_, goals, plan, error) = await PrepareAsync(call, work);
         return new
         {
             brokers = plan.Brokers.Select(static change => new { change.Broker.Id, change.Broker.Rack, change.Before, change.After }),
@@ -25,36 +30,74 @@ internal static class BalanceApi
 
     public static async Task StartAsync(ApiCall call)
     {
-        var (cluster, _, _, error) = await PrepareAsync(call);
+        await using var work = call.Session.OpenBalancer(call.Aborted);
+        var (cluster, _, _, error) = await PrepareAsync(call, work);
         if (error is not null)
         {
             throw new Refusal(error);
         }
 
-        // The brokers move with their own rights, so an empty request checks that this user may move too.
-        Failure.ThrowIf((await call.Session.Brokers.SendAsync(cluster.Controller, new AlterPartitionReassignmentsRequest())).ErrorCode);
-        try
-        {
-            await new SettingChanges().Record(new RequestEntry()).SendAsync(call.Session.Brokers.ForBalancer(call.Aborted), cluster.Controller);
-        }
-        catch (BalancingException failure)
-        {
-            throw new Refusal(failure.Message);
-        }
+        await work.RequestAsync(cluster);
     }
 
-    private static async Task<(ClusterSnapshot Cluster, Goals Goals, BalancePlan Plan, string? Error)> PrepareAsync(ApiCall call)
+    /// <summary>Stops the balancer, and reverts every move, whoever has started it.</summary>
+    public async Task CancelAsync(ApiCall call)
     {
-        ClusterSnapshot cluster;
-        try
+        await using var work = call.Session.OpenBalancer(call.Aborted);
+        if (await work.ReadVisibleAsync() is { IsBalancerIdle: false } cluster)
         {
-            cluster = await new ClusterReader(call.Session.Brokers.ForBalancer(call.Aborted), static () => 0).ReadAsync();
-        }
-        catch (BalancingException failure)
-        {
-            throw new Refusal(failure.Message);
+            await work.RequireRightsAsync(new BalancePlan([], []));
+            await Jobs.StartAsync(call.Session, "Stopping the balancer", Goals.Of(cluster) with { IsCancelling = true }, []);
         }
 
+        await new ManualMoves(work).RevertAllAsync();
+    }
+
+    public static async Task<object> PlanDrainAsync(ApiCall call)
+    {
+        var drain = new Drain(await BrokerToDrainAsync(call));
+        await using var work = call.Session.OpenBalancer(call.Aborted);
+        return drain.PlanReachable(await work.ReadVisibleAsync()).Moves.Select(static move =>
+            new Move(move.Partition.Topic.Name, move.Partition.Index, move.Target, move.Partition.Replicas, move.Bytes));
+    }
+
+    public async Task DrainAsync(ApiCall call)
+    {
+        int broker = await BrokerToDrainAsync(call);
+        await using var work = call.Session.OpenBalancer(call.Aborted);
+        ClusterSnapshot cluster = await work.ReadAsync();
+        var drain = Drain.Find(cluster, broker);
+        var (warning, _) = await drain.PrepareAsync(work, cluster, drain.PlanReachable(cluster));
+        await Jobs.StartAsync(call.Session, $"Draining broker {broker}", drain.GoalsIn(cluster), warning is null ? [] : [warning]);
+    }
+
+    public Task DismissAsync(ApiCall call)
+    {
+        Jobs.Dismiss(call.Session);
+        return Task.CompletedTask;
+    }
+
+    public static async Task MoveAsync(ApiCall call)
+    {
+        var targets = (await call.ReadAsync<Move[]>()).Select(static move => move ?? throw new Refusal("A move must not be null."))
+            .ToDictionary(static move => new TopicPartition(move.Topic, move.Partition), static move => move.To?.ToImmutableArray());
+        await using var work = call.Session.OpenBalancer(call.Aborted);
+        await new ManualMoves(work).ApplyAsync(targets);
+    }
+
+    /// <summary>The plan leaves out partitions that are moving, so it would show less than the drain does.</summary>
+    private static async Task<int> BrokerToDrainAsync(ApiCall call)
+    {
+        int broker = call.Number("broker") ?? throw new Refusal("The parameter broker is missing.");
+        return (await call.Admin.ListPartitionReassignmentsAsync(null, null, call.Aborted)).IsEmpty
+            ? broker
+            : throw new Refusal("Partitions are being moved. Wait for them, or cancel their moves.", HttpStatusCode.Conflict);
+    }
+
+    private static async Task<(ClusterSnapshot Cluster, Goals Goals, BalancePlan Plan, string? Error)> PrepareAsync(
+        ApiCall call, BalanceWork work)
+    {
+        ClusterSnapshot cluster = await work.ReadAsync();
         Goals goals = Goals.Of(cluster) with
         {
             IsExcluded = Goals.ExclusionOf(cluster) ?? throw new Refusal($"{Balancer.ExcludeSetting} is hidden or invalid."),

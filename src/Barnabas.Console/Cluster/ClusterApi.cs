@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Net;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Clusters;
@@ -9,7 +8,6 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Apis;
-using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;
@@ -21,7 +19,7 @@ internal static class ClusterApi
 {
     private static readonly CallOptions ShortTimeout = new() { Timeout = BrokerCalls.RequestTimeout };
 
-    public static async Task<object> DescribeAsync(ApiCall call)
+    public static async Task<object> DescribeAsync(ApiCall call, BalanceJobs jobs)
     {
         bool hasQuorum = await call.Session.Brokers.OffersAsync(ApiKey.DescribeQuorum);
         var surveying = call.SurveyAsync();
@@ -66,45 +64,9 @@ internal static class ClusterApi
             }),
             state.Brokers,
             state.Troubles,
+            job = jobs.StatusFor(call.Session),
             moves = moving.Select(pair => Progress(pair.Key, pair.Value, survey.Find(pair.Key.Topic, pair.Key.Partition))),
         };
-    }
-
-    public static async Task<object> PlanDrainAsync(ApiCall call)
-    {
-        int broker = call.Number("broker") ?? throw new Refusal("The parameter broker is missing.");
-        // A moving partition lists its old and new replicas together, and a plan would keep them all.
-        if (!(await call.Admin.ListPartitionReassignmentsAsync(null, null, call.Aborted)).IsEmpty)
-        {
-            throw new Refusal("Partitions are being moved. Wait for them, or cancel their moves.", HttpStatusCode.Conflict);
-        }
-
-        var survey = new Survey(call.Session.Brokers);
-        await survey.UpdateAsync(TimeSpan.Zero);
-        return DrainPlan.Of(broker, [.. survey.Partitions], survey.Brokers.Values);
-    }
-
-    public static async Task MoveAsync(ApiCall call)
-    {
-        var targets = (await call.ReadAsync<Move[]>()).Select(static move => move ?? throw new Refusal("A move must not be null."))
-            .ToDictionary(static move => new TopicPartition(move.Topic, move.Partition), static move => move.To?.ToImmutableArray());
-        foreach (var moving in (await call.Admin.ListPartitionReassignmentsAsync(null, null, call.Aborted)).Keys)
-        {
-            // The page listed its old and new replicas together.
-            if (targets.GetValueOrDefault(moving) is not null)
-            {
-                throw new Refusal($"{moving} is being moved. Wait for it, or revert its move on the Cluster page.", HttpStatusCode.Conflict);
-            }
-        }
-
-        var outcomes = await call.Admin.AlterPartitionReassignmentsAsync(targets, null, call.Aborted);
-        if (outcomes.Where(static pair => !pair.Value.IsSuccess).ToArray() is [var first, ..] failed
-            && failed.All(static pair => pair.Value.Error!.Code == ErrorCode.NoReassignmentInProgress))
-        {
-            throw new Refusal($"Reverted {targets.Count - failed.Length} of {targets.Count} moves. The others, such as that of {first.Key}, had already ended.", HttpStatusCode.Conflict);
-        }
-
-        outcomes.EnsureSuccess();
     }
 
     private static async Task<KafkaException?> FailureOfAsync(Func<Task> ask)

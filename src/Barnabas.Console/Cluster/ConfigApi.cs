@@ -1,4 +1,5 @@
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Operations.Settings;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
 
@@ -13,10 +14,17 @@ internal static class ConfigApi
 
     public static Task<object> DescribeBrokerAsync(ApiCall call) => DescribeAsync(call, BrokerOf(call));
 
-    /// <summary>The broker "all" stands for the defaults of all brokers.</summary>
-    public static Task AlterBrokerAsync(ApiCall call) => AlterAsync(call, call["broker"] == "all" ? ConfigResource.AllBrokers : BrokerOf(call));
+    public static Task AlterBrokerAsync(ApiCall call) => AlterAsync(call, ScopeOf(call));
 
-    public static ConfigResource BrokerOf(ApiCall call) =>
+    public static Task<object> PreviewTopicAsync(ApiCall call, TimeProvider time) =>
+        PreviewAsync(call, ConfigResource.Topic(call["topic"]), time);
+
+    public static Task<object> PreviewBrokerAsync(ApiCall call, TimeProvider time) => PreviewAsync(call, ScopeOf(call), time);
+
+    /// <summary>The broker "all" stands for the defaults of all brokers.</summary>
+    private static ConfigResource ScopeOf(ApiCall call) => call["broker"] == "all" ? ConfigResource.AllBrokers : BrokerOf(call);
+
+    private static ConfigResource BrokerOf(ApiCall call) =>
         call.Number("broker") is >= 0 and int id ? ConfigResource.Broker(id) : throw new Refusal("The parameter broker must be a broker's id.");
 
     private static async Task<object> DescribeAsync(ApiCall call, ConfigResource resource)
@@ -35,14 +43,12 @@ internal static class ConfigApi
         });
     }
 
-    /// <summary>Changes only the keys in the body. Null removes a key.</summary>
-    private static async Task AlterAsync(ApiCall call, ConfigResource resource)
-    {
-        var values = await call.ReadAsync<Dictionary<string, string?>>();
-        Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> alterations = new()
-        {
-            [resource] = [.. values.Select(static pair => pair.Value is null ? ConfigAlteration.Delete(pair.Key) : ConfigAlteration.Set(pair.Key, pair.Value))],
-        };
-        (await call.Admin.IncrementalAlterConfigsAsync(alterations, null, call.Aborted)).Values.Single().EnsureSuccess();
-    }
+    private static async Task AlterAsync(ApiCall call, ConfigResource resource) =>
+        await (await ReadAsync(call, resource)).ApplyAsync(call.Admin, call.Aborted);
+
+    private static async Task<object> PreviewAsync(ApiCall call, ConfigResource resource, TimeProvider time) =>
+        await new RetentionPreview(call.Admin, time, call.Aborted).OfAsync(await ReadAsync(call, resource));
+
+    private static async Task<SettingsChange> ReadAsync(ApiCall call, ConfigResource resource) =>
+        new(resource, await call.ReadAsync<Dictionary<string, string?>>());
 }

@@ -9,10 +9,11 @@ using Barnabas.WebConsole.Topics;
 namespace Barnabas.WebConsole.Serving;
 
 /// <summary>The routes of the JSON API, and the state that their calls share. Thread-safe.</summary>
-internal sealed class ApiRoutes(TimeProvider time, bool isThrottled)
+internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDisposable
 {
     private readonly ReadBudget _budget = new(time, isThrottled);
     private readonly RedriveApi _redrives = new();
+    private readonly BalanceApi _balancer = new();
 
     /// <summary>For <c>POST /records/tail</c>, which keeps its position from one event to the next.</summary>
     public LiveTail BeginTail() => new(_budget);
@@ -32,7 +33,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled)
         "DELETE /topic/records" => ChangeAsync(call, TopicApi.EmptyAsync),
         "PUT /topic/partitions" => ChangeAsync(call, TopicApi.GrowAsync),
         "GET /topic/config" => ConfigApi.DescribeTopicAsync(call),
-        "POST /topic/config/preview" => RetentionPreview.OfTopicAsync(call, time),
+        "POST /topic/config/preview" => ConfigApi.PreviewTopicAsync(call, time),
         "PUT /topic/config" => ChangeAsync(call, ConfigApi.AlterTopicAsync),
         "POST /records/search" => RecordApi.SearchAsync(call, _budget),
         "POST /records" => ProduceApi.ProduceAsync(call, time),
@@ -66,17 +67,22 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled)
         "PUT /users" => ChangeAsync(call, AccessApi.AlterUserAsync),
         "GET /quotas" => AccessApi.ListQuotasAsync(call),
         "PUT /quotas" => ChangeAsync(call, AccessApi.AlterQuotaAsync),
-        "GET /cluster" => ClusterApi.DescribeAsync(call),
+        "GET /cluster" => ClusterApi.DescribeAsync(call, _balancer.Jobs),
         "GET /cluster/balance" => BalanceApi.PlanAsync(call),
         "POST /cluster/balance" => ChangeAsync(call, BalanceApi.StartAsync),
-        "GET /cluster/drain" => ClusterApi.PlanDrainAsync(call),
-        "POST /cluster/moves" => ChangeAsync(call, ClusterApi.MoveAsync),
+        "DELETE /cluster/balance" => ChangeAsync(call, _balancer.CancelAsync),
+        "GET /cluster/drain" => BalanceApi.PlanDrainAsync(call),
+        "POST /cluster/drain" => ChangeAsync(call, _balancer.DrainAsync),
+        "DELETE /cluster/job" => ChangeAsync(call, _balancer.DismissAsync),
+        "POST /cluster/moves" => ChangeAsync(call, BalanceApi.MoveAsync),
         "GET /broker/config" => ConfigApi.DescribeBrokerAsync(call),
-        "POST /broker/config/preview" => RetentionPreview.OfBrokerAsync(call, time),
+        "POST /broker/config/preview" => ConfigApi.PreviewBrokerAsync(call, time),
         "PUT /broker/config" => ChangeAsync(call, ConfigApi.AlterBrokerAsync),
         "GET /why" => WhyApi.AskAsync(call, time),
         _ => throw new Refusal($"The API has no {route}.", HttpStatusCode.NotFound),
     };
+
+    public ValueTask DisposeAsync() => _balancer.Jobs.DisposeAsync();
 
     private static async Task<object> ChangeAsync(ApiCall call, Func<ApiCall, Task> change)
     {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Barnabas.Client.Errors;
 using Barnabas.Memory;
+using Barnabas.Operations;
 using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Sessions;
 using Microsoft.AspNetCore.Http;
@@ -63,7 +64,11 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time, boo
         }
     }
 
-    public ValueTask DisposeAsync() => sessions.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _routes.DisposeAsync();
+        await sessions.DisposeAsync();
+    }
 
     private async Task ServeCallAsync(HttpContext http, string route)
     {
@@ -97,6 +102,7 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time, boo
     private HttpStatusCode? StatusOf(Exception failure) => failure switch
     {
         Refusal refusal => refusal.Status,
+        OperationException refused => refused.IsConflict ? HttpStatusCode.Conflict : HttpStatusCode.BadRequest,
         BadHttpRequestException bad => (HttpStatusCode)bad.StatusCode,
         MemoryLimitException => HttpStatusCode.ServiceUnavailable,
         JsonException or ArgumentException => HttpStatusCode.BadRequest,

@@ -84,7 +84,12 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         return HistoryReport.Of(answer.Response);
     }
 
-    public Tools.Balancing.ClientRequests ForBalancer(CancellationToken cancellation) => new(_cluster, options.Time, cancellation);
+    /// <summary>The sizes of all logs of a broker, with their <see cref="RemoteSizes"/>.</summary>
+    public async Task<DescribeLogDirsResponse> LogDirsAsync(int broker)
+    {
+        bool isOwn = broker == nodeId && own?.Answers(ApiKey.DescribeLogDirs) == true;
+        return await SendAsync(broker, RemoteSizes.RequestFor(isOwn ? short.MaxValue : await VersionAsync(broker, ApiKey.DescribeLogDirs)));
+    }
 
     /// <summary>Describes these topics, or, if null, all topics that the user may see.</summary>
     public async Task<MetadataResponse> MetadataAsync(string[]? topics) =>
@@ -195,8 +200,7 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
             return time;
         }
 
-        short version = await ReachAsync(
-            _cluster, broker, async cancellation => (await _cluster.VersionsAsync(broker, cancellation)).Choose(ApiKey.ListOffsets));
+        short version = await VersionAsync(broker, ApiKey.ListOffsets);
         return time switch
         {
             EarliestLocal when version < FirstVersionWithEarliestLocal => Earliest,
@@ -205,6 +209,9 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
             _ => time,
         };
     }
+
+    private Task<short> VersionAsync(int broker, ApiKey api) =>
+        ReachAsync(_cluster, broker, async cancellation => (await _cluster.VersionsAsync(broker, cancellation)).Choose(api));
 
     private Task<T> ReachAsync<T>(ClusterClient cluster, int broker, Func<CancellationToken, Task<T>> call) => WithTimeoutAsync(async cancellation =>
     {

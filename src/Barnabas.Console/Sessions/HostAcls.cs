@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using Barnabas.Broker.Requests;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Images;
 using Barnabas.WebConsole.Serving;
@@ -35,7 +34,7 @@ internal static class HostAcls
     {
         if (matchesRanges && AddressRange.Parse(host) is { } range)
         {
-            return address => range.Contains(ClientConnection.HostOf(address));
+            return address => range.Contains(AddressRange.HostOf(address));
         }
 
         return IPAddress.TryParse(host, out var single) ? single.Equals : null;

@@ -1,4 +1,6 @@
 using Barnabas.Client.Administration;
+using Barnabas.Client.Clusters;
+using Barnabas.Operations.Balancing;
 using Barnabas.Schemas.Rest;
 using Barnabas.WebConsole.Surveys;
 
@@ -41,6 +43,9 @@ internal sealed class Session : IAsyncDisposable
     public AdminClient Admin => _admin.Value;
 
     public bool HasEnded { get; private set; }
+
+    /// <summary>It has connections of its own, so it may outlive the session. The caller disposes it.</summary>
+    public BalanceWork OpenBalancer(CancellationToken cancellation) => new(Options, Options.Time, RandomFactory.New(), cancellation);
 
     public async ValueTask DisposeAsync()
     {

@@ -3,6 +3,8 @@ namespace Barnabas.WebConsole.Surveys;
 /// <summary>What the cluster's metadata and the broker itself report about a broker.</summary>
 internal sealed record BrokerFacts(int Id, string? Address, string? Rack)
 {
+    public bool ReportsRemoteSizes { get; set; }
+
     /// <summary>Why the request to the broker failed, or null if it responded.</summary>
     public string? Fault { get; set; }
 

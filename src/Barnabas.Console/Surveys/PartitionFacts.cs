@@ -41,6 +41,9 @@ internal sealed class PartitionFacts(string topic, MetadataResponse.MetadataResp
 
     public long? Bytes => BytesOn(Leader);
 
+    /// <summary>The bytes that are only in the object store, and so not part of <see cref="Bytes"/>.</summary>
+    public long? RemoteBytes { get; set; }
+
     /// <summary>Whether the leader and the replicas are still as described here.</summary>
     public bool Matches(MetadataResponse.MetadataResponsePartition now) => now.LeaderId == Leader
         && CollectionsMarshal.AsSpan(now.ReplicaNodes).SequenceEqual(Replicas)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.Sessions;
 
@@ -85,7 +86,8 @@ internal sealed class Survey
 
     private async Task AskSizesAsync(BrokerFacts broker)
     {
-        var answer = await _calls.SendAsync(broker.Id, new DescribeLogDirsRequest { Topics = null });
+        var answer = await _calls.LogDirsAsync(broker.Id);
+        broker.ReportsRemoteSizes = RemoteSizes.IsMarked(answer.UnknownTaggedFields);
         broker.Directories = answer.ErrorCode != ErrorCode.None ? null : [.. answer.Results.Select(static directory => new BrokerFacts.LogDirectory(
             directory.LogDir,
             directory.ErrorCode != ErrorCode.None,
@@ -99,6 +101,10 @@ internal sealed class Survey
                 if (!replica.IsFutureKey && Find(topic.Name, replica.PartitionIndex) is { } partition && Array.IndexOf(partition.Replicas, broker.Id) is >= 0 and var at)
                 {
                     partition.ReplicaBytes[at] = replica.PartitionSize;
+                    if (broker.ReportsRemoteSizes && partition.Leader == broker.Id)
+                    {
+                        partition.RemoteBytes = RemoteSizes.Of(answer, replica);
+                    }
                 }
             }
         }
@@ -109,6 +115,12 @@ internal sealed class Survey
         foreach (var led in Partitions.Where(partition => partition.Leader == broker.Id).Chunk(BrokerCalls.ItemsPerRequest))
         {
             broker.Fault ??= await _calls.FindBoundsAsync(led);
+            if (broker is { Fault: null, Directories: not null, ReportsRemoteSizes: false })
+            {
+                // The size in the store is then known only if the disk has every record.
+                await _calls.ListOffsetsAsync(
+                    led, BrokerCalls.EarliestLocal, static (one, localStart) => one.RemoteBytes = localStart <= one.Start ? 0 : null);
+            }
         }
     }
 
@@ -122,6 +134,7 @@ internal sealed class Survey
             if (isUntold)
             {
                 partition.Start = partition.End = null;
+                partition.RemoteBytes = null;
             }
 
             for (int at = 0; at < partition.Replicas.Length; at++)

@@ -24,6 +24,7 @@ internal sealed class TopicJson : JsonConverter<TopicFacts>
         Figure("unreachable"u8, value.Total(static partition => partition.IsUnreachable ? 1 : 0));
         Figure("records"u8, value.Total(static partition => partition.End - partition.Start));
         Figure("bytes"u8, value.Total(static partition => partition.Bytes));
+        Figure("remoteBytes"u8, value.Total(static partition => partition.RemoteBytes));
         Figure("groups"u8, value.Groups);
         Figure("lag"u8, value.WorstLag);
         if (value.Rate is { } rate)

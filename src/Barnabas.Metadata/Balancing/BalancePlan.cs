@@ -32,5 +32,8 @@ internal readonly record struct BrokerLoad(int Replicas, int Leaders, long Bytes
 /// <summary>Something that the balancer did or could not do, for a partition or for the whole cluster.</summary>
 internal sealed record Remark(PartitionName? Partition, string Text)
 {
+    /// <summary>Whether it is about topics that the caller may not describe.</summary>
+    public bool IsAboutHidden { get; init; }
+
     public override string ToString() => Partition is null ? Text : $"{Partition} {Text}";
 }

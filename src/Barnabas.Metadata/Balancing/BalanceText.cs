@@ -5,7 +5,8 @@ namespace Barnabas.Metadata.Balancing;
 /// <summary>The words that the commands, the log and the console share. Stateless.</summary>
 internal static class BalanceText
 {
-    public const string Hidden = "cannot be checked or moved without the right to describe its topic";
+    public const string Impossible = "This is not possible, and nothing was changed:";
+    public const string NoWayBack = "cannot be moved back before its old replicas are in sync";
 
     private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
@@ -29,9 +30,17 @@ internal static class BalanceText
 
     public static string Count(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 
+    public static string Hidden(int partitions) =>
+        $"{Count(partitions, "partition")} cannot be checked or moved without the right to describe all topics";
+
     /// <summary>A sentence for each reason, and one for the cost.</summary>
     public static IEnumerable<string> Summary(BalancePlan plan, long throttle)
     {
+        if (plan.Notes.Concat(plan.Refusals).Any(static remark => remark.IsAboutHidden))
+        {
+            yield return "This plan is incomplete.";
+        }
+
         foreach (var moves in plan.Moves.GroupBy(static move => move.Goal))
         {
             yield return $"Changes {Count(moves.Count(), "partition")} {Reason(moves.Key)}.";

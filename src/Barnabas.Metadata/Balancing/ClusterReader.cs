@@ -33,6 +33,9 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
     /// <summary>The broker whose metadata is read. It stays the same, so that no snapshot is older than the last.</summary>
     private int _source = IBrokerRequests.AnyBroker;
 
+    /// <summary>Whether settings that the caller may not describe count as unset.</summary>
+    public bool SkipsForbiddenSettings { get; init; }
+
     public async Task<ClusterSnapshot> ReadAsync()
     {
         MetadataResponse first = await MetadataAsync(IBrokerRequests.AnyBroker, []).ConfigureAwait(false);
@@ -257,7 +260,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
             foreach (var result in response.Results.Where(static result => result.ErrorCode != ErrorCode.UnknownTopicOrPartition))
             {
                 string name = result.ResourceName;
-                BalancingException.ThrowIfFailed(result.ErrorCode, $"read the settings of {name}", result.ErrorMessage);
+                BalancingException.ThrowIfFailed(ErrorOf(result), $"read the settings of {name}", result.ErrorMessage);
                 topics[name] = new TopicSnapshot(name, int.Parse(Value(MinIsr) ?? "1", CultureInfo.InvariantCulture))
                 {
                     IsInternal = internals.Contains(name),
@@ -280,9 +283,14 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
         int broker, string name, List<string>? keys)
     {
         var response = await brokers.SendAsync(broker, Describe(ConfigResourceType.Broker, [name], keys)).ConfigureAwait(false);
-        response.Results.ForEach(static r => BalancingException.ThrowIfFailed(r.ErrorCode, "read the brokers' settings", r.ErrorMessage));
+        response.Results.ForEach(r => BalancingException.ThrowIfFailed(ErrorOf(r), "read the brokers' settings", r.ErrorMessage));
         return [.. response.Results.SelectMany(static result => result.Configs)];
     }
+
+    private ErrorCode ErrorOf(DescribeConfigsResponse.DescribeConfigsResult result) =>
+        SkipsForbiddenSettings && result.ErrorCode is ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
+            ? ErrorCode.None
+            : result.ErrorCode;
 
     private static DescribeConfigsRequest Describe(ConfigResourceType type, string[] names, List<string>? keys) => new()
     {

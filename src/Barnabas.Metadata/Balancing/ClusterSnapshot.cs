@@ -17,6 +17,16 @@ internal sealed record ClusterSnapshot(
 
     public long? ChosenThrottle => Journal.OfType<ThrottleEntry>().Min(static entry => (long?)entry.BytesPerSecond);
 
+    /// <summary>The rate of a single broker does not count, because it stays in the journal while that broker is down.</summary>
+    public bool IsBalancerIdle => Journal.All(static entry => entry is RateEntry { Broker.Length: > 0 });
+
+    /// <summary>One remark that counts the hidden partitions on some disks without naming them, or none.</summary>
+    public Remark[] HiddenOn(Func<DiskSnapshot, bool> isMeant)
+    {
+        int count = Hidden.Where(log => isMeant(log.Disk)).DistinctBy(static log => log.Partition).Count();
+        return count == 0 ? [] : [new Remark(null, BalanceText.Hidden(count)) { IsAboutHidden = true }];
+    }
+
     public bool IsUp(int broker) => Brokers.TryGetValue(broker, out var found) && found.IsUp;
 
     /// <summary>The brokers that are down and still have replicas. An empty one is as good as retired.</summary>

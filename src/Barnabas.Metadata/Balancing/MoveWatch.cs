@@ -14,6 +14,10 @@ internal sealed class MoveWatch
     private readonly Dictionary<PartitionName, (long AtMs, string? Error)> _lastEnds = [];
     private HashSet<int> _openBrokers = [];
 
+    /// <summary>Cancelling drops the new replicas, and may elect uncleanly if no old one is in sync.</summary>
+    public static bool CanMoveBack(PartitionSnapshot partition, IEnumerable<int> oldReplicas) => partition.Leader >= 0
+        && partition.Isr.Intersect(oldReplicas).Count() >= Math.Min(partition.Isr.Length, partition.Topic.MinIsr);
+
     public bool IsResting(PartitionName partition) => _lastEnds.ContainsKey(partition);
 
     /// <summary>Why the partition's last move has failed, if that was too recent to try again.</summary>
@@ -152,11 +156,9 @@ internal sealed class MoveWatch
         round.BytesLeft += Math.Max(0, (move.Receivers.Length * partition.Bytes) - copied);
         if (ReasonToCancel(round, move, partition, isIdle: round.NowMs - watched.ProgressMs >= GraceMs) is { } reason)
         {
-            // Cancelling drops the new replicas, and may elect uncleanly if no old one is in sync.
-            int staying = partition.Isr.Intersect(move.From).Count();
-            if (move.Disk is null && (partition.Leader < 0 || staying < Math.Min(partition.Isr.Length, partition.Topic.MinIsr)))
+            if (move.Disk is null && !CanMoveBack(partition, move.From))
             {
-                round.Waits.Add(new Remark(move.Partition, "cannot be moved back before its old replicas are in sync"));
+                round.Waits.Add(new Remark(move.Partition, BalanceText.NoWayBack));
                 return;
             }
 

@@ -34,8 +34,7 @@ internal sealed class Repairs(ClusterSnapshot cluster, Goals goals, Layout layou
         // A broker that is down lists no logs, so any hidden partition may have a replica there.
         bool isBlind = goals.Lost.Length > 0
             || (goals.DrainedBroker is { } drained && cluster.Brokers.GetValueOrDefault(drained) is null or { Disks: [] });
-        var hidden = cluster.Hidden.Where(log => isBlind || goals.Drains(log.Disk));
-        Refusals.AddRange(hidden.Select(static log => new Remark(log.Partition, BalanceText.Hidden)).Distinct());
+        Refusals.AddRange(cluster.HiddenOn(disk => isBlind || goals.Drains(disk)));
         foreach (Placement placement in layout.Partitions)
         {
             if (PlaceRequired(placement) is { } reason)
@@ -62,9 +61,9 @@ internal sealed class Repairs(ClusterSnapshot cluster, Goals goals, Layout layou
             yield return new Remark(null, $"{disk.Path} of broker {disk.Broker} gets no replicas, because it is in cordoned.log.dirs");
         }
 
-        foreach (var (partition, _) in cluster.Hidden.DistinctBy(static log => log.Partition.Topic))
+        foreach (Remark hidden in cluster.HiddenOn(static _ => true))
         {
-            yield return new Remark(partition, BalanceText.Hidden);
+            yield return hidden;
         }
 
         foreach (Volume full in layout.Hosts.SelectMany(static host => host.Volumes).Where(static v => !v.IsRoomyWith(0)))

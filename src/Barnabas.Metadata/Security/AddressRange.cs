@@ -1,4 +1,7 @@
+using System.Buffers.Binary;
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 
 namespace Barnabas.Metadata.Security;
 
@@ -12,6 +15,11 @@ internal readonly record struct AddressRange(UInt128 Address, int PrefixLength, 
 
     /// <summary>Whether a host is meant as a range, valid or not.</summary>
     public static bool IsMeant(string host) => host.Contains('/');
+
+    /// <summary>The address as Java prints it, and so as ACLs name it: IPv6 with all eight groups.</summary>
+    public static string HostOf(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6
+        ? string.Join(':', address.GetAddressBytes().Chunk(2).Select(static group => $"{BinaryPrimitives.ReadUInt16BigEndian(group):x}"))
+        : address.ToString();
 
     /// <summary>Returns null if the text is not a valid range. Bits of the address beyond the prefix are allowed, and ignored.</summary>
     public static AddressRange? Parse(ReadOnlySpan<char> text)

@@ -358,6 +358,12 @@ internal sealed class BrokerLink : IAsyncDisposable
                 throw Closed();
             }
 
+            if (refusal is null && _options.ExplainFailure?.Invoke(e.Message) is { } explanation)
+            {
+                BrokerLinkLog.CannotConnect(_options.Logger, LogLevel.Debug, Node, e.Message);
+                throw Failure(explanation, e);
+            }
+
             BrokerLinkLog.CannotConnect(_options.Logger, refusal is null ? _options.FailureLevel : isNews ? _options.RefusalLevel : LogLevel.Debug, Node, (refusal ?? e).Message);
             throw Failure(refusal?.Message ?? $"No connection to {Node}: {e.Message}", e);
         }

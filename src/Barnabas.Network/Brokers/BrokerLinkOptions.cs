@@ -58,6 +58,9 @@ internal sealed record BrokerLinkOptions
     /// <summary>Called for each connection that is ready for requests.</summary>
     public Action? Connected { get; init; }
 
+    /// <summary>Gets the reason why connecting failed. If it returns a better message, logging that is up to the owner.</summary>
+    public Func<string, string?>? ExplainFailure { get; init; }
+
     /// <summary>Creates the exceptions of the link, so that a client can throw its own type. The arguments are the error code, the message and the cause.</summary>
     public Func<ErrorCode, string, Exception?, Exception> Failure { get; init; } = static (code, message, cause) => new BrokerLinkException(code, message, cause);
 }

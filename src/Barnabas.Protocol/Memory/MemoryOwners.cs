@@ -11,6 +11,14 @@ internal static class MemoryOwners
     /// <summary>The other brokers, which may have the same user or address as clients.</summary>
     public const string Followers = "followers";
 
+    private const string TopicPrefix = "topic ";
+
+    public static string OfTopic(string topic) => TopicPrefix + topic;
+
+    /// <summary>Null if the owner is not a topic.</summary>
+    public static string? TopicOf(string owner) =>
+        owner.StartsWith(TopicPrefix, StringComparison.Ordinal) ? owner[TopicPrefix.Length..] : null;
+
     /// <summary>The principal, such as <c>User:alice</c>, or the address of a client that has not logged in.</summary>
     public static string Of(string? principal, IPAddress? address)
     {

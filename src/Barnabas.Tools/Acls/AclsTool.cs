@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Access;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
@@ -96,11 +97,9 @@ internal sealed class AclsTool : Tool
             }
         }
 
-        // One request for all, because the first ACL of the cluster may take away the caller's right to add the others.
-        foreach (var outcome in (await admin.CreateAclsAsync(added, null, run.Cancellation).ConfigureAwait(false)).Values)
-        {
-            _ = outcome.EnsureSuccess();
-        }
+        var mistakes = new AclMistakes("add --resource-pattern-type prefixed", "Ignore this if the name really is spelt so.");
+        await new AccessChanges(admin, run.Cancellation)
+            .AddAclsAsync(added, mistakes, (_, mistake) => run.Context.Error.WriteLine($"WARN {mistake}")).ConfigureAwait(false);
     }
 
     private async Task RemoveAsync(Invocation run)

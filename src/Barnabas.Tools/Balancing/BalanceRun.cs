@@ -1,175 +1,31 @@
 using Barnabas.Client.Administration;
-using Barnabas.Client.Clusters;
 using Barnabas.Metadata.Balancing;
-using Barnabas.Protocol.Java;
+using Barnabas.Operations.Balancing;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Balancing;
 
-/// <summary>A command's use of the balancer: reading the cluster, and following goals to their end. Owned by one run.</summary>
-internal sealed class BalanceRun : IAsyncDisposable
+/// <summary>The balancer's work for a command, which waits for it and shows its progress. Owned by one run.</summary>
+internal sealed class BalanceRun(Invocation run, AdminOptions options)
+    : BalanceWork(options, run.Context.Time, run.Context.Random, run.Cancellation)
 {
-    private const int MinIntervalMs = 100;
-    private const int MaxIntervalMs = 2000;
-
-    /// <summary>A refusal may pass, such as one that is due to a burst of writes or to an election.</summary>
-    private const int MaxRefusedMs = 30_000;
-
-    private readonly Invocation _run;
-    private readonly ClusterClient _cluster;
-    private readonly ClientRequests _requests;
-    private readonly Balancer _balancer;
-    private readonly long _timeoutMs;
-    private readonly long _startedAt;
-
-    public BalanceRun(Invocation run, AdminOptions options)
-    {
-        _run = run;
-        _timeoutMs = options.DefaultApiTimeoutMs;
-        _startedAt = run.Context.Time.GetTimestamp();
-        _cluster = new ClusterClient(options, run.Context.Random);
-        _requests = new ClientRequests(_cluster, run.Context.Time, run.Cancellation);
-        _balancer = new Balancer(_requests, () => ElapsedMs);
-        Admin = new AdminClient(options);
-    }
-
-    public AdminClient Admin { get; }
-
-    public long ElapsedMs => (long)_run.Context.Time.GetElapsedTime(_startedAt).TotalMilliseconds;
-
     public static async Task<BalanceRun> OpenAsync(Invocation run, Connection connection) =>
         new(run, await connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false));
 
-    public Task<ClusterSnapshot> ReadAsync() => RetryAsync(_balancer.Reader.ReadAsync);
-
-    /// <summary>Reads the cluster twice, to know how fast its partitions are written.</summary>
-    public async Task<ClusterSnapshot> MeasureAsync()
-    {
-        await ReadAsync().ConfigureAwait(false);
-        await DelayAsync(ClusterReader.SampleMs + MinIntervalMs).ConfigureAwait(false);
-        return await ReadAsync().ConfigureAwait(false);
-    }
-
-    public Task ChangeAsync(SettingChanges changes) => RetryAsync(async () =>
-    {
-        await changes.SendAsync(_requests, IBrokerRequests.AnyBroker).ConfigureAwait(false);
-        return true;
-    });
-
-    /// <exception cref="ToolException">The user may not carry out the plan.</exception>
-    public Task RequireRightsAsync(BalancePlan plan) => RetryAsync(async () =>
-    {
-        await _balancer.RequireRightsAsync(plan).ConfigureAwait(false);
-        return true;
-    });
-
-    public Task DelayAsync(long milliseconds) =>
-        Task.Delay(TimeSpan.FromMilliseconds(milliseconds), _run.Context.Time, _run.Cancellation);
-
-    /// <summary>Takes over from any other command, and returns when the goals are reached and the throttles are gone.</summary>
-    /// <exception cref="ToolException">The goals cannot be reached, or another command has taken over.</exception>
+    /// <inheritdoc cref="BalanceWork.FinishAsync"/>
     public async Task<Round> ExecuteAsync(ClusterSnapshot cluster, Goals goals)
     {
-        var command = new CommandEntry((_run.Context.NowMs * 1000) + _run.Context.Random.Next(1000));
-        await ChangeAsync(new SettingChanges()
-            .Erase(cluster.Journal.Where(static entry => entry is CommandEntry or RequestEntry or ThrottleEntry))
-            .Record(command, new ThrottleEntry(goals.Throttle))).ConfigureAwait(false);
-        Round last;
+        CommandEntry command = await BeginAsync(cluster, goals).ConfigureAwait(false);
         try
         {
-            last = await FollowAsync(command, goals).ConfigureAwait(false);
+            using var progress = new BalanceProgress(run);
+            return await FinishAsync(command, goals, progress.Show).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (_run.Cancellation.IsCancellationRequested)
+        catch (OperationCanceledException) when (Cancellation.IsCancellationRequested)
         {
             throw new ToolException(
                 "Interrupted. The moves in progress go on, with their throttles. Run the command again to finish, or 'barnabas balance --cancel'.");
-        }
-
-        await ChangeAsync(new SettingChanges().Erase(command).Erase(last.Cluster.Journal.OfType<ThrottleEntry>())).ConfigureAwait(false);
-        if (last.Refusals.Count > 0)
-        {
-            throw new ToolException(["Not everything could be done:", .. BalanceText.Few(last.Refusals)]);
-        }
-
-        return last;
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await Admin.DisposeAsync().ConfigureAwait(false);
-        await _cluster.DisposeAsync().ConfigureAwait(false);
-    }
-
-    private async Task<Round> FollowAsync(CommandEntry command, Goals goals)
-    {
-        using var progress = new BalanceProgress(_run);
-        long seenMs = ElapsedMs;
-        long activeMs = ElapsedMs;
-        bool wasSeen = false;
-        bool wasAtRest = false;
-        for (int intervalMs = MinIntervalMs; ; await DelayAsync(intervalMs).ConfigureAwait(false))
-        {
-            if (await RetryAsync(StepAsync).ConfigureAwait(false) is not { } round)
-            {
-                continue;
-            }
-
-            progress.Show(round);
-            activeMs = round.IsBusy || round.Refusals.Count == 0 ? ElapsedMs : activeMs;
-
-            // The second look finds what a command that this one has replaced has started last.
-            if ((round.IsAtRest && wasAtRest) || ElapsedMs - activeMs >= MaxRefusedMs)
-            {
-                return round;
-            }
-
-            wasAtRest = round.IsAtRest;
-            intervalMs = round.Events.Count > 0 || wasAtRest ? MinIntervalMs : Math.Min(intervalMs * 2, MaxIntervalMs);
-        }
-
-        async Task<Round?> StepAsync()
-        {
-            ClusterSnapshot cluster = await _balancer.Reader.ReadAsync().ConfigureAwait(false);
-            if (!cluster.Journal.Contains(command))
-            {
-                // The broker may not have the entry yet.
-                return ElapsedMs - seenMs < (wasSeen ? MaxIntervalMs : _timeoutMs) ? null : throw new ToolException(
-                    "Stopped: the work was cancelled, or taken over by another command or by the brokers. See 'barnabas balance --status'.");
-            }
-
-            wasSeen = true;
-            seenMs = ElapsedMs;
-
-            // Commands that start together have not seen each other, and could undo each other's moves for ever.
-            CommandEntry[] earlier = [.. cluster.Journal.OfType<CommandEntry>().OrderBy(static entry => entry.Id).SkipLast(1)];
-            if (earlier.Length > 0)
-            {
-                await new SettingChanges().Erase(earlier).SendAsync(_requests, cluster.Controller).ConfigureAwait(false);
-                return null;
-            }
-
-            return await _balancer.StepAsync(cluster, goals).ConfigureAwait(false);
-        }
-    }
-
-    private async Task<T> RetryAsync<T>(Func<Task<T>> call)
-    {
-        long deadlineMs = ElapsedMs + _timeoutMs;
-        while (true)
-        {
-            try
-            {
-                return await call().ConfigureAwait(false);
-            }
-            catch (BalancingException failure) when (failure.IsRetriable && ElapsedMs < deadlineMs)
-            {
-                await DelayAsync(5 * MinIntervalMs).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (failure is BalancingException or JavaMatchException)
-            {
-                throw new ToolException(failure.Message, failure);
-            }
         }
     }
 }

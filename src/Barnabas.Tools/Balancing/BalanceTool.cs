@@ -96,8 +96,7 @@ internal sealed class BalanceTool : Tool
 
     private static async Task ShowStatusAsync(Invocation run, BalanceRun work, ClusterSnapshot cluster, long? throttle)
     {
-        // The rate of a single broker stays in the journal for as long as that broker is down.
-        bool isIdle = cluster.Journal.All(static entry => entry is RateEntry { Broker.Length: > 0 });
+        bool isIdle = cluster.IsBalancerIdle;
         if (throttle is { } rate)
         {
             if (isIdle)

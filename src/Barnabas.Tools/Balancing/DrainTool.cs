@@ -1,7 +1,6 @@
 using System.CommandLine;
-using Barnabas.Client.Administration.Configs;
 using Barnabas.Metadata.Balancing;
-using Barnabas.Protocol.Errors;
+using Barnabas.Operations.Balancing;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
@@ -10,8 +9,6 @@ namespace Barnabas.Tools.Balancing;
 /// <summary><c>barnabas drain</c>: cordons a broker or one of its log directories, and moves all replicas away.</summary>
 internal sealed class DrainTool : Tool
 {
-    private const string Cordon = "cordoned.log.dirs";
-
     internal override string Name => "drain";
 
     internal override string Summary => "Moves all replicas off a broker or a disk.";
@@ -44,92 +41,47 @@ internal sealed class DrainTool : Tool
 
         await using var work = await BalanceRun.OpenAsync(run, Connection).ConfigureAwait(false);
         ClusterSnapshot cluster = await work.MeasureAsync().ConfigureAwait(false);
-        string? path = Check(run, cluster, id);
-        Goals goals = Goals.Of(cluster, throttle) with { UpTo = Goal.Factor, DrainedBroker = id, DrainedDirectory = path };
+        if (run.Has(Unregister) && cluster.IsUp(id))
+        {
+            throw new ToolException($"Broker {id} is running. Drain it without {Unregister.Name}, stop it, and then run this again.");
+        }
+
+        // Older clusters do not list a broker that is down and empty.
+        Drain drain = run.Has(Unregister) ? new Drain(id) : Drain.Find(cluster, id, run.Get(Directory));
+        string? path = drain.Directory;
+        Goals goals = drain.GoalsIn(cluster, throttle);
         BalancePlan plan = PlanReport.Show(run, cluster, goals);
         if (run.Has(DryRun))
         {
             return 0;
         }
 
-        await work.RequireRightsAsync(plan).ConfigureAwait(false);
-        var settings = cluster.IsUp(id) ? await SettingsAsync(run, work, id).ConfigureAwait(false) : [];
-        bool isCordoned = await CordonAsync(run, work, id, path, settings).ConfigureAwait(false);
+        var (warning, metadataDirectory) = await drain.PrepareAsync(work, cluster, plan).ConfigureAwait(false);
+        if (warning is not null)
+        {
+            run.Results.Tell(warning);
+        }
+
         await work.ExecuteAsync(cluster, goals).ConfigureAwait(false);
         run.Results.Tell(path is null ? $"Broker {id} has no replicas left." : $"{path} of broker {id} has no replicas left.");
         if (path is null)
         {
             await RetireAsync(run, work, id).ConfigureAwait(false);
         }
-        else if (MetadataDirectory(settings) == path)
+        else if (metadataDirectory == path)
         {
             run.Results.Tell(
                 "It still holds the metadata log. While the node is stopped, move __cluster_metadata-0 and meta.properties "
                 + "to a new directory, and set metadata.log.dir to that.");
         }
 
-        if (isCordoned)
+        if (warning is null)
         {
             run.Results.Tell(
-                $"It stays cordoned until: barnabas configs --alter --entity-type brokers --entity-name {id} --delete-config {Cordon}");
+                $"It stays cordoned until: barnabas configs --alter --entity-type brokers --entity-name {id} --delete-config {Drain.Cordon}");
         }
 
         return 0;
-    }
-
-    /// <summary>Returns the directory to empty as the broker spells it, or null for all.</summary>
-    private string? Check(Invocation run, ClusterSnapshot cluster, int id)
-    {
-        // Older clusters do not list a broker that is down and empty.
-        if (!cluster.Brokers.TryGetValue(id, out var broker) && !run.Has(Unregister))
-        {
-            throw new ToolException($"There is no broker {id}. The brokers are {string.Join(", ", cluster.Brokers.Keys.Order())}.");
-        }
-
-        if (run.Has(Unregister) && cluster.IsUp(id))
-        {
-            throw new ToolException($"Broker {id} is running. Drain it without {Unregister.Name}, stop it, and then run this again.");
-        }
-
-        if (run.Get(Directory) is not { } asked)
-        {
-            return null;
-        }
-
-        string[] paths = [.. broker!.Disks.Select(static disk => disk.Path)];
-        return Array.Find(paths, path => path == asked.TrimEnd('/', '\\')) ?? throw new ToolException(paths.Length == 0
-            ? $"Broker {id} is down, so what is in {asked} is unknown. Start it, or drain the whole broker."
-            : $"Broker {id} has no log directory {asked}. It has {string.Join(", ", paths)}.");
-    }
-
-    private static async Task<Dictionary<string, string?>> SettingsAsync(Invocation run, BalanceRun work, int id)
-    {
-        var described = await work.Admin.DescribeConfigsAsync([ConfigResource.Broker(id)], null, run.Cancellation).ConfigureAwait(false);
-        return described.EnsureSuccess()[ConfigResource.Broker(id)].Entries.ToDictionary(static pair => pair.Key, static pair => pair.Value.Value);
-    }
-
-    private static async Task<bool> CordonAsync(Invocation run, BalanceRun work, int id, string? path, Dictionary<string, string?> settings)
-    {
-        string reason = settings.Count == 0 ? "it is down" : "its release has no cordons";
-        if (settings.TryGetValue(Cordon, out string? present))
-        {
-            // The setting has to repeat the spelling of log.dirs.
-            string? own = Array.Find(Items(settings.GetValueOrDefault("log.dirs")), item => item.TrimEnd('/', '\\') == path) ?? path;
-            string value = own is null || present == "*" ? "*" : string.Join(',', Items(present).Union([own]));
-            var resource = ConfigResource.Broker(id);
-            Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> changes = new() { [resource] = [ConfigAlteration.Set(Cordon, value)] };
-            var outcomes = await work.Admin.IncrementalAlterConfigsAsync(changes, null, run.Cancellation).ConfigureAwait(false);
-            if (outcomes[resource].Error is not { Code: ErrorCode.InvalidConfig or ErrorCode.InvalidRequest } error)
-            {
-                outcomes.EnsureSuccess();
-                return true;
-            }
-
-            reason = error.Message.TrimEnd('.');
-        }
-
-        run.Results.Tell($"Broker {id} was not cordoned ({reason}), so new topics may still use it.");
-        return false;
     }
 
     private async Task RetireAsync(Invocation run, BalanceRun work, int id)
@@ -149,19 +101,11 @@ internal sealed class DrainTool : Tool
         else if (run.Has(Unregister))
         {
             await work.Admin.UnregisterBrokerAsync(id, null, run.Cancellation).ConfigureAwait(false);
-            run.Results.Tell($"Broker {id} is unregistered. A new broker with this id inherits its dynamic settings, such as {Cordon}.");
+            run.Results.Tell($"Broker {id} is unregistered. A new broker with this id inherits its dynamic settings, such as {Drain.Cordon}.");
         }
         else
         {
             run.Results.Tell($"To retire it, stop it, and run this again with {Unregister.Name}.");
         }
     }
-
-    private static string? MetadataDirectory(Dictionary<string, string?> settings)
-    {
-        string? paths = settings.GetValueOrDefault("metadata.log.dir") ?? settings.GetValueOrDefault("log.dirs") ?? settings.GetValueOrDefault("log.dir");
-        return string.IsNullOrEmpty(settings.GetValueOrDefault("zookeeper.connect")) ? Items(paths).FirstOrDefault()?.TrimEnd('/', '\\') : null;
-    }
-
-    private static string[] Items(string? list) => list?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 }

@@ -19,7 +19,7 @@ internal static class FactorChange
         }
 
         long? throttle = Quantities.Rate(run, tool.Throttle);
-        var wanted = TopicSelection.Expression(tool.Topic.Name, run.Require(tool.Topic));
+        var wanted = TopicSelection.Expression(tool.Topic.Name, TopicSelection.WithLiteralNames(run.Require(tool.Topic)));
         await using var work = await BalanceRun.OpenAsync(run, tool.Connection).ConfigureAwait(false);
         ClusterSnapshot cluster = await work.MeasureAsync().ConfigureAwait(false);
         var topics = cluster.Partitions.Values.Select(static partition => partition.Topic).DistinctBy(static topic => topic.Name)

@@ -18,7 +18,7 @@ internal static class PlanReport
         BalancePlan plan = Planner.Plan(cluster, goals);
         if (plan.Refusals.Count > 0)
         {
-            throw new ToolException(["This is not possible, and nothing was changed:", .. BalanceText.Few(plan.Refusals)]);
+            throw new ToolException([BalanceText.Impossible, .. BalanceText.Few(plan.Refusals)]);
         }
 
         if (run.Results.Form == OutputForm.Json)

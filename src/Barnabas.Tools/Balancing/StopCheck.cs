@@ -37,8 +37,7 @@ internal sealed record StopCheck(List<Remark> Errors, List<Remark> Warnings)
             }
         }
 
-        var hidden = cluster.Hidden.Where(log => log.Disk.Broker == node);
-        check.Errors.AddRange(hidden.Select(static log => new Remark(log.Partition, BalanceText.Hidden)));
+        check.Errors.AddRange(cluster.HiddenOn(disk => disk.Broker == node));
         return check;
     }
 

@@ -64,9 +64,13 @@ internal readonly struct JsonInput(JsonElement element, string place)
 
     public string Text() => element.ValueKind == JsonValueKind.String ? element.GetString()! : throw Expected("a string");
 
-    public int Int32() => element.ValueKind == JsonValueKind.Number && element.TryGetInt32(out int number) ? number : throw Expected("an integer of 32 bits");
+    public int Int32() => Whole() is >= int.MinValue and <= int.MaxValue and { } number ? (int)number : throw Expected("an integer of 32 bits");
 
-    public long Int64() => element.ValueKind == JsonValueKind.Number && element.TryGetInt64(out long number) ? number : throw Expected("an integer of 64 bits");
+    public long Int64() => Whole() is >= long.MinValue and <= long.MaxValue and { } number ? (long)number : throw Expected("an integer of 64 bits");
+
+    /// <summary>Programs that compute with floating-point numbers write 1 as 1.0.</summary>
+    private decimal? Whole() =>
+        element.ValueKind == JsonValueKind.Number && element.TryGetDecimal(out decimal number) && decimal.IsInteger(number) ? number : null;
 
     private FormatException Expected(string kind) => new($"{Place} must be {kind}, but it is {Quoted}");
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Access;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -98,8 +99,9 @@ internal sealed class QuotaConfigs(Invocation run, IAdminClient admin, ConfigEnt
             values[key] = null;
         }
 
-        var outcomes = await admin.AlterClientQuotasAsync(new Dictionary<QuotaEntity, IReadOnlyDictionary<string, double?>> { [entity] = values }, null, run.Cancellation).ConfigureAwait(false);
-        _ = outcomes[entity].EnsureSuccess();
+        await new AccessChanges(admin, run.Cancellation)
+            .AlterQuotasAsync(entity, values, "--entity-default", mistake => run.Context.Error.WriteLine($"WARN {mistake}"))
+            .ConfigureAwait(false);
     }
 
     private async Task<(string Key, ImmutableArray<ScramCredential> Value)[]> CredentialsAsync()

@@ -2,6 +2,7 @@ using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Operations.Settings;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
@@ -67,14 +68,12 @@ internal sealed class ResourceConfigs(Invocation run, IAdminClient admin, Config
             await RequireLoggersAsync(resource, [.. change.Added.Keys, .. change.Deleted]).ConfigureAwait(false);
         }
 
-        ConfigAlteration[] alterations =
+        KeyValuePair<string, string?>[] values =
         [
-            .. change.Added.Select(static pair => ConfigAlteration.Set(pair.Key, pair.Value)),
-            .. change.Deleted.Select(ConfigAlteration.Delete),
+            .. change.Added.Select(static pair => new KeyValuePair<string, string?>(pair.Key, pair.Value)),
+            .. change.Deleted.Select(static key => new KeyValuePair<string, string?>(key, null)),
         ];
-        var outcomes = await admin.IncrementalAlterConfigsAsync(
-            new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> { [resource] = alterations }, null, run.Cancellation).ConfigureAwait(false);
-        _ = outcomes[resource].EnsureSuccess();
+        await new SettingsChange(resource, values).ApplyAsync(admin, run.Cancellation).ConfigureAwait(false);
     }
 
     private async Task RequireLoggersAsync(ConfigResource resource, string[] loggers)

@@ -1,4 +1,4 @@
-using System.Text.RegularExpressions;
+using Barnabas.Protocol.Patterns;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
@@ -11,14 +11,9 @@ internal static class RegexCheck
 {
     public static int Run(Invocation run, string pattern)
     {
-        try
+        if (!TopicPattern.TryParse(pattern, out _, out string error))
         {
-            // The non-backtracking engine refuses what a finite automaton cannot do, which is exactly what RE2 leaves out.
-            _ = new Regex(pattern, RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
-        }
-        catch (Exception e) when (e is ArgumentException or NotSupportedException)
-        {
-            (run.Results.Form == OutputForm.Json ? run.Context.Error : run.Out).WriteLine($"The regular expression `{pattern}` is invalid: {e.Message.TrimEnd('.')}.");
+            (run.Results.Form == OutputForm.Json ? run.Context.Error : run.Out).WriteLine($"The regular expression `{pattern}` is invalid: {error.TrimEnd('.')}.");
             return ToolRunner.Failure;
         }
 

@@ -4,6 +4,9 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Errors;
+using Barnabas.Operations.Access;
+using Barnabas.Operations.Settings;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Running;
 
@@ -12,13 +15,20 @@ namespace Barnabas.Tools.Kubernetes;
 /// <summary>Creates and updates the topics, users and ACLs of a release. It deletes nothing, and can be repeated.</summary>
 internal sealed class Declarations(Invocation run, AdminClient admin)
 {
+    private static readonly AclMistakes Mistakes = new("set prefixed: true");
+
+    /// <summary>Needs no cluster, because declared ACLs name no hosts.</summary>
+    /// <exception cref="ToolException">An ACL would not apply to what it seems to name.</exception>
+    public static void Check(Release release) =>
+        Mistakes.Report(release.Acls.SelectMany(static acl => acl.ToBindings()), matchesRanges: false, Refuse);
+
     public async Task ApplyAsync(Release release, PodFiles files)
     {
         // The ACLs come first, so that a new user never has what a new rule denies.
         AclBinding[] acls = [.. release.Acls.OrderBy(static acl => !acl.Deny).SelectMany(static acl => acl.ToBindings()).Distinct()];
         if (acls.Length > 0)
         {
-            (await admin.CreateAclsAsync(acls, null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+            await new AccessChanges(admin, run.Cancellation).AddAclsAsync(acls, Mistakes, Refuse).ConfigureAwait(false);
         }
 
         foreach (DeclaredTopic topic in release.Topics)
@@ -61,13 +71,20 @@ internal sealed class Declarations(Invocation run, AdminClient admin)
 
         if (settings.Count > 0)
         {
-            Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> changes = new()
+            var values = settings.ToDictionary(static pair => pair.Key, static pair => (string?)pair.Value);
+            try
             {
-                [ConfigResource.Topic(topic.Name)] = [.. settings.Select(static pair => ConfigAlteration.Set(pair.Key, pair.Value))],
-            };
-            (await admin.IncrementalAlterConfigsAsync(changes, null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+                await new SettingsChange(ConfigResource.Topic(topic.Name), values).ApplyAsync(admin, run.Cancellation).ConfigureAwait(false);
+            }
+            catch (KafkaException failure)
+            {
+                throw failure.Told($"{topic.Name}: {failure.Message}");
+            }
         }
     }
+
+    private static void Refuse(AclBinding acl, string mistake) => throw new ToolException(
+        $"Correct the rule in acls for {acl.Principal} and '{acl.ResourceName}'. {mistake} No ACL, topic or user was changed.");
 }
 
 internal sealed record DeclaredTopic(

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Client.Errors;
+using Barnabas.Operations;
 using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Running;
 
@@ -61,7 +62,7 @@ internal sealed class FinishTool : Tool
                     await using var work = new BalanceRun(hook.Run, hook.OptionsOf(release));
                     await new Resizing(hook, work, release).ReplaceDepartedAsync(pods).ConfigureAwait(false);
                 }
-                catch (Exception failure) when (failure is KafkaException or ToolException)
+                catch (Exception failure) when (failure is KafkaException or OperationException)
                 {
                     reason = failure.Message;
                 }

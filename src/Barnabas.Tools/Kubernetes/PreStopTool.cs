@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Operations;
 using Barnabas.Tools.Balancing;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
@@ -70,7 +71,7 @@ internal sealed class PreStopTool : Tool
                 reason = await WhyNotNowAsync(hook, work, release, id).ConfigureAwait(false);
                 knownMs = work.ElapsedMs;
             }
-            catch (Exception failure) when (failure is KafkaException or ToolException)
+            catch (Exception failure) when (failure is KafkaException or OperationException)
             {
                 // Not only those that will pass: any exit stops the node.
                 if (work.ElapsedMs - knownMs >= MaxUnknownMs && await MayBeTheCauseAsync(hook, release, id).ConfigureAwait(false))

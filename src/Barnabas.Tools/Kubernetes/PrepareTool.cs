@@ -22,6 +22,7 @@ internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : 
     internal override async Task<int> RunAsync(Invocation run)
     {
         var next = Release.Parse(run.Require(Next));
+        Declarations.Check(next);
         var hook = new HookRun(run);
         if (!File.Exists(hook.Files.ReleaseFile))
         {

@@ -4,6 +4,7 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
+using Barnabas.Operations.Balancing;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Running;
@@ -94,7 +95,7 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
             // Clients may still have the old address of a pod that would get leaders.
             PodStatus[] pods = await hook.AskAsync(release, release.BrokerIds).ConfigureAwait(false);
             await work.DelayAsync(Math.Max(0, (release.RestartGapSeconds * 1000L) - pods.Min(static pod => pod.UptimeMs))).ConfigureAwait(false);
-            await work.ChangeAsync(new SettingChanges().Record(new RequestEntry())).ConfigureAwait(false);
+            await work.RequestAsync(cluster).ConfigureAwait(false);
             hook.Tell("The brokers spread the replicas in the background. See 'barnabas balance --status'.");
         }
     }
@@ -129,7 +130,7 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
             }
 
             hook.Tell($"Draining broker {id}.");
-            await MoveAsync(Goals.Of(cluster) with { UpTo = Goal.Factor, DrainedBroker = id }).ConfigureAwait(false);
+            await MoveAsync(new Drain(id).GoalsIn(cluster)).ConfigureAwait(false);
             cluster = await work.ReadAsync().ConfigureAwait(false);
         }
     }
@@ -141,7 +142,7 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
         {
             bool leaves = leaving.Contains(broker.Id);
             var change = new SettingChanges().Add(
-                ConfigResource.Broker(broker.Id), "cordoned.log.dirs", leaves ? Operation.Set : Operation.Delete, leaves ? "*" : null);
+                ConfigResource.Broker(broker.Id), Drain.Cordon, leaves ? Operation.Set : Operation.Delete, leaves ? "*" : null);
             await work.ChangeAsync(change).ConfigureAwait(false);
             while (!leaves && await IsCordonedAtControllerAsync(broker.Id).ConfigureAwait(false))
             {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Barnabas.Client.Errors;
+using Barnabas.Operations;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 
@@ -54,9 +55,9 @@ internal static class ToolRunner
         {
             return Failure;
         }
-        catch (Exception e) when (e is ToolException or KafkaException or OutputException)
+        catch (Exception e) when (e is OperationException or KafkaException or OutputException)
         {
-            context.Error.WriteLines((e as ToolException)?.Lines ?? [e.Message]);
+            context.Error.WriteLines((e as OperationException)?.Lines ?? [e.Message]);
             return Failure;
         }
     }

@@ -4,6 +4,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Topics;
@@ -69,7 +70,13 @@ internal sealed class TopicChanges(TopicsTool flags, Invocation run, IAdminClien
         string[] topics = await ExistingAsync().ConfigureAwait(false);
         if (topics.Length > 0)
         {
-            ThrowFirst(await admin.DeleteTopicsAsync(topics, cancellation: run.Cancellation).ConfigureAwait(false));
+            var outcomes = await admin.DeleteTopicsAsync(topics, cancellation: run.Cancellation).ConfigureAwait(false);
+            if (run.Results.Form == OutputForm.Table)
+            {
+                run.Results.Tell(topics.Where(topic => outcomes[topic].IsSuccess).Select(static topic => $"Deleted topic {topic}."));
+            }
+
+            ThrowFirst(outcomes);
         }
     }
 
@@ -93,7 +100,8 @@ internal sealed class TopicChanges(TopicsTool flags, Invocation run, IAdminClien
     private async Task<string[]> ExistingAsync()
     {
         string expression = run.Require(flags.Topic);
-        string[] topics = await TopicSelection.FindAsync(admin, expression, excludeInternal: false, run.Cancellation).ConfigureAwait(false);
+        string wanted = TopicSelection.WithLiteralNames(expression);
+        string[] topics = await TopicSelection.FindAsync(admin, wanted, excludeInternal: false, run.Cancellation).ConfigureAwait(false);
         return topics.Length > 0 || run.Has(flags.IfExists) ? topics : throw new TopicException($"Topic '{expression}' does not exist as expected");
     }
 

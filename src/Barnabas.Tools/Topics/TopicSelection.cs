@@ -1,6 +1,8 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Metadata;
 using Barnabas.Protocol.Java;
 using Barnabas.Tools.CommandLine;
 
@@ -28,7 +30,7 @@ internal static class TopicSelection
     /// <exception cref="UsageException">The text is not a valid regular expression.</exception>
     public static Regex Expression(string flag, string text)
     {
-        string pattern = text.Trim().Replace(',', '|').Replace(" ", "", StringComparison.Ordinal).Trim('"', '\'');
+        string pattern = Bare(text).Replace(',', '|');
         try
         {
             return new JavaPattern(pattern).Whole;
@@ -38,4 +40,25 @@ internal static class TopicSelection
             throw new UsageException($"{flag} is '{text}', which is not a regular expression that can be used: {e.Message}.");
         }
     }
+
+    /// <summary>
+    /// For commands that change topics. Escapes the dots of each legal name in the list, so that orders.eu does not also
+    /// mean orders-eu. Any other item stays a pattern.
+    /// </summary>
+    public static string WithLiteralNames(string text)
+    {
+        var result = new StringBuilder();
+        int depth = 0;
+        foreach (string item in Bare(text).Split(',', '|'))
+        {
+            // An alternative in brackets is a part of a pattern.
+            bool isName = depth == 0 && TopicName.Fault(item) is null;
+            result.Append(isName ? Regex.Escape(item) : item).Append(',');
+            depth += item.AsSpan().CountAny('(', '[') - item.AsSpan().CountAny(')', ']');
+        }
+
+        return result.ToString(0, result.Length - 1);
+    }
+
+    private static string Bare(string text) => text.Trim().Replace(" ", "", StringComparison.Ordinal).Trim('"', '\'');
 }

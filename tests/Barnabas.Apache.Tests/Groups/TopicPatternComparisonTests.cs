@@ -1,6 +1,6 @@
 using System.Text;
-using Barnabas.Coordination.Groups.Consumers.Patterns;
 using Barnabas.Coordination.Tests.Groups.Consumers.Patterns;
+using Barnabas.Protocol.Patterns;
 
 namespace Barnabas.Apache.Tests.Groups;
 

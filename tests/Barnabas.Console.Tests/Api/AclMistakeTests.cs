@@ -1,7 +1,7 @@
 using System.Net;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
-using Barnabas.WebConsole.Access;
+using Barnabas.Operations.Access;
 using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.Tests.Api;
@@ -37,7 +37,7 @@ public sealed class AclMistakeTests(Shop shop)
     [InlineData(AclResourceType.Group, "billing (old), 2", "User:bob")]
     [InlineData(AclResourceType.User, "User:alice", "User:bob")]
     public void An_acl_that_can_apply_is_no_mistake(AclResourceType type, string name, string principal) =>
-        Assert.Null(AclMistakes.Find(new(type, name, principal, AclOperation.Describe), matchesRanges: false));
+        Assert.Null(new AclMistakes("").Find(new(type, name, principal, AclOperation.Describe), matchesRanges: false));
 
     [Theory]
     [InlineData("*", null, "<default>")]
@@ -54,5 +54,5 @@ public sealed class AclMistakeTests(Shop shop)
     [InlineData("10.0.0.0/8", false, true)]
     [InlineData("10.0.0.0/33", true, true)]
     public void A_range_must_be_valid_and_applied_by_the_cluster(string host, bool matchesRanges, bool isMistake) =>
-        Assert.Equal(isMistake, AclMistakes.Find(new(AclResourceType.Topic, "t", "User:a", AclOperation.Read) { Host = host }, matchesRanges) is not null);
+        Assert.Equal(isMistake, new AclMistakes("").Find(new(AclResourceType.Topic, "t", "User:a", AclOperation.Read) { Host = host }, matchesRanges) is not null);
 }

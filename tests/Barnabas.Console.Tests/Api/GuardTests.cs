@@ -43,7 +43,7 @@ public sealed class GuardTests(Shop shop)
     [InlineData("POST records?topic=shop.orders", "{}", 400, "value")]
     [InlineData("PUT topic/config?topic=shop.orders", """{"retention.ms":"soon"}""", 400, "soon")]
     [InlineData("PUT group/offsets?group=billing", "[null]", 400, "needs an offset")]
-    [InlineData("GET cluster/drain?broker=1", "{}", 400, "Add a broker")]
+    [InlineData("GET cluster/drain?broker=1", "{}", 400, "no further one is running")]
     [InlineData("POST cluster/moves", """[{"topic":"shop.orders","partition":0,"to":null}]""", 409, "had already ended")]
     [InlineData("POST acls", """{"resourceType":"Topic","resourceName":"t","principal":"User:a","operation":"Read","host":"10.0.0.0/8"}""", 400, "need metadata.version 4.4-IV1")]
     [InlineData("POST acls", """{"resourceType":"Topic","resourceName":"*","principal":"User:a","operation":"Read","patternType":"Prefixed"}""", 400, "As a prefix")]

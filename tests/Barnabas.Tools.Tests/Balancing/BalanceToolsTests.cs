@@ -152,8 +152,8 @@ public sealed class BalanceToolsTests
         (await kafka.Admin.CreateTopicsAsync([new NewTopic("a") { Assignments = [[2]] }])).EnsureSuccess();
         using var directory = new TemporaryDirectory();
 
-        Assert.Contains("a-0 cannot be checked or moved", await FailAsync(kafka, "drain", $"--broker 2 {As("blind")}"));
-        Assert.Contains("a-0 cannot be checked or moved", await FailAsync(kafka, "can-stop", $"--node 2 {As("blind")}"));
+        Assert.Contains("cannot be checked or moved", await FailAsync(kafka, "drain", $"--broker 2 {As("blind")}"));
+        Assert.Contains("cannot be checked or moved", await FailAsync(kafka, "can-stop", $"--node 2 {As("blind")}"));
         Assert.Contains("change the settings of 'a'", await FailAsync(kafka, "drain", $"--broker 2 {As("reader")}"));
         Assert.Empty(Leftovers(kafka));
         Assert.Empty(kafka.Broker.Image.Configurations.Of(ConfigResource.Broker(2)));

@@ -20,7 +20,7 @@ public sealed class PlanErrorTests : IDisposable
     [InlineData("plan", "{\n\"partitions\":[{} {}]}", "invalid JSON in line 2, column 18")]
     [InlineData("topics", """{"topics":[{"topic":"a"},"b"]}""", "topics[1] must be an object, but it is \"b\"")]
     [InlineData("topics", """{"version":"1"}""", "version must be an integer")]
-    [InlineData("election", """{"partitions":[{"topic":"a","partition":0.0}]}""", "partitions[0].partition must be an integer of 32 bits, but it is 0.0")]
+    [InlineData("election", """{"partitions":[{"topic":"a","partition":0.5}]}""", "partitions[0].partition must be an integer of 32 bits, but it is 0.5")]
     [InlineData("offsets", """{"partitions":{"topic":"a"}}""", "partitions must be an array")]
     [InlineData("offsets", """{"partitions":[{"topic":"a","partition":0}]}""", "partitions[0] has no field \"offset\"")]
     public void An_error_names_the_entry_and_the_field(string kind, string json, string expected)
@@ -35,5 +35,15 @@ public sealed class PlanErrorTests : IDisposable
         };
 
         Assert.Contains(expected, Assert.Throws<ToolException>(() => load("--file", _path)).Message);
+    }
+
+    [Theory]
+    [InlineData("1.0", 1)]
+    [InlineData("1.5e3", 1500)]
+    [InlineData("9007199254740993.0", 9007199254740993)]
+    public void A_whole_number_may_have_a_decimal_point(string text, long offset)
+    {
+        File.WriteAllText(_path, $$"""{"partitions":[{"topic":"a","partition":0,"offset":{{text}}}]}""");
+        Assert.Equal(offset, Assert.Single(OffsetsJson.Load("--file", _path)).Value);
     }
 }

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
@@ -28,10 +29,11 @@ public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfigura
             .OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal)
             .ToLookup(static log => Path.GetDirectoryName(log.DirectoryPath));
         var current = configuration();
-        var response = new DescribeLogDirsResponse();
+        bool withRemote = RemoteSizes.IsMarked(request.UnknownTaggedFields);
+        var response = new DescribeLogDirsResponse { UnknownTaggedFields = withRemote ? RemoteSizes.Mark() : null };
         foreach (var directory in logs.Directories)
         {
-            response.Results.Add(Describe(directory, byDirectory[directory.DirectoryPath], CordonedLogDirs.Contain(current, directory)));
+            response.Results.Add(Describe(directory, byDirectory[directory.DirectoryPath], CordonedLogDirs.Contain(current, directory), withRemote));
         }
 
         return new(response);
@@ -43,7 +45,8 @@ public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfigura
     private static HashSet<TopicPartition>? AskedFor(DescribeLogDirsRequest request) =>
         request.Topics?.SelectMany(static topic => topic.Partitions.Select(partition => new TopicPartition(topic.Topic, partition))).ToHashSet();
 
-    private DescribeLogDirsResponse.DescribeLogDirsResult Describe(LogDirectory directory, IEnumerable<PartitionLog> partitions, bool isCordoned)
+    private DescribeLogDirsResponse.DescribeLogDirsResult Describe(
+        LogDirectory directory, IEnumerable<PartitionLog> partitions, bool isCordoned, bool withRemote)
     {
         var result = new DescribeLogDirsResponse.DescribeLogDirsResult { LogDir = directory.DirectoryPath };
         if (!directory.IsOnline)
@@ -69,7 +72,7 @@ public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfigura
             result.Topics.Add(new()
             {
                 Name = topic.Key,
-                Partitions = [.. topic.Select(Describe)],
+                Partitions = [.. topic.Select(log => Describe(log, withRemote))],
             });
         }
 
@@ -77,7 +80,7 @@ public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfigura
     }
 
     /// <summary>The copy of a log that is being moved to another directory is a replica of its own, and lags behind the log.</summary>
-    private DescribeLogDirsResponse.DescribeLogDirsPartition Describe(PartitionLog log)
+    private DescribeLogDirsResponse.DescribeLogDirsPartition Describe(PartitionLog log, bool withRemote)
     {
         bool isCopy = logs.Moving.Find(log.TopicPartition) == log;
         long end = isCopy ? logs.Get(log.TopicPartition)?.LogEndOffset ?? UnknownEnd : log.HighWatermark;
@@ -87,6 +90,11 @@ public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfigura
             PartitionSize = log.Size,
             OffsetLag = end == UnknownEnd ? UnknownEnd : Math.Max(0, end - log.LogEndOffset),
             IsFutureKey = isCopy,
+            UnknownTaggedFields = withRemote ? RemoteSizes.FieldsFor(RemoteOnlyBytes(log)) : null,
         };
     }
+
+    /// <summary>Null while the remote segments are still being loaded.</summary>
+    private static long? RemoteOnlyBytes(PartitionLog log) =>
+        log.LocalLogStartOffset <= log.LogStartOffset ? 0 : log.Remote?.SizeBelow(log.LocalLogStartOffset);
 }

@@ -1,10 +1,10 @@
 using System.Text;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.Requests;
-using Barnabas.Coordination.Groups.Consumers.Patterns;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Patterns;
 
 namespace Barnabas.Broker.Transactions;
 

@@ -36,7 +36,7 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     public Func<HistoryQuery, Task<List<(int Partition, string Text)>>>? ElectionStatus { get; set; }
 
     /// <summary>Describes the memory budget for one owner or, if the name is empty, for all.</summary>
-    public Func<string, Task<List<string>>>? MemoryStatus { get; set; }
+    public Func<string, Task<List<(string Text, string? Topic)>>>? MemoryStatus { get; set; }
 
     public List<HistoryEvent> Find(HistoryQuery query) =>
         query.Kind is HistoryKind.Queues or HistoryKind.Memory ? [] : Of(query.Kind).Find(query.Name, query.Partition);
@@ -63,7 +63,8 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     public async Task<IEnumerable<HistoryEvent>> FindPendingAsync(HistoryQuery query) => query.Kind switch
     {
         HistoryKind.Group when GroupStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
-        HistoryKind.Memory when MemoryStatus is { } status => (await status(query.Name).ConfigureAwait(false)).Select(Now),
+        HistoryKind.Memory when MemoryStatus is { } status =>
+            (await status(query.Name).ConfigureAwait(false)).Select(line => Now(line.Text) with { Topic = line.Topic }),
         HistoryKind.Balancer when BalancerStatus is { } status => status().Select(Now),
         HistoryKind.Topic => (DiskStatus?.Invoke(query) ?? []).Concat(TieringStatus?.Invoke(query) ?? [])
             .Concat(await FindElectionsAsync(query).ConfigureAwait(false)),

@@ -1,7 +1,6 @@
-using System.Buffers.Binary;
 using System.Net;
-using System.Net.Sockets;
 using Barnabas.Memory;
+using Barnabas.Metadata.Security;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 
@@ -22,8 +21,8 @@ public sealed class ClientConnection(string listenerName, EndPoint? remote)
     /// <summary>The client's address; loopback for a client in this process.</summary>
     internal IPAddress Address => Remote is IPEndPoint { Address: var address } ? address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address : IPAddress.Loopback;
 
-    /// <inheritdoc cref="HostOf"/>
-    internal string Host => field ??= HostOf(Address);
+    /// <inheritdoc cref="AddressRange.HostOf"/>
+    internal string Host => field ??= AddressRange.HostOf(Address);
 
     /// <summary>Who the client is.</summary>
     internal KafkaPrincipal Principal
@@ -55,9 +54,4 @@ public sealed class ClientConnection(string listenerName, EndPoint? remote)
     public string? SoftwareName { get; set; }
 
     public string? SoftwareVersion { get; set; }
-
-    /// <summary>The address as Java prints it, and so as ACLs name it: IPv6 with all eight groups.</summary>
-    internal static string HostOf(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6
-        ? string.Join(':', address.GetAddressBytes().Chunk(2).Select(static group => $"{BinaryPrimitives.ReadUInt16BigEndian(group):x}"))
-        : address.ToString();
 }

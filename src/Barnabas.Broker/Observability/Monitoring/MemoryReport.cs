@@ -61,7 +61,7 @@ internal sealed class MemoryReport : BackgroundPart
 
     private Task RefreshAsync() => Task.WhenAll(_refreshes.Select(static refresh => refresh()));
 
-    private async Task<List<string>> DescribeAsync(string owner)
+    private async Task<List<(string Text, string? Topic)>> DescribeAsync(string owner)
     {
         await RefreshAsync().ConfigureAwait(false);
         var pools = Enum.GetValues<BudgetPool>().Select(
@@ -69,8 +69,9 @@ internal sealed class MemoryReport : BackgroundPart
         var holdings = _memory.Holdings().Where(held => owner.Length == 0 || held.Owner == owner).Take(MaxHoldings);
         return
         [
-            $"in use: {string.Join(", ", pools)}; {_memory.Waits} waits and {_memory.Refusals} refusals since the start",
-            .. holdings.Select(static held => $"{held.Owner} holds {MemoryBudget.Size(held.Bytes)} for {MemoryBudget.NameOf(held.Use)}"),
+            ($"in use: {string.Join(", ", pools)}; {_memory.Waits} waits and {_memory.Refusals} refusals since the start", null),
+            .. holdings.Select(static held =>
+                ($"{held.Owner} holds {MemoryBudget.Size(held.Bytes)} for {MemoryBudget.NameOf(held.Use)}", MemoryOwners.TopicOf(held.Owner))),
         ];
     }
 }

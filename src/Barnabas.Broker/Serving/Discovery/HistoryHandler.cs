@@ -88,7 +88,7 @@ internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory hi
         }
 
         events.AddRange(await pending.ConfigureAwait(false));
-        if (query is { Kind: HistoryKind.Producer or HistoryKind.Group or HistoryKind.Balancer, IsLocal: false })
+        if (!query.IsLocal)
         {
             events.RemoveAll(happened => happened.Topic is { } topic && !context.Has(Right.DescribeTopic, topic));
         }

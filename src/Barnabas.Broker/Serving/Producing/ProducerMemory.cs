@@ -130,7 +130,7 @@ internal sealed partial class ProducerMemory(NodeContext node, PartitionTable pa
 
     private MemoryLease Lease(string topic, long producers)
     {
-        MemoryLease lease = node.Memory.Open($"topic {topic}", MemoryUse.Producers);
+        MemoryLease lease = node.Memory.Open(MemoryOwners.OfTopic(topic), MemoryUse.Producers);
         lease.ForceGrow(producers * ProducerCounts.BytesPerProducer);
         return lease;
     }

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Consumers.Hashing;
-using Barnabas.Coordination.Groups.Consumers.Patterns;
 using Barnabas.Coordination.Runtime;
+using Barnabas.Protocol.Patterns;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Coordination.Groups.Consumers;

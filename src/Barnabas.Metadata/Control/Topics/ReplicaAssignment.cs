@@ -18,7 +18,8 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
     private readonly StripedReplicaPlacer _placer = new(random);
 
     /// <summary>Places <paramref name="count"/> new partitions, or returns the error for the request.</summary>
-    public ApiError Place(MetadataImage image, int count, short replicationFactor, string errorPrefix, out List<PartitionRegistration> partitions)
+    public ApiError Place(
+        MetadataImage image, int count, short replicationFactor, string errorPrefix, out List<PartitionRegistration> partitions, bool expectsFenced = false)
     {
         partitions = [];
         if (replicationFactor > maxReplicationFactor)
@@ -40,7 +41,7 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
             return new ApiError(ErrorCode.InvalidReplicationFactor, errorPrefix + reason);
         }
 
-        foreach (IReadOnlyList<int> replicas in assignments)
+        foreach (IReadOnlyList<int> replicas in expectsFenced ? WithEvenLeaders(assignments) : assignments)
         {
             if (TryCreate(image, replicas) is not { } partition)
             {
@@ -163,5 +164,17 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
             LeaderEpoch = 0,
             PartitionEpoch = 0,
         };
+    }
+
+    /// <summary>Lets fenced brokers be preferred leaders too. Until they are back, the first active replica leads.</summary>
+    private static IEnumerable<IReadOnlyList<int>> WithEvenLeaders(IEnumerable<IReadOnlyList<int>> assignments)
+    {
+        Dictionary<int, int> leads = [];
+        foreach (IReadOnlyList<int> replicas in assignments)
+        {
+            int preferred = replicas.MinBy(id => leads.GetValueOrDefault(id));
+            leads[preferred] = leads.GetValueOrDefault(preferred) + 1;
+            yield return [preferred, .. replicas.Where(id => id != preferred)];
+        }
     }
 }

@@ -174,7 +174,10 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
 
         int count = topic.NumPartitions == -1 ? options.DefaultPartitions : topic.NumPartitions;
         short factor = topic.ReplicationFactor == -1 ? options.DefaultReplicationFactor : topic.ReplicationFactor;
-        return assignment.Place(image, count, factor, $"Unable to replicate the partition {factor} time(s): ", out partitions);
+        string prefix = $"Unable to replicate the partition {factor} time(s): ";
+
+        // The first broker that starts with a store creates this topic, while the others are still fenced.
+        return assignment.Place(image, count, factor, prefix, out partitions, expectsFenced: topic.Name == TopicName.RemoteLogMetadata);
     }
 
     private ApiError AssignManually(MetadataImage image, CreateTopicsRequest.CreatableTopic topic, out List<PartitionRegistration> partitions)

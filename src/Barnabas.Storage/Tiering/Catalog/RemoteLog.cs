@@ -155,6 +155,20 @@ internal sealed record RemoteLog
         return deleted;
     }
 
+    /// <summary>The bytes of the finished segments below an offset. A segment that contains it counts in proportion.</summary>
+    public long SizeBelow(long offset)
+    {
+        long size = Size;
+        for (int i = FirstEndingAtOrAfter(offset); i < Finished.Count; i++)
+        {
+            RemoteSegment segment = Finished[i];
+            double above = (double)(segment.EndOffset + 1 - offset) / (segment.EndOffset + 1 - segment.StartOffset);
+            size -= (long)(segment.SizeInBytes * Math.Min(above, 1));
+        }
+
+        return size;
+    }
+
     /// <summary>Returns the finished segments of any history that have an offset.</summary>
     public IEnumerable<RemoteSegment> Containing(long offset)
     {

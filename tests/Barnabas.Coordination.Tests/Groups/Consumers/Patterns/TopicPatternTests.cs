@@ -1,4 +1,4 @@
-using Barnabas.Coordination.Groups.Consumers.Patterns;
+using Barnabas.Protocol.Patterns;
 
 namespace Barnabas.Coordination.Tests.Groups.Consumers.Patterns;
 

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using System.Globalization;
 using static System.Globalization.UnicodeCategory;
 
-namespace Barnabas.Coordination.Groups.Consumers.Patterns;
+namespace Barnabas.Protocol.Patterns;
 
 /// <summary>The names of the character classes that <c>\p{…}</c> accepts.</summary>
 internal static class UnicodeNames

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Barnabas.Coordination.Groups.Consumers.Patterns;
+namespace Barnabas.Protocol.Patterns;
 
 /// <summary>
 /// A regular expression in RE2 syntax, as in <c>SubscribedTopicRegex</c>, that must match a whole topic name. Every pattern that parses can be matched, in time

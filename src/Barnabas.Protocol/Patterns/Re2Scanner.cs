@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Barnabas.Coordination.Groups.Consumers.Patterns;
+namespace Barnabas.Protocol.Patterns;
 
 /// <summary>Reads the tokens of an expression in RE2 syntax. Created for each expression.</summary>
 internal sealed class Re2Scanner(string text)

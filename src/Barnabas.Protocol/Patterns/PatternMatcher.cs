@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Barnabas.Coordination.Groups.Consumers.Patterns;
+namespace Barnabas.Protocol.Patterns;
 
 /// <summary>
 /// Runs a compiled pattern by following all of its paths at once. It caches each step, so after the first few names a character usually costs one lookup.

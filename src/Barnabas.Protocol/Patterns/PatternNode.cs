@@ -1,4 +1,4 @@
-namespace Barnabas.Coordination.Groups.Consumers.Patterns;
+namespace Barnabas.Protocol.Patterns;
 
 /// <summary>
 /// A part of a parsed pattern. It knows how many instructions it compiles to, so a pattern that is too large is refused before any memory is spent on it.

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Barnabas.Coordination.Groups.Consumers.Patterns;
+namespace Barnabas.Protocol.Patterns;
 
 /// <summary>Parses an expression in RE2 syntax, in time linear in its length. Created for each expression.</summary>
 internal sealed class Re2Parser(string text)

@@ -1,4 +1,4 @@
-namespace Barnabas.Coordination.Groups.Consumers.Patterns;
+namespace Barnabas.Protocol.Patterns;
 
 /// <summary>One state of a pattern's nondeterministic automaton. Unless it jumps, it continues with the next instruction.</summary>
 internal readonly record struct Instruction(Operation Operation, int Target = 0, AsciiSet Set = default);

@@ -4,9 +4,9 @@ using Barnabas.Metadata.Balancing;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
 
-namespace Barnabas.Tools.Balancing;
+namespace Barnabas.Operations.Balancing;
 
-/// <summary>Carries the balancer's requests over a client's connections. The console compiles this file too.</summary>
+/// <summary>Carries the balancer's requests over a client's connections.</summary>
 internal sealed class ClientRequests(ClusterClient cluster, TimeProvider time, CancellationToken cancellation) : IBrokerRequests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Barnabas.Coordination.Groups.Consumers.Patterns;
+namespace Barnabas.Protocol.Patterns;
 
 /// <summary>A set of ASCII characters. Topic names have no others; see <see cref="PatternMatcher"/> for other names. Immutable.</summary>
 internal readonly record struct AsciiSet(UInt128 Bits)

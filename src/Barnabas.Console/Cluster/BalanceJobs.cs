@@ -1,0 +1,97 @@
+using Barnabas.Metadata.Balancing;
+using Barnabas.Operations.Balancing;
+using Barnabas.WebConsole.Sessions;
+
+namespace Barnabas.WebConsole.Cluster;
+
+/// <summary>
+/// Follows a drain or a cancellation to its end after the request has returned, with the rights of the user who asked.
+/// For the cluster, it is a command like <c>barnabas drain</c>, so a new job replaces the last. Thread-safe.
+/// </summary>
+internal sealed class BalanceJobs : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _closing = new();
+    private readonly Lock _gate = new();
+    private Task _running = Task.CompletedTask;
+    private volatile Job? _last;
+
+    /// <summary>Only the job's own user sees the notes, because they name partitions.</summary>
+    public Status? StatusFor(Session session) => _last switch
+    {
+        { Status: { } status } job when job.User == session.User => status,
+        { Status: { IsRunning: true } status } => status with { Notes = [] },
+        _ => null,
+    };
+
+    /// <summary>Returns when the job is in the journal, which stops any earlier one.</summary>
+    public async Task StartAsync(Session session, string title, Goals goals, string[] warnings)
+    {
+        BalanceWork work = session.OpenBalancer(_closing.Token);
+        CommandEntry command;
+        try
+        {
+            // The first moves need the partitions' write rates.
+            ClusterSnapshot cluster = await (goals.IsCancelling ? work.ReadAsync() : work.MeasureAsync());
+            command = await work.BeginAsync(cluster, goals);
+        }
+        catch
+        {
+            await work.DisposeAsync();
+            throw;
+        }
+
+        var started = new Status(title, IsRunning: true, PartitionsLeft: null, warnings);
+        var job = new Job(session.User) { Status = started };
+        lock (_gate)
+        {
+            _last = job;
+            _running = Task.WhenAll(_running, Task.Run(FollowAsync));
+        }
+
+        async Task FollowAsync()
+        {
+            await using (work)
+            {
+                try
+                {
+                    await work.FinishAsync(command, goals, Show);
+                    job.Status = null;
+                }
+                catch (Exception failure)
+                {
+                    // No request waits for the job, so the cluster page reports every failure.
+                    job.Status = started with { IsRunning = false, Notes = [failure.Message] };
+                }
+            }
+        }
+
+        void Show(Round round) => job.Status = started with
+        {
+            PartitionsLeft = round.PartitionsLeft,
+            Notes = [.. warnings, .. BalanceText.Few([.. round.Refusals, .. round.Waits])],
+        };
+    }
+
+    /// <summary>Forgets a job that has failed, once its user has read why.</summary>
+    public void Dismiss(Session session)
+    {
+        if (_last is { Status.IsRunning: false } job && job.User == session.User)
+        {
+            job.Status = null;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _closing.CancelAsync();
+        await Volatile.Read(ref _running);
+    }
+
+    /// <summary>A job that runs or has failed. One that has succeeded has no status.</summary>
+    internal sealed record Status(string Title, bool IsRunning, int? PartitionsLeft, string[] Notes);
+
+    private sealed record Job(string? User)
+    {
+        public Status? Status { get; set; }
+    }
+}

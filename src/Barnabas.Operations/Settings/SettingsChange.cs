@@ -1,0 +1,18 @@
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
+
+namespace Barnabas.Operations.Settings;
+
+/// <summary>New values for some settings of a resource. <see cref="RetentionPreview"/> says what they delete. Immutable.</summary>
+/// <param name="Resource">A topic, a broker, or anything else that has settings.</param>
+/// <param name="Values">Null removes a key, so that its default applies.</param>
+internal sealed record SettingsChange(ConfigResource Resource, IReadOnlyCollection<KeyValuePair<string, string?>> Values)
+{
+    public async Task ApplyAsync(IAdminClient admin, CancellationToken cancellation)
+    {
+        var alterations = Values.Select(
+            static pair => pair.Value is null ? ConfigAlteration.Delete(pair.Key) : ConfigAlteration.Set(pair.Key, pair.Value));
+        Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> request = new() { [Resource] = [.. alterations] };
+        (await admin.IncrementalAlterConfigsAsync(request, null, cancellation).ConfigureAwait(false))[Resource].EnsureSuccess();
+    }
+}
