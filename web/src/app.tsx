@@ -8,9 +8,10 @@ import { Group } from "./groups/group";
 import { Groups } from "./groups/groups";
 import { call, messageOf } from "./page/api";
 import { Field, submitting, type Values } from "./page/forms";
-import { Badge, Heading, Notice } from "./page/layout";
+import { Badge, ClusterBadge, Heading, Notice } from "./page/layout";
 import { page, parameter } from "./page/route";
 import { remember, type Session } from "./page/session";
+import { chooseZone, zone } from "./page/time";
 import { Subject } from "./subjects/subject";
 import { Subjects } from "./subjects/subjects";
 import { Topic } from "./topics/topic";
@@ -57,12 +58,21 @@ const ClusterMenu = ({ names, shown }: { names: string[]; shown: string }) => (
     </select>
 );
 
+/** Gives each of several clusters a colour. Red is kept for production. */
+function colourBy({ clusters, clusterName }: Session) {
+    if (!clusterName) return;
+    const hues = [215, 145, 280, 185, 50];
+    const isProduction = /(?<![a-z]|(non|pre)[-_])(prod|production|prd|live)(?![a-z])/i.test(clusterName);
+    document.body.style.setProperty("--cluster", isProduction ? "#b02222" : `hsl(${hues[clusters.indexOf(clusterName) % hues.length]} 70% 27%)`);
+}
+
 const NotFound = () => <Heading title="There is no such page" />;
 
 function App() {
     const [session, setSession] = useState<Session>();
     const [error, setError] = useState("");
     const [, setHash] = useState(location.hash);
+    const [shownZone, setZone] = useState<string>(zone);
 
     function ask(method: string, credentials?: Values) {
         setError("");
@@ -77,6 +87,7 @@ function App() {
         ask("GET");
     }, []);
     useEffect(() => addEventListener("keydown", focusSearch), []);
+    useLayoutEffect(() => session && colourBy(session), [session]);
 
     const Page = pages.get(page()) ?? NotFound;
     return (
@@ -85,6 +96,7 @@ function App() {
                 <strong>
                     <img src="icon.svg" alt="" width="24" height="24" />
                     Barnabas
+                    {session && <ClusterBadge />}
                 </strong>
                 {session?.needsLogin === false && (
                     <nav aria-label="Main">
@@ -99,6 +111,17 @@ function App() {
                     {session?.isReadOnly && <Badge>Read-only</Badge>}
                     {session?.clusterName && <ClusterMenu names={session.clusters} shown={session.clusterName} />}
                     {session && <span class="muted">{whereabouts(session)}</span>}
+                    <select
+                        aria-label="Time zone"
+                        value={shownZone}
+                        onChange={({ currentTarget: { value } }) => {
+                            chooseZone(value);
+                            setZone(value);
+                        }}
+                    >
+                        <option>Local time</option>
+                        <option>UTC</option>
+                    </select>
                     {session?.user && <button onClick={() => ask("DELETE")}>Sign out</button>}
                 </div>
             </header>
@@ -115,7 +138,7 @@ function App() {
                 ) : (
                     <>
                         <Notice tone="bad">{error}</Notice>
-                        {session && <Page key={parameter(page())} />}
+                        {session && <Page key={`${shownZone} ${parameter(page())}`} />}
                     </>
                 )}
             </main>

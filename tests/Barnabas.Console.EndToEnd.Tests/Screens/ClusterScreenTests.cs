@@ -45,6 +45,9 @@ public sealed class ClusterScreenTests(ShopInBrowser shop)
         await tab.SeeAsync("orders-1 3, 2 1, 2");
         await tab.InspectAsync("drain");
         await tab.ConfirmAsync("Start moving");
+        await tab.SeeAsync("Draining broker 3");
+        await tab.SeeAsync("scratch-0 has no leader to copy from");
+        await tab.InspectAsync("draining");
 
         await tab.LoadAsync(site.Url, "topic?topic=orders&tab=partitions");
         await tab.SeeAsync("1 2 1, 2 –");

@@ -34,7 +34,7 @@ public sealed class RecordScreenTests(ShopInBrowser shop)
         await tab.ChooseAsync("Show", "From a time");
         await tab.FillAsync("Local time", "2025-10-09T11:03:18");
         await tab.PressAsync("Search");
-        await tab.SeeAsync("Value Headers 2025-10-09 11:03:18.000 1 199 order-598");
+        await tab.SeeAsync("Value Headers 2025-10-09 11:03:18.000 +02:00 1 199 order-598");
         await tab.PressAsync("Open offset 199 of partition 1");
         await tab.SeeAsync("\"id\": 598");
         await tab.InspectAsync("record");

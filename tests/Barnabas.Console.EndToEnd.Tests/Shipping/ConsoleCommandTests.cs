@@ -63,6 +63,8 @@ public sealed class ConsoleCommandTests(ShopInBrowser shop)
         await tab.FollowAsync("salaries");
         await tab.SeeAsync("Formats");
         await tab.SeeAsync("Read-only");
+        await tab.SeeAsync("Barnabas office");
+        Assert.Equal("office · salaries · Barnabas", await tab.Page.TitleAsync());
         await tab.MissAsync("Delete topic");
         await tab.Page.GotoAsync(shop.Site.Url);
     }

@@ -4,9 +4,10 @@ import { alarm, Await, Badge, Facts, figure, Heading, Lines, Outdated } from "..
 import { useResource } from "../page/live";
 import { href } from "../page/route";
 import { actions, amount, minor, Table, text } from "../page/table";
-import { bytes, number, time, total } from "../page/words";
+import { offsetAt, time } from "../page/time";
+import { bytes, number, total } from "../page/words";
 import { Balancing } from "./balance";
-import { Drain, Moves, type Move } from "./moves";
+import { Drain, JobStatus, Moves, type Job, type Move } from "./moves";
 import { Old, Problems, Troubles, type Problem, type Trouble } from "./troubles";
 
 interface Directory {
@@ -46,6 +47,7 @@ interface Description {
     brokers: Broker[];
     troubles: Trouble[];
     moves: Move[];
+    job: Job | null;
 }
 
 const tones = { Up: "good", Unknown: "warn", Down: "bad" } as const;
@@ -62,7 +64,7 @@ export function Cluster() {
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ partitions, hasQuorum, lacksController, problems, gaps, controller, voters, brokers, troubles, moves }) => (
+                {({ partitions, hasQuorum, lacksController, problems, gaps, controller, voters, brokers, troubles, moves, job }) => (
                     <>
                         <Problems problems={problems} lacksController={lacksController} />
                         <Outdated error={resource.error} />
@@ -82,6 +84,7 @@ export function Cluster() {
                         />
                         <Brokers brokers={brokers} isOld={lacksController} />
                         {brokers.length > 1 && !lacksController && <Balancing />}
+                        {job && <JobStatus job={job} />}
                         {moves.length > 0 && <Moves moves={moves} />}
                         {troubles.length > 0 && <Troubles troubles={troubles} isOld={lacksController} />}
                         <Directories brokers={brokers} />
@@ -140,7 +143,7 @@ const Controllers = ({ controller, voters }: Pick<Description, "controller" | "v
                 amount(
                     "Last heard from",
                     (voter) => voter.lastHeard,
-                    (ms) => time(ms).slice(0, -4),
+                    (ms) => `${time(ms).slice(0, -4)} ${offsetAt(ms)}`,
                 ),
             ]}
         />

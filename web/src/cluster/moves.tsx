@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { call, change, messageOf, type Figure, type Loaded } from "../page/api";
 import { Dialog, Field, Opens, type Values } from "../page/forms";
-import { Await, figure, Notice } from "../page/layout";
+import { Await, Badge, figure, Lines, Notice } from "../page/layout";
 import { actions, amount, Table, text, type Column } from "../page/table";
 import { bytes, count, total } from "../page/words";
 
@@ -22,8 +22,6 @@ export const byPartition = (a: Place, b: Place) => a.topic.localeCompare(b.topic
 
 const route: Column<Move>[] = [text("Partition", nameOf), text("From", (move) => move.from.join(", "), "minor"), text("To", (move) => move.to.join(", "))];
 
-const speed = "Brokers copy at full speed unless a replication throttle is set.";
-
 export function Reassign({ topic, partition, from }: Pick<Move, "topic" | "partition" | "from">) {
     const targetOf = ({ brokers = "" }: Values) => (/^[\d\s,]+$/.test(brokers) ? brokers.match(/\d+/g)?.map(Number) : undefined);
     return (
@@ -41,7 +39,7 @@ export function Reassign({ topic, partition, from }: Pick<Move, "topic" | "parti
                         <Notice tone="warn">
                             {replicas !== from.length && `The partition will have ${count(replicas, "replica")} instead of ${from.length}.`}
                         </Notice>
-                        <p>{speed} The Cluster page shows the progress.</p>
+                        <p>Brokers copy at full speed unless a replication throttle is set. The Cluster page shows the progress.</p>
                     </>
                 );
             }}
@@ -50,7 +48,6 @@ export function Reassign({ topic, partition, from }: Pick<Move, "topic" | "parti
 }
 
 export function Drain({ broker }: { broker: number }) {
-    // Loaded once, so that the plan that runs is the one that was read.
     const [plan, setPlan] = useState<Loaded<Move[]>>({});
     useEffect(() => {
         call<Move[]>("GET", `cluster/drain?broker=${broker}`).then(
@@ -63,14 +60,18 @@ export function Drain({ broker }: { broker: number }) {
             title={`Drain broker ${broker}`}
             action="Start moving"
             isReady={() => !!plan.data?.length}
-            submit={() => change("POST", "cluster/moves", plan.data)}
+            submit={() => change("POST", `cluster/drain?broker=${broker}`, {})}
         >
             <Await resource={plan}>
                 {(moves) => (
                     <>
                         <p>
                             This moves {count(moves.length, "replica")} ({figure(total(moves.map((move) => move.bytes)), bytes)}) to other brokers. Offline
-                            partitions stay, and so do topics that you may not see. {speed}
+                            partitions stay, and so do topics that you may not see.
+                        </p>
+                        <p>
+                            Brokers copy at the rate of <code>barnabas.balancer.throttle</code>, and go on if you close this page. A running broker is cordoned:
+                            it gets no new replicas until you unset its <code>cordoned.log.dirs</code>.
                         </p>
                         <Table<Move>
                             label="Plan"
@@ -85,20 +86,41 @@ export function Drain({ broker }: { broker: number }) {
     );
 }
 
-const Revert = ({ moves }: { moves: Move[] }) => (
-    <Dialog
-        title={`Revert ${count(moves.length, "move")}?`}
-        action="Revert"
-        submit={() =>
-            change(
-                "POST",
-                "cluster/moves",
-                moves.map((move) => ({ ...move, to: null })),
-            )
-        }
-    >
-        <p>The old brokers keep their replicas, and what was copied so far is deleted.</p>
+const reverted = "The old brokers keep their replicas, and what was copied so far is deleted.";
+
+const Revert = ({ move }: { move: Move }) => (
+    <Dialog title={`Revert the move of ${nameOf(move)}?`} action="Revert" submit={() => change("POST", "cluster/moves", [{ ...move, to: null }])}>
+        <p>{reverted}</p>
     </Dialog>
+);
+
+const RevertAll = () => (
+    <Dialog title="Revert all moves?" action="Revert" submit={() => change("DELETE", "cluster/balance")}>
+        <p>This also stops a drain or a balance. {reverted} Moves that have ended stay, and so does a drained broker's cordon.</p>
+        <p class="muted">
+            If <code>barnabas.balancer.mode</code> is on, the brokers may plan new moves later.
+        </p>
+    </Dialog>
+);
+
+/** A drain or a cancellation that this console follows. */
+export interface Job {
+    title: string;
+    isRunning: boolean;
+    partitionsLeft: Figure;
+    notes: string[];
+}
+
+export const JobStatus = ({ job: { title, isRunning, partitionsLeft, notes } }: { job: Job }) => (
+    <>
+        <div class="row">
+            <h2>
+                {title} {isRunning ? !!partitionsLeft && <Badge>{count(partitionsLeft, "partition")} to go</Badge> : <Badge tone="bad">Not finished</Badge>}
+            </h2>
+            {!isRunning && <button onClick={() => change("DELETE", "cluster/job")}>Dismiss</button>}
+        </div>
+        <Lines tone="warn" lines={notes} />
+    </>
 );
 
 const progress = (move: Move) =>
@@ -115,7 +137,7 @@ export const Moves = ({ moves }: { moves: Move[] }) => (
     <>
         <div class="row">
             <h2>Moving {count(moves.length, "partition")}</h2>
-            <Opens dialog={<Revert moves={moves} />}>Revert all</Opens>
+            <Opens dialog={<RevertAll />}>Revert all</Opens>
         </div>
         <Table<Move>
             label="Moves"
@@ -125,7 +147,7 @@ export const Moves = ({ moves }: { moves: Move[] }) => (
                 ...route,
                 { title: "Progress", cell: progress },
                 actions((move) => (
-                    <Opens label={`Revert the move of ${nameOf(move)}`} dialog={<Revert moves={[move]} />}>
+                    <Opens label={`Revert the move of ${nameOf(move)}`} dialog={<Revert move={move} />}>
                         Revert
                     </Opens>
                 )),

@@ -4,7 +4,8 @@ import { Await, Badge, Heading } from "../page/layout";
 import { useResource } from "../page/live";
 import { parameter, setParameters } from "../page/route";
 import { Table, text } from "../page/table";
-import { time, visible } from "../page/words";
+import { Offset, time } from "../page/time";
+import { visible } from "../page/words";
 
 interface Entry {
     time: number;
@@ -32,6 +33,9 @@ export function Events({ kind, name, partition }: { kind: string; name: string; 
                                 <time>
                                     <span class="minor">{time(entry.time).slice(0, 11)}</span>
                                     {time(entry.time).slice(11, 19)}
+                                    <span class="minor">
+                                        <Offset at={entry.time} />
+                                    </span>
                                 </time>
                             ),
                         },

@@ -1,7 +1,8 @@
 import { useMemo } from "preact/hooks";
 import type { Figure } from "../page/api";
 import { storageKey } from "../page/session";
-import { duration, number, time } from "../page/words";
+import { offsetAt, time } from "../page/time";
+import { duration, number } from "../page/words";
 
 const spanMs = 3_600_000,
     mostGroups = 20,
@@ -31,7 +32,11 @@ export function LagChart({ group, lag, at }: { group: string; lag: Figure; at: n
         last = samples.at(-1)!,
         before = samples.at(-trendSamples) ?? first;
     const peak = Math.max(...samples.map((sample) => sample.lag));
-    const points = samples.map(({ at, lag }) => `${(100 * (at - first.at)) / (last.at - first.at || 1)},${100 - (100 * lag) / (peak || 1)}`).join(" ");
+    const height = (lag: number) => 100 - (100 * lag) / (peak || 1);
+    // The line always reaches the right edge, so that a single reading shows too.
+    const points = [...samples.map(({ at, lag }) => `${(100 * (at - first.at)) / (last.at - first.at || 1)},${height(lag)}`), `100,${height(last.lag)}`].join(
+        " ",
+    );
     const growth = last.lag - before.lag;
     const change = growth ? `${growth > 0 ? "Up" : "Down"} ${number(Math.abs(growth))} in ${duration(last.at - before.at)}` : "Steady";
     const trend = lag === null ? "Unknown now" : last === first ? "Measuring…" : change;
@@ -44,12 +49,14 @@ export function LagChart({ group, lag, at }: { group: string; lag: Figure; at: n
                 </span>
             </figcaption>
             <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label={`Lag went from ${number(first.lag)} to ${number(last.lag)}`}>
-                {last !== first && <polygon points={`0,100 ${points} 100,100`} />}
+                <polygon points={`0,100 ${points} 100,100`} />
                 <polyline points={points} />
             </svg>
             <div class="row">
                 {[first, last].map(({ at }) => (
-                    <small>{time(at).slice(11, 19)}</small>
+                    <small>
+                        {time(at).slice(11, 19)} {offsetAt(at)}
+                    </small>
                 ))}
             </div>
         </figure>

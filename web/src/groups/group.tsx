@@ -55,12 +55,12 @@ export function Group() {
         <>
             <Heading title={group}>
                 {data && (
-                    <Opens style="danger" dialog={remove}>
+                    <Opens style="quiet" dialog={remove}>
                         Delete group
                     </Opens>
                 )}
                 {!!committed?.length && (
-                    <Opens style="danger" dialog={<DeleteOffsets group={group} offsets={committed} />}>
+                    <Opens style="quiet" dialog={<DeleteOffsets group={group} offsets={committed} />}>
                         Delete offsets
                     </Opens>
                 )}
@@ -134,7 +134,7 @@ const Offsets = ({ offsets }: { offsets: Offset[] }) => (
         columns={[
             {
                 title: "Topic",
-                style: offsets.some((row) => row.reason) ? "wrapped" : undefined,
+                style: "wrapped",
                 order: (row) => row.topic,
                 cell: (row) => (
                     <>

@@ -55,12 +55,12 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
     return (
         <>
             <Heading title={group}>
-                <Opens style="danger" dialog={<Delete group={group} />}>
+                <Opens style="quiet" dialog={<Delete group={group} />}>
                     Delete group
                 </Opens>
                 {partitions.length > 0 && (
                     <>
-                        <Opens style="danger" dialog={<DeleteOffsets group={group} topics={topicsOf(partitions)} />}>
+                        <Opens style="quiet" dialog={<DeleteOffsets group={group} topics={topicsOf(partitions)} />}>
                             Delete offsets
                         </Opens>
                         <Opens style="primary" dialog={<Reset kind="queue" group={group} topics={topicsOf(partitions)} isActive={members.length > 0} />}>

@@ -3,6 +3,7 @@ import { call, change, loaded, url, type Figure, type Loaded } from "../page/api
 import { Dialog, Field, optionalNumber, type Values } from "../page/forms";
 import { Notice } from "../page/layout";
 import { amount, Table, text } from "../page/table";
+import { timeIn, zone } from "../page/time";
 import { count, number } from "../page/words";
 
 interface Step {
@@ -57,7 +58,7 @@ export function Reset({ group, topics, isActive, kind = "group" }: Props) {
             topics: topic === allTopics ? topics : [topic],
             to,
             partition: optionalNumber(partition),
-            value: to === "time" ? +new Date(input) : optionalNumber(input),
+            value: to === "time" ? timeIn(input) : optionalNumber(input),
         };
         const result = await loaded(call<Step[]>("POST", url(`${kind}/preview`, { group }), wish));
         if (turn === latest.current) setPreview(result);
@@ -84,7 +85,7 @@ export function Reset({ group, topics, isActive, kind = "group" }: Props) {
                         {topic !== allTopics && <Field label="Partition" name="partition" type="number" min={0} placeholder="All" />}
                         <Field label="Move to" name="to" options={targets} />
                     </div>
-                    {to === "time" && <Field label="Local time" name="time" type="datetime-local" step="1" />}
+                    {to === "time" && <Field label={zone()} name="time" type="datetime-local" step="1" />}
                     {to === "offset" && <Field label="Offset" name="offset" type="number" min={0} />}
                     {to === "shift" && <Field label="Shift by" name="shift" type="number" hint="A negative number goes back." />}
                     <Notice tone="bad">{error}</Notice>

@@ -22,11 +22,9 @@ interface Props {
     children: (values: Values) => ComponentChildren;
 }
 
-const decidesRetention = (name: string) => /^(log\.)?(retention|cleanup)\./.test(name);
-
 function loss(kind: Props["kind"], { records, topics }: Stake) {
     const where = kind === "broker" ? ` in ${count(topics, "topic")}` : "";
-    if (records === null) return `How many records are at stake${where} is unknown, because a leader does not respond.`;
+    if (records === null) return `How many records are at stake${where} is unknown, because a leader does not report its offsets or its size.`;
     if (records === 0) return "No record is at stake right now.";
     return `About ${count(records, "record")}${where} can be deleted at the next cleanup, which cannot be undone.`;
 }
@@ -41,7 +39,7 @@ export function ChangeSetting({ kind, target, name, isUnset, children }: Props) 
     async function submit(values: Values) {
         const query = { [kind]: values.scope ?? target },
             value = isUnset ? null : withoutUnit(name, values.value);
-        if (decidesRetention(name) && !warningFor(values)) {
+        if (!warningFor(values)) {
             const stake = await call<Stake>("POST", url(`${kind}/config/preview`, query), { [name]: value });
             if (stake.keepsLess) {
                 const words = inWords(name, value);

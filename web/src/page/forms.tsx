@@ -1,7 +1,7 @@
 import { render, type ComponentChildren, type VNode } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { messageOf } from "./api";
-import { Notice, type Parent } from "./layout";
+import { ClusterBadge, Notice, type Parent } from "./layout";
 import { session } from "./session";
 import { visible } from "./words";
 
@@ -139,7 +139,9 @@ export function Dialog({ title, action, isDangerous, isReady, submit, onValues, 
     useLayoutEffect(read);
     return (
         <form class="stack" ref={form} onInput={read} onSubmit={submitting(run)}>
-            <h2 id="dialog-title">{visible(title)}</h2>
+            <h2 id="dialog-title">
+                {visible(title)} <ClusterBadge />
+            </h2>
             {typeof children === "function" ? children(values) : children}
             <div class="row end closing">
                 <Notice tone="bad">{visible(error)}</Notice>

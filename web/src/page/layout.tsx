@@ -1,7 +1,8 @@
-import type { ComponentChildren } from "preact";
+import { toChildArray, type ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Figure, Loaded } from "./api";
 import { href, page, parameter, setParameters } from "./route";
+import { session } from "./session";
 import { number, visible } from "./words";
 
 export interface Parent {
@@ -12,8 +13,11 @@ type Toned = Parent & { tone?: "good" | "warn" | "bad" };
 
 export const Badge = ({ tone, children }: Toned) => <span class={`badge ${tone ?? ""}`}>{children}</span>;
 
+/** Says which of several clusters a page or a dialog is about. */
+export const ClusterBadge = () => (session().clusterName ? <span class="badge cluster">{session().clusterName}</span> : null);
+
 export const Notice = ({ tone, children }: Toned) =>
-    children ? (
+    toChildArray(children).some(Boolean) ? (
         <p class={`notice ${tone ?? ""}`} role={tone === "bad" ? "alert" : "status"}>
             {children}
         </p>
@@ -47,7 +51,7 @@ export const link = (kind: "topic" | "group" | "subject", name: string) => <a hr
 export function Heading({ title, children }: Parent & { title: string }) {
     const heading = useRef<HTMLHeadingElement>(null);
     useLayoutEffect(() => {
-        document.title = `${visible(title)} · Barnabas`;
+        document.title = [session()?.clusterName, visible(title), "Barnabas"].filter(Boolean).join(" · ");
         heading.current!.focus();
     }, [title]);
     return (
@@ -96,19 +100,22 @@ export const Facts = ({ facts }: { facts: Record<string, ComponentChildren> }) =
     </dl>
 );
 
-/** Leaves out the tabs whose content is false. */
-export function Tabs({ query = {}, tabs }: { query?: Record<string, string>; tabs: Record<string, ComponentChildren> }) {
+/** Leaves out the tabs whose content is false. The children share the line of the tabs. */
+export function Tabs({ query = {}, tabs, children }: Parent & { query?: Record<string, string>; tabs: Record<string, ComponentChildren> }) {
     const names = Object.keys(tabs).filter((name) => tabs[name] !== false);
     const open = names.find((name) => name.toLowerCase() === parameter("tab")) ?? names[0];
     return (
         <>
-            <nav aria-label="Sections">
-                {names.map((name) => (
-                    <a href={href(page(), { ...query, tab: name.toLowerCase() })} aria-current={name === open ? "page" : undefined}>
-                        {name}
-                    </a>
-                ))}
-            </nav>
+            <div class="tabs">
+                {children}
+                <nav aria-label="Sections">
+                    {names.map((name) => (
+                        <a href={href(page(), { ...query, tab: name.toLowerCase() })} aria-current={name === open ? "page" : undefined}>
+                            {name}
+                        </a>
+                    ))}
+                </nav>
+            </div>
             <div class="stack" key={open}>
                 {tabs[open]}
             </div>
@@ -127,10 +134,20 @@ export const Search = ({ label }: { label: string }) => (
     />
 );
 
+/** A word with * or ? also matches as a pattern for the whole text. */
+function matcherOf(word: string) {
+    const source = word
+        .replace(/[\\^$.+()[\]{}|]/g, "\\$&")
+        .replaceAll("?", ".")
+        .replace(/\*+/g, ".*");
+    const pattern = /[*?]/.test(word) && new RegExp(`^${source}$`);
+    return (text: string) => text.includes(word) || (pattern && pattern.test(text));
+}
+
 /** The rows that contain every word in the search box. */
 export function searched<T>(rows: T[], textOf: (row: T) => string) {
-    const words = parameter("q").toLowerCase().split(" ");
-    return rows.filter((row) => words.every((word) => textOf(row).toLowerCase().includes(word)));
+    const matchers = parameter("q").toLowerCase().split(" ").map(matcherOf);
+    return rows.filter((row) => matchers.every((matches) => matches(textOf(row).toLowerCase())));
 }
 
 /** Stands for a lag that does not exist, which is neither zero nor unknown. */

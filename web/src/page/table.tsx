@@ -37,7 +37,7 @@ export const minor = <T,>(column: Column<T>): Column<T> => ({ ...column, style: 
 const isMinor = <T,>(column: Column<T>) => !!column.style?.includes("minor");
 
 /** As in styles/phone.css. */
-const phone = matchMedia("(width < 700px)");
+const phone = matchMedia("(width < 860px)");
 
 export function usePhone() {
     const [isPhone, setPhone] = useState(phone.matches);

@@ -16,12 +16,6 @@ export function duration(ms: number) {
     return count(ms / size, unit);
 }
 
-/** Local time, as 2026-01-31 14:05:09.123. A producer may send any number as a timestamp. */
-export function time(ms: number) {
-    const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
-    return ms < 0 || isNaN(+local) ? String(ms) : local.toISOString().replace("T", " ").slice(0, -1);
-}
-
 /** Turns PreparingRebalance into "Preparing rebalance". */
 export const spaced = (name: string) => name.replace(/\B[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 

@@ -1,7 +1,9 @@
+import { useEffect, useRef, useState } from "preact/hooks";
 import { detect, type Decoders } from "../formats/decode";
-import { visible } from "../page/words";
+import { messageOf } from "../page/api";
+import { bytes, count, visible } from "../page/words";
 import { read } from "./reading";
-import { wholeOf, type KafkaRecord, type SchemaReading } from "./search";
+import { pagesOf, wholeOf, type KafkaRecord, type Query, type SchemaReading } from "./search";
 
 export function download(name: string, content: BlobPart) {
     const href = URL.createObjectURL(new Blob([content], { type: "application/octet-stream" }));
@@ -27,8 +29,19 @@ async function decodeAll(topic: string, previews: KafkaRecord[], decoders: Decod
     return rows;
 }
 
-export const downloadJson = async (topic: string, records: KafkaRecord[], decoders: Decoders) =>
-    download(`${topic}.json`, visible(JSON.stringify(await decodeAll(topic, records, decoders), null, 2)));
+export interface FileFormat {
+    extension: string;
+    head: string;
+    entry: (row: Awaited<ReturnType<typeof decodeAll>>[number], isFirst: boolean) => string;
+    tail: string;
+}
+
+export const json: FileFormat = {
+    extension: "json",
+    head: "[",
+    entry: (row, isFirst) => (isFirst ? "" : ",") + visible(JSON.stringify([row], null, 2).slice(1, -2)),
+    tail: "\n]",
+};
 
 /** Where a spreadsheet may begin a cell with a formula. One that splits at semicolons or tabs ignores our quotes, so it also splits at line breaks. */
 const formulaStart = /(?<=^|[;\t\n])(?=(?:[^\S\t\n]|")*[=+\-@])/g;
@@ -36,9 +49,48 @@ const formulaStart = /(?<=^|[;\t\n])(?=(?:[^\S\t\n]|")*[=+\-@])/g;
 /** An apostrophe keeps a spreadsheet from running a cell as a formula. */
 const cell = (text: string | null) => (text === null ? "" : `"${visible(text).replace(formulaStart, "'").replaceAll('"', '""')}"`);
 
-export async function downloadCsv(topic: string, records: KafkaRecord[], decoders: Decoders) {
-    const lines = (await decodeAll(topic, records, decoders)).map((row) =>
-        [row.partition, row.offset, row.timestamp, cell(row.key), cell(row.value), cell(JSON.stringify(row.headers)), row.transaction].join(),
-    );
-    download(`${topic}.csv`, ["partition,offset,timestamp,key,value,headers,transaction", ...lines, ""].join("\r\n"));
+export const csv: FileFormat = {
+    extension: "csv",
+    head: "partition,offset,timestamp,key,value,headers,transaction\r\n",
+    entry: (row) =>
+        `${[row.partition, row.offset, row.timestamp, cell(row.key), cell(row.value), cell(JSON.stringify(row.headers)), row.transaction].join()}\r\n`,
+    tail: "",
+};
+
+/** The browser holds the whole file until it is saved. */
+const maxFileBytes = 2 ** 30;
+
+/** Saves all records of a query, or those that a live tail shows. A file that lacks some says so in its name. */
+export function useDownload(topic: string, query: Query, shown: KafkaRecord[], decoders: Decoders) {
+    const [state, setState] = useState<{ read?: number; error?: string }>({});
+    const running = useRef(new AbortController());
+    useEffect(() => () => running.current.abort("left"), []);
+
+    async function start({ extension, head, entry, tail }: FileFormat) {
+        const { signal } = (running.current = new AbortController());
+        const parts: Blob[] = [],
+            gaps = new Set<string>();
+        let read = 0,
+            size = 0;
+        setState({ read });
+        try {
+            for await (const page of query.from === "live" ? [{ records: shown, gaps: [] }] : pagesOf(topic, query, signal)) {
+                if (size > maxFileBytes) throw new Error(`It ends after ${bytes(maxFileBytes)}. Narrow the search, or use the command line.`);
+                const rows = await decodeAll(topic, page.records, decoders);
+                const part = new Blob(rows.map((row, index) => entry(row, read + index === 0)));
+                parts.push(part);
+                size += part.size;
+                read += rows.length;
+                page.gaps.forEach((gap) => gaps.add(gap));
+                setState({ read });
+            }
+        } catch (failure) {
+            gaps.add(signal.aborted ? "You have stopped it." : messageOf(failure));
+        }
+        if (signal.reason === "left") return;
+        if (read || !gaps.size) download(`${topic}${gaps.size ? "-incomplete" : ""}.${extension}`, new Blob([head, ...parts, tail]));
+        setState(gaps.size ? { error: `The download is incomplete, with ${count(read, "record")}. ${[...gaps].join(" ")}` } : {});
+    }
+
+    return { ...state, start, stop: () => running.current.abort() };
 }

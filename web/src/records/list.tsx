@@ -4,7 +4,8 @@ import { detect, type Decoders } from "../formats/decode";
 import { Opens } from "../page/forms";
 import { Badge } from "../page/layout";
 import { amount, minor, Table, text, type Column } from "../page/table";
-import { time, visible } from "../page/words";
+import { Offset, time } from "../page/time";
+import { visible } from "../page/words";
 import { coloured } from "./colours";
 import { failureOf } from "./deadletters";
 import { read } from "./reading";
@@ -86,7 +87,16 @@ export function RecordTable({ topic, records, decoders, empty }: { topic: string
             empty={empty}
             showsAll
             columns={[
-                { title: "Time", style: "minor", cell: ({ record }) => <time>{time(record.timestamp)}</time> },
+                {
+                    title: "Time",
+                    style: "minor",
+                    cell: ({ record }) => (
+                        <time>
+                            {time(record.timestamp)}
+                            <Offset at={record.timestamp} />
+                        </time>
+                    ),
+                },
                 minor(amount("Partition", ({ record }) => record.partition)),
                 {
                     title: "Offset",

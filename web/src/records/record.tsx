@@ -8,7 +8,8 @@ import { Await, Badge, Notice } from "../page/layout";
 import { href } from "../page/route";
 import { session } from "../page/session";
 import { Table, text } from "../page/table";
-import { bytes, time, visible } from "../page/words";
+import { offsetAt, time } from "../page/time";
+import { bytes, visible } from "../page/words";
 import { coloured, isJson } from "./colours";
 import { failureOf, headerText } from "./deadletters";
 import { download } from "./download";
@@ -30,7 +31,9 @@ export function RecordDetail({ topic, preview, decoders }: { topic: string; prev
     return (
         <Dialog title={`Partition ${preview.partition}, offset ${preview.offset}`}>
             <div class="row">
-                <p class="muted">{time(preview.timestamp)}</p>
+                <p class="muted">
+                    {time(preview.timestamp)} {offsetAt(preview.timestamp)}
+                </p>
                 {!session().isReadOnly && (
                     <button type="button" disabled={!whole.data} onClick={() => setResending(true)}>
                         Send again

@@ -1,11 +1,11 @@
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { decoderOf, hasSchema } from "../formats/decode";
-import { messageOf } from "../page/api";
 import { Field, Opens, optionalNumber, submitting, valuesOf, type Values } from "../page/forms";
 import { Gaps, Notice } from "../page/layout";
 import { href, parameter, setParameters } from "../page/route";
-import { bytes, count, time, visible } from "../page/words";
-import { downloadCsv, downloadJson } from "./download";
+import { time, timeIn, zone } from "../page/time";
+import { bytes, count, visible } from "../page/words";
+import { csv, json, useDownload } from "./download";
 import { Formats, pastedSchemas, savedFormats } from "./formats";
 import { RecordTable } from "./list";
 import type { Produced } from "./produce";
@@ -33,7 +33,7 @@ export function Records({ topic }: { topic: string }) {
     const [formats, setFormats] = useState(() => savedFormats(topic));
     const decoders = useMemo(() => ({ key: decoderOf(formats.key), value: decoderOf(formats.value) }), [formats]);
     const hasPastedSchema = Object.values(formats).some(hasSchema);
-    const search = useSearch(topic, {
+    const query = {
         from,
         at,
         until,
@@ -41,9 +41,10 @@ export function Records({ topic }: { topic: string }) {
         partition: optionalNumber(parameter("partition")),
         preview: !hasPastedSchema,
         ...pastedSchemas(formats),
-    });
+    };
+    const search = useSearch(topic, query);
     const [produced, setProduced] = useState<Produced>();
-    const [saving, setSaving] = useState<{ isBusy?: boolean; error?: string }>({});
+    const saving = useDownload(topic, query, search.records, decoders);
 
     useLayoutEffect(() => {
         function show(event: Event) {
@@ -56,18 +57,10 @@ export function Records({ topic }: { topic: string }) {
     });
     useLayoutEffect(() => setProduced(undefined), [topic, from, at, filter]);
 
-    function save(download: typeof downloadCsv) {
-        setSaving({ isBusy: true });
-        download(topic, search.records, decoders).then(
-            () => setSaving({}),
-            (failure) => setSaving({ error: `The download has failed. ${messageOf(failure)}` }),
-        );
-    }
-
     function apply({ from, filter, partition, offset, when, end }: Values) {
         // The field has whole seconds, and the last one counts.
-        const until = end && from !== "live" ? String(+new Date(end) + 999) : "";
-        setParameters({ from, filter, partition, until, at: from === "time" && when ? String(+new Date(when)) : from === "offset" ? offset : "" });
+        const until = end && from !== "live" ? String(timeIn(end) + 999) : "";
+        setParameters({ from, filter, partition, until, at: from === "time" && when ? String(timeIn(when)) : from === "offset" ? offset : "" });
     }
 
     function submit(values: Values) {
@@ -83,6 +76,7 @@ export function Records({ topic }: { topic: string }) {
         filter && search.bytesRead && `${bytes(search.bytesRead)} read`,
         left && `${count(left, "offset")} to go`,
         search.skipped && `${count(search.skipped, "offset")} skipped to keep up`,
+        saving.read && `${count(saving.read, "record")} downloaded`,
     ];
     return (
         <>
@@ -93,7 +87,7 @@ export function Records({ topic }: { topic: string }) {
             >
                 <Field label="Show" name="from" options={origins} initial={from} />
                 {from === "offset" && <Field label="Offset" name="offset" type="number" min={0} initial={parameter("at")} />}
-                {from === "time" && <Field label="Local time" name="when" type="datetime-local" step="1" initial={at ? time(at).slice(0, -4) : ""} />}
+                {from === "time" && <Field label={zone()} name="when" type="datetime-local" step="1" initial={at ? time(at).slice(0, -4) : ""} />}
                 {from !== "live" && <Field label="Until" name="end" type="datetime-local" step="1" initial={until ? time(until).slice(0, -4) : ""} />}
                 <Field label="Partition" name="partition" type="number" min={0} placeholder="All" initial={parameter("partition")} />
                 <Field label="Filter" name="filter" type="search" placeholder="Any text, key=order-17 or .total>100" initial={filter} />
@@ -115,12 +109,14 @@ export function Records({ topic }: { topic: string }) {
                     <Opens onlyReads dialog={<Formats topic={topic} onSave={setFormats} />}>
                         Formats
                     </Opens>
-                    <button disabled={saving.isBusy} onClick={() => save(downloadJson)}>
-                        Download JSON
-                    </button>
-                    <button disabled={saving.isBusy} onClick={() => save(downloadCsv)}>
-                        Download CSV
-                    </button>
+                    {saving.read === undefined ? (
+                        <>
+                            <button onClick={() => saving.start(json)}>Download JSON</button>
+                            <button onClick={() => saving.start(csv)}>Download CSV</button>
+                        </>
+                    ) : (
+                        <button onClick={saving.stop}>Stop the download</button>
+                    )}
                 </div>
             </div>
             <Notice tone="bad">{search.error ?? saving.error}</Notice>

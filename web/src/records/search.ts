@@ -95,6 +95,18 @@ export async function wholeOf(topic: string, record: KafkaRecord, signal?: Abort
     return records[0];
 }
 
+const isStuck = (page: Page, before?: Range[]) => page.gaps.length > 0 && offsetsIn(page.rest) === offsetsIn(before);
+
+/** All records that match now, whole and page by page. It ends early, with gaps, if the rest cannot be read. */
+export async function* pagesOf(topic: string, query: Query, signal: AbortSignal) {
+    for (let rest: Range[] | undefined; ;) {
+        const page: Page = await call("POST", url("records/search", { topic }), { ...query, preview: false, rest }, signal);
+        yield page;
+        if (!offsetsIn(page.rest) || isStuck(page, rest)) return;
+        rest = page.rest;
+    }
+}
+
 const addUnreadable = ({ unreadable: before }: Found, { unreadable: more }: Page) =>
     before && more ? { ...before, records: before.records + more.records } : (before ?? more);
 
@@ -141,9 +153,9 @@ export function useSearch(topic: string, query: Query) {
         while (found.isBusy) {
             try {
                 const page = await call<Page>("POST", url("records/search", { topic }), { ...query, rest: found.rest }, signal);
-                const isStuck = page.gaps.length > 0 && offsetsIn(page.rest) === offsetsIn(found.rest);
+                const before = found.rest;
                 found = append(found, page);
-                found.isBusy = !isStuck && offsetsIn(found.rest) > 0 && found.records.length < start.records.length + pageSize;
+                found.isBusy = !isStuck(page, before) && offsetsIn(found.rest) > 0 && found.records.length < start.records.length + pageSize;
             } catch (failure) {
                 found = { ...found, error: messageOf(failure), isBusy: false };
             }

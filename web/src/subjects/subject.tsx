@@ -50,7 +50,7 @@ export function Subject() {
             <Heading title={subject}>
                 {newest && (
                     <>
-                        <Opens style="danger" dialog={<Delete subject={subject} versions={live.length || versions.length} isPermanent={!live.length} />}>
+                        <Opens style="quiet" dialog={<Delete subject={subject} versions={live.length || versions.length} isPermanent={!live.length} />}>
                             {live.length ? "Delete subject" : "Delete subject permanently"}
                         </Opens>
                         {latest.data && (

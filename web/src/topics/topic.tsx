@@ -16,7 +16,7 @@ import { Records } from "../records/records";
 import { TopicSubjects } from "../subjects/subjects";
 import { Configuration } from "./configuration";
 import { Delete, Empty, unknownGroups } from "./removal";
-import { rate, records, type TopicSummary } from "./topics";
+import { rate, records, sizeOf, type TopicSummary } from "./topics";
 
 interface Partition {
     index: number;
@@ -27,6 +27,7 @@ interface Partition {
     start: Figure;
     end: Figure;
     bytes: Figure;
+    remoteBytes: Figure;
 }
 
 interface Tiers {
@@ -59,11 +60,11 @@ export function Topic() {
             <Heading title={topic}>
                 {resource.data?.summary.isInternal === false && (
                     <>
-                        <Opens style="danger" dialog={<Delete topic={resource.data.summary} policy={resource.data.cleanupPolicy} />}>
+                        <Opens style="quiet" dialog={<Delete topic={resource.data.summary} policy={resource.data.cleanupPolicy} />}>
                             Delete topic
                         </Opens>
                         <Opens
-                            style="danger"
+                            style="quiet"
                             dialog={
                                 <Empty
                                     onEmptied={() => setTimesEmptied((times) => times + 1)}
@@ -93,17 +94,6 @@ export function Topic() {
                                 .filter(({ ageMs }) => ageMs === null || ageMs >= notableTransactionMs)
                                 .map(({ partition, reason }) => `Partition ${partition} is ${reason}.`)}
                         />
-                        <Facts
-                            facts={{
-                                Records: records(summary.records, !!cleanupPolicy?.includes("compact")),
-                                [tiers ? "Local size" : "Size"]: figure(summary.bytes, bytes),
-                                ...(tiers && { Storage: "Tiered" }),
-                                "Records/s": rate(summary.rate, summary.records),
-                                Partitions: summary.partitions,
-                                Replicas: summary.replicas,
-                                "Worst lag": summary.groups === 0 ? "–" : figure(summary.lag),
-                            }}
-                        />
                         <Tabs
                             query={{ topic }}
                             tabs={{
@@ -119,7 +109,19 @@ export function Topic() {
                                 Configuration: <Configuration topic={topic} />,
                                 Why: session().hasHistory !== false && <Events kind="topic" name={topic} />,
                             }}
-                        />
+                        >
+                            <Facts
+                                facts={{
+                                    Records: records(summary.records, !!cleanupPolicy?.includes("compact")),
+                                    Size: figure(sizeOf(summary), bytes),
+                                    ...(tiers && { "Local size": figure(summary.bytes, bytes), Storage: "Tiered" }),
+                                    "Records/s": rate(summary.rate, summary.records),
+                                    Partitions: summary.partitions,
+                                    Replicas: summary.replicas,
+                                    "Worst lag": summary.groups === 0 ? "–" : figure(summary.lag),
+                                }}
+                            />
+                        </Tabs>
                     </>
                 )}
             </Await>
@@ -164,7 +166,8 @@ function Partitions({ topic, partitions, tiers }: { topic: string } & Pick<Descr
                     ...ifTiered("First local offset", "localStart"),
                     minor(amount("End offset", (row) => row.end)),
                     ...ifTiered("Records to upload", "uploadLag"),
-                    minor(amount(tiers ? "Local size" : "Size", (row) => row.bytes, bytes)),
+                    ...(tiers ? [minor(amount<Partition>("Local size", (row) => row.bytes, bytes))] : []),
+                    minor(amount<Partition>("Size", sizeOf, bytes)),
                     actions((row) => (
                         <Opens label={`Reassign partition ${row.index}`} dialog={<Reassign topic={topic} partition={row.index} from={row.replicas} />}>
                             Reassign

@@ -18,10 +18,14 @@ export interface TopicSummary {
     unreachable: number;
     records: Figure;
     bytes: Figure;
+    /** What is only in the object store. */
+    remoteBytes: Figure;
     rate: Figure;
     groups: Figure;
     lag: Figure;
 }
+
+export const sizeOf = ({ bytes, remoteBytes }: Record<"bytes" | "remoteBytes", Figure>) => total([bytes, remoteBytes]);
 
 /** A rate needs two readings, so at first there is none. */
 export const rate = (value: Figure, records: Figure) =>
@@ -62,7 +66,7 @@ export function Topics() {
     const showsInternal = !!parameter("internal");
     const topics = resource.data?.topics.filter((topic) => showsInternal || !topic.isInternal) ?? [];
     const rows = searched(topics, (topic) => topic.name);
-    const sum = (name: "partitions" | "records" | "bytes" | "rate") => total(rows.map((topic) => topic[name]));
+    const sum = (name: "partitions" | "records" | "rate") => total(rows.map((topic) => topic[name]));
     return (
         <>
             <Heading title="Topics">
@@ -77,7 +81,7 @@ export function Topics() {
                             facts={{
                                 Topics: number(rows.length),
                                 Partitions: figure(sum("partitions")),
-                                Size: figure(sum("bytes"), bytes),
+                                Size: figure(total(rows.map(sizeOf)), bytes),
                                 "Records/s": rate(sum("rate"), sum("records")),
                             }}
                         />
@@ -104,7 +108,7 @@ export function Topics() {
                                 },
                                 minor(amount("Partitions", (topic) => topic.partitions)),
                                 minor({ ...amount("Records", (topic) => topic.records), cell: (topic) => records(topic.records, compacted.has(topic.name)) }),
-                                minor(amount("Size", (topic) => topic.bytes, bytes)),
+                                minor(amount<TopicSummary>("Size", sizeOf, bytes)),
                                 {
                                     title: "Records/s",
                                     style: "number minor",
