@@ -537,7 +537,7 @@ public sealed class PartitionLog
     }
 
     /// <summary>How many producers the log remembers. Read without the lock, so it may be slightly out of date.</summary>
-    internal int ProducerCount => _state.Producers.Producers.Count;
+    internal int ProducerCount => _state.Producers.Count;
 
     /// <inheritdoc cref="LogAppends.KnowsProducer"/>
     internal bool KnowsProducer(long producerId) => _appends.KnowsProducer(producerId);

@@ -73,6 +73,17 @@ public sealed class RecordChecksTests
         Assert.Equal(2, fixture.Append(expanding).BaseOffset);
     }
 
+    [Fact]
+    public void A_batch_that_has_to_be_rebuilt_is_left_to_a_thread_that_may_wait()
+    {
+        using var fixture = new LogFixture(new LogConfig { CompressionType = TopicCompression.Lz4 });
+        fixture.Add();
+
+        Assert.True(fixture.Log.TryAppendAsLeader(Batch.Of(codec: CompressionCodec.Lz4), 0, AppendOrigin.Client, out _));
+        Assert.False(fixture.Log.TryAppendAsLeader(Batch.Of(), 0, AppendOrigin.Client, out _));
+        Assert.Equal(2, fixture.Append(Batch.Of()).BaseOffset);
+    }
+
     /// <summary>Apache Kafka 4.4 refuses these headers: linked blocks, and the checksum of message format 0.</summary>
     [Theory]
     [InlineData("4040C0")]

@@ -38,7 +38,8 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
     {
         bool isPoll = Key == ApiKey.Fetch && !connection.IsOfFollower;
         _prepaid = isPoll ? Math.Min((long)frameBytes * ParsedFetchFactor, Budget.MaxShare(MemoryUse.Fetches) / 4) : 0;
-        long bytes = frameBytes + _prepaid;
+        long counted = CountedOf(frameBytes);
+        long bytes = counted + _prepaid;
         if (connection.TryTakeAllowance(bytes))
         {
             _bytes = bytes;
@@ -53,7 +54,7 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
         }
 
         _bytes = bytes;
-        _assured = bytes + (frameBytes / 4);
+        _assured = bytes + (counted / 4);
         _lease = Budget.Open(Owner, isPoll ? MemoryUse.Fetches : MemoryUse.Requests);
         return _lease.GrowAsync(bytes, cancellation);
     }
@@ -123,6 +124,16 @@ internal sealed class RequestMemory(ConnectionMemory connection) : IMemoryMeter,
     }
 
     public void Dispose() => Replace(null, 0);
+
+    /// <summary>
+    /// A frame of up to two shares counts as one, and has its rest in the other half of the heap. The pool has no room
+    /// for a second such frame, so they take turns.
+    /// </summary>
+    private long CountedOf(int frameBytes)
+    {
+        long share = Budget.MaxShare(MemoryUse.Requests);
+        return frameBytes <= 2 * share ? Math.Min(frameBytes, share) : frameBytes;
+    }
 
     private bool TryResize(long total, MemoryUse work = MemoryUse.Requests)
     {

@@ -13,7 +13,7 @@ namespace Barnabas.Memory;
 /// </summary>
 internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider time)
 {
-    /// <summary>Work of up to this size may exceed its owner's share, so that it passes the same user's large requests.</summary>
+    /// <summary>Work of up to this size has a share of its own, so that it passes the same user's large requests.</summary>
     public const int SmallBytes = 2 << 20;
 
     /// <summary>A request that has not been read yet waits longer, for as long as the others make progress.</summary>
@@ -24,10 +24,9 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     // How many bytes may be held for each byte that stays free.
     private const int OwnerWeight = 3;
     private const int StateUseWeight = 7;
-    private const int SmallWorkWeight = 7;
 
-    /// <summary>For work that would starve, because its owner's small requests take every byte that becomes free.</summary>
-    private const int PreferredWeight = 15;
+    /// <summary>For all kinds of an owner's new work together. With one share for all, one kind would starve the others.</summary>
+    private const int AllWorkWeight = 15;
 
     /// <summary>Work that cannot wait has usually begun, so new work must leave it room to finish.</summary>
     private const int BegunWorkWeight = 31;
@@ -136,7 +135,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     {
         lock (_gate)
         {
-            return Fits(owner, use, bytes, leased: 0, SmallWorkWeight);
+            return Fits(owner, use, bytes, leased: 0, canWait: true);
         }
     }
 
@@ -201,7 +200,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
                 return growth == 0;
             }
 
-            if (!isForced && !Fits(lease.Owner, lease.Use, growth, lease.Bytes, BegunWorkWeight))
+            if (!isForced && !Fits(lease.Owner, lease.Use, growth, lease.Bytes, canWait: false))
             {
                 NoteShortage(lease, growth, isRefused: true);
                 _refusals++;
@@ -224,7 +223,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         LinkedListNode<Waiter> place;
         lock (_gate)
         {
-            if (!lease.IsDisposed && Fits(lease.Owner, lease.Use, bytes, lease.Bytes, SmallWorkWeight))
+            if (!lease.IsDisposed && Fits(lease.Owner, lease.Use, bytes, lease.Bytes, canWait: true))
             {
                 Count(lease, bytes);
                 return Task.CompletedTask;
@@ -269,7 +268,8 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         }
     }
 
-    private static bool IsLargeWork(MemoryLease lease) => lease.Bytes > SmallBytes && PoolOf(lease.Use) == BudgetPool.Work;
+    private static long LargeWorkOf(MemoryLease lease) =>
+        lease.Bytes > SmallBytes && PoolOf(lease.Use) == BudgetPool.Work ? lease.Bytes : 0;
 
     private async Task WaitAsync(LinkedListNode<Waiter> place, CancellationToken cancellation)
     {
@@ -351,7 +351,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         }
     }
 
-    private bool Fits(string owner, MemoryUse use, long bytes, long leased, int smallWeight)
+    private bool Fits(string owner, MemoryUse use, long bytes, long leased, bool canWait)
     {
         if (bytes <= 0)
         {
@@ -384,7 +384,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         if (use == MemoryUse.Fetches && leased == 0)
         {
             // Long polls stay for a while, and must leave room for the records that they wait for.
-            return (account.Uses[(int)use] + bytes) / OwnerWeight <= free && held / PreferredWeight <= free;
+            return HasShareFor(account.Uses[(int)use] + bytes);
         }
 
         if (use == MemoryUse.RemoteReads && !LeavesRoomBesideRemoteReads(account, bytes))
@@ -394,11 +394,16 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
 
         if (leased + bytes <= SmallBytes)
         {
-            return held / smallWeight <= free;
+            long otherKinds = pool == BudgetPool.Work
+                ? account.LargeWork + account.Uses[(int)MemoryUse.Fetches] + account.Uses[(int)MemoryUse.RemoteReads]
+                : 0;
+            return canWait ? HasShareFor(held - otherKinds) : held / BegunWorkWeight <= free;
         }
 
-        bool isOnlyLarge = pool == BudgetPool.Work && account.LargeWork == (leased > SmallBytes ? 1 : 0);
-        return leased + bytes <= MaxShare(use) && held / (isOnlyLarge ? PreferredWeight : OwnerWeight) <= free;
+        bool isOnlyLarge = pool == BudgetPool.Work && account.LargeWork == (leased > SmallBytes ? leased : 0);
+        return leased + bytes <= MaxShare(use) && held / (isOnlyLarge ? AllWorkWeight : OwnerWeight) <= free;
+
+        bool HasShareFor(long ofKind) => ofKind / OwnerWeight <= free && held / AllWorkWeight <= free;
     }
 
     /// <summary>
@@ -438,9 +443,9 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         _all.Add(lease.Use, bytes);
         ref Account account = ref CollectionsMarshal.GetValueRefOrAddDefault(_owners, lease.Owner, out _);
         account.Add(lease.Use, bytes);
-        account.LargeWork -= IsLargeWork(lease) ? 1 : 0;
+        account.LargeWork -= LargeWorkOf(lease);
         lease.Bytes += bytes;
-        account.LargeWork += IsLargeWork(lease) ? 1 : 0;
+        account.LargeWork += LargeWorkOf(lease);
         if (account.Total == 0)
         {
             _owners.Remove(lease.Owner);
@@ -455,7 +460,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         {
             next = place.Next;
             (MemoryLease lease, long bytes, Completion granted) = place.Value;
-            if (!lease.IsDisposed && Fits(lease.Owner, lease.Use, bytes, lease.Bytes, SmallWorkWeight))
+            if (!lease.IsDisposed && Fits(lease.Owner, lease.Use, bytes, lease.Bytes, canWait: true))
             {
                 Count(lease, bytes);
                 _waiting.Remove(place);
@@ -474,8 +479,8 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         public ByPool Pools;
         public long Total;
 
-        /// <summary>The number of leases in the work pool above <see cref="SmallBytes"/>.</summary>
-        public int LargeWork;
+        /// <summary>The bytes of the leases in the work pool above <see cref="SmallBytes"/>.</summary>
+        public long LargeWork;
 
         public void Add(MemoryUse use, long bytes)
         {

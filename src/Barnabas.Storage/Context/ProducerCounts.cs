@@ -7,6 +7,9 @@ internal sealed class ProducerCounts(MemoryBudget memory)
 {
     public const long BytesPerProducer = 256;
 
+    /// <summary>By default, clients give a batch up after two to five minutes.</summary>
+    public static readonly TimeSpan LongIdle = TimeSpan.FromMinutes(15);
+
     private const int ReportsUpToCeiling = 64;
 
     private long _total;

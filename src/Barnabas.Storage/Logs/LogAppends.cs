@@ -172,6 +172,12 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
         if (verdict == BatchVerdict.Misnumbered || (origin != AppendOrigin.RaftLeader && BatchRecompression.IsNeeded(batches.Span, config)))
         {
             var memory = origin == AppendOrigin.Client ? state.Context.Batches.Memory : null;
+            if (memory is not null && !mayWait)
+            {
+                // Even a small batch waits for its turn if memory is short.
+                return false;
+            }
+
             if (BatchRecompression.Rebuild(batches, config, memory, out result) is not { } rebuilt
                 || !BatchRecompression.TryReserveGrowth(rebuilt.Length - batches.Length, memory, out growth, out result))
             {

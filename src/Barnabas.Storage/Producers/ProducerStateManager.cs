@@ -23,10 +23,16 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
     /// <summary>Ended transactions whose marker is at or above the high watermark, as marker offsets by first offset. A replay may add millions.</summary>
     private readonly PriorityQueue<long, long> _unreplicated = new();
 
+    /// <summary>A search for idle producers looks at all of them, so it is repeated only after this many new ones.</summary>
+    private int _untilSearch;
+
     public IReadOnlyDictionary<long, ProducerStateEntry> Producers => _producers;
 
     /// <summary>Transactions that are being verified, or whose first records have not arrived yet.</summary>
-    public TransactionAdmissions Admissions { get; } = new();
+    public TransactionAdmissions Admissions { get; } = new(counts);
+
+    /// <summary>This log's part of <see cref="ProducerCounts.Total"/>.</summary>
+    public int Count => _producers.Count + Admissions.UnverifiedCount;
 
     /// <summary>The offset up to which batches were applied.</summary>
     public long MapEndOffset { get; private set; }
@@ -46,13 +52,14 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
     /// <summary>Returns the ticket for <see cref="TransactionAdmissions.Admit"/>, or null if the producer has a transaction open here in that epoch.</summary>
     public long? AskForTransaction(long producerId, short epoch, int firstSequence, long now)
     {
+        // Even if the transaction is open, its marker may still overtake the batch.
+        Admissions.Require();
         if (_producers.TryGetValue(producerId, out var entry) && entry.CurrentTransactionFirstOffset >= 0 && entry.Epoch == epoch)
         {
-            // Its marker may still overtake the batch.
-            Admissions.Require(producerId, now);
             return null;
         }
 
+        EvictAboveCeiling();
         return Admissions.Ask(producerId, epoch, firstSequence, now);
     }
 
@@ -134,18 +141,23 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
         {
             entry.CurrentTransactionFirstOffset = header.BaseOffset;
             _ongoing[header.BaseOffset] = header.ProducerId;
+            Admissions.OnOpened(header.ProducerId, header.ProducerEpoch);
         }
 
         return false;
     }
 
     /// <summary>When each producer without an open transaction last wrote, in milliseconds since the epoch.</summary>
-    public long[] IdleTimes(long now) =>
-        [.. Evictable().Select(entry => entry.LastAppended >= 0 ? entry.LastAppended : Math.Min(entry.LastTimestamp, now))];
+    public long[] IdleTimes(long now) => [.. Evictable().Select(entry => IdleSince(entry, now)), .. Admissions.IdleTimes];
 
     /// <summary>Forgets the producers that have been idle longest, but none with an open transaction.</summary>
     public void Evict(int count)
     {
+        if (count > 0 && Admissions.UnverifiedCount > 0)
+        {
+            count -= Admissions.Evict(count, until: IdleTimes(long.MaxValue).Order().Take(count).Last());
+        }
+
         ProducerStateEntry[] oldest = [.. Evictable().OrderBy(static entry => entry.LastDataOffset).Take(count)];
         foreach (ProducerStateEntry entry in oldest)
         {
@@ -210,6 +222,7 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
         _producers.Clear();
         _ongoing.Clear();
         _unreplicated.Clear();
+        _untilSearch = 0;
         MapEndOffset = mapEndOffset;
     }
 
@@ -239,6 +252,9 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
     /// </summary>
     private static bool IsExpired(ProducerStateEntry entry, long now, long expirationMs) =>
         entry.CurrentTransactionFirstOffset < 0 && now - Math.Max(entry.LastTimestamp, entry.LastAppended) >= expirationMs;
+
+    private static long IdleSince(ProducerStateEntry entry, long now) =>
+        entry.LastAppended >= 0 ? entry.LastAppended : Math.Min(entry.LastTimestamp, now);
 
     private static ProducerCheck Fenced(in RecordBatchHeader header, ProducerStateEntry entry) => ProducerCheck.Refused(
         ErrorCode.InvalidProducerEpoch, $"Epoch {header.ProducerEpoch} of producer {header.ProducerId} is smaller than the last seen epoch {entry.Epoch}.");
@@ -307,15 +323,41 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
 
     private IEnumerable<ProducerStateEntry> Evictable() => _producers.Values.Where(static entry => entry.CurrentTransactionFirstOffset < 0);
 
-    /// <summary>Loading a log brings back the producers that were evicted, which could be more than the heap holds.</summary>
+    /// <summary>
+    /// Loading a log brings back the producers that were evicted, which could be more than the heap holds. Other logs may
+    /// have filled the ceiling with idle ones, so those that may still retry stay until it is exceeded by half.
+    /// </summary>
     private void EvictAboveCeiling()
     {
         long excess = counts.Total - counts.Ceiling;
-        int spare = _producers.Count - _ongoing.Count - MinKeptProducers;
-        if (excess > 0 && spare >= MinKeptProducers)
+        int spare = Count - _ongoing.Count - MinKeptProducers;
+        if (excess <= 0 || spare < MinKeptProducers)
         {
-            Evict((int)Math.Clamp(excess, spare / 2, spare));
+            return;
         }
+
+        int wanted = (int)Math.Clamp(excess, spare / 2, spare);
+        if (excess > counts.Ceiling / 2)
+        {
+            Evict(wanted);
+        }
+        else if (--_untilSearch < 0)
+        {
+            _untilSearch = Count / 8;
+            Evict(Math.Min(wanted, CountLongIdle()));
+        }
+    }
+
+    /// <summary>Measures from the log's latest batch, because a replay has no clock.</summary>
+    private int CountLongIdle()
+    {
+        if (_producers.Values.MaxBy(static entry => entry.LastDataOffset) is not { } latest)
+        {
+            return 0;
+        }
+
+        long now = IdleSince(latest, long.MaxValue);
+        return IdleTimes(now).Count(since => now - since >= ProducerCounts.LongIdle.TotalMilliseconds);
     }
 
     private ProducerStateEntry GetOrAdd(long producerId)

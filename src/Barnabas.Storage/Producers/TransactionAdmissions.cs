@@ -1,4 +1,5 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Context;
 
 namespace Barnabas.Storage.Producers;
 
@@ -6,23 +7,43 @@ namespace Barnabas.Storage.Producers;
 /// Transactions that are verified with their coordinator before their first records are appended. If the transaction ends while the response is in flight, the
 /// response is stale: records that follow the marker would open a hanging transaction. Guarded by the log's append lock.
 /// </summary>
-internal sealed class TransactionAdmissions
+internal sealed class TransactionAdmissions(ProducerCounts counts)
 {
-    private readonly Dictionary<long, Verification> _applicants = [];
+    /// <summary>By producer and epoch, so that a late request of a fenced producer cannot displace that of its successor.</summary>
+    private readonly Dictionary<long, Dictionary<short, Admission>> _applicants = [];
     private long _lastTicket;
+    private bool _isRequired;
 
-    /// <summary>From now on the producer can open a transaction only after verification.</summary>
-    public void Require(long producerId, long now) => Touch(producerId, now);
+    /// <summary>A client can invent any number of these, so each counts as a producer. Coordinators limit the verified ones.</summary>
+    public int UnverifiedCount { get; private set; }
+
+    /// <summary>When each unverified transaction was last asked for.</summary>
+    public IEnumerable<long> IdleTimes => Unverified.Select(static admission => admission.AskedAt);
+
+    private IEnumerable<Admission> All => _applicants.Values.SelectMany(static epochs => epochs.Values);
+
+    private IEnumerable<Admission> Unverified => All.Where(static admission => !admission.HasConsent);
+
+    /// <summary>From now on a transaction opens only after verification, so forgetting one never lets its records in.</summary>
+    public void Require() => _isRequired = true;
 
     /// <summary>Starts verifying a producer's transaction. Returns the ticket for <see cref="Admit"/>.</summary>
     public long Ask(long producerId, short epoch, int firstSequence, long now)
     {
-        var epochs = Touch(producerId, now).Epochs;
-        if (!epochs.TryGetValue(epoch, out var admission))
+        if (!_applicants.TryGetValue(producerId, out var epochs))
         {
-            epochs[epoch] = admission = new(++_lastTicket);
+            epochs = [];
+            _applicants[producerId] = epochs;
         }
 
+        if (!epochs.TryGetValue(epoch, out var admission))
+        {
+            admission = new Admission(producerId, epoch, ++_lastTicket);
+            epochs[epoch] = admission;
+            CountUnverified(1);
+        }
+
+        admission.AskedAt = now;
         admission.LowestSequence = Math.Min(admission.LowestSequence, firstSequence);
         return admission.Ticket;
     }
@@ -32,22 +53,27 @@ internal sealed class TransactionAdmissions
     /// </summary>
     public bool Admit(long producerId, long ticket)
     {
-        var admission = _applicants.GetValueOrDefault(producerId)?.Epochs.Values.FirstOrDefault(asked => asked.Ticket == ticket);
-        admission?.HasConsent = true;
+        var admission = _applicants.GetValueOrDefault(producerId)?.Values.FirstOrDefault(asked => asked.Ticket == ticket);
+        if (admission is { HasConsent: false })
+        {
+            admission.HasConsent = true;
+            CountUnverified(-1);
+        }
+
         return admission is not null;
     }
 
     /// <summary>
-    /// Checks the first batch of a transaction. A producer for which no verification was requested may write, so that a log can be used without a coordinator.
+    /// Checks the first batch of a transaction. Until a verification is required, any producer may write, so that a log can be used without a coordinator.
     /// </summary>
     public ProducerCheck Check(long producerId, short epoch, int firstSequence, bool isKnown)
     {
-        if (!_applicants.TryGetValue(producerId, out var applicant))
+        if (!_isRequired)
         {
             return ProducerCheck.Accepted;
         }
 
-        if (applicant.Epochs.GetValueOrDefault(epoch) is not { HasConsent: true } admission)
+        if (Find(producerId, epoch) is not { HasConsent: true } admission)
         {
             return ProducerCheck.Refused(ErrorCode.InvalidTxnState, $"The records of producer {producerId} in epoch {epoch} belong to no transaction that its coordinator knows.");
         }
@@ -59,43 +85,77 @@ internal sealed class TransactionAdmissions
             : ProducerCheck.Accepted;
     }
 
+    /// <summary>Called when a transaction's first records have been appended.</summary>
+    public void OnOpened(long producerId, short epoch)
+    {
+        if (Find(producerId, epoch) is { } admission)
+        {
+            Remove([admission]);
+        }
+    }
+
     /// <summary>Called when a transaction has ended here. It may be the previous one, whose marker arrives late.</summary>
-    public void OnEnded(long producerId) => _applicants.GetValueOrDefault(producerId)?.Epochs.Clear();
+    public void OnEnded(long producerId)
+    {
+        if (_applicants.TryGetValue(producerId, out var epochs))
+        {
+            Remove([.. epochs.Values]);
+        }
+    }
 
     /// <summary>Forgets producers that have been idle for a long time.</summary>
-    public void Expire(long now, long expirationMs)
+    public void Expire(long now, long expirationMs) => Remove([.. All.Where(admission => now - admission.AskedAt >= expirationMs)]);
+
+    /// <summary>Forgets the oldest unverified transactions, but none asked for after <paramref name="until"/>. Returns how many.</summary>
+    public int Evict(int count, long until)
     {
-        foreach (var (id, applicant) in _applicants)
+        Admission[] oldest = [.. Unverified.Where(one => one.AskedAt <= until).OrderBy(static one => (one.AskedAt, one.Ticket)).Take(count)];
+        Remove(oldest);
+        _applicants.TrimExcess();
+        foreach (Dictionary<short, Admission> epochs in _applicants.Values)
         {
-            if (now - applicant.AskedAt >= expirationMs)
+            epochs.TrimExcess();
+        }
+
+        return oldest.Length;
+    }
+
+    private Admission? Find(long producerId, short epoch) => _applicants.GetValueOrDefault(producerId)?.GetValueOrDefault(epoch);
+
+    private void Remove(ReadOnlySpan<Admission> admissions)
+    {
+        foreach (Admission admission in admissions)
+        {
+            Dictionary<short, Admission> epochs = _applicants[admission.ProducerId];
+            epochs.Remove(admission.Epoch);
+            if (epochs.Count == 0)
             {
-                _applicants.Remove(id);
+                _applicants.Remove(admission.ProducerId);
+            }
+
+            if (!admission.HasConsent)
+            {
+                CountUnverified(-1);
             }
         }
     }
 
-    private Verification Touch(long producerId, long now)
+    /// <summary>A verification that succeeds cancels its own growth, so ordinary transactions never make the node recount.</summary>
+    private void CountUnverified(int change)
     {
-        if (!_applicants.TryGetValue(producerId, out var applicant))
-        {
-            _applicants[producerId] = applicant = new();
-        }
-
-        applicant.AskedAt = now;
-        return applicant;
+        UnverifiedCount += change;
+        counts.OnAdded(change);
     }
 
-    private sealed class Verification
+    private sealed class Admission(long producerId, short epoch, long ticket)
     {
-        /// <summary>By epoch, so that a late request of a fenced producer cannot displace that of its successor.</summary>
-        public Dictionary<short, Admission> Epochs { get; } = [];
+        public long ProducerId => producerId;
+
+        public short Epoch => epoch;
+
+        public long Ticket => ticket;
 
         public long AskedAt { get; set; }
-    }
-
-    private sealed class Admission(long ticket)
-    {
-        public long Ticket => ticket;
 
         public int LowestSequence { get; set; } = int.MaxValue;
 

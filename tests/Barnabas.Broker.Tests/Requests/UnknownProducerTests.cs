@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Producing;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Memory;
 using Barnabas.Network.Connecting;
@@ -22,7 +23,7 @@ public sealed class UnknownProducerTests : IAsyncLifetime
     {
         _site = await QuorumSite.StartAsync();
         _broker = await StartAsync(1);
-        _connection = await KafkaConnection.ConnectAsync("127.0.0.1", _broker.Listeners[0].Port, new KafkaConnectionOptions(), TimeProvider.System);
+        await ConnectAsync();
     }
 
     public async ValueTask DisposeAsync()
@@ -49,6 +50,27 @@ public sealed class UnknownProducerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Without_room_to_note_a_refusal_the_producer_starts_over_on_a_new_connection()
+    {
+        const int Last = RefusedSequences.FreeNotes;
+        using MemoryLease others = _broker.Memory.Open("others", MemoryUse.Producers);
+        others.ForceGrow(_broker.Memory.LimitOf(BudgetPool.State));
+        for (int id = 0; id <= Last; id++)
+        {
+            Assert.Equal(ErrorCode.UnknownTopicOrPartition, await SendAsync("orders", id, 70));
+        }
+
+        await CreateAsync("orders", 1);
+        Assert.Equal(ErrorCode.None, await SendAsync("orders", Last + 1, 0));
+        await Assert.ThrowsAnyAsync<IOException>(() => SendAsync("orders", Last, 71));
+
+        await _connection.DisposeAsync();
+        await ConnectAsync();
+        Assert.Equal(ErrorCode.None, await SendAsync("orders", Last, 70));
+        Assert.Equal(ErrorCode.None, await SendAsync("orders", Last, 71));
+    }
+
+    [Fact]
     public async Task A_batch_that_lacked_replicas_holds_back_the_next_only_once()
     {
         KafkaBroker follower = await StartAsync(2);
@@ -65,23 +87,28 @@ public sealed class UnknownProducerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_batch_that_grows_when_it_is_recompressed_needs_room_and_is_not_overtaken()
+    public async Task A_batch_that_grows_when_it_is_recompressed_waits_for_room_and_is_not_overtaken()
     {
         await CreateAsync("orders", 1);
-        using (MemoryLease others = _broker.Memory.Open("others", MemoryUse.Responses))
-        {
-            others.ForceGrow(_broker.Memory.LimitOf(BudgetPool.Work) - 50_000);
-            Assert.Equal(ErrorCode.RequestTimedOut, await SendLargeAsync());
-        }
-
+        using MemoryLease others = _broker.Memory.Open("others", MemoryUse.Responses);
+        others.ForceGrow(_broker.Memory.LimitOf(BudgetPool.Work) - 50_000);
+        Assert.Equal(ErrorCode.RequestTimedOut, await SendLargeAsync(timeoutMs: 1));
         Assert.Equal(ErrorCode.NotEnoughReplicas, await SendAsync("orders", 7, 1));
-        Assert.Equal(ErrorCode.None, await SendLargeAsync());
+
+        long refusals = _broker.Memory.Refusals;
+        Task<ErrorCode> waiting = SendLargeAsync(timeoutMs: 600_000);
+        Task<ErrorCode> next = SendAsync("orders", 7, 1);
+        await QuorumSite.UntilAsync(() => waiting.IsCompleted || _broker.Memory.Refusals > refusals + 2);
+        others.Dispose();
+
+        Assert.Equal([ErrorCode.None, ErrorCode.None], await Task.WhenAll(waiting, next));
         Assert.DoesNotContain(_broker.Memory.Holdings(), static held => held.Use == MemoryUse.Decompression);
 
-        async Task<ErrorCode> SendLargeAsync()
+        async Task<ErrorCode> SendLargeAsync(int timeoutMs)
         {
             RecordBatchOptions gzip = OptionsOf(7, 0) with { Codec = CompressionCodec.Gzip };
             var request = EmbeddedBroker.ProduceRequestOf("orders", 0, gzip, new string('x', 100_000));
+            request.TimeoutMs = timeoutMs;
             return (await EmbeddedBroker.CallAsync(_connection, request, 9)).Responses[0].PartitionResponses[0].ErrorCode;
         }
     }
@@ -144,6 +171,9 @@ public sealed class UnknownProducerTests : IAsyncLifetime
 
     private Task<KafkaBroker> StartAsync(int id) => _site.StartBrokerAsync(
         id, adjust: static options => options with { HeapBytes = HeapBytes }, settings: "compression.type=uncompressed");
+
+    private async Task ConnectAsync() =>
+        _connection = await KafkaConnection.ConnectAsync("127.0.0.1", _broker.Listeners[0].Port, new KafkaConnectionOptions(), TimeProvider.System);
 
     private async Task CreateAsync(string topic, params ImmutableArray<int> replicas)
     {

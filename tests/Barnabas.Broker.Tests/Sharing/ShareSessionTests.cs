@@ -1,6 +1,7 @@
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Sharing;
 using Barnabas.Coordination.ShareState;
+using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -88,6 +89,8 @@ public sealed class ShareSessionTests : IDisposable
     [InlineData(1000, 10, 60)]
     public async Task A_connection_gets_only_so_many_sessions_and_so_much_memory(int partitions, int min, int max)
     {
+        using MemoryLease others = _bench.Memory.Open("others", MemoryUse.Groups);
+        others.ForceGrow(_bench.Memory.MaxShare(MemoryUse.Groups));
         var connection = new ClientConnection("PLAINTEXT", null);
         List<ShareMember> members = [];
         ErrorCode error;

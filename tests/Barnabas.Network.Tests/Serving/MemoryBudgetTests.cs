@@ -191,6 +191,22 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Requests_of_up_to_two_shares_take_turns_and_larger_ones_are_refused()
+    {
+        using FrameClient first = _server.Attach(1), second = _server.Attach(2), larger = _server.Attach(3);
+        await first.SendRawAsync(6, 0, 0, 0);
+        await UntilAsync(() => _memory.UsedOf(BudgetPool.Work) > 0);
+        await second.SendRawAsync(6, 0, 0, 0);
+        await UntilAsync(() => _memory.Waits == 1);
+        await larger.SendRawAsync(6, 0, 0, 1);
+        Assert.Null(await larger.ReceiveAsync());
+        Assert.True(_memory.HasRoom("10.0.0.1", MemoryUse.Requests, MiB));
+
+        first.Dispose();
+        await UntilAsync(() => _memory.Holdings() is [{ Owner: "10.0.0.2" }]);
+    }
+
+    [Fact]
     public async Task Small_requests_do_not_starve_a_large_one_of_the_same_owner()
     {
         await FillAsync(MemoryUse.Requests);

@@ -235,6 +235,12 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
 
     private ProduceResponse? Answer(RequestContext context, ProduceRequest request, ProduceResponse response)
     {
+        if (_refused.NeedsNewConnection(context))
+        {
+            throw new ConnectionRefusedException(
+                "The node's memory budget had no room to keep the order of refused batches. The producer will send them again.");
+        }
+
         if (request.Acks != AcksNone)
         {
             _hints.AddTo(response, context);
@@ -360,14 +366,16 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             return new(StalledAppends.Refusal(partition));
         }
 
-        if (mayWait && !partition.Log.Activity.WritesHang)
+        if (mayWait && !partition.Log.Activity.WritesHang
+            && _stalled.LimitUnlessBusy(context, partition.AppendAsync(batches), batches.Length, timeoutMs, out var result))
         {
-            return _stalled.Limit(context, partition.AppendAsync(batches), batches.Length, timeoutMs);
+            return result;
         }
 
-        if (!mayWait && partition.TryAppend(batches, out var appended))
+        if (!mayWait && partition.TryAppend(batches, out var appended)
+            && _stalled.LimitUnlessBusy(context, appended, batches.Length, timeoutMs, out result))
         {
-            return _stalled.Limit(context, appended, batches.Length, timeoutMs);
+            return result;
         }
 
         // The order needs only the write. Later requests can share the flush.

@@ -1,4 +1,5 @@
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 
 namespace Barnabas.Broker.Producing;
 
@@ -8,9 +9,6 @@ namespace Barnabas.Broker.Producing;
 /// </summary>
 internal static class ProducerEviction
 {
-    /// <summary>By default, clients give a batch up after two to five minutes.</summary>
-    public static readonly TimeSpan LongIdle = TimeSpan.FromMinutes(15);
-
     public static long CountOf(PartitionLog[] logs) => logs.Sum(static log => (long)log.ProducerCount);
 
     /// <summary>The most that a topic may keep, if all together may keep <paramref name="total"/>.</summary>
@@ -33,7 +31,7 @@ internal static class ProducerEviction
 
     public static void ReduceTo(IReadOnlyCollection<PartitionLog[]> topics, long total, DateTimeOffset now)
     {
-        Reduce([.. topics.SelectMany(static logs => logs)], total, (now - LongIdle).ToUnixTimeMilliseconds());
+        Reduce([.. topics.SelectMany(static logs => logs)], total, (now - ProducerCounts.LongIdle).ToUnixTimeMilliseconds());
         long share = ShareOf(topics, total);
         foreach (PartitionLog[] logs in topics)
         {

@@ -12,7 +12,8 @@ namespace Barnabas.Broker.Producing;
 /// Keeps the batches behind a refused one from overtaking it. A log takes any sequence from a producer that it does not
 /// know, and has to: the topic may have been recreated, or the producer expired, evicted or truncated away. So after a
 /// retriable refusal, the connection's later batches are refused too, until the producer goes back. A producer always goes
-/// back to its earliest open batch, so an outdated note costs it one retry. Thread-safe.
+/// back to its earliest open batch, so an outdated note costs it one retry. It also goes back on a new connection, which
+/// keeps the order if there was no room for a note. Thread-safe.
 /// </summary>
 internal sealed class RefusedSequences(MemoryBudget memory)
 {
@@ -48,6 +49,10 @@ internal sealed class RefusedSequences(MemoryBudget memory)
             {
                 notes.Latest[refused.Key] = (refused.Epoch, refused.Sequence);
             }
+            else
+            {
+                notes.AreIncomplete = true;
+            }
         }
     }
 
@@ -63,7 +68,9 @@ internal sealed class RefusedSequences(MemoryBudget memory)
         {
             if (notes.Latest.Count == 0 || !notes.Latest.Remove(batch.Key, out var refused))
             {
-                return false;
+                bool mayOvertake = notes.AreIncomplete && batch.Sequence != 0 && !log.KnowsProducer(batch.ProducerId);
+                notes.NeedsNewConnection |= mayOvertake;
+                return mayOvertake;
             }
 
             // Sequences wrap around.
@@ -71,6 +78,10 @@ internal sealed class RefusedSequences(MemoryBudget memory)
             return batch.Epoch == refused.Epoch && ahead is > 0 and < int.MaxValue / 2 && !log.KnowsProducer(batch.ProducerId);
         }
     }
+
+    /// <summary>Whether a batch was refused whose retry on this connection could not be told from one that overtakes.</summary>
+    public bool NeedsNewConnection(RequestContext context) =>
+        _connections.TryGetValue(context.Connection, out Notes? notes) && notes.NeedsNewConnection;
 
     private bool TryGrow(Notes notes, RequestContext context)
     {
@@ -95,5 +106,9 @@ internal sealed class RefusedSequences(MemoryBudget memory)
         public Dictionary<(int Topic, int Partition, long ProducerId), (short Epoch, int Sequence)> Latest { get; } = [];
 
         public MemoryLease? Lease { get; set; }
+
+        public bool AreIncomplete { get; set; }
+
+        public bool NeedsNewConnection { get; set; }
     }
 }

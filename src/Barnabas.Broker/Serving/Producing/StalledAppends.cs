@@ -1,6 +1,8 @@
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
+using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk.Watching;
 using Barnabas.Threading;
@@ -8,7 +10,7 @@ using Barnabas.Threading;
 namespace Barnabas.Broker.Producing;
 
 /// <summary>
-/// Appends off the network thread, and lets a batch for a disk that hangs wait without a thread. Waiting keeps the producer's order, which an error would not
+/// Appends off the network thread, and lets a batch wait without a thread for a disk or for memory. Waiting keeps the producer's order, which an error would not
 /// without idempotence. But a waiting request keeps its share of the request queue, so only some may wait. Thread-safe.
 /// </summary>
 /// <param name="threads">Continue the appends.</param>
@@ -21,6 +23,10 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
 
     /// <summary>Kafka applies a request's timeout only to replication, so a client without <c>acks=all</c> may send a tiny one.</summary>
     private const int MinFlushTimeoutMs = 5000;
+
+    /// <summary>Each attempt decompresses the batch again, so the backoff grows with the time that it has waited.</summary>
+    private const int MinBackoffMs = 50;
+    private const int MaxBackoffMs = 2000;
 
     private readonly int _maxRequests = queuedRequests / 2;
     private readonly long _maxBytes = queuedBytes > 0 ? queuedBytes / 2 : MaxBytesWithoutLimit;
@@ -48,19 +54,37 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
     }
 
     /// <summary>Counts an append that waits for its flush, and ends that wait at the request's timeout. The flush goes on.</summary>
-    public ValueTask<AppendResult> Limit(RequestContext context, ValueTask<AppendResult> appended, int bytes, int timeoutMs) =>
-        appended.IsCompleted ? appended : new(WaitForFlushAsync(context, appended.AsTask(), bytes, timeoutMs));
+    /// <returns>False if nothing was appended, because there is no memory for the decompressed records just now.</returns>
+    public bool LimitUnlessBusy(
+        RequestContext context, ValueTask<AppendResult> appended, int bytes, int timeoutMs, out ValueTask<AppendResult> limited)
+    {
+        if (!appended.IsCompletedSuccessfully)
+        {
+            limited = new(WaitForFlushAsync(context, appended.AsTask(), bytes, timeoutMs));
+            return true;
+        }
+
+        AppendResult result = appended.Result;
+        limited = new(result);
+        return result.ErrorCode != DecompressionMemory.Busy;
+    }
 
     /// <summary>Appends a request's batches for one partition. The caller has to hold back the next request of the connection.</summary>
     /// <returns>Completes with the write. The inner task also waits for a flush that is due.</returns>
     public async Task<Task<AppendResult>> WriteAsync(RequestContext context, Partition partition, Memory<byte> batches, int timeoutMs)
     {
         long began = time.GetTimestamp();
+        bool isBusy = false;
         while (true)
         {
             // Checked on the disk's thread too, because the work may have been queued behind the threads that got stuck.
             if (!partition.Log.Activity.WritesHang && await context.RunUnordered(AppendUnlessStalled).ConfigureAwait(false) is { } result)
             {
+                if (isBusy && await TryWaitForMemoryAsync(context, batches.Length, began, timeoutMs).ConfigureAwait(false))
+                {
+                    continue;
+                }
+
                 return result;
             }
 
@@ -94,8 +118,33 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
 
         static Task<AppendResult> Failed(ErrorCode error, string message) => Task.FromResult(AppendResult.Failed(error, message));
 
-        Task<AppendResult>? AppendUnlessStalled() =>
-            partition.Log.Activity.WritesHang ? null : Limit(context, partition.AppendAsync(batches), batches.Length, timeoutMs).AsTask();
+        Task<AppendResult>? AppendUnlessStalled()
+        {
+            if (partition.Log.Activity.WritesHang)
+            {
+                return null;
+            }
+
+            isBusy = !LimitUnlessBusy(context, partition.AppendAsync(batches), batches.Length, timeoutMs, out var appended);
+            return appended.AsTask();
+        }
+    }
+
+    private async Task<bool> TryWaitForMemoryAsync(RequestContext context, int bytes, long began, int timeoutMs)
+    {
+        double waitedMs = time.GetElapsedTime(began).TotalMilliseconds;
+        double backoffMs = Math.Clamp(waitedMs, MinBackoffMs, MaxBackoffMs);
+
+        // The waiting batches must not hold the memory that they wait for.
+        long maxBytes = (context.Memory?.Budget.LimitOf(BudgetPool.Work) ?? 0) / 4;
+        if (waitedMs + backoffMs > timeoutMs || context.ConnectionClosed.IsCancellationRequested || !TryAdmit(context, bytes, maxBytes))
+        {
+            return false;
+        }
+
+        await threads.Delay(TimeSpan.FromMilliseconds(backoffMs), time, CancellationToken.None).ConfigureAwait(false);
+        Release(context, bytes);
+        return true;
     }
 
     private async Task WaitForAsync(DiskActivity disk, TimeSpan timeout)
@@ -133,11 +182,11 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
         }
     }
 
-    private bool TryAdmit(RequestContext request, int bytes)
+    private bool TryAdmit(RequestContext request, int bytes, long maxBytes = long.MaxValue)
     {
         lock (_gate)
         {
-            if (!HasRoomFor(request, bytes))
+            if (!HasRoomFor(request, bytes) || _bytes + bytes > maxBytes)
             {
                 return false;
             }

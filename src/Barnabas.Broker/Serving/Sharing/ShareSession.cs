@@ -16,8 +16,10 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
     /// <summary>Partitions that do not exist are kept, because this broker's metadata may be behind the client's. But a client can invent any number.</summary>
     private const int MaxUnknownPartitions = 1000;
 
-    /// <summary>The memory of a session, and of each of its partitions with its place in a waiting fetch.</summary>
-    private const int EntryBytes = 1024;
+    private const int SessionBytes = 1024;
+
+    /// <summary>The memory of a partition in a session, with its place in a waiting fetch.</summary>
+    private const long PartitionBytes = 256;
 
     private readonly Lock _gate = new();
     private readonly MemoryLease _memory = context.Memory.Open(connection.MemoryOwner, MemoryUse.ShareSessions);
@@ -118,7 +120,7 @@ internal sealed class ShareSession(string groupId, string memberId, ClientConnec
             }
 
             _fetched.RemoveAll(static partition => !partition.IsFetched);
-            long bytes = ((_partitions.Count + 1L) * EntryBytes) + (sizeof(char) * groupId.Length);
+            long bytes = SessionBytes + (_partitions.Count * PartitionBytes) + (sizeof(char) * groupId.Length);
             return _isClosed || bytes == _memory.Bytes || _memory.TryResize(bytes)
                 ? default
                 : new ApiError(
