@@ -368,6 +368,16 @@ public sealed class PartitionLog
         }
     }
 
+    /// <summary>Passes the end and the last record's epoch to a watcher: now, and before each new end is published.</summary>
+    internal void WatchEnd(Action<long, int>? watcher)
+    {
+        lock (_state.AppendLock)
+        {
+            _state.OnEndMoving = watcher;
+            watcher?.Invoke(LogEndOffset, Epochs.EpochOf(LogEndOffset - 1));
+        }
+    }
+
     /// <summary>Sets <see cref="IsLost"/>, which outlasts a restart. Clearing it touches the disk only if it is set.</summary>
     internal ErrorCode NoteLost(bool isLost)
     {

@@ -15,6 +15,7 @@ using Barnabas.Simulation.Nodes.ZooKeeperMode;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Tests.Support;
+using Barnabas.Testing.Disks;
 
 namespace Barnabas.Simulation.Nodes;
 
@@ -46,6 +47,7 @@ internal sealed class Node
     private readonly Random _random;
     private readonly int _id;
     private PowerCutDisk _disk;
+    private NodeMemory? _memory;
     private Process? _process;
     private ProcessDisk? _processDisk;
     private Witness? _witness;
@@ -211,6 +213,7 @@ internal sealed class Node
             Time = time,
             Threads = process,
             Disk = disk,
+            HostMemory = _memory ??= new NodeMemory(time),
             ObjectStore = _settings.Store is { } store ? new ProcessStore(store, process) : null,
             Dialer = dialer,
             DialZooKeeper = (host, port, cancellation) => dialer.DialAsync(host, port, TimeSpan.FromSeconds(1), cancellation),
@@ -237,6 +240,15 @@ internal sealed class Node
 
         _disk.ChangesLeft = int.MaxValue;
         _disk = KeepsPower ? _disk : _disk.AfterPowerCut(_random);
+        _memory = KeepsPower ? _memory : null;
+    }
+
+    /// <summary>Like <see cref="Kill"/>, but the machine keeps running: only its volumes are torn off, and mounted again.</summary>
+    public void LoseVolumes()
+    {
+        NodeMemory? memory = _memory;
+        Kill();
+        _memory = memory;
     }
 
     /// <summary>Cuts the power, and removes all replicas. Only the identity of the disks and the metadata log stay.</summary>
@@ -318,6 +330,7 @@ internal sealed class Node
             process.IsReplaced = true;
             _network.TakeAddresses(process);
             (_replaced, _process, _broker, _disk) = (process, null, null, _disk.AfterPowerCut(_random));
+            _memory = null;
             KeepFrozen(process);
         }
     }

@@ -90,6 +90,7 @@ internal sealed class BrokerParts
         if (isBroker)
         {
             parts.Add(new ElectionsPart(node, metadata, replication.Partitions, cluster.Peers));
+            parts.Add(new RepairSourcesPart(node, metadata, replication.Unhealthy, cluster.Peers));
         }
 
         var requests = new RequestMetrics(node.Instruments, replication.Traffic, node.Time);

@@ -21,6 +21,11 @@ public sealed record BrokerRegistration(
     ImmutableArray<Guid> Directories,
     ImmutableArray<Guid>? CordonedDirectories)
 {
+    /// <summary>Only in ZooKeeper mode and in memory, features with this prefix name the replicas that have lost records.</summary>
+    internal const string LossPrefix = "lost:";
+
+    internal const string AllPartitions = "*";
+
     /// <summary>The directory recorded for a new replica on this broker until the broker reports a different one (KIP-858).</summary>
     public Guid DefaultDirectory
     {
@@ -48,6 +53,10 @@ public sealed record BrokerRegistration(
     public bool IsOnline(Guid directory) =>
         directory == KafkaUuid.UnassignedDirectory || directory == KafkaUuid.MigratingDirectory
         || (directory != KafkaUuid.LostDirectory && (Directories.IsEmpty || Directories.Contains(directory)));
+
+    /// <summary>Whether a broker in ZooKeeper mode has registered with the news that this replica lacks records it once had.</summary>
+    internal bool HasAdmittedLoss(string topic, int index) =>
+        SupportedFeatures.ContainsKey($"{LossPrefix}{topic}-{index}") || SupportedFeatures.ContainsKey(LossPrefix + AllPartitions);
 
     public Endpoint? Endpoint(string listenerName) => Endpoints.FirstOrDefault(e => e.Name == listenerName);
 

@@ -98,8 +98,11 @@ internal static class LogEvent
         : ReplicaEvent(Partition, LogLevel.Warning)
     {
         protected override string Predicate =>
-            $"gives up the offsets {From} to {End - 1}, {Explanation}. A copy is kept in {KeptIn} until you delete it. "
+            $"gives up the offsets {From} to {End - 1}, {Explanation}. A copy is kept in {KeptIn} {Duration}. "
             + "kafka-dump-log.sh --print-data-log reads its files";
+
+        private string Duration =>
+            Reason == SalvageReason.Unconfirmed ? "for the topic's retention.ms, and at least a week" : "until you delete it";
 
         private string Explanation => Reason switch
         {
@@ -122,6 +125,6 @@ internal static class LogEvent
     {
         protected override string Predicate =>
             $"is damaged at position {Position} of {File}: {Fault}. No follower can copy beyond that. If another replica "
-            + "is in sync, it takes over, and this one copies the records again. Check the disk";
+            + "in sync has these records intact, it takes over, and this one copies them again. Check the disk";
     }
 }

@@ -88,6 +88,19 @@ internal static partial class StorageLog
     [LoggerMessage(17, LogLevel.Warning, "{Directory} holds records that were set aside, in {Count} directories such as {Example}. They are not read and can be deleted by hand")]
     public static partial void StrayDirectories(ILogger logger, string directory, int count, string example);
 
+    [LoggerMessage(Level = LogLevel.Information, Message = "The last process was killed, but the logs have all that it wrote")]
+    public static partial void EndsReached(ILogger logger);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Count} logs lack records that the last process on this machine wrote, so this start counts as one after a power failure")]
+    public static partial void EndsLost(ILogger logger, int count);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The ends of the logs cannot be kept in shared memory, so elections will take a kill of this broker for a power failure: {Reason}")]
+    public static partial void EndsNotRemembered(ILogger logger, string reason);
+
     [LoggerMessage(Message = "{Partition}{Text}")]
     public static partial void Event(ILogger logger, LogLevel level, Exception? failure, TopicPartition partition, string text);
 }

@@ -7,6 +7,9 @@ namespace Barnabas.Storage.Loading;
 /// <summary>Keeps the bytes that a recovery or a follower removes from a log, in a <c>-stray</c> directory beside it. For one cut.</summary>
 internal sealed class Salvage(StorageContext context, TopicPartition partition, string logPath, LogSyncer syncer)
 {
+    /// <summary>An empty file that lets retention delete the stray.</summary>
+    public const string ExpiryMarker = "expires";
+
     private const int BufferBytes = 64 * 1024;
 
     /// <summary>One sync of a whole segment could take so long that the disk would count as hanging.</summary>
@@ -63,6 +66,15 @@ internal sealed class Salvage(StorageContext context, TopicPartition partition, 
         finally
         {
             segment.Log.Release();
+        }
+    }
+
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public void LetExpire()
+    {
+        if (Directory is not null)
+        {
+            _disk.Open(Path.Combine(Directory, ExpiryMarker), create: true).Dispose();
         }
     }
 

@@ -15,6 +15,7 @@ internal sealed class LogDamage
 
     private readonly LogState _state;
     private volatile LogSegment? _segment;
+    private volatile Hole[] _holes;
     private bool _isVerifying;
     private long _owed = -1;
 
@@ -22,10 +23,16 @@ internal sealed class LogDamage
     public LogDamage(LogState state, RecoveryReport? recovery)
     {
         _state = state;
-        if (recovery?.Truncations is [var first, ..] && first.Offset < state.LogEndOffset)
-        {
-            _segment = state.Segments[Math.Max(state.Segments.Floor(first.Offset), 0)];
-        }
+        SegmentSet segments = state.Segments;
+        _holes =
+        [
+            .. from cut in recovery?.Truncations ?? []
+               where cut.Offset < state.LogEndOffset
+               let index = Math.Max(segments.Floor(cut.Offset), 0)
+               where segments[index].Log.Path == cut.File && index + 1 < segments.Count
+               select new Hole(segments[index], cut.Offset, segments[index + 1].BaseOffset),
+        ];
+        _segment = _holes.FirstOrDefault()?.Segment;
     }
 
     /// <summary>
@@ -42,7 +49,25 @@ internal sealed class LogDamage
     }
 
     /// <summary>Called when the log has been cut at <see cref="From"/>.</summary>
-    public void Forget() => _segment = null;
+    public void Forget()
+    {
+        _segment = null;
+        _holes = [];
+    }
+
+    /// <summary>Whether the start has found any offsets of a range missing, before others that are there.</summary>
+    public bool HasHoleIn(long from, long end)
+    {
+        foreach (Hole hole in _holes)
+        {
+            if (hole.From < end && from < hole.End && Has(hole.Segment) && From is not null)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Checks about so many bytes from an offset on, in the background, while this replica leads an epoch.</summary>
     public void Verify(long offset, int bytes, int leaderEpoch, Action onDamage)
@@ -150,4 +175,6 @@ internal sealed class LogDamage
             return true;
         }
     }
+
+    private sealed record Hole(LogSegment Segment, long From, long End);
 }

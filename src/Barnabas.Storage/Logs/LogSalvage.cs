@@ -123,6 +123,11 @@ internal sealed class LogSalvage(LogState state)
                 return;
             }
 
+            if (reason == SalvageReason.Unconfirmed)
+            {
+                salvage.LetExpire();
+            }
+
             salvage.Sync();
         }
         catch (IOException failure) when (failure.IsTransient())

@@ -90,6 +90,9 @@ internal sealed class LogState
     /// <inheritdoc cref="PartitionLog.OnStartMovedOrFailed"/>
     public Action? OnStartMovedOrFailed { get; set; }
 
+    /// <summary>See <see cref="PartitionLog.WatchEnd"/>. Guarded by the append lock.</summary>
+    public Action<long, int>? OnEndMoving { get; set; }
+
     public LogConfig Config
     {
         get => _config;
@@ -134,7 +137,11 @@ internal sealed class LogState
     public long LogEndOffset
     {
         get => Volatile.Read(ref _logEndOffset);
-        set => Volatile.Write(ref _logEndOffset, value);
+        set
+        {
+            OnEndMoving?.Invoke(value, Epochs.EpochOf(value - 1));
+            Volatile.Write(ref _logEndOffset, value);
+        }
     }
 
     public long RecoveryPoint

@@ -38,6 +38,7 @@ public sealed class LogManager : IDisposable
             OnTimedWork = OnTimedWork,
         };
         _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
+        Ends = new RememberedEnds(this, options.HostMemory, _context.Logger);
         Removals = new DirectoryRemovals(_deleted, _context);
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
         Namesakes = new Namesakes(this, _logs, _creation);
@@ -53,6 +54,8 @@ public sealed class LogManager : IDisposable
     internal MovingLogs Moving { get; }
 
     internal DirectoryRemovals Removals { get; }
+
+    internal RememberedEnds Ends { get; }
 
     internal Namesakes Namesakes { get; }
 
@@ -72,8 +75,11 @@ public sealed class LogManager : IDisposable
     /// <summary>Whether the last shutdown was clean in every directory.</summary>
     public bool HadCleanShutdown => _directories.All(directory => directory.HadCleanShutdown);
 
-    /// <summary>The broker epoch of the last run if it is the same in every directory, otherwise -1 (KIP-966).</summary>
-    public long PreviousBrokerEpoch => _directories.Select(directory => directory.PreviousBrokerEpoch).Distinct().ToArray() is [var epoch] ? epoch : -1;
+    /// <summary>The broker epoch of the last run if no directory has lost any of its records, otherwise -1 (KIP-966).</summary>
+    public long PreviousBrokerEpoch =>
+        _directories.Select(directory => directory.PreviousBrokerEpoch).Distinct().ToArray() is [>= 0 and var epoch]
+            ? epoch
+            : Ends.ProvenEpoch;
 
     /// <summary>A log that is taking over is in two of these collections for a moment.</summary>
     private IEnumerable<PartitionLog> AllLogs =>
@@ -90,6 +96,7 @@ public sealed class LogManager : IDisposable
         try
         {
             manager.HighWatermarks = new StartupLoad(manager, manager._logs, manager._deleted, options, manager._context).Run();
+            manager.Ends.Check();
             return manager;
         }
         catch
@@ -132,6 +139,7 @@ public sealed class LogManager : IDisposable
 
         log.UpdateConfig(config);
         AssignTopicId(log, topicId);
+        Ends.Track(log);
         return log;
     }
 
@@ -161,6 +169,9 @@ public sealed class LogManager : IDisposable
     /// <summary>Gives a log that is not in use the high watermark of the last run, so that the next checkpoint does not lose it.</summary>
     internal void RestoreHighWatermark(PartitionLog log) =>
         log.UpdateHighWatermark(Math.Max(log.HighWatermark, Math.Min(HighWatermarks.GetValueOrDefault(log.TopicPartition), log.LogEndOffset)));
+
+    /// <summary>Whether a log ends below the high watermark of the last run. Meaningful until it gets its first role.</summary>
+    internal bool LacksCommitted(PartitionLog log) => log.LogEndOffset < HighWatermarks.GetValueOrDefault(log.TopicPartition);
 
     public LogDirectory DirectoryOf(PartitionLog log)
     {
@@ -275,6 +286,8 @@ public sealed class LogManager : IDisposable
             Guarded(directory, () => directory.WriteCleanShutdown(brokerEpoch));
         }
 
+        Ends.Delete();
+
         // Done last, because it only saves time, and must not take the space that the marker needs.
         Checkpoints.Write(LogDirectory.CheckedEpochsFile);
         Dispose();
@@ -291,6 +304,7 @@ public sealed class LogManager : IDisposable
 
         ReleaseFailed(static work => work());
         _logs.Clear();
+        Ends.Dispose();
         Array.ForEach(_directories, Release);
     }
 
@@ -369,6 +383,7 @@ public sealed class LogManager : IDisposable
         Moving.Unreported.Forget(partition);
         directory.CountLogs(1);
         _logs[partition] = log;
+        Ends.Track(log);
         OnTimedWork();
         return log;
     }
@@ -403,6 +418,7 @@ public sealed class LogManager : IDisposable
 
             LogDirectory directory = DirectoryOf(log);
             directory.CountLogs(-1);
+            Ends.Forget(log);
             try
             {
                 renamed = Removals.Remove(log, directory, suffix);
@@ -481,6 +497,7 @@ public sealed class LogManager : IDisposable
             return;
         }
 
+        Ends.Void();
         StorageLog.DirectoryFailed(_context.Logger, exception, path, "all its partitions");
         foreach ((TopicPartition partition, PartitionLog log) in _logs)
         {

@@ -32,6 +32,9 @@ public sealed record LogManagerOptions
     /// <summary><c>producer.id.expiration.check.interval.ms</c></summary>
     public long ProducerExpirationCheckIntervalMs { get; init; } = 600_000;
 
+    /// <summary>Holds the <see cref="Management.RememberedEnds"/>.</summary>
+    internal Disk.IHostMemory? HostMemory { get; init; }
+
     /// <summary>Called once for each log directory that fails. Its logs are not served after that.</summary>
     public Action<Directories.LogDirectory> OnDirectoryFailure { get; init; } = static _ => { };
 }

@@ -21,6 +21,7 @@ public sealed class KafkaNode
     private readonly FrozenClockDriver _clock;
     private readonly MemoryNetwork _network;
     private readonly RequestTap _tap;
+    private readonly NodeMemory _memory;
     private volatile KafkaBroker? _broker;
     private Task _selfStop = Task.CompletedTask;
     private int _port;
@@ -43,6 +44,7 @@ public sealed class KafkaNode
         _tap = tap;
         _time = time;
         _clock = new(options.Time, time);
+        _memory = new(time);
         Disk = new(options.InMemoryDisk ? new MemoryDisk(time) : FileDisk.Instance);
     }
 
@@ -120,6 +122,7 @@ public sealed class KafkaNode
             Logging = _options.LogsBrokerDetails ? _options.Logging : new BriefBrokerLogging(_options.Logging),
             Time = _time,
             Disk = Disk,
+            HostMemory = _memory,
             ObjectStore = _options.ObjectStore,
             Decorate = _tap.Decorate,
             ClusterId = ClusterId,

@@ -9,6 +9,15 @@ internal sealed class LogLines : ILogger, ILoggerFactory
 
     public LogLevel Lowest { get; init; }
 
+    /// <summary>Waits for a line that contains a text.</summary>
+    public Task UntilAsync(string text) => Wait.UntilAsync(() =>
+    {
+        lock (Texts)
+        {
+            return Task.FromResult(Texts.Exists(line => line.Contains(text, StringComparison.Ordinal)));
+        }
+    });
+
     public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
 
     public bool IsEnabled(LogLevel logLevel) => logLevel >= Lowest;

@@ -159,6 +159,39 @@ public sealed class SalvageTests : IDisposable
     }
 
     [Fact]
+    public void Damaged_replica_cuts_nothing_once_its_source_has_left()
+    {
+        LeadWithDamage();
+        Assign(State(leader: 3, Epoch, isr: [3]));
+        Assert.Equal((10, false), (CutDamage(), _replica.Repair.MustWithdraw));
+
+        _replica.Repair.OnSearched(Epoch, from: 4, source: null);
+
+        Assert.Equal((10, 10), (CutDamage(), FollowerLog.Begin(_replica, Epoch).Offset));
+        Assert.Empty(Strays);
+    }
+
+    [Theory]
+    [InlineData(6, 1, 6, true)]
+    [InlineData(6, 1, 8, false)]
+    [InlineData(6, 30, 29, true)]
+    [InlineData(6, 30, 31, false)]
+    [InlineData(6, -1, 999, true)]
+    [InlineData(3, 1, 999, true)] // committed
+    public void Only_copies_of_unconfirmed_records_expire(int shared, int retentionDays, int days, bool isKept)
+    {
+        const long DayMs = 24 * 3_600_000;
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        Diverge(shared);
+        RunBackground();
+        _logs.UpdateConfig(Id.Topic, new LogConfig { RetentionMs = Math.Max(retentionDays * DayMs, -1) });
+
+        _logs.Tick(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() + (days * DayMs));
+
+        Assert.Equal(isKept ? 1 : 0, Strays.Length);
+    }
+
+    [Fact]
     public void Leader_with_intact_records_stays()
     {
         Assign(State(leader: 2, epoch: 2, isr: [1, 2]));
@@ -203,6 +236,17 @@ public sealed class SalvageTests : IDisposable
         _replica.AppendAsFollower(Batches(4, 5), Epoch + 2, highWatermark: 5, logStart: 0);
         Assert.True(_replica.Repair.MustWithdraw);
         _replica.AppendAsFollower(Batches(5, 6), Epoch + 2, highWatermark: 5, logStart: 0);
+        Assert.False(_replica.Repair.MustWithdraw);
+    }
+
+    [Fact]
+    public void Damaged_replica_returns_when_the_election_needs_its_log()
+    {
+        LeadWithDamage();
+        Assign(State(leader: 1, Epoch, isr: [1]));
+
+        Assign(State(leader: -1, Epoch + 1, isr: [1]) with { LeaderRecoveryState = PartitionRegistration.Recovering });
+
         Assert.False(_replica.Repair.MustWithdraw);
     }
 
@@ -319,7 +363,7 @@ public sealed class SalvageTests : IDisposable
         FollowerLog.Begin(_replica, Epoch),
         new() { LogStartOffset = leaderStart, DivergingEpoch = new() { Epoch = 1, EndOffset = shared } });
 
-    /// <summary>Changes a byte of the batch at offset 5.</summary>
+    /// <summary>Changes a byte of the batch at offset 5, which broker 1 has intact.</summary>
     private void LeadWithDamage(int position = 66)
     {
         Assign(State(leader: 2, epoch: 2, isr: [1, 2]));
@@ -330,6 +374,7 @@ public sealed class SalvageTests : IDisposable
 
         _replica.Repair.Verify(offset: 4, 2 * BatchBytes);
         RunBackground();
+        _replica.Repair.OnSearched(leaderEpoch: 2, from: 4, source: 1);
     }
 
     /// <summary>Returns where the log ends after two responses.</summary>

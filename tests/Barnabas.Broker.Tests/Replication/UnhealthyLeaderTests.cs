@@ -1,3 +1,4 @@
+using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.LogDirs;
 using Barnabas.Broker.Tests.ZooKeeperMode;
@@ -106,17 +107,110 @@ public sealed class UnhealthyLeaderTests
         await StartAsync(site, 3, added);
         await CreateAndWriteAsync(damaged);
         byte[] intact = _disk.ReadFile(Segment);
-        using (var file = _disk.Open(Segment, create: false))
-        {
-            file.Write("y"u8, intact.Length - 2);
-        }
+        SpoilLastBatch(_disk);
 
-        var move = new AlterPartitionReassignmentsRequest { Topics = [new() { Name = Topic, Partitions = [new() { Replicas = [1, 2, 3] }] }] };
-        Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(damaged, move, 0)).ErrorCode);
+        await AddThirdAsync(damaged);
         await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 3);
 
         Assert.Equal(intact, added.ReadFile(Segment));
         Assert.Equal(intact, _disk.ReadFile(Segment));
+    }
+
+    [Fact]
+    public async Task Two_replicas_with_a_bad_byte_each_keep_their_records_and_take_writes()
+    {
+        await using var site = await QuorumSite.StartAsync(settings: TwoInSync);
+        var log = new LogLines();
+        var leader = await site.StartBrokerAsync(1, adjust: options => options with { Disk = _disk, Logging = log });
+        var otherDisk = new MemoryDisk(TimeProvider.System);
+        await StartAsync(site, 2, otherDisk);
+        await site.StartBrokerAsync(3);
+        await CreateAndWriteAsync(leader);
+        SpoilLastBatch(_disk);
+        await QuorumSite.UntilWrittenAsync(leader, Topic);
+        SpoilLastBatch(otherDisk);
+        byte[] records = _disk.ReadFile(Segment);
+
+        await AddThirdAsync(leader);
+        await log.UntilAsync("broker 2 is damaged at offset");
+
+        await QuorumSite.UntilWrittenAsync(leader, Topic);
+        Assert.Equal(records, _disk.ReadFile(Segment)[..records.Length]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Longest_log_has_its_hole_filled_if_a_shorter_one_has_the_records(bool isFilled)
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var shorterDisk = new MemoryDisk(TimeProvider.System);
+        var longest = await StartAsync(site, 1, _disk, "log.segment.bytes=1048576");
+        var empty = await site.StartBrokerAsync(2);
+        var shorter = await StartAsync(site, 3, shorterDisk);
+        await QuorumSite.CreateTopicAsync(longest, Topic, 1, 2, 3);
+        await empty.StopAsync();
+        await QuorumSite.UntilWrittenAsync(longest, Topic);
+        await (isFilled ? Task.CompletedTask : shorter.StopAsync());
+        await WriteLargeAsync('a');
+        await (isFilled ? shorter.StopAsync() : Task.CompletedTask);
+        await WriteLargeAsync('b');
+        await longest.StopAsync();
+        SpoilLastBatch(_disk);
+        _disk.DeleteFile(Path.ChangeExtension(Segment, "index"));
+
+        var emptyDisk = new MemoryDisk(TimeProvider.System);
+        await StartAsync(site, 2, emptyDisk);
+        await StartAsync(site, 3, shorterDisk);
+        await StartAsync(site, 1, _disk);
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 3);
+
+        Assert.All([_disk, emptyDisk, shorterDisk], disk => Assert.Equal((isFilled, true), (Has(disk, 'a'), Has(disk, 'b'))));
+
+        async Task WriteLargeAsync(char letter)
+        {
+            var response = await ZooKeeperSite.CallAsync(longest, EmbeddedBroker.ProduceRequestOf(Topic, 0, new string(letter, 600_000)), 9);
+            Assert.Equal(ErrorCode.None, response.Responses[0].PartitionResponses[0].ErrorCode);
+        }
+
+        static bool Has(MemoryDisk disk, char letter) => disk.Files(Folder)
+            .Where(static name => name.EndsWith(".log", StringComparison.Ordinal))
+            .Any(name => disk.ReadFile($"{Folder}/{name}").AsSpan().Count((byte)letter) >= 600_000);
+    }
+
+    [Fact]
+    public async Task Broker_whose_metadata_hangs_is_fenced_and_sends_its_clients_to_the_new_leader()
+    {
+        var disk = FreezableDisk.Create();
+        await using var site = await QuorumSite.StartCombinedAsync(
+            options => options with { Disk = disk.Disk }, $"log.dirs={FreezableDisk.Cold}", "log.dir.failure.timeout.ms=1000");
+        var hung = site.Controller;
+        var other = await site.StartBrokerAsync(2);
+        await QuorumSite.CreateTopicAsync(hung, Topic, 9, 2);
+        await QuorumSite.UntilWrittenAsync(hung, Topic);
+        var table = hung.Partitions;
+
+        disk.ColdDisk.Stall();
+        try
+        {
+            await QuorumSite.CreateTopicAsync(other, "trap", 9, 2);
+            await QuorumSite.UntilAsync(() => other.Image.Cluster.Broker(9)!.Fenced && table.AreRolesOutdated);
+            await QuorumSite.CreateTopicAsync(other, "later", 2);
+
+            var told = await ZooKeeperSite.CallAsync(hung, new MetadataRequest { Topics = [new() { Name = Topic }] }, 9);
+            Assert.Equal(2, told.Topics[0].Partitions[0].LeaderId);
+            Assert.Equal(ErrorCode.NotLeaderOrFollower, await QuorumSite.ProduceAsync(hung, Topic));
+            var deleted = await ZooKeeperSite.CallAsync(hung, new DeleteTopicsRequest { TopicNames = ["later"], TimeoutMs = 600_000 }, 4);
+            Assert.Equal(ErrorCode.None, deleted.Responses[0].ErrorCode);
+        }
+        finally
+        {
+            disk.Thaw();
+        }
+
+        await QuorumSite.UntilAsync(() => other.Image.Topics.Partition(Topic, 0)!.Isr.Length == 2);
+        await other.StopAsync();
+        await QuorumSite.UntilWrittenAsync(hung, Topic);
     }
 
     [Fact]
@@ -162,6 +256,18 @@ public sealed class UnhealthyLeaderTests
 
         await ZooKeeperSite.UntilAsync(() => site[2].Image.Topics.Partition(Topic, 0) is { Leader: 2, Isr.Length: 2 });
         Assert.Equal(last + 1, await site.ProduceAsync(2, Topic));
+    }
+
+    private static void SpoilLastBatch(MemoryDisk disk)
+    {
+        using var file = disk.Open(Segment, create: false);
+        file.Write("y"u8, file.Length - 2);
+    }
+
+    private static async Task AddThirdAsync(KafkaBroker broker)
+    {
+        var move = new AlterPartitionReassignmentsRequest { Topics = [new() { Name = Topic, Partitions = [new() { Replicas = [1, 2, 3] }] }] };
+        Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(broker, move, 0)).ErrorCode);
     }
 
     private static Task<KafkaBroker> StartAsync(QuorumSite site, int id, IDisk disk, params string[] settings) =>

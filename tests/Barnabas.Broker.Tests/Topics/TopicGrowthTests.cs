@@ -1,5 +1,6 @@
 using Barnabas.Broker.Tests.Authentication;
 using Barnabas.Broker.Tests.Cluster;
+using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Broker.Topics;
@@ -42,6 +43,23 @@ public sealed class TopicGrowthTests
         (int InSync, string Minimum) State() => (
             first.Image.Topics.Find(Topic)!.Partitions.Min(static partition => partition.Isr.Length),
             first.Image.Configurations.OfTopic(Topic)["min.insync.replicas"]);
+    }
+
+    [Fact]
+    public async Task Growth_that_waits_for_a_dead_broker_says_so()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var log = new LogLines();
+        var first = await site.StartBrokerAsync(1, adjust: options => options with { HasConfigurationFile = false, Logging = log });
+        await QuorumSite.CreateTopicAsync(first, Topic, 1);
+        await QuorumSite.UntilAsync(() => TopicGrowth.MarkOf(Topic, first.Image) == 1);
+        await ZooKeeperSite.CallAsync(first, TopicGrowth.Mark(Topic, 2), 1);
+        await (await site.StartBrokerAsync(2)).StopAsync();
+
+        var move = new AlterPartitionReassignmentsRequest { Topics = [new() { Name = Topic, Partitions = [new() { Replicas = [1, 2] }] }] };
+        await ZooKeeperSite.CallAsync(first, move, 0);
+
+        await log.UntilAsync($"{Topic} waits for broker 2, which is down");
     }
 
     [Theory]

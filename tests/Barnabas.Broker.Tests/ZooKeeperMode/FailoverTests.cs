@@ -55,6 +55,32 @@ public sealed class FailoverTests
         Assert.Equal(1, await site.ProduceAsync(3, "orders"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_short_log_that_comes_back_alone_waits_for_the_other_or_the_operator(bool goesOn)
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 3);
+        await site.CreateTopicAsync("orders", 2, 3);
+        await site.ProduceAsync(2, "orders");
+        await site[3].StopAsync();
+        await site[2].StopAsync();
+        Directory.Delete(Path.Combine(site.DirectoryOf("2"), "orders-0"), recursive: true);
+
+        await site.StartBrokerAsync(2);
+        await ZooKeeperSite.UntilAsync(() => site[1].Image.Topics.Partition("orders", 0)!.IsLastInSyncDoubted);
+        if (goesOn)
+        {
+            await ZooKeeperSite.CallAsync(site[1], new ElectLeadersRequest { ElectionType = 1, TopicPartitions = null }, 2);
+            Assert.Equal(0, await site.ProduceAsync(2, "orders"));
+        }
+        else
+        {
+            await site.StartBrokerAsync(3);
+            Assert.Equal(1, await site.ProduceAsync(3, "orders"));
+        }
+    }
+
     [Fact]
     public async Task The_replicas_on_a_failed_disk_are_led_by_others()
     {

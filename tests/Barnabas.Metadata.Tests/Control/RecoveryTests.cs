@@ -182,6 +182,29 @@ public sealed class RecoveryTests
         Assert.Equal(1, _controller.Image.Topics.Partition(single, 0)!.Leader);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_move_that_is_cancelled_uncleanly_leaves_the_best_old_replica_leading(bool hasElr)
+    {
+        Start(hasElr);
+        _controller.Start(4);
+        Guid topic = _controller.Assign("orders", [1, 2], ("unclean.leader.election.enable", "true"));
+        Move([3, 4]);
+        _controller.ReportIsr(topic, 1, 3);
+        _controller.Fence(1);
+        _controller.Heartbeat(1);
+
+        Move(null);
+        Return(1, "700 0@0");
+        Return(2, "900 0@0");
+
+        Assert.Equal((2, 2), (Partition.Leader, Assert.Single(Partition.Isr)));
+
+        void Move(List<int>? replicas) => _controller.Apply(_controller.Controller.AlterPartitionReassignments(
+            new AlterPartitionReassignmentsRequest { Topics = [new() { Name = "orders", Partitions = [new() { Replicas = replicas }] }] }));
+    }
+
     [Fact]
     public void More_partitions_than_fit_into_a_heartbeat_all_get_a_leader()
     {

@@ -78,6 +78,7 @@ internal sealed class BlackoutRun
         }
 
         Require(() => Partitions.All(index => IsServed(index, inSync: Machines.Count)), "All brokers are back, but not in sync.");
+        KillWithOneDown();
         int[] promised = [.. _writer.Acknowledged.Where(number => number > _lastBeforeBlackout || _kept.Contains(number))];
         int[] unserved = [.. promised.Except(_world.Failure is null ? Served() : promised)];
         if (unserved.Except(goesOn ? SetAside() : []).ToArray() is [_, ..] lost)
@@ -91,7 +92,11 @@ internal sealed class BlackoutRun
 
     private void CutPower()
     {
-        _machines.KillAll();
+        foreach (Node broker in _brokers)
+        {
+            (_random.Next(3) == 0 ? (Action)broker.LoseVolumes : broker.Kill)();
+        }
+
         _lastBeforeBlackout = _writer.LastSent;
         TimeSpan absence = TimeSpan.Zero;
         foreach (Node broker in _brokers)
@@ -99,6 +104,28 @@ internal sealed class BlackoutRun
             _kept.UnionWith(Partitions.SelectMany(index => RecordsIn(broker, $"{Topic.Name}-{index}")));
             absence += TimeSpan.FromMilliseconds(200) + (UpTo(seconds: 20) * _random.NextDouble());
             broker.Rest(absence);
+        }
+    }
+
+    /// <summary>Killed processes have lost nothing, so the partitions must not wait for the absent broker.</summary>
+    private void KillWithOneDown()
+    {
+        _brokers[0].Kill();
+        _brokers[0].Rest(3 * Recovery);
+        RequireWrites("Two brokers do not go on without the third.");
+        foreach (Node broker in _brokers[1..])
+        {
+            _world.RunFor(UpTo(seconds: 2));
+            broker.Crash();
+            broker.Rest(UpTo(seconds: 5));
+        }
+
+        RequireWrites("Brokers that were only killed wait for one that was down before.");
+
+        void RequireWrites(string otherwise)
+        {
+            int sent = _writer.LastSent;
+            Require(() => Partitions.All(index => IsServed(index, inSync: 2, after: sent)), otherwise);
         }
     }
 
@@ -121,8 +148,8 @@ internal sealed class BlackoutRun
         absent.Rest(TimeSpan.Zero);
     }
 
-    private bool IsServed(int partition, int inSync) =>
-        _writer.Acknowledged.Exists(number => number > _lastBeforeBlackout && number % Topic.Partitions == partition)
+    private bool IsServed(int partition, int inSync, int? after = null) =>
+        _writer.Acknowledged.Exists(number => number > (after ?? _lastBeforeBlackout) && number % Topic.Partitions == partition)
         && _ledger.Find(Topic.Name, partition) is { Leader: > 0 } state
         && state.Isr.Length == inSync;
 

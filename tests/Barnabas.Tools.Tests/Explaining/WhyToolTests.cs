@@ -45,8 +45,15 @@ public sealed class WhyToolTests
         string server = $"--bootstrap-server {cluster.Node(3).Address} --topic orders";
         (await OurTool.RunAsync("topics", $"{server} --create --replica-assignment 3:1:2 --config min.insync.replicas=3")).Succeeded();
         (await OurTool.RunAsync("console-producer", server, "first\nsecond\n")).Succeeded();
+        (await OurTool.RunAsync("console-producer", server, "third\n")).Succeeded();
         await cluster.KillAsync();
         cluster.Node(1).Disk.DeleteDirectory(Path.Combine(cluster.Node(1).DataDirectory, "orders-0"));
+        string segment = Path.Combine(cluster.Node(2).DataDirectory, "orders-0", "00000000000000000000.log");
+        using (var torn = cluster.Node(2).Disk.Open(segment, create: false))
+        {
+            torn.SetLength(torn.Length - 1);
+        }
+
         await Task.WhenAll(cluster.Node(1).StartAgainAsync(), cluster.Node(2).StartAgainAsync());
 
         var told = await UntilToldAsync(

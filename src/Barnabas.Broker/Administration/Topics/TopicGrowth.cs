@@ -61,6 +61,11 @@ internal static class TopicGrowth
         return wanted > given ? Grow(topic, wanted, brokers) : null;
     }
 
+    /// <summary>The brokers that are down while a growing topic is being copied to them.</summary>
+    public static int[] AwaitedBrokers(TopicImage topic, MetadataImage image) => MarkOf(topic.Name, image) is null
+        ? []
+        : [.. topic.Partitions.SelectMany(static partition => partition.AddingReplicas).Distinct().Where(id => !image.Cluster.IsActive(id)).Order()];
+
     private static Step.Reassign Grow(TopicImage topic, int wanted, BrokerRegistration[] brokers)
     {
         var partitions =

@@ -19,12 +19,16 @@ internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart met
     private readonly ILogger _logger = node.Logging.CreateLogger<TopicGrowthPart>();
     private readonly Lock _gate = new();
     private readonly Dictionary<string, ErrorCode> _lastErrors = [];
+
+    /// <summary>The brokers that the last warning of each topic has named. Owned by the metadata loop.</summary>
+    private readonly Dictionary<string, int[]> _awaited = [];
     private bool _isRunning;
 
     public override IEnumerable<IMetadataPublisher> Subscribers => [metadata.Hosting.Before(this)];
 
     public void OnMetadataChange(MetadataChange change)
     {
+        WarnOfAbsentBrokers(change.Image);
         lock (_gate)
         {
             if (_isRunning || TakeSteps().Length == 0)
@@ -34,6 +38,21 @@ internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart met
         }
 
         Tasks.StartLoop("adding replicas to internal topics", RunAsync);
+    }
+
+    /// <summary>Every broker warns, because the one that takes the steps may be down too.</summary>
+    private void WarnOfAbsentBrokers(MetadataImage image)
+    {
+        foreach (string name in InternalTopicSettings.Names)
+        {
+            int[] awaited = image.Topics.Find(name) is { } topic ? TopicGrowth.AwaitedBrokers(topic, image) : [];
+            foreach (int broker in awaited.Except([node.Id, .. _awaited.GetValueOrDefault(name, [])]))
+            {
+                LogAwaits(name, broker);
+            }
+
+            _awaited[name] = awaited;
+        }
     }
 
     /// <summary>Returns the next step of each topic. The loop counts as running for as long as there are any.</summary>
@@ -114,6 +133,12 @@ internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart met
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Topic} was created for fewer brokers, and now gets {Replicas} replicas")]
     private partial void LogGrowing(string topic, int replicas);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Topic} waits for broker {Broker}, which is down, and gains no other replicas meanwhile. Start that broker, "
+            + "or cancel the move with kafka-reassign-partitions.sh --cancel")]
+    private partial void LogAwaits(string topic, int broker);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -21,8 +21,8 @@ internal sealed class TopicsPart(NodeContext node, MetadataPart metadata) : Node
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
     [
-        new MetadataHandler(node.Identity, metadata.Image, () => node.Current.Value, Creation),
-        new DescribeTopicPartitionsHandler(metadata.Image, () => node.Current.Value),
+        new MetadataHandler(node.Identity, metadata.ImageForClients, () => node.Current.Value, Creation),
+        new DescribeTopicPartitionsHandler(metadata.ImageForClients, () => node.Current.Value),
         new CreateTopicsHandler(site.Controller, node.Time),
         new DeleteTopicsHandler(site.Controller, node.Time),
         new CreatePartitionsHandler(site.Controller, node.Time),

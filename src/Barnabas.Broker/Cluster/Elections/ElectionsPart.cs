@@ -130,8 +130,8 @@ internal sealed partial class ElectionsPart : BackgroundPart
         return
         [
             .. from partition in leaderless
-               let candidates = new Candidates(image.Cluster, partition.Item, replica => logs.GetValueOrDefault((partition.Index, replica)))
-               from text in candidates.DescribeWait(topic.Name, partition.Index)
+               let candidates = new Candidates(image.Cluster, topic, partition.Index, replica => logs.GetValueOrDefault((partition.Index, replica)))
+               from text in candidates.DescribeWait()
                select (partition.Index, text),
         ];
     }

@@ -14,11 +14,6 @@ namespace Barnabas.Broker.Elections;
 /// </summary>
 internal sealed class PeerLogs(PeerQuestions peers, int brokerId)
 {
-    /// <summary>Followers answer requests with this id, too.</summary>
-    private const int DebuggingReplicaId = -2;
-
-    private const short FirstFetchWithReplicaState = 15;
-
     private readonly List<LogReport> _reports = [];
 
     /// <summary>Why a question was left unanswered, unless the broker's metadata was only behind or ahead.</summary>
@@ -45,11 +40,8 @@ internal sealed class PeerLogs(PeerQuestions peers, int brokerId)
     }
 
     /// <summary>A fetch beyond the end diverges, so its response has the end of the named epoch, and no records.</summary>
-    private static FetchRequest FetchOf(List<Probe> probes, short version) => new()
-    {
-        ReplicaId = version < FirstFetchWithReplicaState ? DebuggingReplicaId : -1,
-        ReplicaState = new() { ReplicaId = version < FirstFetchWithReplicaState ? -1 : DebuggingReplicaId },
-        Topics =
+    private static FetchRequest FetchOf(List<Probe> probes, short version) => PeerRequests.Fetch(
+        version,
         [
             .. probes.GroupBy(static probe => (probe.Topic, probe.Question.TopicId)).Select(static topic => new FetchRequest.FetchTopic
             {
@@ -66,12 +58,11 @@ internal sealed class PeerLogs(PeerQuestions peers, int brokerId)
                     }),
                 ],
             }),
-        ],
-    };
+        ]);
 
     private static ListOffsetsRequest ListOffsetsOf(List<(string Topic, LogQuestion Question)> questions) => new()
     {
-        ReplicaId = DebuggingReplicaId,
+        ReplicaId = PeerRequests.DebuggingReplicaId,
         Topics =
         [
             .. questions.GroupBy(static asked => asked.Topic).Select(static topic => new ListOffsetsRequest.ListOffsetsTopic

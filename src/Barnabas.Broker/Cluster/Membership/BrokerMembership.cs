@@ -78,6 +78,9 @@ internal sealed partial class BrokerMembership : IDisposable
     /// <summary>Whether this node's own controller is the only one.</summary>
     public required Func<bool> IsOnlyController { get; init; }
 
+    /// <summary>Whether the broker has to be fenced because it cannot apply the metadata.</summary>
+    public Func<bool> IsStuck { get; init; } = static () => false;
+
     /// <summary>Null if this broker reports no logs.</summary>
     public SurveyMailbox? Survey { get; init; }
 
@@ -197,12 +200,13 @@ internal sealed partial class BrokerMembership : IDisposable
                 return _machine.OnRegistration(response, Now);
             }
 
+            _machine.IsStuck = IsStuck();
             var heartbeat = new BrokerHeartbeatRequest
             {
                 BrokerId = _registration.BrokerId,
                 BrokerEpoch = _machine.BrokerEpoch,
                 CurrentMetadataOffset = _metadataOffset(),
-                WantFence = _machine.WantsFence,
+                WantFence = _machine.WantsFence || _machine.IsStuck,
                 WantShutDown = _machine.State == MembershipState.Leaving,
                 OfflineLogDirs = [.. LostDirectories()],
                 CordonedLogDirs = [.. CordonedDirectories()],

@@ -32,6 +32,9 @@ internal sealed class MembershipMachine(MembershipOptions options)
     /// <summary>Whether the broker wants to stay fenced, because it is not ready to serve clients.</summary>
     public bool WantsFence => !_isReady;
 
+    /// <summary>Whether the latest heartbeat has asked for a fence although the broker was ready.</summary>
+    public bool IsStuck { get; set; }
+
     /// <summary>Starts the machine. Times are relative to an arbitrary origin.</summary>
     public void Start(TimeSpan now) => _lastProgress = now;
 
@@ -90,7 +93,7 @@ internal sealed class MembershipMachine(MembershipOptions options)
     private TimeSpan WhileStaying(BrokerHeartbeatResponse response, TimeSpan now)
     {
         State = response.IsFenced ? MembershipState.Fenced : MembershipState.Active;
-        if (response.IsFenced && _isReady)
+        if (response.IsFenced && _isReady && !IsStuck)
         {
             return Fail("The broker has not read its registration yet, so the controller keeps it fenced.", now);
         }

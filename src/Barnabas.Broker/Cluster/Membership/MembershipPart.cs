@@ -42,6 +42,18 @@ internal sealed class MembershipPart(
                 node.Logging.CreateLogger<IsolationWatch>());
             isolation.Start(Tasks);
         }
+
+        if (server is not null && metadata.Source.Stall is { } stall)
+        {
+            stall.FenceChanged += isFenced =>
+            {
+                replication.Partitions.AreRolesOutdated = isFenced;
+                if (isFenced)
+                {
+                    server.Disconnect(static _ => true, CloseCause.SentAway, "this broker is fenced because a disk hangs");
+                }
+            };
+        }
     }
 
     /// <summary>

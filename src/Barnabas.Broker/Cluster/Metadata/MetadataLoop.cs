@@ -14,6 +14,9 @@ namespace Barnabas.Broker.Metadata;
 /// <param name="onFailure">Called if a subscriber throws. Nothing is applied after that, so the node must stop.</param>
 internal sealed class MetadataLoop(Threads threads, Action<Exception> onFailure) : IMetadataPublisher, IAsyncDisposable
 {
+    /// <summary>Further changes are merged into one, as if the node had loaded a snapshot.</summary>
+    public const int MaxQueuedChanges = 1000;
+
     private readonly List<IMetadataPublisher> _subscribers = [];
 
     // Writers only wake the loop, so there is no need to do that on another thread.
@@ -24,6 +27,16 @@ internal sealed class MetadataLoop(Threads threads, Action<Exception> onFailure)
     private Task _running = Task.CompletedTask;
     private Exception? _failure;
 
+    /// <summary>Rises before and after each step, so it is odd during one.</summary>
+    private long _progress;
+    private int _queuedChanges;
+
+    /// <summary>The image after the merged changes, while their step is queued.</summary>
+    private MetadataImage? _merged;
+
+    /// <summary>Identifies the step that is running, or is null.</summary>
+    public long? CurrentStep => Volatile.Read(ref _progress) is var progress && long.IsOddInteger(progress) ? progress : null;
+
     /// <summary>The metadata that the subscribers have applied, or are applying.</summary>
     public MetadataImage Image => _image;
 
@@ -32,7 +45,23 @@ internal sealed class MetadataLoop(Threads threads, Action<Exception> onFailure)
 
     public void Start() => _running = threads.Run("metadata", Run());
 
-    public void OnMetadataChange(MetadataChange change) => Post(() => Publish(change));
+    /// <summary>Called by one thread.</summary>
+    public void OnMetadataChange(MetadataChange change)
+    {
+        if (Volatile.Read(ref _merged) is null && Volatile.Read(ref _queuedChanges) < MaxQueuedChanges)
+        {
+            Interlocked.Increment(ref _queuedChanges);
+            Post(() =>
+            {
+                Interlocked.Decrement(ref _queuedChanges);
+                Publish(change);
+            });
+        }
+        else if (Interlocked.Exchange(ref _merged, change.Image) is null)
+        {
+            Post(() => Publish(ImageDifference.Between(_image, Interlocked.Exchange(ref _merged, null)!)));
+        }
+    }
 
     /// <summary>Runs an action after the changes queued so far, unless the loop has stopped.</summary>
     public void Post(Action action) => _steps.Writer.TryWrite(new Step(action, null));
@@ -76,7 +105,9 @@ internal sealed class MetadataLoop(Threads threads, Action<Exception> onFailure)
                 continue;
             }
 
+            Interlocked.Increment(ref _progress);
             _failure ??= FailureOf(step.Action);
+            Interlocked.Increment(ref _progress);
             if (_failure is null)
             {
                 step.Done?.Complete();

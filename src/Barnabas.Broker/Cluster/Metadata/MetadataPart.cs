@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>The node's metadata, from a KRaft quorum or from ZooKeeper, and the subscriptions of all other parts to it.</summary>
-internal sealed class MetadataPart : BackgroundPart
+internal sealed class MetadataPart : BackgroundPart, IMetadataPublisher
 {
     private readonly NodeContext _node;
     private readonly StoragePart _storage;
@@ -47,7 +47,19 @@ internal sealed class MetadataPart : BackgroundPart
     /// <summary>Whether a subscriber has failed and waits for the next change.</summary>
     public bool IsSubscriberBehind => _guards.Exists(static guard => guard.IsBehind);
 
-    public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_metrics.OnChange), Arrivals];
+    public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_metrics.OnChange), Arrivals, Hosting.Before(this)];
+
+    /// <summary>The metadata that clients are sent, which must name the new leaders even if this broker cannot apply it.</summary>
+    public MetadataImage ImageForClients() => Source.Stall is { IsStuck: true } ? Source.Committed : Source.Image;
+
+    /// <summary>A single broker is elected after a kill anyway.</summary>
+    public void OnMetadataChange(MetadataChange change)
+    {
+        if (change.Image.Cluster.Brokers.Count > 1)
+        {
+            _storage.Logs.Ends.Begin(Own.Epoch);
+        }
+    }
 
     /// <summary>Subscribes the parts in their order.</summary>
     public void Subscribe(IEnumerable<NodePart> parts)

@@ -89,6 +89,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             options.Logging.CreateLogger<ControllerLoop>());
         _applying = new MetadataLoop(options.Threads, failure => Loop.Post(() => ExceptionDispatchInfo.Throw(failure)));
         Loop.Subscribe(_applying);
+        Stall = new MetadataStall(identity.NodeId, _applying, () => Loop.Image, storage.Watch, configuration, _logger);
         if (configuration.IsController)
         {
             var watch = new DeadBrokerWatch(
@@ -117,8 +118,8 @@ internal sealed class QuorumMetadata : INodeMetadata
             new(Loop) { QuorumUpgrade = upgrade, Tasks = tasks, Mutations = mutations, CatchUp = catchUp };
 
         // The clients of other brokers must not depend on the disks of this one.
-        LocalController = Local(() => _applying.CatchUpAsync().WaitAsync(RemoteController.MaxLag, options.Time));
-        var own = Local(_applying.CatchUpAsync);
+        LocalController = Local(() => AwaitAppliedAsync(isBrief: true));
+        var own = Local(() => AwaitAppliedAsync(isBrief: false));
         var self = new LocalReplica(identity.ClusterId, identity.NodeId);
         ActiveController = new NearestController(
             own, new RemoteController(_member.Controllers, Applied, options.Time), () => _member.Quorum.Leader.IsLeader(identity.NodeId));
@@ -170,6 +171,8 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     /// <summary>The connections to the active controller.</summary>
     public IControllerChannel Controllers => _member.Controllers;
+
+    public MetadataStall Stall { get; }
 
     public SurveyMailbox Survey { get; }
 
@@ -238,6 +241,7 @@ internal sealed class QuorumMetadata : INodeMetadata
                 LacksDirectories = () => Applied.Image is { Features.MetadataVersion.SupportsDirectoryAssignment: true } image
                     && image.Cluster.Broker(broker.BrokerId) is { Directories.IsEmpty: true },
                 Survey = Survey,
+                IsStuck = () => Stall.WantsFence,
                 IsOnlyController = () => _member.IsOnlyVoter,
                 LostDirectories = () => DirectoryIds(static directory => !directory.IsOnline),
                 CordonedDirectories = () => DirectoryIds(static directory => directory.IsCordoned),
@@ -289,6 +293,18 @@ internal sealed class QuorumMetadata : INodeMetadata
         await _applying.DisposeAsync().ConfigureAwait(false);
         await (Migration?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
         await _member.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Waits until a committed change is applied, but only briefly once the loop is stuck.</summary>
+    private async Task AwaitAppliedAsync(bool isBrief)
+    {
+        // Nothing is queued then. The pause keeps a caller that looks for its change from repeating it at once.
+        Task applied = Stall.IsStuck ? _tasks.DelayAsync(RemoteController.MaxLag) : _applying.CatchUpAsync();
+        do
+        {
+            await applied.WaitAsync(RemoteController.MaxLag, _options.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        while (!applied.IsCompleted && !isBrief && !Stall.IsStuck);
     }
 
     private IApiHandler[] ClusterChangesBy(IClusterController controller) =>

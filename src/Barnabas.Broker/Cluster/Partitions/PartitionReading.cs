@@ -50,6 +50,11 @@ internal static class PartitionReading
             return new(ErrorCode.None, partition.HighWatermark, partition.Log.LastStableOffset, partition.Log.LogStartOffset, RecordData.Empty) { PreferredReplica = near };
         }
 
+        if (limits.ReplicaId != DebuggingConsumer && partition.Repair.Withholds(asked.FetchOffset))
+        {
+            return FetchPartitionResult.Failed(ErrorCode.KafkaStorageError);
+        }
+
         // Read this before the records: a follower that gets all of them has caught up with this end offset, not with what is appended meanwhile.
         long logEnd = partition.Log.LogEndOffset;
         long highWatermark = partition.HighWatermark;

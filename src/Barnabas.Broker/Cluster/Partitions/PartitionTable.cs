@@ -22,6 +22,13 @@ public sealed class PartitionTable
     /// </summary>
     internal Func<string?, Guid, int, bool> IsElsewhere { get; set; } = static (_, _, _) => false;
 
+    /// <summary>Whether this broker is known to lead nothing, although the metadata publisher has yet to say so.</summary>
+    internal bool AreRolesOutdated
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Finds a partition that this broker leads, or returns the error for a request that names it.</summary>
     public ErrorCode Find(string topic, int index, out Partition? partition) => RequireLeader(FindReplica(topic, index, out partition), ref partition);
 
@@ -86,9 +93,9 @@ public sealed class PartitionTable
         _byName[topic.Name] = topic;
     }
 
-    private static ErrorCode RequireLeader(ErrorCode error, ref Partition? partition)
+    private ErrorCode RequireLeader(ErrorCode error, ref Partition? partition)
     {
-        if (partition is { Role.IsLeader: false })
+        if (partition is not null && (!partition.Role.IsLeader || AreRolesOutdated))
         {
             partition = null;
             return ErrorCode.NotLeaderOrFollower;

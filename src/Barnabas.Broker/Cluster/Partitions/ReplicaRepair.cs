@@ -6,14 +6,22 @@ using Barnabas.Storage.Context;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// Takes a replica that has damaged or lost records out of service, and back. It gives way to another in-sync replica, cuts
-/// the damage off when the controller cannot elect it any more, and stays withdrawn while the metadata credits it with
-/// records that it has yet to copy. Thread-safe; its lock is never held while waiting for a disk.
+/// Takes a replica that has damaged or lost records out of service, and back. It gives way to an in-sync replica that is
+/// known to have them intact, its source. It cuts the damage off when the controller cannot elect it any more, and stays
+/// withdrawn while the metadata credits it with records that it has yet to copy. Without a source it goes on as it is.
+/// Thread-safe; its lock is never held while waiting for a disk.
 /// </summary>
 internal sealed class ReplicaRepair(Partition partition, ReplicationContext context)
 {
     private readonly Lock _gate = new();
-    private PartitionRegistration? _state;
+    private volatile PartitionRegistration? _state;
+
+    /// <summary>A broker whose log was read from an offset on, and found intact.</summary>
+    private (int Broker, long From)? _source;
+
+    /// <summary>Whether the latest search in this leader epoch has found no source.</summary>
+    private volatile bool _lacksSource;
+    private volatile bool _followsFromDamage;
 
     /// <summary>Whether the start found records missing, and the ISR has listed this replica beside another ever since.</summary>
     private volatile bool _isWronglyInSync;
@@ -29,10 +37,33 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
         {
             lock (_gate)
             {
-                return IsRefilling || (IsNeeded && _state is { } state && HasOtherInSync(state));
+                return IsRefilling || _isWronglyInSync || (MayRepair && HasSourceInSync);
             }
         }
     }
+
+    /// <summary>
+    /// Whether the follower hides its records from the damage on, so that it may cut them. That can begin only with a leader
+    /// epoch, because a leader counts the records of which it has heard.
+    /// </summary>
+    public bool FollowsFromDamage => _followsFromDamage;
+
+    /// <summary>The partition's state if the repair waits for <see cref="OnSearched"/>, otherwise null.</summary>
+    public PartitionRegistration? AwaitsSourceIn
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return MayRepair && !HasSourceInSync ? _state : null;
+            }
+        }
+    }
+
+    private bool MayRepair => _followsFromDamage || _state?.Leader == context.BrokerId;
+
+    private bool HasSourceInSync =>
+        _source is { } source && source.From <= partition.Log.Damage.From && _state!.Isr.Contains(source.Broker);
 
     private bool IsRefilling => partition.Log.Damage.Owed is not null;
 
@@ -48,8 +79,21 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
     {
         lock (_gate)
         {
+            bool isNewEpoch = state.LeaderEpoch != _state?.LeaderEpoch;
+            if (_source is { } source && !state.Isr.Contains(source.Broker) && (isNewEpoch || HasSourceInSync))
+            {
+                _source = null;
+            }
+
             _state = state;
-            _isWronglyInSync &= state.Isr.Contains(context.BrokerId) && HasOtherInSync(state);
+            _isWronglyInSync &= state.Isr.Contains(context.BrokerId) && state.Isr.Length > 1;
+            if (isNewEpoch)
+            {
+                _lacksSource = false;
+                _followsFromDamage = partition.Log.Damage.From is not null && state.Leader >= 0 && state.Leader != context.BrokerId
+                    && (HasSourceInSync || _isWronglyInSync || !state.Isr.Contains(context.BrokerId));
+            }
+
             if (!IsElectable(state))
             {
                 partition.Log.Damage.Owed = null;
@@ -62,6 +106,27 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
         }
     }
 
+    /// <summary>Takes the broker that has the records from an offset on intact, or null if none has.</summary>
+    public void OnSearched(int leaderEpoch, long from, int? source)
+    {
+        lock (_gate)
+        {
+            if (_state?.LeaderEpoch == leaderEpoch)
+            {
+                _source = source is { } broker ? (broker, from) : null;
+                _lacksSource = source is null;
+                _followsFromDamage &= source is not null;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Whether a read has to wait, because it would skip a hole that another replica may fill. A follower would copy the
+    /// hole, and could then lead with it.
+    /// </summary>
+    public bool Withholds(long offset) =>
+        partition.Log.Damage.HasHoleIn(offset, offset + 1) && MayRepair && !_lacksSource && _state is { Replicas.Length: > 1 };
+
     /// <summary>Makes a leader check records that could not be read, or that a follower keeps asking for.</summary>
     public void Verify(long offset, int bytes)
     {
@@ -71,13 +136,18 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
         }
     }
 
-    /// <summary>Called by the fetcher when the leader of an epoch responds. Returns None once the log has no damage.</summary>
+    /// <summary>Called by the fetcher when the leader of an epoch responds. Returns None once the damage is cut, or stays.</summary>
     public ErrorCode CutDamage(int leaderEpoch)
     {
         var log = partition.Log;
-        if (log.Damage.From is not { } from)
+        if (log.Damage.From is not { } from || !_followsFromDamage)
         {
             return ErrorCode.None;
+        }
+
+        if (AwaitsSourceIn is not null)
+        {
+            return ErrorCode.ReplicaNotAvailable;
         }
 
         var error = log.Salvage.Keep(from, leaderEpoch, SalvageReason.Damaged);
@@ -97,6 +167,10 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
         if (error == ErrorCode.None)
         {
             log.Damage.Forget();
+            lock (_gate)
+            {
+                _source = null;
+            }
         }
 
         return error;
@@ -116,7 +190,7 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
     {
         lock (_gate)
         {
-            if (_state is not { } state || state.LeaderEpoch != leaderEpoch || state.Isr.Contains(context.BrokerId)
+            if (_state is not { } state || state.LeaderEpoch != leaderEpoch || state.Isr.Contains(context.BrokerId) || !HasSourceInSync
                 || (IsElectable(state) && state.DirectoryOf(context.BrokerId) != KafkaUuid.LostDirectory))
             {
                 return false;
@@ -130,6 +204,4 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
 
     private bool IsElectable(PartitionRegistration state) =>
         state.Isr.Contains(context.BrokerId) || state.EligibleLeaderReplicas.Contains(context.BrokerId);
-
-    private bool HasOtherInSync(PartitionRegistration state) => state.Isr.Length > (state.Isr.Contains(context.BrokerId) ? 1 : 0);
 }

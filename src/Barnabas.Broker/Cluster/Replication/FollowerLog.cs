@@ -12,7 +12,7 @@ internal static class FollowerLog
     /// <summary>Returns the first fetch position for the leader of an epoch.</summary>
     public static FollowedPartition Begin(Partition partition, int leaderEpoch)
     {
-        if (partition.Log.Damage.From is { } damage)
+        if (partition.Repair.FollowsFromDamage && partition.Log.Damage.From is { } damage)
         {
             // The leader must never hear of the records that are about to be cut off, or it could count them as replicated.
             return new(partition.TopicId, partition.Id.Partition, leaderEpoch)

@@ -339,6 +339,11 @@ internal sealed partial class PartitionPublisher(
         {
             partition.Repair.OnLoss();
         }
+        else if (retained is not null && logs.LacksCommitted(partition.Log))
+        {
+            // ZooKeeper keeps no record of the crash, and the next checkpoint will have the lower offset.
+            partition.Log.NoteLost(true);
+        }
     }
 
     private bool MayMissTombstones(Partition known, PartitionRegistration state) =>

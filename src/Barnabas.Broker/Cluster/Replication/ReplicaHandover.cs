@@ -87,8 +87,12 @@ internal sealed partial class ReplicaHandover(
         table.FindReplica(topicId, index, out var replica) != ErrorCode.KafkaStorageError
         && (replica is null || replica.LeaderEpoch < leaderEpoch);
 
+    /// <summary>A last ISR member that is doubted takes nothing over: the election may need this replica's log.</summary>
     private ImmutableHashSet<TopicPartition> WithOthersInSync(IEnumerable<TopicPartition> replicas, TopicsImage topics) =>
-        [.. replicas.Where(id => topics.Partition(id.Topic, id.Partition)?.Isr.Any(member => member != brokerId) == true)];
+    [
+        .. replicas.Where(id => topics.Partition(id.Topic, id.Partition) is { IsLastInSyncDoubted: false } state
+            && state.Isr.Any(member => member != brokerId)),
+    ];
 
     private void Report(ImmutableHashSet<TopicPartition> now, TopicsImage topics)
     {

@@ -34,6 +34,20 @@ internal static class ReplicationEvent
             $"had reached offset {Reached}, but its files are gone. It starts empty, and copies the records again if another replica has them";
     }
 
+    public sealed record RepairSource(TopicPartition Partition, long From, int Broker) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"is intact on broker {Broker} from offset {From} on, and is repaired as soon as that broker is in sync. "
+            + "Until then, reads of the missing records fail";
+    }
+
+    public sealed record NoRepairSource(TopicPartition Partition, long From, string Faults) : ReplicaEvent(Partition, LogLevel.Error)
+    {
+        protected override string Predicate =>
+            $"stays damaged, because no running replica has it intact from offset {From} on: {Faults}. Readers skip a hole, and "
+            + "stop at a bad batch. Save what the replicas have with kafka-dump-log.sh, then pass the damage with kafka-delete-records.sh";
+    }
+
     public sealed record OnlyReplicaMissing(TopicPartition Partition, string DirectoryId) : ReplicaEvent(Partition, LogLevel.Error)
     {
         protected override string Predicate =>

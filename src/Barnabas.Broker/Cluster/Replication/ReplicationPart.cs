@@ -31,7 +31,6 @@ internal sealed partial class ReplicationPart : BackgroundPart
     private readonly MetadataPart _metadata;
     private readonly StoragePart _storage;
     private readonly ReplicaMetrics _metrics;
-    private readonly UnhealthyReplicas _unhealthy;
     private readonly ILogger _logger;
 
     public ReplicationPart(NodeContext node, NodeLinks links, StoragePart storage, MetadataPart metadata, RemoteTier? tier)
@@ -56,12 +55,12 @@ internal sealed partial class ReplicationPart : BackgroundPart
         _reminders = new(Followers.Hurry, node.Time);
         Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, source.ActiveController, Tasks, _logger);
         var disks = new FullDisks(logs);
-        _unhealthy = new(Partitions, logs, storage.Context.Watch, node.Configuration.LogDirFailureTimeoutMs);
+        Unhealthy = new(Partitions, logs, storage.Context.Watch, node.Configuration.LogDirFailureTimeoutMs);
         Handover = new(
             node.Id,
             Partitions,
             disks,
-            _unhealthy,
+            Unhealthy,
             withdrawn,
             replicas =>
             {
@@ -75,13 +74,15 @@ internal sealed partial class ReplicationPart : BackgroundPart
             ContextOfReplicas(disks), Partitions, withdrawn, logs, stalled, storage.Context.Disk, _fetchers, catchUps, node.Current, source.RetainedLogs, _logger);
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, Tasks, Report, _logger);
         Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
-        Tasks.Every("handing over stalled replicas", CheckInterval, () => Handover.CheckStalls(source.Committed.Topics));
+        Tasks.Every("handing over stalled replicas", CheckInterval, CheckStalls);
     }
 
     public PartitionTable Partitions { get; } = new();
 
     /// <summary>Null if this broker has no remote store.</summary>
     public RemoteTier? Tier { get; }
+
+    public UnhealthyReplicas Unhealthy { get; }
 
     public TrafficMetrics Traffic { get; }
 
@@ -187,7 +188,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Remind = _reminders.Add,
         Checks = _checks,
         OnRefused = disks.OnRefused,
-        OnDamaged = _unhealthy.OnDamaged,
+        OnDamaged = Unhealthy.OnDamaged,
         IsWithdrawn = _storage.Withdrawn.Contains,
         Throttle = Throttles.Leader,
         ReplicaNear = RackAwareSelection.IsNamed(_node.Configuration.ReplicaSelectorClass)
@@ -206,6 +207,12 @@ internal sealed partial class ReplicationPart : BackgroundPart
         {
             _metrics.OnChanged(old, now);
         }
+    }
+
+    private void CheckStalls()
+    {
+        _metadata.Source.Stall?.Check();
+        Handover.CheckStalls(_metadata.Source.Committed.Topics);
     }
 
     private void CheckFollowers() => _checks.Run((partition, failure) => LogCheckFailed(_logger, failure, partition.Id));

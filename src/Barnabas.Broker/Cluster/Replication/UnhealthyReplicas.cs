@@ -14,6 +14,9 @@ internal sealed class UnhealthyReplicas(PartitionTable table, LogManager logs, D
 {
     private ImmutableHashSet<Partition> _damaged = [];
 
+    /// <summary>Raised when a replica needs a repair, and with each of its later changes.</summary>
+    public event Action? DamageFound;
+
     public bool HasStalled => watch.Directories.Any(Hangs);
 
     public bool MayBlockMetadata => watch.Directories.Any(disk => Hangs(disk) && BlocksMoreThanFlushes(disk));
@@ -24,7 +27,11 @@ internal sealed class UnhealthyReplicas(PartitionTable table, LogManager logs, D
         where Hangs(log.Activity) && (withdrawn.Contains(log.TopicPartition) || !ShouldStay(log))
         select log.TopicPartition;
 
-    public void OnDamaged(Partition partition) => ImmutableInterlocked.Update(ref _damaged, known => known.Add(partition));
+    public void OnDamaged(Partition partition)
+    {
+        ImmutableInterlocked.Update(ref _damaged, known => known.Add(partition));
+        DamageFound?.Invoke();
+    }
 
     /// <summary>Returns the replicas that need a repair. The few that once did are remembered until their log is gone.</summary>
     public IEnumerable<Partition> Damaged()

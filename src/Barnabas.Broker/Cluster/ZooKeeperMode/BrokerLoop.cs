@@ -54,7 +54,7 @@ internal sealed class BrokerLoop
         _steps = new(options.Threads, options.Time, logger);
         Store = new(options, _steps.Wake);
         Feed = new(options.Threads, options.Time);
-        Presence = new(identity.NodeId, Store, options, logger);
+        Presence = new(identity.NodeId, Store, logs, options, logger);
         Control = new(options, identity, logs, Store, updaters, random, logger) { Survey = new SurveyMailbox(_steps.Wake) };
     }
 

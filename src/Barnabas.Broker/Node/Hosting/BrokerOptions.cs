@@ -49,6 +49,13 @@ public sealed record BrokerOptions
     /// <summary>The disk that holds the log directories.</summary>
     public IDisk Disk { get; init; } = FileDisk.Instance;
 
+    /// <summary>Lets a broker that was killed prove that it has lost nothing. Null if the machine has no such memory.</summary>
+    internal IHostMemory? HostMemory
+    {
+        get => field ?? (Disk is FileDisk && OperatingSystem.IsLinux() ? new SharedMemory() : null);
+        init;
+    }
+
     /// <summary>Stands in for the store that the configuration names. The broker does not dispose of it.</summary>
     internal IObjectStore? ObjectStore { get; init; }
 

@@ -16,5 +16,5 @@ internal sealed class CoordinatorLookupPart(
     private readonly CoordinatorOutages _outages = new(node.Time, node.Logging.CreateLogger<CoordinatorOutages>());
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
-        [new FindCoordinatorHandler(groups.Coordinator, transactions.Coordinator, shares, metadata.Image, topics.Creation, _outages)];
+        [new FindCoordinatorHandler(groups.Coordinator, transactions.Coordinator, shares, metadata.ImageForClients, topics.Creation, _outages)];
 }

@@ -4,18 +4,24 @@ namespace Barnabas.Metadata.Control.Recovery;
 
 /// <summary>Compares the replicas of a leaderless partition by their logs (decision 41). Pure.</summary>
 /// <param name="cluster">The brokers.</param>
-/// <param name="partition">The partition.</param>
+/// <param name="topic">The partition's topic.</param>
+/// <param name="index">Its index.</param>
 /// <param name="logOf">Returns what a broker has reported, or null if it has not.</param>
-internal sealed class Candidates(ClusterImage cluster, PartitionRegistration partition, Func<int, ReplicaLog?> logOf)
+internal sealed class Candidates(ClusterImage cluster, TopicImage topic, int index, Func<int, ReplicaLog?> logOf)
 {
-    private int LastLeader => partition.LastKnownElr.Concat(partition.Isr).FirstOrDefault(PartitionRegistration.NoLeader);
+    private readonly PartitionRegistration _partition = topic.Partitions[index];
+
+    private int LastLeader => _partition.LastKnownElr.Concat(_partition.Isr).FirstOrDefault(PartitionRegistration.NoLeader);
 
     /// <summary>
     /// The replicas that may hold records which no reported log has. One whose disk has failed or whose broker was
     /// unregistered is given up, except for the last leader: it alone is known to have been in sync until the end.
     /// </summary>
     public IEnumerable<int> Missing =>
-        partition.Replicas.Where(replica => !HasLog(replica) && (replica == LastLeader || !IsGivenUp(replica)));
+        _partition.Replicas.Where(replica => !HasLog(replica) && (replica == LastLeader || !IsGivenUp(replica)));
+
+    /// <inheritdoc cref="BrokerRegistration.HasAdmittedLoss"/>
+    public bool HasAdmittedLoss(int replica) => cluster.Broker(replica)?.HasAdmittedLoss(topic.Name, index) == true;
 
     public bool HasReported(int replica) => logOf(replica) is not null;
 
@@ -43,16 +49,16 @@ internal sealed class Candidates(ClusterImage cluster, PartitionRegistration par
     }
 
     /// <summary>Says what each replica holds.</summary>
-    public string DescribeLogs() => string.Join(", ", partition.Replicas.Select(replica => $"broker {replica} {StateOf(replica)}"));
+    public string DescribeLogs() => string.Join(", ", _partition.Replicas.Select(replica => $"broker {replica} {StateOf(replica)}"));
 
     /// <summary>Says for whom the partition waits and, if a replica could lead, how to go on without waiting.</summary>
-    public IEnumerable<string> DescribeWait(string topic, int index)
+    public IEnumerable<string> DescribeWait()
     {
         yield return $"the election waits for {Awaited()}: {DescribeLogs()}";
-        if (partition.Replicas.Any(MayLead))
+        if (_partition.Replicas.Any(MayLead))
         {
             yield return "to elect the best available log now, and give up any records that only the others have, run: "
-                + $"kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type unclean --topic {topic} --partition {index}";
+                + $"kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type unclean --topic {topic.Name} --partition {index}";
         }
     }
 
@@ -63,7 +69,7 @@ internal sealed class Candidates(ClusterImage cluster, PartitionRegistration par
 
     private string Awaited()
     {
-        if (!partition.IsLastInSyncDoubted && partition.Isr.Union(partition.EligibleLeaderReplicas).ToArray() is [_, ..] complete)
+        if (!_partition.IsLastInSyncDoubted && _partition.Isr.Union(_partition.EligibleLeaderReplicas).ToArray() is [_, ..] complete)
         {
             return $"{Names("or", complete)}, which had every acknowledged record";
         }
@@ -73,16 +79,18 @@ internal sealed class Candidates(ClusterImage cluster, PartitionRegistration par
             return $"{Names("and", Missing)}, which may have acknowledged records that the others lack";
         }
 
-        return partition.Replicas.Contains(LastLeader)
-            ? $"{Names("or", Best(partition.Replicas))}, which has the best log"
+        return _partition.Replicas.Contains(LastLeader)
+            ? $"{Names("or", Best(_partition.Replicas))}, which has the best log"
             : "an operator, because the last leader is not among the replicas";
     }
 
     private bool MayLead(int replica) => cluster.IsActive(replica) && IsOnline(replica);
 
-    private bool IsOnline(int replica) => cluster.Broker(replica)!.IsOnline(partition.DirectoryOf(replica));
+    private bool IsOnline(int replica) => cluster.Broker(replica)!.IsOnline(_partition.DirectoryOf(replica));
 
-    private bool IsGivenUp(int replica) => cluster.Broker(replica) is null || (HasReported(replica) && !IsOnline(replica));
+    /// <summary>In ZooKeeper mode, every broker that is down is unregistered.</summary>
+    private bool IsGivenUp(int replica) =>
+        cluster.Broker(replica) is null ? !HasAdmittedLoss(LastLeader) : HasReported(replica) && !IsOnline(replica);
 
     private string StateOf(int replica) => logOf(replica) switch
     {

@@ -126,7 +126,7 @@ internal sealed class RecoveryControl(ControllerOptions options, PartitionRules 
         _nextWarningMs = nowMs + WarningIntervalMs;
         foreach (var (topic, index) in waiting.Take(MaxPartitionsPerWarning))
         {
-            var reasons = survey.CandidatesOf(image, topic, index).DescribeWait(topic.Name, index);
+            var reasons = survey.CandidatesOf(image, topic, index).DescribeWait();
             options.Warn($"{topic.Name}-{index} has no leader, and {string.Join("; ", reasons)}");
         }
 

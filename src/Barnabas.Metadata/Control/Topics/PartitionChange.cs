@@ -96,6 +96,25 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         }
     }
 
+    /// <summary>Leaves the partition to the best of these running replicas, none of which is in sync.</summary>
+    public void ElectAmong(int[] running)
+    {
+        if (running.Length == 1 || Candidates is null)
+        {
+            Isr = [running[0]];
+        }
+        else if (ElrEnabled)
+        {
+            Isr = [];
+        }
+        else
+        {
+            // The ISR cannot be empty.
+            Isr = [running[0]];
+            DoubtLastInSync();
+        }
+    }
+
     /// <summary>The record, or null if nothing changes.</summary>
     public VersionedRecord? Build()
     {
@@ -248,7 +267,8 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
     private int? ChooseByLogs(Candidates candidates, int[] running)
     {
         // ZooKeeper cannot tell a crash from a clean restart or an expired session, which must not wait for absent brokers.
-        if (Election == Election.Unclean || (UsesZooKeeper && CrashedLeader is { } last && running.Contains(last)))
+        if (Election == Election.Unclean
+            || (UsesZooKeeper && CrashedLeader is { } last && running.Contains(last) && !candidates.HasAdmittedLoss(last)))
         {
             if (AwaitsReports && !IsOverdue)
             {
@@ -259,7 +279,8 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             return (mayChoose ? FirstRunning(candidates.Best(running)) : null) ?? Guess(running);
         }
 
-        return CrashedLeader is null || candidates.Missing.Any() ? null : FirstRunning(candidates.Best(Assignment.Replicas));
+        bool waits = CrashedLeader is not { } crashed || !candidates.HasLog(crashed) || candidates.Missing.Any();
+        return waits ? null : FirstRunning(candidates.Best(Assignment.Replicas));
 
         int? FirstRunning(IEnumerable<int> replicas) => replicas.Intersect(running).Cast<int?>().FirstOrDefault();
     }

@@ -154,7 +154,7 @@ internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignmen
                 return new ApiError(ErrorCode.InvalidReplicaAssignment, $"Unable to revert partition assignment for {name} because none of the replicas is available.");
             }
 
-            change.Isr = [alive[0]];
+            change.ElectAmong(alive);
         }
 
         return ApiError.None;

@@ -8,10 +8,16 @@ namespace Barnabas.Metadata.Znodes.Formats;
 /// <summary><c>/brokers/ids/N</c>: the endpoints of a live broker. The zxid of its creation is the broker's epoch. Stateless.</summary>
 internal static class BrokerZnode
 {
+    /// <summary>The replicas that have lost records. Apache Kafka ignores the field.</summary>
+    private const string LossField = "barnabas_short_logs";
+
+    /// <summary>Keeps the znode far below ZooKeeper's limit of a megabyte.</summary>
+    private const int MaxNamedLosses = 1000;
+
     /// <summary>Indexed by protocol number.</summary>
     private static readonly string[] Protocols = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
-    public static byte[] Write(IReadOnlyList<Endpoint> endpoints, string? rack, long nowMs)
+    public static byte[] Write(IReadOnlyList<Endpoint> endpoints, string? rack, long nowMs, string[]? shortLogs = null)
     {
         Endpoint? plain = endpoints.FirstOrDefault(static endpoint => endpoint.SecurityProtocol == 0);
         var json = new JsonObject
@@ -30,6 +36,12 @@ internal static class BrokerZnode
             json["rack"] = rack;
         }
 
+        if (shortLogs is [_, ..])
+        {
+            string[] names = shortLogs.Length > MaxNamedLosses ? [BrokerRegistration.AllPartitions] : shortLogs;
+            json[LossField] = ZnodeJson.ListOf(names, static name => name);
+        }
+
         return ZnodeJson.ToBytes(json);
     }
 
@@ -42,6 +54,11 @@ internal static class BrokerZnode
             BrokerEpoch = node.Created,
             Fenced = false,
             Rack = json["rack"]?.ToString(),
+            Features =
+            [
+                .. (json[LossField] as JsonArray ?? [])
+                    .Select(static name => new RegisterBrokerRecord.BrokerFeature { Name = $"{BrokerRegistration.LossPrefix}{name}" }),
+            ],
             EndPoints = [.. json.Need("endpoints").AsArray().Select(text => ReadEndpoint($"{text}", json["listener_security_protocol_map"]))],
         };
     }

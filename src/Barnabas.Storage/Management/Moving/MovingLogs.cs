@@ -310,6 +310,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         void Replace()
         {
             logs[partition] = copy;
+            manager.Ends.Track(copy);
             original.Relocation.Retire(copy.Relocation, onReplaced);
             _copies.TryRemove(partition, out _);
             source.CountLogs(-1);

@@ -4,6 +4,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;
 using Barnabas.Metadata.Znodes.Formats;
 using Barnabas.Protocol.Messages;
+using Barnabas.Storage;
 using Barnabas.Threading;
 using Barnabas.ZooKeeper.Wire;
 using Microsoft.Extensions.Logging;
@@ -11,7 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.ZooKeeperMode.Membership;
 
 /// <summary>Keeps this broker registered under <c>/brokers/ids</c>, in every new session. Owned by the <see cref="BrokerLoop"/>, except where a member says otherwise.</summary>
-internal sealed class BrokerPresence(int brokerId, ZnodeStore store, BrokerOptions options, ILogger logger)
+internal sealed class BrokerPresence(int brokerId, ZnodeStore store, LogManager logs, BrokerOptions options, ILogger logger)
 {
     private readonly string _path = KafkaPaths.Broker(brokerId);
     private readonly Completion _registered = new(options.Threads);
@@ -64,7 +65,7 @@ internal sealed class BrokerPresence(int brokerId, ZnodeStore store, BrokerOptio
 
             Endpoint[] endpoints = [.. registration.Listeners.Select(static listener => new Endpoint(listener.Name, listener.Host, listener.Port, listener.SecurityProtocol))];
             _ownSessions.Add(store.Session.Id);
-            byte[] data = BrokerZnode.Write(endpoints, registration.Rack, options.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            byte[] data = BrokerZnode.Write(endpoints, registration.Rack, options.Time.GetUtcNow().ToUnixTimeMilliseconds(), ShortLogs());
             await store.TransactAsync(store.Session.Create(_path, data, CreateMode.Ephemeral)).ConfigureAwait(false);
         }
 
@@ -112,4 +113,15 @@ internal sealed class BrokerPresence(int brokerId, ZnodeStore store, BrokerOptio
     }
 
     private BrokerStartException Duplicate() => new($"Another process is broker {brokerId}: {_path} in ZooKeeper says where. Stop it, or change broker.id.");
+
+    /// <summary>What the start has found is noted in the logs once they have their roles.</summary>
+    private string[] ShortLogs()
+    {
+        bool isStarting = Epoch < 0;
+        var found = from log in logs.Logs
+                    where log.IsLost || (isStarting && (log.WasDamaged || logs.LacksCommitted(log)))
+                    select log.TopicPartition;
+        found = isStarting ? found.Union(logs.Missing.Keys) : found;
+        return [.. found.Select(static id => id.ToString()).Order(StringComparer.Ordinal)];
+    }
 }
