@@ -10,17 +10,19 @@ WORKDIR /source
 COPY . .
 RUN packaging/install.sh /opt/kafka
 
+# A stage of its own, so that an image for another architecture needs no emulator.
+FROM --platform=${BUILDPLATFORM:-linux} $RUNTIME_IMAGE AS directories
+WORKDIR /image
+# The group may write as well: some platforms choose the user, but run it in group 0.
+RUN mkdir -p var/lib/kafka/data mnt/shared/config bitnami/kafka \
+    && chown -R "$APP_UID:0" var/lib/kafka bitnami \
+    && chmod -R g=u var/lib/kafka bitnami
+
+# The system's lz4 and zstd cost less than the managed ones. Debian and Ubuntu always have them, because apt needs them.
 FROM $RUNTIME_IMAGE
-# With the system's codecs lz4 and zstd cost less.
-RUN apt-get update \
-    && apt-get install --yes --no-install-recommends liblz4-1 libzstd1 \
-    && rm -rf /var/lib/apt/lists/*
+COPY --from=directories /image/ /
 COPY --from=build /opt/kafka /opt/kafka
 COPY packaging/container-run.sh /etc/kafka/docker/run
-# The group may write as well: some platforms choose the user, but run it in group 0.
-RUN mkdir -p /var/lib/kafka/data /mnt/shared/config /bitnami/kafka \
-    && chown -R "$APP_UID:0" /var/lib/kafka /bitnami \
-    && chmod -R g=u /var/lib/kafka /bitnami
 USER $APP_UID
 WORKDIR /opt/kafka
 EXPOSE 9092

@@ -14,7 +14,7 @@ read_stamp() {
 
 # Directories count too, because a deleted file changes its directory's time.
 changed_since() {
-    [ -n "$(find "$root/src" "$root/protocol" "$root/tools/Barnabas.Protocol.Generator/Schemas" "$root"/Directory.* "$root/global.json" \
+    [ -n "$(find "$root/src" "$root/protocol" "$root/tools/Barnabas.Protocol.Generator/Schemas" "$root"/Directory.* "$root/global.json" "$root/version.txt" \
         ! -name '*.md' -newer "$1" -print -quit)" ]
 }
 

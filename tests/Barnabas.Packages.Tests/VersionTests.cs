@@ -20,6 +20,7 @@ public sealed class VersionTests : IDisposable
         }
 
         Write("src/Some/Some.csproj", "<Project Sdk=\"Microsoft.NET.Sdk\"><PropertyGroup><IsPackable>true</IsPackable></PropertyGroup></Project>");
+        Write("version.txt", "0.5.0\n");
         Write("src/Some/One.cs", "");
         Write("src/Some/Two.cs", "");
         Write("protocol/some", "");
@@ -35,18 +36,22 @@ public sealed class VersionTests : IDisposable
     [Fact]
     public async Task Newer_build_has_a_higher_version()
     {
-        Assert.Equal("0.1.20270102.509", await VersionAsync());
+        Assert.Equal("0.4.20270102.509", await VersionAsync());
 
         await DotNet.RunAsync("git", _root, ["init", "--quiet"]);
         await DotNet.RunAsync("git", _root, ["add", "--all"]);
         await DotNet.RunAsync("env", _root, ["GIT_COMMITTER_DATE=2027-02-03T10:00:00Z", "git", "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "--quiet", "--message", "first"]);
-        Assert.Equal("0.1.20270203.100000", await VersionAsync());
+        Assert.Equal("0.4.20270203.100000", await VersionAsync());
 
         // The newest of several changes counts, wherever it is in the list.
         Change("src/Some/One.cs", new(2027, 2, 4, 11, 0, 0, DateTimeKind.Utc));
         Change("src/Some/Two.cs", new(2027, 2, 4, 12, 0, 0, DateTimeKind.Utc));
         Change("src/Some/Three.cs", new(2027, 2, 4, 10, 0, 0, DateTimeKind.Utc));
-        Assert.Equal("0.1.20270204.120000", await VersionAsync());
+        Assert.Equal("0.4.20270204.120000", await VersionAsync());
+        Assert.Equal("0.5.0", await VersionAsync(isRelease: true));
+
+        Write("version.txt", "1.0.0\n");
+        Assert.Equal("0.999.20270204.120000", await VersionAsync());
     }
 
     [Fact]
@@ -56,8 +61,8 @@ public sealed class VersionTests : IDisposable
 
         await DotNet.RunAsync(_root, "pack", "other/Library", "--output", "feed");
 
-        await ZipFile.ExtractToDirectoryAsync(Path.Combine(_root, "feed", "Library.0.1.20270102.509.nupkg"), Path.Combine(_root, "package"));
-        Assert.Equal("0.1.20270102.509", FileVersionInfo.GetVersionInfo(Path.Combine(_root, "package", "lib", "net10.0", "Library.dll")).ProductVersion);
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(_root, "feed", "Library.0.4.20270102.509.nupkg"), Path.Combine(_root, "package"));
+        Assert.Equal("0.4.20270102.509", FileVersionInfo.GetVersionInfo(Path.Combine(_root, "package", "lib", "net10.0", "Library.dll")).ProductVersion);
     }
 
     [Fact]
@@ -66,14 +71,14 @@ public sealed class VersionTests : IDisposable
         const string Properties = "<OutputType>Exe</OutputType><IsPackable>true</IsPackable><PackAsTool>true</PackAsTool>";
         Write("other/Tool/Tool.csproj", $"<Project Sdk=\"Microsoft.NET.Sdk\"><PropertyGroup>{Properties}</PropertyGroup></Project>");
         Write("other/Tool/Program.cs", "Console.Write(AppContext.GetData(\"Barnabas.Version\"));\n");
-        Assert.Equal("0.1.20270102.509", await DotNet.RunAsync(_root, "run", "--project", "other/Tool"));
+        Assert.Equal("0.4.20270102.509", await DotNet.RunAsync(_root, "run", "--project", "other/Tool"));
 
         Change("src/Some/One.cs", new(2027, 2, 4, 11, 0, 0, DateTimeKind.Utc));
-        Assert.Equal("0.1.20270204.110000", await DotNet.RunAsync(_root, "run", "--project", "other/Tool", "--no-restore"));
+        Assert.Equal("0.4.20270204.110000", await DotNet.RunAsync(_root, "run", "--project", "other/Tool", "--no-restore"));
     }
 
-    private async Task<string> VersionAsync() =>
-        (await DotNet.RunAsync(_root, "msbuild", "src/Some/Some.csproj", "-target:SetPackageVersion", "-getProperty:PackageVersion")).Trim();
+    private async Task<string> VersionAsync(bool isRelease = false) => (await DotNet.RunAsync(
+        _root, "msbuild", "src/Some", "-t:SetPackageVersion", "-getProperty:PackageVersion", $"-p:IsBarnabasRelease={isRelease}")).Trim();
 
     private void Change(string file, DateTime time)
     {

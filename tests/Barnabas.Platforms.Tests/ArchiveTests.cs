@@ -68,7 +68,7 @@ public sealed class ArchiveTests(LinuxWithoutDotNet linux) : IClassFixture<Linux
     {
         string version = Path.GetFileName(await linux.InstallAsync())["barnabas-".Length..^"-linux-x64".Length];
 
-        Assert.Matches(@"^\d+\.\d+\.20\d{6}\.\d+$", version);
+        Assert.Matches(@"^\d+\.\d+\.(0|20\d{6}\.\d+)$", version);
         Assert.Equal(version, (await ScriptAsync("barnabas", ["--version"])).Trim().Split('+')[0]);
         Assert.Contains($"(Barnabas {version})", await ScriptAsync("kafka-topics.sh", ["--version"]));
         Assert.Contains($"Starting Barnabas {version} on ", (await linux.BrokerAsync()).Log);

@@ -63,7 +63,7 @@ internal sealed class ScriptedClone : IAsyncDisposable
         }
 
         IEnumerable<string> copied = Directory.GetFiles(Path.Combine(Repository.Root, "bin")).Concat(Directory.GetFiles(Path.Combine(Repository.Root, "config")));
-        foreach (string file in copied.Select(path => Path.GetRelativePath(Repository.Root, path)).Concat(["packaging/install.sh", "packaging/NOTICE", "LICENSE", "global.json", "Directory.Build.props"]))
+        foreach (string file in copied.Select(path => Path.GetRelativePath(Repository.Root, path)).Concat(["packaging/install.sh", "packaging/NOTICE", "LICENSE", "global.json", "version.txt", "Directory.Build.props"]))
         {
             File.Copy(Path.Combine(Repository.Root, file), PathOf(file));
         }
