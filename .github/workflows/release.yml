@@ -1,7 +1,9 @@
-# Publishes the archives as a GitHub release and the packages on nuget.org (CONTRIBUTING.md). Needs the secret NUGET_API_KEY.
+# A tag publishes the release that version.txt names (CONTRIBUTING.md). Started by hand on a branch, it only builds and tests.
 name: Release
 
 on:
+  push:
+    tags: ['v*']
   workflow_dispatch:
 
 permissions:
@@ -16,7 +18,7 @@ env:
 jobs:
   build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with:
@@ -29,10 +31,7 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install --yes --no-install-recommends wine wine64 zip qemu-user-static libstdc++6-arm64-cross
-      - name: Build the archives and the packages
-        run: |
-          packaging/archive.sh --output artifacts/release/archives
-          dotnet pack Packages.slnf --output artifacts/release/packages
+      - run: packaging/release.sh "ghcr.io/$GITHUB_REPOSITORY_OWNER"
       - name: Test
         run: |
           ./test.sh
@@ -45,33 +44,28 @@ jobs:
 
   publish:
     needs: build
-    if: github.ref == 'refs/heads/main'
+    if: github.ref_type == 'tag'
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
       contents: write
+      packages: write
+    env:
+      GH_TOKEN: ${{ github.token }}
     steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
       - uses: actions/download-artifact@v4
         with:
           name: release
-      - uses: actions/setup-dotnet@v4
-        with:
-          dotnet-version: 10.0.x
-      - name: Check that the archives and the packages have one version
-        run: |
-          version=$(basename packages/barnabas.[0-9]*.nupkg .nupkg)
-          version=${version#barnabas.}
-          test -f "archives/barnabas-$version-linux-x64.tar.gz"
-          echo "VERSION=$version" >>"$GITHUB_ENV"
-      # First, because this step can be repeated if the next one fails.
-      - name: Publish the packages
+          path: artifacts/release
+      # Helm and skopeo read Docker's logins.
+      - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+      - run: packaging/push.sh https://api.nuget.org/v3/index.json
         env:
           NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}
-        run: dotnet nuget push 'packages/*.nupkg' --source https://api.nuget.org/v3/index.json --api-key "$NUGET_API_KEY" --skip-duplicate
-      - name: Publish the archives
-        working-directory: archives
-        env:
-          GH_TOKEN: ${{ github.token }}
-        run: |
-          sha256sum barnabas-* >SHA256SUMS
-          gh release create "v$VERSION" barnabas-* SHA256SUMS --repo "$GITHUB_REPOSITORY" --target "$GITHUB_SHA" --title "Barnabas $VERSION" --generate-notes
+      - run: gh release create "$GITHUB_REF_NAME" artifacts/release/archives/* --verify-tag --generate-notes

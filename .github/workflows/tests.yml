@@ -1,8 +1,9 @@
-# Runs the first tier on every push, --all on main, and --storm every night (CONTRIBUTING.md).
+# Runs the first tier on four platforms and the image on every push, --all on main, and --storm every night (CONTRIBUTING.md).
 name: Tests
 
 on:
   push:
+    branches: ['**']
   pull_request:
   schedule:
     - cron: '17 2 * * *'
@@ -88,3 +89,41 @@ jobs:
         with:
           name: test-results
           path: artifacts/test-results
+
+  platform:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: windows-2025, barnabas: bin/windows/barnabas.bat, test: dotnet test --solution Barnabas.slnx -p:Optimize=true }
+          - { os: macos-15, barnabas: bin/barnabas, test: ./test.sh }
+          - { os: ubuntu-24.04-arm, barnabas: bin/barnabas, test: ./test.sh }
+    name: ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - name: The first tier
+        run: ${{ matrix.test }}
+      - name: The README's first command
+        if: ${{ !cancelled() }}
+        shell: bash
+        run: tests/move-a-record.sh --start ${{ matrix.barnabas }}
+
+  image:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: docker build --tag barnabas .
+      - run: docker run --detach --name barnabas barnabas
+      - run: tests/move-a-record.sh docker exec --interactive barnabas bin/barnabas
+      - if: failure()
+        run: docker logs barnabas

@@ -4,38 +4,42 @@ using System.Formats.Tar;
 namespace Barnabas.Tests.Processes;
 
 /// <summary>An earlier release, taken from the repository's history. A clone that lacks its commit skips the test. Thread-safe.</summary>
-public sealed class Release(string commit)
+public sealed class Release(string version)
 {
     private static readonly ConcurrentDictionary<string, Lazy<Task<string>>> Builds = [];
 
     /// <summary>Several builds at once would starve the tests that run beside them.</summary>
     private static readonly SemaphoreSlim OneBuild = new(1);
 
+    /// <summary>From the table of releases, because a clone may lack the tags.</summary>
+    private readonly string _commit = Repository.Read("docs/reference/releases.md").Split('\n')
+        .Single(row => row.StartsWith($"| {version} |", StringComparison.Ordinal)).Split('|')[3].Trim();
+
     /// <summary>The releases whose programs the tests run, oldest first.</summary>
-    public static IReadOnlyList<string> Commits { get; } = ["f1a3dbf55f", "42b95ef8d3", "a908a13c"];
+    public static IReadOnlyList<string> Versions { get; } = ["0.2.0", "0.3.0", "0.4.0"];
 
     /// <summary>Those that have <c>samples/Shop</c>.</summary>
-    public static IEnumerable<string> CommitsWithShop => Commits.Skip(1);
+    public static IEnumerable<string> VersionsWithShop => Versions.Skip(1);
 
-    public static Release Last { get; } = new(Commits[^1]);
+    public static Release Last { get; } = new(Versions[^1]);
 
-    public async Task<string> ReadAsync(string path) => (await GitAsync("show", $"{commit}:{path}")).Out;
+    public async Task<string> ReadAsync(string path) => (await GitAsync("show", $"{_commit}:{path}")).Out;
 
-    public async Task<string[]> FilesAsync(params string[] folders) => (await GitAsync(["ls-tree", "-r", "--name-only", commit, .. folders])).Lines;
+    public async Task<string[]> FilesAsync(params string[] folders) => (await GitAsync(["ls-tree", "-r", "--name-only", _commit, .. folders])).Lines;
 
     public async Task ExportAsync(string directory, params string[] paths)
     {
         string archive = Path.Combine(directory, "sources.tar");
-        await GitAsync(["archive", "-o", archive, commit, .. paths]);
+        await GitAsync(["archive", "-o", archive, _commit, .. paths]);
         await TarFile.ExtractToDirectoryAsync(archive, directory, overwriteFiles: false);
     }
 
     /// <summary>Returns the directory with the executable and the assemblies of all packages and of the shop. It is kept for later runs.</summary>
-    public Task<string> BuildAsync() => Builds.GetOrAdd(commit, _ => new Lazy<Task<string>>(BuildOnceAsync)).Value;
+    public Task<string> BuildAsync() => Builds.GetOrAdd(version, _ => new Lazy<Task<string>>(BuildOnceAsync)).Value;
 
     private async Task<string> BuildOnceAsync()
     {
-        string output = Path.Combine(Repository.Root, "artifacts", "earlier-release", commit);
+        string output = Path.Combine(Repository.Root, "artifacts", "earlier-release", version);
         if (Directory.Exists(output))
         {
             return output;
@@ -84,8 +88,8 @@ public sealed class Release(string commit)
 
     private async Task<ToolResult> GitAsync(params string[] arguments)
     {
-        bool hasCommit = Tool.OnPath("git") && (await Tool.RunAsync("git", ["-C", Repository.Root, "cat-file", "-e", commit])).ExitCode == 0;
-        Assert.SkipUnless(hasCommit, $"This copy of the repository lacks commit {commit}. Run git fetch --unshallow.");
+        bool hasCommit = Tool.OnPath("git") && (await Tool.RunAsync("git", ["-C", Repository.Root, "cat-file", "-e", _commit])).ExitCode == 0;
+        Assert.SkipUnless(hasCommit, $"This copy of the repository lacks commit {_commit}. Run git fetch --unshallow.");
         return (await Tool.RunAsync("git", ["-C", Repository.Root, .. arguments])).Succeeded();
     }
 }

@@ -5,7 +5,7 @@ system_packages=(
     chromium npm prometheus zsh fish krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
     postgresql wine wine64 zip qemu-user-static libstdc++6-arm64-cross
 )
-if [ $tier = storm ]; then system_packages+=(bubblewrap buildah debootstrap procps); fi
+if [ $tier = storm ]; then system_packages+=(bubblewrap buildah debootstrap docker-registry procps skopeo); fi
 
 # Whether what a package brings is there, from wherever.
 is_there() {
@@ -40,26 +40,31 @@ missing_packages() {
 }
 
 install_packages() {
-    local as_root=() package wanted=()
+    local as_root=() package wanted=() servers=()
     [ "$(id -u)" = 0 ] || as_root=(sudo)
     local apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends)
-    for package; do [ "$package" = prometheus ] || wanted+=("$package"); done
+    for package; do
+        case $package in
+            prometheus | docker-registry) servers+=("$package") ;;
+            *) wanted+=("$package") ;;
+        esac
+    done
     if ! "${apt[@]}" install "${wanted[@]}"; then
         "${apt[@]}" update
         # One by one, so that a package this system does not have costs only itself.
         for package in "${wanted[@]}"; do "${apt[@]}" install "$package"; done
     fi
     # Unpacked instead of installed, because Debian's package would start a server.
-    if ! is_there prometheus; then
-        mkdir -p "$prometheus"
-        (cd "$prometheus" && { apt-get download prometheus || { "${apt[@]}" update && apt-get download prometheus; }; } && dpkg --extract prometheus_*.deb .)
-    fi
+    for package in "${servers[@]}"; do
+        mkdir -p "$unpacked"
+        (cd "$unpacked" && { apt-get download $package || { "${apt[@]}" update && apt-get download $package; }; } && dpkg --extract ${package}_*.deb .)
+    done
 }
 
 provide_system_packages() {
     local missing
-    prometheus=$PWD/artifacts/prometheus
-    PATH=$PATH:$prometheus/usr/bin
+    unpacked=$PWD/artifacts/debian
+    PATH=$PATH:$unpacked/usr/bin
     missing=$(echo $(missing_packages))
     if [ -n "$missing" ] && [ -n "$install" ]; then
         note "installing $missing"

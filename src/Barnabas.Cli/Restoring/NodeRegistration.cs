@@ -30,7 +30,7 @@ internal sealed class NodeRegistration(BackupStore backup, BrokerConfiguration n
             throw Differs(first.ToString(), own.ToString());
         }
 
-        if (first.Mechanisms?.SequenceEqual(own.Mechanisms) == false)
+        if (!first.Mechanisms.SequenceEqual(own.Mechanisms))
         {
             throw Differs(string.Join(" and ", first.Mechanisms), string.Join(" and ", own.Mechanisms));
         }

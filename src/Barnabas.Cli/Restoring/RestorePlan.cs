@@ -57,8 +57,8 @@ internal sealed record RestoredQuorum : BackupDocument
     /// <summary>The name in each SCRAM credential.</summary>
     public required IReadOnlyList<string> Users { get; init; }
 
-    /// <summary>The mechanism, name and iterations of each. Null if the first release wrote the object.</summary>
-    public IReadOnlyList<string>? Mechanisms { get; init; }
+    /// <summary>The mechanism, name and iterations of each.</summary>
+    public required IReadOnlyList<string> Mechanisms { get; init; }
 
     public override string ToString() =>
         $"the voters [{string.Join(", ", Voters)}] and the SCRAM users [{string.Join(", ", Users)}]";

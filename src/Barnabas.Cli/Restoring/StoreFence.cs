@@ -1,6 +1,3 @@
-using Barnabas.Broker.Backups;
-using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Storage.Tiering.Claims;
 using Barnabas.Storage.Tiering.Stores;
 
@@ -25,12 +22,5 @@ internal static class StoreFence
     /// How long the old owner may still change the store: it begins calls until its lease ends, and retries them until
     /// their deadline. That goes for a silent cluster too, which may just have started or reached the store again.
     /// </summary>
-    public static TimeSpan Wait(IEnumerable<Heartbeat> heartbeats, BrokerConfiguration node, long nowMs)
-    {
-        long intervalMs = heartbeats.Any(beat => !beat.UsesLease && RestoreRules.IsRecent(beat, nowMs))
-            ? Math.Min(node.Get(TieredStorageConfigs.RemoteLogManagerTaskIntervalMs), int.MaxValue)
-            : 0;
-        var lease = TimeSpan.FromMilliseconds(Math.Max(intervalMs, StoreClaims.Lease.TotalMilliseconds));
-        return lease + TimedStore.FirstAttemptTimeout + TimedStore.CallTimeout;
-    }
+    public static TimeSpan Wait => StoreClaims.Lease + TimedStore.FirstAttemptTimeout + TimedStore.CallTimeout;
 }

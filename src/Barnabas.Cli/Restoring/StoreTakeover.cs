@@ -122,8 +122,6 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
     /// <summary>Returns the claim after the wait. A node that finds the fence waits in full, so no clocks are compared.</summary>
     private async Task<Claim> FenceAsync(Claim claim, StoreOwner fence)
     {
-        var heartbeats = await _survey.ReadHeartbeatsAsync(new BackupStore(Store, fence.MetadataTopicId)).ConfigureAwait(false);
-        TimeSpan wait = StoreFence.Wait(heartbeats, request.Node, context.NowMs);
         claim = claim.Owner == fence ? claim : await ReplaceAsync(claim, fence).ConfigureAwait(false);
         if (claim.Owner != fence)
         {
@@ -131,9 +129,9 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         }
 
         context.Error.WriteLine(
-            $"The old cluster has lost the store. Waiting {wait.TotalSeconds:0} s for its last writes. "
+            $"The old cluster has lost the store. Waiting {StoreFence.Wait.TotalSeconds:0} s for its last writes. "
             + $"If this is a mistake, stop the restore on all nodes, and delete {StoreClaims.Key} from the store.");
-        await Task.Delay(wait, context.Time, cancellation).ConfigureAwait(false);
+        await Task.Delay(StoreFence.Wait, context.Time, cancellation).ConfigureAwait(false);
         return await ReadClaimAsync().ConfigureAwait(false);
     }
 

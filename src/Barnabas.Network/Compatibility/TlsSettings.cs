@@ -2,7 +2,7 @@ namespace Barnabas.Network.Tls;
 
 internal sealed partial class TlsSettings
 {
-    /// <summary>Called by the packages of release f1a3dbf, which accept any later version of this one.</summary>
+    /// <summary>Called by the packages of release 0.2.0, which accept any later version of this one.</summary>
     public TlsSettings(Func<string, string?> textOf, Func<string, string> nameOf)
         : this(textOf, nameOf, properties: null)
     {

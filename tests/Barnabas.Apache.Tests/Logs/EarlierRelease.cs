@@ -5,7 +5,7 @@ namespace Barnabas.Apache.Tests.Logs;
 /// <summary>Builds the storage of the oldest release that a broker can go back to, from the repository's history, with a program that reads logs.</summary>
 internal static class EarlierRelease
 {
-    private const string Commit = "42b95ef8d338beb2eb78f4542822f6839bf8bf70";
+    private const string Name = "0.3.0";
 
     /// <summary>Only the part of the protocol that the storage needs, because the messages take most of the time of a build.</summary>
     private const string Project = """
@@ -48,7 +48,7 @@ internal static class EarlierRelease
     {
         string source = Path.Combine(Repository.Root, "tests", "Barnabas.Apache.Tests", "Logs", "EarlierLogs.cs.txt");
         string version = Convert.ToHexStringLower(SHA256.HashData(await File.ReadAllBytesAsync(source)))[..8];
-        string output = Path.Combine(Repository.Root, "artifacts", "earlier-release", $"{Commit[..8]}-{version}");
+        string output = Path.Combine(Repository.Root, "artifacts", "earlier-release", $"{Name}-{version}");
         string program = Path.Combine(output, "EarlierLogs.dll");
         if (File.Exists(program))
         {
@@ -56,7 +56,7 @@ internal static class EarlierRelease
         }
 
         using var work = new TemporaryDirectory();
-        await new Release(Commit).ExportAsync(work.Path, Paths);
+        await new Release(Name).ExportAsync(work.Path, Paths);
         File.Copy(source, Path.Combine(work.Path, "Program.cs"));
         string project = Path.Combine(work.Path, "EarlierLogs.csproj");
         await File.WriteAllTextAsync(project, Project);

@@ -1,7 +1,7 @@
 namespace Barnabas.Architecture.Tests.Releases;
 
 /// <summary>
-/// The baselines: what the last release promised, as text files beside these tests. They are written anew when a main has landed (CONTRIBUTING.md), so a change that adds something
+/// The baselines: what the last release promised, as text files beside these tests. They are written anew at each release (CONTRIBUTING.md), so a change that adds something
 /// does not touch them.
 /// </summary>
 internal static class Released

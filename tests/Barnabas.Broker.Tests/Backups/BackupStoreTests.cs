@@ -45,7 +45,7 @@ public sealed class BackupStoreTests
         Assert.Equal(Released, Encoding.UTF8.GetString(_store[Key]!));
     }
 
-    /// <summary>The first release did not save the last record.</summary>
+    /// <summary>A restore does not save the last record.</summary>
     [Theory]
     [InlineData(true, 3, 10, false)]
     [InlineData(true, 3, 9, true)]

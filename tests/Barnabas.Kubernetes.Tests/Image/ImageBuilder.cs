@@ -42,7 +42,7 @@ internal sealed class ImageBuilder(NetworkNamespace network) : IDisposable
     }
 
     /// <summary>The only step that downloads anything. Its result is kept for the next run.</summary>
-    private static async Task<string> BootstrapAsync()
+    public static async Task<string> BootstrapAsync()
     {
         string debian = Path.Combine(Work, "debian");
         if (!Directory.Exists(debian))
@@ -53,8 +53,6 @@ internal sealed class ImageBuilder(NetworkNamespace network) : IDisposable
             (await Programs.RunAsync(
                 "unshare", "--mount", Programs.PathOf("debootstrap"), "--variant=minbase", "--include=libicu72,libssl3", "bookworm", unfinished))
                 .Succeeded();
-            // The packages that the Dockerfile asks for are part of every Debian.
-            await File.WriteAllTextAsync($"{unfinished}/etc/apt/sources.list", "");
             await File.WriteAllTextAsync($"{unfinished}/etc/hosts", "127.0.0.1 localhost\n");
             Directory.Delete($"{unfinished}/var/cache/apt", recursive: true);
             File.CreateSymbolicLink($"{unfinished}/usr/bin/dotnet", "/usr/share/dotnet/dotnet");

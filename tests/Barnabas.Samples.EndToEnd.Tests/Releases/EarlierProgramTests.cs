@@ -40,15 +40,15 @@ public sealed partial class EarlierProgramTests
         "After 00:00:01, still not: group billing settled with 2 members. Seen last: no such group.",
         "Timed out after 1 s waiting until group billing has settled with 2 members. Last seen: no such group.");
 
-    public static MatrixTheoryData<string, bool> Releases => new(Release.Commits, [false, true]);
+    public static MatrixTheoryData<string, bool> Releases => new(Release.Versions, [false, true]);
 
-    public static TheoryData<string> ReleasesWithShop => [.. Release.CommitsWithShop];
+    public static TheoryData<string> ReleasesWithShop => [.. Release.VersionsWithShop];
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public async Task Examples_compile_and_print_what_their_pages_said(string commit, bool isBinary)
+    public async Task Examples_compile_and_print_what_their_pages_said(string version, bool isBinary)
     {
-        var release = new Release(commit);
+        var release = new Release(version);
         string? assemblies = isBinary ? await release.BuildAsync() : null;
         string context = await ContextOfAsync(release);
         List<CodeBlock> blocks = [];
@@ -83,9 +83,9 @@ public sealed partial class EarlierProgramTests
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public async Task Samples_compile_and_run(string commit, bool isBinary)
+    public async Task Samples_compile_and_run(string version, bool isBinary)
     {
-        var release = new Release(commit);
+        var release = new Release(version);
         string? assemblies = isBinary ? await release.BuildAsync() : null;
         await using KafkaCluster kafka = await KafkaCluster.StartAsync(
             ("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"), ("super.users", "User:ANONYMOUS"));
@@ -111,7 +111,7 @@ public sealed partial class EarlierProgramTests
             }
             else
             {
-                await using var process = new SampleProcess($"{name}.{commit}", program, arguments);
+                await using var process = new SampleProcess($"{name}.{version}", program, arguments);
                 Assert.Contains($"{name}-0", (await process.NextAsync())[0]);
                 await process.EndAsync(source.Contains("PosixSignal") ? Signal.SendTerminate : Signal.SendInterrupt);
             }
@@ -121,7 +121,7 @@ public sealed partial class EarlierProgramTests
     /// <summary>Programs that no example showed, but that worked.</summary>
     [Theory]
     [MemberData(nameof(ReleasesWithShop))]
-    public async Task Import_in_chunks_and_interrupted_job_work_as_they_were_compiled(string commit)
+    public async Task Import_in_chunks_and_interrupted_job_work_as_they_were_compiled(string version)
     {
         const string Source = """
             await using var kafka = await KafkaCluster.StartAsync();
@@ -155,7 +155,7 @@ public sealed partial class EarlierProgramTests
                 await host.StopAsync(timeout.Token);
             }
             """;
-        var release = new Release(commit);
+        var release = new Release(version);
         byte[] program = Compile(await release.BuildAsync(), "Import", ("Import.cs", Source), ("Context.cs", await ContextOfAsync(release)));
 
         Assert.Equal("second chunk\nsecond chunk\n", await SampleRun.OfAsync(Assembly.Load(program), []));
@@ -164,11 +164,11 @@ public sealed partial class EarlierProgramTests
     /// <summary>The packages' tests build its source.</summary>
     [Theory]
     [MemberData(nameof(ReleasesWithShop))]
-    public async Task Shop_runs_as_it_was_compiled(string commit)
+    public async Task Shop_runs_as_it_was_compiled(string version)
     {
         const string Shop = "Barnabas.Samples.Shop";
         string today = Path.Combine(Repository.Root, "artifacts", "bin", Shop, new DirectoryInfo(AppContext.BaseDirectory).Name);
-        string earlier = Path.Combine(await new Release(commit).BuildAsync(), $"{Shop}.dll");
+        string earlier = Path.Combine(await new Release(version).BuildAsync(), $"{Shop}.dll");
         using var copy = new TemporaryDirectory();
         (await Tool.RunAsync("cp", ["-R", $"{today}/.", copy.Path])).Succeeded();
         string program = Path.Combine(copy.Path, $"{Shop}.dll");

@@ -5,7 +5,7 @@ using Barnabas.Client.Records;
 
 namespace Barnabas.Samples.EndToEnd.Tests.Releases;
 
-/// <summary>Nodes without a configuration file, as in containers, with settings that worked in release f1a3dbf.</summary>
+/// <summary>Nodes without a configuration file, as in containers, with settings that worked in release 0.2.0.</summary>
 public sealed class EarlierSettingsTests
 {
     [Fact]
@@ -13,7 +13,7 @@ public sealed class EarlierSettingsTests
     {
         await using BrokerProcess node = NewNode();
         node.Set("zookeeper.connect", $"127.0.0.1:{Ports.Next()}");
-        node.Command = [Path.Combine(await new Release("f1a3dbf55f").BuildAsync(), "barnabas")];
+        node.Command = [Path.Combine(await new Release("0.2.0").BuildAsync(), "barnabas")];
         await node.StartAsync();
         await SendInTransactionAsync(node, "a book");
         await node.StopAsync();

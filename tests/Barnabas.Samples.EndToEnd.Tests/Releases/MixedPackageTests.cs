@@ -10,11 +10,11 @@ public sealed class MixedPackageTests
     private static readonly string[] OnlyInTheExecutable = ["Barnabas.Console", "Barnabas.Monitoring", "Barnabas.ObjectStores", "Barnabas.Tools"];
 
     [Theory]
-    [InlineData("f1a3dbf55f")]
-    [InlineData("42b95ef8d3")]
-    public async Task Unpinned_packages_find_what_they_call(string commit)
+    [InlineData("0.2.0")]
+    [InlineData("0.3.0")]
+    public async Task Unpinned_packages_find_what_they_call(string version)
     {
-        string[] packages = [.. Directory.GetFiles(await new Release(commit).BuildAsync(), "Barnabas.*.dll")
+        string[] packages = [.. Directory.GetFiles(await new Release(version).BuildAsync(), "Barnabas.*.dll")
             .Where(static path => !OnlyInTheExecutable.Contains(Path.GetFileNameWithoutExtension(path)))];
 
         string[] missing = [.. packages.SelectMany(static path => MissingMembers.Of(File.ReadAllBytes(path), Updated.Contains))];

@@ -50,13 +50,13 @@ public sealed partial class ToolsPageTests
         }
     }
 
-    public static TheoryData<string> Releases => [.. Release.Commits];
+    public static TheoryData<string> Releases => [.. Release.Versions];
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public async Task The_commands_of_an_earlier_release_say_what_its_pages_had(string commit)
+    public async Task The_commands_of_an_earlier_release_say_what_its_pages_had(string version)
     {
-        var release = new Release(commit);
+        var release = new Release(version);
         int blocks = 0;
         foreach (string path in (await release.FilesAsync("docs")).Where(static path => path.EndsWith(".md", StringComparison.Ordinal)))
         {
@@ -76,7 +76,7 @@ public sealed partial class ToolsPageTests
                 // A later release may print more, such as further APIs and keys, but no line may go.
                 string actual = HighestLevel().Replace(Comparable(await RunAsync(checkout, cluster, written)), "");
                 string[] gone = [.. HighestLevel().Replace(Comparable(written), "").Split('\n').Except(actual.Split('\n'))];
-                Assert.True(gone.Length == 0, $"{path} of {commit} has:\n{string.Join('\n', gone)}\nToday's commands say:\n{actual}");
+                Assert.True(gone.Length == 0, $"{path} of {version} has:\n{string.Join('\n', gone)}\nToday's commands say:\n{actual}");
             }
         }
 

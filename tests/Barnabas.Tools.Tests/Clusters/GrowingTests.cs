@@ -21,8 +21,8 @@ public sealed class GrowingTests : IAsyncDisposable
 
     [Theory]
     [InlineData(null)]
-    [InlineData("10d491a880-killed.tar.gz")]
-    [InlineData("f1a3dbf55f-clean.tar.gz")]
+    [InlineData("0.1.0-killed.tar.gz")]
+    [InlineData("0.2.0-clean.tar.gz")]
     public async Task Single_node_grows_to_three_and_is_no_longer_needed(string? archive)
     {
         if (archive is not null)

@@ -16,13 +16,13 @@ internal sealed class LostCluster : IAsyncDisposable
     private readonly TemporaryDirectory _directory = new();
     private readonly KafkaClusterOptions _options;
 
-    private LostCluster(int brokers)
+    private LostCluster(int brokers, Dictionary<string, string> settings)
     {
         Directory.CreateDirectory(Store);
         _options = new KafkaClusterOptions
         {
             Brokers = brokers,
-            Configuration = new Dictionary<string, string>
+            Configuration = new Dictionary<string, string>(settings)
             {
                 ["barnabas.remote.storage.url"] = new Uri(Store).AbsoluteUri,
                 ["barnabas.remote.storage.backup.interval.ms"] = "200",
@@ -39,9 +39,9 @@ internal sealed class LostCluster : IAsyncDisposable
 
     public string Store => Path.Combine(_directory.Path, "store");
 
-    public static async Task<LostCluster> StartAsync(int brokers)
+    public static async Task<LostCluster> StartAsync(int brokers, params (string Key, string Value)[] settings)
     {
-        var cluster = new LostCluster(brokers);
+        var cluster = new LostCluster(brokers, settings.ToDictionary());
         cluster.Kafka = await KafkaCluster.StartAsync(cluster._options);
         return cluster;
     }
@@ -59,18 +59,21 @@ internal sealed class LostCluster : IAsyncDisposable
     }
 
     /// <summary>Returns the offset and the key of each committed record.</summary>
-    public async Task<List<(long Offset, string Key)>> ReadAsync(TopicPartition partition)
+    public Task<List<(long Offset, string Key)>> ReadAsync(TopicPartition partition) =>
+        ReadAsync(partition, static record => (record.Offset, record.Key));
+
+    public async Task<List<T>> ReadAsync<T>(TopicPartition partition, Func<ConsumerRecord<string, string>, T> select)
     {
         using var bound = new CancellationTokenSource(Bound);
         var options = new ConsumerOptions { IsolationLevel = IsolationLevel.ReadCommitted, AutoOffsetReset = AutoOffsetReset.Earliest, FetchMaxWaitMs = 20 };
         await using var consumer = Kafka.CreateConsumer<string, string>(options);
         consumer.Assign([partition]);
         long end = await EndAsync(partition);
-        List<(long, string)> records = [];
+        List<T> records = [];
         while (await consumer.PositionAsync(partition, bound.Token) < end)
         {
             var polled = await consumer.PollAsync(TimeSpan.FromMilliseconds(50), bound.Token);
-            records.AddRange(polled.Select(static record => (record.Offset, record.Key)));
+            records.AddRange(polled.Select(select));
         }
 
         return records;

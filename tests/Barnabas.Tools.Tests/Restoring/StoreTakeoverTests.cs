@@ -15,25 +15,20 @@ public sealed class StoreTakeoverTests
 {
     public StoreTakeoverTests() => Tier.RequireAll();
 
-    [Theory]
-    [InlineData("usesLease", 50)]
-    [InlineData("unknown", 340)]
-    public async Task The_plan_is_made_after_the_old_cluster_is_fenced_and_its_lease_has_ended(string member, int seconds)
+    [Fact]
+    public async Task The_plan_is_made_after_the_old_cluster_is_fenced_and_its_lease_has_ended()
     {
-        const string Slow = "remote.log.manager.task.interval.ms=300000";
         await using var site = await LoseAsync();
-        string heartbeat = Assert.Single(site.Files("1.json"), static path => path.Contains("heartbeats"));
-        File.WriteAllText(heartbeat, File.ReadAllText(heartbeat).Replace("usesLease", member));
         var wait = new SkippedWait(async () =>
         {
             Assert.Contains("use --cluster-id new", (await site.RestoreAsync(1, "--cluster-id other")).Failed().Error);
             Array.ForEach(site.Files($"{0:D20}-*"), File.Delete);
         });
 
-        var result = await site.RestoreAsync(1, "--cluster-id new --force", moreSettings: Slow, wait: wait);
+        var result = await site.RestoreAsync(1, "--cluster-id new --force", wait: wait);
 
         Assert.Contains("orders-0: offsets 1 to 2 come back", result.Succeeded().Out);
-        Assert.Equal(seconds, wait.Length.TotalSeconds);
+        Assert.Equal(50, wait.Length.TotalSeconds);
     }
 
     [Fact]
@@ -67,7 +62,7 @@ public sealed class StoreTakeoverTests
             Directory.Delete(site.Kafka.DataDirectory, recursive: true);
         }
 
-        // The first release registers no nodes, and a broker no quorum.
+        // A controller can be killed before it registers its node, and a broker registers no quorum.
         Array.ForEach([.. site.Files("*.json").Where(path => path.Contains(missing))], File.Delete);
         string[] objects = site.Objects();
         Assert.Contains("Take a new id", (await site.RestoreAsync(1, "--cluster-id first --force")).Failed().Error);

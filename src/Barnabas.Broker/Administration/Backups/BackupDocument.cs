@@ -27,9 +27,6 @@ internal sealed record Heartbeat : BackupDocument
 
     /// <summary>When the broker's last complete backup began; -1 if it has had none.</summary>
     public required long BackedUpAtMs { get; init; }
-
-    /// <summary>False for a broker of the first release, which relies on its claim for a whole task interval.</summary>
-    public bool UsesLease { get; init; }
 }
 
 /// <summary>The offsets of all replicas on one broker, except for those that never had a record.</summary>
@@ -44,7 +41,7 @@ internal sealed record SavedPosition(Guid TopicId, int Partition, int LeaderEpoc
 /// <summary>The state in one partition of an internal topic.</summary>
 internal abstract record LogBackup : BackupDocument
 {
-    /// <summary>The last committed record that it was made from. Restores and the first release do not write it.</summary>
+    /// <summary>The last committed record that it was made from. A restore does not write it.</summary>
     public SavedRecord? Last { get; init; }
 
     /// <summary>How many versions were superseded before it. A single node can lose records without a new leader epoch.</summary>

@@ -136,7 +136,6 @@ internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
             WrittenAtMs = NowMs,
             IntervalMs = (long)_interval.TotalMilliseconds,
             BackedUpAtMs = _backedUpAtMs,
-            UsesLease = true,
         };
         isComplete &= await TryAsync(() => _writer.WriteHeartbeatAsync(backup, heartbeat)).ConfigureAwait(false);
         Report(isComplete);
