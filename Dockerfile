@@ -4,6 +4,8 @@
 ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
 # ASP.NET Core is needed only for barnabas.http.listener; without that key, dotnet/runtime will do.
 ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
+# The same for the builder's own architecture.
+ARG NATIVE_IMAGE=$RUNTIME_IMAGE
 
 FROM $SDK_IMAGE AS build
 WORKDIR /source
@@ -11,7 +13,7 @@ COPY . .
 RUN packaging/install.sh /opt/kafka
 
 # A stage of its own, so that an image for another architecture needs no emulator.
-FROM --platform=${BUILDPLATFORM:-linux} $RUNTIME_IMAGE AS directories
+FROM $NATIVE_IMAGE AS directories
 WORKDIR /image
 # The group may write as well: some platforms choose the user, but run it in group 0.
 RUN mkdir -p var/lib/kafka/data mnt/shared/config bitnami/kafka \

@@ -50,14 +50,17 @@ cp -R packaging/helm/barnabas "$work/chart"
 sed -i "s|^  repository: .*|  repository: $registry/barnabas|" "$work/chart/values.yaml"
 helm package "$work/chart" --version "$version" --app-version "$version" --destination "$output"
 
+native=$(buildah pull --quiet --policy always "$base")
 for target in amd64:linux-x64 arm64:linux-arm64; do
     architecture=${target%:*}
     files=$work/$architecture
     mkdir -p "$files/opt/kafka"
     tar -xpzf "$output/archives/barnabas-$version-${target#*:}.tar.gz" --strip-components 1 -C "$files/opt/kafka"
+    runtime=$(buildah pull --quiet --policy always --arch "$architecture" "$base")
     # The archive takes the place of the Dockerfile's first stage. Only Docker's format has health checks.
-    buildah build --platform "linux/$architecture" --manifest "$images" --format docker --isolation chroot --pull-always \
-        --build-context build="$files" --build-arg RUNTIME_IMAGE="$base" --label org.opencontainers.image.version="$version" .
+    buildah build --platform "linux/$architecture" --manifest "$images" --format docker --isolation chroot --pull-never \
+        --build-context build="$files" --build-arg NATIVE_IMAGE="$native" --build-arg RUNTIME_IMAGE="$runtime" \
+        --label org.opencontainers.image.version="$version" .
 done
 buildah manifest push --all --format v2s2 "$images" "dir:$output/image"
 echo "Release $version is in $output." >&2

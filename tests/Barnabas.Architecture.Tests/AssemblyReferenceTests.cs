@@ -69,7 +69,7 @@ public sealed class AssemblyReferenceTests
     };
 
     private static IEnumerable<string> Names =>
-        Directory.GetDirectories(Path.Combine(Repository.Root, "src"), "Barnabas.*").Select(path => Path.GetFileName(path)["Barnabas.".Length..]);
+        Directory.GetDirectories(Path.Combine(Repository.Root, "src")).Select(path => Path.GetFileName(path)["Barnabas.".Length..]);
 
     public static TheoryData<string> Projects() => [.. Names];
 

@@ -54,7 +54,7 @@ public abstract class Lab : IAsyncDisposable
         return started;
     }
 
-    internal string NewPath(string extension = "") => Path.Combine(_scratch.FullName, $"{Guid.NewGuid():N}{extension}");
+    internal string NewPath(string extension = "") => Path.Combine(_scratch.FullName, $"{Guid.NewGuid():N}{extension}").Replace('\\', '/');
 
     internal string Write(params string[] lines)
     {

@@ -88,7 +88,8 @@ internal sealed class LogRotation(string log, long maxBytes, int maxFiles, TimeP
 
     private void DeleteOldest()
     {
-        string[] earlier = Directory.GetFiles(Path.GetDirectoryName(log)!, $"{Path.GetFileName(log)}.????????T??????Z.gz");
+        var options = new EnumerationOptions { MatchType = MatchType.Simple, AttributesToSkip = FileAttributes.None };
+        string[] earlier = Directory.GetFiles(Path.GetDirectoryName(log)!, $"{Path.GetFileName(log)}.????????T??????Z.gz", options);
         foreach (string path in earlier.OrderDescending(StringComparer.Ordinal).Skip(maxFiles - 1))
         {
             File.Delete(path);

@@ -135,7 +135,7 @@ public sealed class BrokerConfigurationTests
     [Fact]
     public void A_log_directory_that_Apache_Kafka_misspelt_is_not_begun_anew()
     {
-        string root = Directory.CreateTempSubdirectory("barnabas-").FullName;
+        string root = Directory.CreateTempSubdirectory("barnabas-").FullName.Replace('\\', '/');
         try
         {
             string file = Path.Combine(root, "server.properties");

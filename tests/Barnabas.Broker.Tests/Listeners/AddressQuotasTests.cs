@@ -17,6 +17,7 @@ public sealed class AddressQuotasTests
     [Fact]
     public async Task Quota_of_an_address_replaces_the_default()
     {
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS has only one loopback address.");
         await using var kafka = await KafkaCluster.StartAsync();
         (await kafka.Admin.AlterClientQuotasAsync(new Dictionary<QuotaEntity, IReadOnlyDictionary<string, double?>>
         {

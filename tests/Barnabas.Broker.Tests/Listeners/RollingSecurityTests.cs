@@ -87,7 +87,7 @@ public sealed class RollingSecurityTests : IAsyncDisposable
             controller.listener.names={string.Join(',', controllers)}
             controller.quorum.voters={string.Join(',', Ids.Select(voter => $"{voter}@{AddressOf(voter, controllers[0])}"))}
             {security}
-            """);
+            """.Replace('\\', '/'));
         _nodes[id - 1] = await KafkaBroker.StartAsync(new() { Configuration = BrokerConfiguration.Parse(properties), ClusterId = "4L6g3nShT-eMCtK--X86sw" }).WaitAsync(TimeSpan.FromMinutes(2));
     }
 

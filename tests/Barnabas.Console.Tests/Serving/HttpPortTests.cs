@@ -146,6 +146,7 @@ public sealed class HttpPortTests : IAsyncLifetime
 
     private async Task<Socket> ConnectAsync(int from)
     {
+        Assert.SkipWhen(from != 1 && OperatingSystem.IsMacOS(), "macOS has only one loopback address.");
         Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         _sockets.Add(socket);
         socket.Bind(new IPEndPoint(IPAddress.Parse($"127.0.0.{from}"), 0));

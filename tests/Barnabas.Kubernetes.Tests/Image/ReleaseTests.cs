@@ -34,7 +34,7 @@ public sealed class ReleaseTests : IDisposable
                 buildah config --arch $name --env PATH=/usr/bin --env APP_UID=1654 $name
                 buildah commit --rm --manifest base $name
             done
-            buildah manifest push --all base docker://{_registry}/base
+            buildah manifest push --all --tls-verify=false base docker://{_registry}/base
             "$ROOT/packaging/release.sh" --base {_registry}/base {_registry}/Owner
             mkdir feed archive
             for attempt in first repeated; do "$ROOT/packaging/push.sh" "$PWD/feed"; done

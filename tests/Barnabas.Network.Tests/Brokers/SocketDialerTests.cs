@@ -23,6 +23,7 @@ public sealed class SocketDialerTests : IDisposable
     [Fact]
     public async Task All_addresses_of_a_name_are_tried()
     {
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS has only one loopback address.");
         _addresses.AddRange([Deaf, IPAddress.Loopback]);
         await using var connection = await Dialer().ConnectAsync("kafka", Port, new(), TestContext.Current.CancellationToken);
         Assert.False(connection.HasFailed);
@@ -51,6 +52,7 @@ public sealed class SocketDialerTests : IDisposable
     [Fact]
     public async Task Name_whose_addresses_do_not_answer_is_named_with_the_reason()
     {
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS has only one loopback address.");
         _addresses.Add(Deaf);
         var refused = await Assert.ThrowsAsync<IOException>(() => Dialer().ConnectAsync("kafka", Port, new(), TestContext.Current.CancellationToken));
         Assert.Contains($"kafka:{Port}", refused.Message, StringComparison.Ordinal);
@@ -70,6 +72,7 @@ public sealed class SocketDialerTests : IDisposable
     [Fact]
     public async Task Address_is_kept_only_if_a_broker_responds_there()
     {
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS has only one loopback address.");
         using TcpListener proxy = new(Deaf, Port);
         proxy.Start();
         _addresses.AddRange([Deaf, IPAddress.Loopback]);

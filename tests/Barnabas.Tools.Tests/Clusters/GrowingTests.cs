@@ -88,7 +88,7 @@ public sealed class GrowingTests : IAsyncDisposable
         string file = Path.Combine(_directory.Path, $"server-{id}.properties");
         string data = Path.Combine(_directory.Path, id == 1 ? "data" : $"data-{id}").Replace('\\', '/');
         // The released data is older than any retention.
-        string[] own = [$"node.id={id}", $"listeners=PLAINTEXT://{Address(id)}", $"log.dirs={data}", "log.retention.ms=-1", "offsets.retention.minutes=5256000", "log.cleaner.backoff.ms=3600000"];
+        string[] own = [$"node.id={id}", $"listeners=PLAINTEXT://{Address(id)}", $"log.dirs={data.Replace('\\', '/')}", "log.retention.ms=-1", "offsets.retention.minutes=5256000", "log.cleaner.backoff.ms=3600000"];
         File.WriteAllLines(file, [Repository.Read("config/server.properties"), .. own, "offsets.topic.num.partitions=3", .. settings]);
         return file;
     }

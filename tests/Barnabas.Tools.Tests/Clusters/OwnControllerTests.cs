@@ -26,7 +26,7 @@ public sealed class OwnControllerTests : IAsyncLifetime
             node.id=1
             listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:{port}
             controller.listener.names=CONTROLLER
-            log.dirs={Path.Combine(_directory, "data")}
+            log.dirs={Path.Combine(_directory, "data").Replace('\\', '/')}
 
             """);
         _broker = await KafkaBroker.StartAsync(new BrokerOptions { Configuration = BrokerConfiguration.Load(Config), Seed = 1 });
@@ -89,7 +89,7 @@ public sealed class OwnControllerTests : IAsyncLifetime
     public async Task A_file_that_is_not_a_controllers_gets_a_sentence_and_exit_code_1(string properties, string sentence)
     {
         string file = Path.Combine(_directory, "wrong.properties");
-        await File.WriteAllTextAsync(file, properties.Replace("{data}", Path.Combine(_directory, "data"), StringComparison.Ordinal), TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(file, properties.Replace("{data}", Path.Combine(_directory, "data").Replace('\\', '/'), StringComparison.Ordinal), TestContext.Current.CancellationToken);
         Assert.Contains(sentence, (await RunAsync("metadata-quorum", $"--bootstrap-server {_brokers} --command-config {file} add-controller --dry-run")).Failed().Error);
     }
 

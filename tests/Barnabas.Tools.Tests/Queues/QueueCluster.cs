@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Barnabas.Client;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Sharing;
@@ -18,7 +19,9 @@ public sealed class QueueCluster : IAsyncLifetime
     /// <summary>Creates a topic whose first partition has the records job0, job1 and so on, in one batch and a second apart.</summary>
     public async Task FillAsync(string topic, int records, int partitions = 1)
     {
-        await Tools.CreateTopicAsync(topic, partitions);
+        // The records are years old.
+        var configs = ImmutableDictionary<string, string>.Empty.Add("retention.ms", "-1");
+        (await Tools.Admin.CreateTopicsAsync([new(topic, partitions, 1) { Configs = configs }])).EnsureSuccess();
         await using var producer = new KafkaProducer<string?, string>(new ProducerOptions { BootstrapServers = Tools.BootstrapServers, LingerMs = 60_000 });
         await producer.PartitionsForAsync(topic);
         Task[] sent =

@@ -24,7 +24,7 @@ public sealed class EarlierBucketTests
         await using var zipped = new GZipStream(File.OpenRead(Path.Combine(Folder, archive)), CompressionMode.Decompress);
         await TarFile.ExtractToDirectoryAsync(zipped, copy.Path, overwriteFiles: false);
         JsonNode expected = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(copy.Path, "expected.json")))!;
-        await using var site = await LostCluster.StartAsync(1, ("log.retention.ms", "-1"), ("offsets.topic.num.partitions", "3"));
+        await using var site = await LostCluster.StartAsync(1, ("offsets.topic.num.partitions", "3"));
         await site.LoseDisksAsync();
         Directory.Delete(site.Store, recursive: true);
         Directory.Move(Path.Combine(copy.Path, "store"), site.Store);

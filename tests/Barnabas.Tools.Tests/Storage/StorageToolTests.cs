@@ -261,7 +261,7 @@ public sealed class StorageToolTests : IDisposable
             listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0
             controller.listener.names=CONTROLLER
             {(standalone ? "controller.quorum.bootstrap.servers=127.0.0.1:9093" : "controller.quorum.voters=1@127.0.0.1:9093")}
-            log.dirs={string.Join(',', directories.Split(',').Select(name => Path.Combine(_directory, name)))}
+            log.dirs={string.Join(',', directories.Split(',').Select(name => Path.Combine(_directory, name))).Replace(@"\", @"\\")}
 
             """);
         return path;

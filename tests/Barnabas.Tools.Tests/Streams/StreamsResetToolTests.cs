@@ -56,7 +56,7 @@ public sealed partial class StreamsResetToolTests(ToolsCluster cluster) : IClass
         ];
         string[] kept =
         [
-            "@", "@-output", "@2-a-changelog", "@.a-changelog", "my-@-a-changelog", "@-a-changelog-copy", "@-a-Changelog", "@-achangelog", "@-a-topic",
+            "@", "@-output", "@2-a-changelog", "@.a-changelog", "my-@-a-changelog", "@-a-changelog-copy", "@-upper-Changelog", "@-achangelog", "@-a-topic",
             "@-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE--topic", "@-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-1x-topic",
             "@-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-1-topic2", "@-in-changelog", "@-too-changelog", "@-through-repartition",
         ];
