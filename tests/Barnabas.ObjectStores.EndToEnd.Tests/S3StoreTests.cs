@@ -186,6 +186,8 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
 
         await WriteAsync(WrongSecret);
         await FailsAsync(StoreFault.AccessDenied, PutAsync(store, "key", "x"));
+        await WriteAsync($"\"{SeaweedFs.SecretKey}\"");
+        await PutAsync(store, "key", "x");
         await WriteAsync(SeaweedFs.SecretKey);
         await PutAsync(store, "key", "x");
 

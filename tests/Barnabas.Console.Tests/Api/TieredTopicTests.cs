@@ -1,11 +1,17 @@
 using System.Text.Json.Nodes;
+using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Testing.Fakes;
 using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.Tests.Api;
 
 public sealed class TieredTopicTests
 {
+    /// <summary>The header of a batch, and one empty record.</summary>
+    private const int BatchBytes = 61 + 7;
+
     [Fact]
     public async Task The_pages_cover_both_tiers_and_name_a_partition_that_cannot_be_read()
     {
@@ -24,8 +30,8 @@ public sealed class TieredTopicTests
         Directory.Delete(Directory.GetDirectories(store.Path, "lost-*").Single(), recursive: true);
 
         var topic = await site.CallAsync("GET topic?topic=kept");
-        var page = await site.CallAsync("POST records/search?topic=kept", new { from = "oldest" });
-        var failed = await site.CallAsync("POST records/search?topic=lost", new { from = "oldest" });
+        var page = await SearchAsync(site, "kept", static found => found["rest"]!.AsArray().Count + found["gaps"]!.AsArray().Count == 0);
+        var failed = await SearchAsync(site, "lost", static found => found["gaps"]!.AsArray().Count > 0);
         var stake = await site.CallAsync(
             "POST topic/config/preview?topic=kept", new Dictionary<string, string> { ["retention.bytes"] = $"{topic["summary"]!["bytes"]}" });
 
@@ -34,6 +40,41 @@ public sealed class TieredTopicTests
         Assert.Empty(OffsetsIn(failed));
         Assert.Contains("object store", (string)Assert.Single(failed["gaps"]!.AsArray())!);
         Assert.Equal(3, (int)stake["records"]!);
+
+        await site.UntilAsync("GET topic?topic=kept", static now => (long?)now["summary"]!["remoteBytes"] == 3 * BatchBytes);
+        Assert.Equal(3, await AtStakeAsync("remote.storage.enable", "false"));
+        Assert.Equal(3, await AtStakeAsync("remote.storage.enable", null));
+
+        Assert.Equal(ErrorCode.None, site.Cluster.Broker.Partitions.Find("kept", 0, out var partition));
+        await site.CallAsync("PUT topic/config?topic=kept", new Dictionary<string, string> { ["local.retention.bytes"] = "0" });
+        Assert.Equal(ErrorCode.None, partition!.Log.Roll());
+        await site.UntilAsync("GET topic?topic=kept", static now => (long?)now["summary"]!["remoteBytes"] == 5 * BatchBytes);
+        Assert.Equal(0, await AtStakeAsync("retention.bytes", "1000000000000"));
+        Assert.Equal(1, await AtStakeAsync("retention.bytes", $"{4 * BatchBytes}"));
+
+        // Apache Kafka reports no remote sizes.
+        site.Cluster.Replies.On(ApiKey.DescribeLogDirs, FakeReply.Change<DescribeLogDirsResponse>(static response =>
+        {
+            response.UnknownTaggedFields = null;
+            response.Results[0].Topics.ForEach(static one => one.Partitions[0].UnknownTaggedFields = null);
+        }));
+        Assert.Null(await AtStakeAsync("retention.bytes", "1000000000000"));
+        await site.UntilAsync("GET topic?topic=kept", static now => now["summary"]!["remoteBytes"] is null);
+        await site.UntilAsync("GET topic?topic=__remote_log_metadata", static now => (long?)now["summary"]!["remoteBytes"] == 0);
+
+        async Task<long?> AtStakeAsync(string key, string? value) =>
+            (long?)(await site.CallAsync("POST topic/config/preview?topic=kept", new Dictionary<string, string?> { [key] = value }))["records"];
+    }
+
+    /// <summary>On a busy machine, a search runs out of time before it has read everything.</summary>
+    private static async Task<JsonNode> SearchAsync(Site site, string topic, Predicate<JsonNode> hasEnded)
+    {
+        JsonNode? page = null;
+        await site.Cluster.UntilAsync(
+            async _ => hasEnded(page = await site.CallAsync($"POST records/search?topic={topic}", new { from = "oldest" })),
+            $"a search of {topic} ends",
+            TimeSpan.FromMinutes(2));
+        return page!;
     }
 
     private static IEnumerable<long> OffsetsIn(JsonNode page) => page["records"]!.AsArray().Select(static record => (long)record!["offset"]!);

@@ -5,6 +5,7 @@ using Barnabas.Broker.Lifecycle;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Security;
+using Barnabas.Operations;
 using Barnabas.Protocol.Errors;
 using Barnabas.Testing;
 using Barnabas.WebConsole.Serving;
@@ -80,6 +81,22 @@ public sealed class StandaloneConsoleTests(Shop shop)
         Assert.Equal((HttpStatusCode.OK, root), (opened.StatusCode, $"{opened.RequestMessage!.RequestUri}"));
         string topics = await browser.GetStringAsync($"{root}api/topics");
         Assert.Equal((true, false), (topics.Contains("\"open\""), topics.Contains("secret")));
+    }
+
+    [Fact]
+    public async Task A_refused_login_stops_the_console_only_if_no_other_cluster_can_be_used()
+    {
+        await using var cluster = await KafkaCluster.StartSecureAsync(new TestUser("alice"));
+        var staging = new ShownCluster("staging", cluster.As("alice", new AdminOptions()) with { Sasl = SaslOptions.Plain("alice", "old") });
+        await Assert.ThrowsAsync<OperationException>(() => StandaloneConsole.StartAsync(FreePort, [staging], false, NullLoggerFactory.Instance));
+
+        await using var console = await StandaloneConsole.StartAsync(
+            FreePort, [staging, new ShownCluster("shop", ToShop)], false, NullLoggerFactory.Instance);
+
+        Assert.StartsWith("Cluster staging: ", Assert.Single(console.Warnings));
+        Assert.Contains("shop.orders", await shop.Site.Http.GetStringAsync($"{console.Url}/clusters/shop/api/topics"));
+        using var refused = await shop.Site.Http.GetAsync($"{console.Url}/clusters/staging/api/topics");
+        Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
     }
 
     private static Task<StandaloneConsole> StartAsync(HttpAddress address, AdminOptions client, bool needsToken = false) =>

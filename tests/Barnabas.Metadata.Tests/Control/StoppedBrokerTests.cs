@@ -16,6 +16,19 @@ public sealed class StoppedBrokerTests
 
     public StoppedBrokerTests() => _controller.Assign("before", [3, 1, 2]);
 
+    [Fact]
+    public void The_first_broker_to_return_is_not_the_only_preferred_leader_of_the_remote_log_metadata()
+    {
+        _controller.Heartbeat(2, wantFence: true);
+        _controller.Heartbeat(3, wantFence: true);
+
+        Guid topic = _controller.Create("__remote_log_metadata", 6, 3).TopicId;
+
+        var partitions = Enumerable.Range(0, 6).Select(index => _controller.Image.Topics.Partition(topic, index)!).ToArray();
+        Assert.Equal([1, 1, 2, 2, 3, 3], partitions.Select(static partition => partition.Replicas[0]).Order());
+        Assert.All(partitions, static partition => Assert.Equal(1, partition.Leader));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

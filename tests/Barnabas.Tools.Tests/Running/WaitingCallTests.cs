@@ -1,6 +1,9 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Messages;
 using Barnabas.Testing;
+using Barnabas.Testing.Fakes;
 using Barnabas.Testing.Time;
 using Barnabas.Tools.Running;
 
@@ -22,5 +25,23 @@ public sealed class WaitingCallTests
         Assert.False((await call).AllSucceeded);
         Assert.Contains("Broker 7 is not in the cluster's metadata",
             Assert.Single(error.ToString().Split('\n'), static line => line.Contains("is retried for up to 60 s")));
+    }
+
+    [Fact]
+    public async Task Wrong_advertised_address_is_explained_once_and_the_call_goes_on_when_it_is_corrected()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { InMemoryDisk = true });
+        int closed = Ports.Next();
+        int responses = 0;
+        kafka.Replies.On(ApiKey.Metadata, FakeReply.Change<MetadataResponse>(response =>
+            response.Brokers[0].Port = Interlocked.Increment(ref responses) <= 2 ? closed : response.Brokers[0].Port));
+        var error = new StringWriter();
+        await using var admin = new AdminClient(
+            new AdminOptions { BootstrapServers = kafka.BootstrapServers, Logging = new StandardErrorLogging(error) });
+
+        await admin.ListTopicsAsync();
+
+        string warning = Assert.Single(error.ToString().Split('\n'), static line => line.Contains("(ClusterClient)"));
+        Assert.Matches($"{kafka.BootstrapServers} has responded, but broker 1 advertises .*:{closed}, .*advertised.listeners", warning);
     }
 }

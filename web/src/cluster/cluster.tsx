@@ -140,10 +140,12 @@ const Controllers = ({ controller, voters }: Pick<Description, "controller" | "v
                 text("Node", (voter) => `${voter.id}`),
                 text("Role", (voter) => (voter.id === controller ? "Leader" : "Follower")),
                 minor(amount("Records behind", (voter) => voter.behind)),
-                amount(
-                    "Last heard from",
-                    (voter) => voter.lastHeard,
-                    (ms) => `${time(ms).slice(0, -4)} ${offsetAt(ms)}`,
+                minor(
+                    amount(
+                        "Last heard from",
+                        (voter) => voter.lastHeard,
+                        (ms) => `${time(ms).slice(0, -4)} ${offsetAt(ms)}`,
+                    ),
                 ),
             ]}
         />

@@ -188,8 +188,13 @@ internal sealed class ProducerLoop : IDisposable
                 _machine.OnProducerId(happened.Identity);
                 break;
             case LoopEventKind.NoProducerId:
-                ProducerLog.NoProducerId(_logger, happened.Error!.Code, happened.Error.Message);
-                _machine.OnProducerIdFailed(happened.Error, _nowMs(), _actions);
+                // A cluster that cannot be reached has been reported already.
+                if (_cluster.LastMetadataError is null)
+                {
+                    ProducerLog.NoProducerId(_logger, happened.Error!.Code, happened.Error.Message);
+                }
+
+                _machine.OnProducerIdFailed(happened.Error!, _nowMs(), _actions);
                 break;
             case LoopEventKind.RefreshedMetadata:
                 _isRefreshing = false;
