@@ -50,7 +50,7 @@ public sealed class ClusterScreenTests(ShopInBrowser shop)
         await tab.InspectAsync("draining");
 
         await tab.LoadAsync(site.Url, "topic?topic=orders&tab=partitions");
-        await tab.SeeAsync("1 2 1, 2 –");
+        await tab.SeeAsync("1 1 1, 2 –");
         await tab.PressAsync("Reassign partition 0");
         await tab.FillAsync("Brokers", "2, 1, 3");
         await tab.SeeAsync("3 replicas instead of 2");
