@@ -42,7 +42,7 @@ public abstract class Lab : IAsyncDisposable
 
     internal static async Task<(int ExitCode, string Out, string Error)> ShellAsync(string[] arguments, string input = "", string javaOptions = "")
     {
-        StringWriter output = new(), error = new();
+        StringWriter output = new() { NewLine = "\n" }, error = new() { NewLine = "\n" };
         int exitCode = await new ZooKeeperShell(new StringReader(input), output, error) { JavaOptions = javaOptions }.RunAsync(arguments).WaitAsync(Patience);
         return (exitCode, output.ToString(), error.ToString());
     }
@@ -65,7 +65,8 @@ public abstract class Lab : IAsyncDisposable
 
     internal ServerFiles Configure(params string[] lines)
     {
-        var server = new ServerFiles(Directory.CreateDirectory(NewPath()).FullName, Ports.Next());
+        var server = new ServerFiles(NewPath(), Ports.Next());
+        Directory.CreateDirectory(server.Directory);
         server.Add($"dataDir={server.Directory}", $"clientPort={server.Port}", "clientPortAddress=127.0.0.1", "maxClientCnxns=0", "admin.enableServer=false");
         server.Add(["tickTime=500", "initLimit=100", "syncLimit=20", "minSessionTimeout=100", "maxSessionTimeout=300000", "preAllocSize=64", .. lines]);
         return server;

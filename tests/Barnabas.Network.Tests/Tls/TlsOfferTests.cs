@@ -25,6 +25,7 @@ public sealed class TlsOfferTests : IDisposable
     [InlineData(New, false)]
     public async Task Suites_of_one_version_are_enough(string suite, bool atServer)
     {
+        SkipSuitesOnWindows(TlsSettings.Ciphers);
         var bench = new TlsBench();
         (atServer ? bench.Server : bench.Client)[TlsSettings.Ciphers] = suite;
         await using TestServer server = bench.Start();
@@ -63,8 +64,11 @@ public sealed class TlsOfferTests : IDisposable
     [InlineData("", "-Djdk.tls.namedGroups=secp384r1", "-Djdk.tls.namedGroups has 'secp384r1'")]
     [InlineData("", "-Djdk.tls.server.SignatureSchemes=ed25519", "-Djdk.tls.server.SignatureSchemes")]
     [InlineData("", "-Djava.security.properties=missing.security", "-Djava.security.properties=missing.security cannot be read")]
-    public void Protection_that_cannot_be_given_is_refused(string keys, string options, string words) =>
-        Assert.Contains(words, Assert.Throws<SettingException>(() => TlsOffer.Of(Settings(keys, options), TlsRole.Server)).Message);
+    public void Protection_that_cannot_be_given_is_refused(string keys, string options, string words)
+    {
+        TlsSettings settings = Settings(keys, options);
+        Assert.Contains(words, Assert.Throws<SettingException>(() => TlsOffer.Of(settings, TlsRole.Server)).Message);
+    }
 
     [Theory]
     [InlineData("networkaddress.cache.ttl=30\njdk.tls.disabledAlgorithms=SSLv3, TLSv1, \\\n  RC4, EC keySize < 224", null)]
@@ -94,11 +98,20 @@ public sealed class TlsOfferTests : IDisposable
     [Theory]
     [InlineData("-Djavax.net.ssl.trustStore=missing.jks")]
     [InlineData("-Djavax.net.ssl.trustStoreType=Windows-ROOT")]
-    public void Trust_store_of_java_that_cannot_be_read_is_refused(string option) =>
+    public void Trust_store_of_java_that_cannot_be_read_is_refused(string option)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows() && option.Contains("Windows"), "Windows has this store.");
         Assert.Contains(option, Assert.Throws<SettingException>(() => TlsTrust.Load(Settings("", option))).Message);
+    }
 
-    private static TlsSettings Settings(string keys, string options) => new(
-        keys.Split(';', StringSplitOptions.RemoveEmptyEntries).Select(static pair => pair.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]).GetValueOrDefault,
-        static key => key,
-        new(JavaOptions.Parse(options)));
+    private static void SkipSuitesOnWindows(string settings) =>
+        Assert.SkipWhen(OperatingSystem.IsWindows() && settings.Contains("cipher"), "Windows chooses the cipher suites.");
+
+    private static TlsSettings Settings(string keys, string options)
+    {
+        SkipSuitesOnWindows(keys + options);
+        var values = keys.Split(';', StringSplitOptions.RemoveEmptyEntries).Select(static pair => pair.Split('=', 2))
+            .ToDictionary(static pair => pair[0], static pair => pair[1]);
+        return new(values.GetValueOrDefault, static key => key, new(JavaOptions.Parse(options)));
+    }
 }
