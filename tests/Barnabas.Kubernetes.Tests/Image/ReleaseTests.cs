@@ -21,7 +21,9 @@ public sealed class ReleaseTests : IDisposable
         await network.RunAsync("ip link set lo up");
         File.WriteAllText($"{_work}/storage.conf", $"[storage]\ndriver='vfs'\ngraphroot='{_work}/store'\nrunroot='{_work}/run'");
         File.WriteAllText($"{_work}/registries.conf", $"[[registry]]\nlocation='{_registry}'\ninsecure=true");
-        File.WriteAllText($"{_work}/registry.yml", $"version: 0.1\nstorage: inmemory\nhttp:\n  addr: {_registry}");
+        File.WriteAllText(
+            $"{_work}/registry.yml",
+            $"version: 0.1\nstorage:\n  filesystem:\n    rootdirectory: {_work}\nhttp:\n  addr: {_registry}");
         string[] serve = [Programs.PathOf("docker-registry"), "serve", $"{_work}/registry.yml"];
         await using var registry = new Daemon($"{_work}/registry.log", serve);
 

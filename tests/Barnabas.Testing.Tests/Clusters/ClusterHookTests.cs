@@ -190,9 +190,7 @@ public sealed class ClusterHookTests
     {
         await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { InMemoryDisk = inMemoryDisk });
         await kafka.CreateTopicAsync("orders");
-        await using var producer = kafka.CreateProducer<string, string>(new() { RequestTimeoutMs = 300, DeliveryTimeoutMs = 400, LingerMs = 0, Retries = 0, EnableIdempotence = false });
-        // Otherwise the wait for metadata would count towards the short delivery timeout.
-        await producer.PartitionsForAsync("orders");
+        await using var producer = kafka.CreateProducer<string, string>(new() { LingerMs = 0, Retries = 0, EnableIdempotence = false });
         await producer.SendAsync(new("orders", "key", "before"));
         kafka.Disk.Fill();
         var failure = await Assert.ThrowsAnyAsync<KafkaException>(() => producer.SendAsync(new("orders", "key", "lost")));
