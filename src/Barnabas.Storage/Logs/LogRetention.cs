@@ -132,7 +132,8 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
                     state.Context.Report(new LogEvent.DeletedLocalSegments(state.TopicPartition, deleted, reason, state.LocalStart));
                 }
 
-                if (mustRoll)
+                // Only closed segments are uploaded, and a quiet partition has no append that would close this one.
+                if (mustRoll || state.Segments.Active.IsOverdue(now, state.Config))
                 {
                     state.WithReserve(() => writer.RollAt(state.LogEndOffset));
                 }

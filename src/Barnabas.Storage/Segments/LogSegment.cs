@@ -111,6 +111,13 @@ internal sealed class LogSegment
     }
 
     /// <summary>
+    /// Whether it has records and is older than <c>segment.ms</c>, whatever their timestamps say. A restart resets
+    /// <see cref="Created"/>, but not the time of the file.
+    /// </summary>
+    public bool IsOverdue(long now, LogConfig config) =>
+        _size > 0 && now - Math.Min(Created, LastModified) > config.EffectiveSegmentMs - RollJitterMs;
+
+    /// <summary>
     /// Writes batches at the end, adds index entries by Kafka's rule, and returns the new size. If the write fails, the file is truncated, so that the segment
     /// is unchanged. Readers do not see the bytes before <see cref="PublishSize"/>.
     /// </summary>

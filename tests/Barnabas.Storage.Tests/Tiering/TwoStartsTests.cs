@@ -88,6 +88,29 @@ public sealed class TwoStartsTests
         Assert.Equal([0, 3], fixture.Log.LocalSegments().Select(static segment => segment.BaseOffset));
     }
 
+    [Theory]
+    [InlineData(true, -600_000)]
+    [InlineData(true, 600_000)]
+    [InlineData(false, 0)]
+    public void Quiet_segment_closes_after_segment_ms_if_it_is_to_be_uploaded(bool isTiered, long skewMs)
+    {
+        using LogFixture fixture = TieredLogSteps.Empty();
+        var config = fixture.Log.Config;
+        var tiering = isTiered ? config.Tiering! with { LocalRetentionMs = -1 } : null;
+        fixture.Log.UpdateConfig(config with { SegmentMs = 1000, RetentionMs = -1, Tiering = tiering });
+        fixture.Add(timestamp: Batch.Time + skewMs);
+
+        int[] segments = [SegmentsAfter(1000), SegmentsAfter(1001), SegmentsAfter(5000)];
+
+        Assert.Equal(isTiered ? [1, 2, 2] : [1, 1, 1], segments);
+
+        int SegmentsAfter(long milliseconds)
+        {
+            fixture.Log.DeleteOldSegments(fixture.Now + milliseconds);
+            return fixture.Log.LocalSegments().Count();
+        }
+    }
+
     [Fact]
     public void Segment_with_a_timestamp_in_the_future_goes_by_the_age_of_its_file()
     {
