@@ -3,8 +3,9 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Storage.Tiering.Cache;
 
 /// <summary>
-/// One read or search on its way through the cache. If it may not wait, every step either completes at once or throws a
-/// <see cref="DiskWaitException"/>. So the same code serves a network thread's first try and the read that waits.
+/// One read or search on its way through the cache. The same code serves a network thread's first try and the read
+/// that waits. The first try returns a miss if <see cref="RemoteCache.Lacks"/> its records. Any other reason to wait, such as
+/// a cold file or a full budget, ends it with a <see cref="DiskWaitException"/>.
 /// </summary>
 internal sealed class CacheAccess(bool mayWait, CancellationToken cancellation)
 {
@@ -12,11 +13,8 @@ internal sealed class CacheAccess(bool mayWait, CancellationToken cancellation)
 
     public CancellationToken Cancellation => cancellation;
 
-    /// <summary>Whether it has waited for a download.</summary>
+    /// <summary>Whether it has needed a download.</summary>
     public bool HasMissed { get; set; }
-
-    /// <summary>The content that it could not wait for.</summary>
-    public CacheKey? Lacked { get; set; }
 
     /// <summary>
     /// The entry that it has used last, pinned until <see cref="RemoteCache.Release"/>. A read looks at a range many

@@ -89,7 +89,6 @@ internal sealed class RemoteCache : IAsyncDisposable
                 return Pin(ready, access);
             }
 
-            access.Lacked = source.Key;
             access.AnnounceWait();
             access.HasMissed = true;
             entry = Pin(Demand(source), access);
@@ -129,6 +128,9 @@ internal sealed class RemoteCache : IAsyncDisposable
             Unpin(held);
         }
     }
+
+    /// <summary>Whether an access has to give up, because it may not wait for this download.</summary>
+    public bool Lacks(CacheSource source, CacheAccess access) => !access.MayWait && !Has(source.Key);
 
     public bool Has(CacheKey key)
     {

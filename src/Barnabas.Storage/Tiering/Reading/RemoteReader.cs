@@ -18,14 +18,6 @@ namespace Barnabas.Storage.Tiering.Reading;
 /// </summary>
 internal sealed class RemoteReader : IAsyncDisposable
 {
-    private const int MaxLacked = 16_384;
-
-    /// <summary>
-    /// What recent attempts at an offset have lacked. Each fetch tries all its waiting partitions on a network thread,
-    /// and an attempt that fails costs several exceptions.
-    /// </summary>
-    private readonly Dictionary<(Guid Segment, long Offset), CacheKey> _lacked = [];
-
     private readonly RemoteCache _cache;
     private readonly ReadContext _context;
     private readonly SequentialReads _sequential;
@@ -60,36 +52,8 @@ internal sealed class RemoteReader : IAsyncDisposable
         WaitAsync(access => ReadAsync(log, history, read, access), cancellation);
 
     /// <summary>Succeeds if everything is cached. Otherwise only the read that waits can tell why.</summary>
-    public bool TryRead(RemoteLog log, EpochHistory history, RemoteRead read, out RemoteReadResult result)
-    {
-        var place = (log.Find(read.Offset, history)?.Segment.Id ?? Guid.Empty, read.Offset);
-        lock (_lacked)
-        {
-            if (_lacked.TryGetValue(place, out CacheKey known) && !_cache.Has(known))
-            {
-                result = default;
-                return false;
-            }
-
-            _lacked.Remove(place);
-        }
-
-        bool isRead = Try(access => ReadAsync(log, history, read, access), out result, out CacheKey? lacked);
-        if (lacked is { } key)
-        {
-            lock (_lacked)
-            {
-                if (_lacked.Count == MaxLacked)
-                {
-                    _lacked.Clear();
-                }
-
-                _lacked[place] = key;
-            }
-        }
-
-        return isRead;
-    }
+    public bool TryRead(RemoteLog log, EpochHistory history, RemoteRead read, out RemoteReadResult result) =>
+        Try(access => ReadAsync(log, history, read, access), out result);
 
     /// <summary>Finds the aborted transactions that overlap a range of offsets, whose end is exclusive.</summary>
     public Task<RemoteAborted> AbortedTransactionsAsync(
@@ -99,7 +63,7 @@ internal sealed class RemoteReader : IAsyncDisposable
     /// <summary>Like <see cref="AbortedTransactionsAsync"/>, but succeeds only if everything is cached.</summary>
     public bool TryAbortedTransactions(
         RemoteLog log, EpochHistory history, long fromOffset, long toOffset, out RemoteAborted result) =>
-        Try(access => _aborted.RunAsync(log, history, fromOffset, toOffset, access), out result, out _);
+        Try(access => _aborted.RunAsync(log, history, fromOffset, toOffset, access), out result);
 
     /// <summary>
     /// Finds the first record with at least a timestamp, from <paramref name="startOffset"/> to below <paramref name="endOffset"/>.
@@ -135,6 +99,12 @@ internal sealed class RemoteReader : IAsyncDisposable
         return (end, hasTransactions);
     }
 
+    private static RemoteReadResult Miss(RemoteRead read, CacheAccess access)
+    {
+        access.HasMissed = true;
+        return new RemoteReadResult { NextOffset = read.Offset };
+    }
+
     private async Task<T> WaitAsync<T>(Func<CacheAccess, ValueTask<T>> work, CancellationToken cancellation)
     {
         var access = new CacheAccess(mayWait: true, cancellation);
@@ -149,7 +119,7 @@ internal sealed class RemoteReader : IAsyncDisposable
         }
     }
 
-    private bool Try<T>(Func<CacheAccess, ValueTask<T>> work, out T? result, out CacheKey? lacked)
+    private bool Try<T>(Func<CacheAccess, ValueTask<T>> work, out T? result)
     {
         var access = new CacheAccess(mayWait: false, CancellationToken.None);
         try
@@ -157,8 +127,8 @@ internal sealed class RemoteReader : IAsyncDisposable
             // It has completed, because it may not wait.
             ValueTask<T> done = work(access);
             result = done.IsCompleted ? done.Result : throw new InvalidOperationException("A read has waited although it may not.");
-            Interlocked.Increment(ref _hits);
-            return true;
+            Interlocked.Add(ref _hits, access.HasMissed ? 0 : 1);
+            return !access.HasMissed;
         }
         catch (Exception failure) when (failure is DiskWaitException or ObjectStoreException)
         {
@@ -168,7 +138,6 @@ internal sealed class RemoteReader : IAsyncDisposable
         finally
         {
             _cache.Release(access);
-            lacked = access.Lacked;
         }
     }
 
@@ -198,13 +167,22 @@ internal sealed class RemoteReader : IAsyncDisposable
         RemoteLog log, EpochHistory history, RemoteRange range, RemoteRead read, CacheAccess access)
     {
         RemoteSegment segment = range.Segment;
+        if (_cache.Lacks(_context.ManifestOf(segment), access))
+        {
+            return Miss(read, access);
+        }
+
         SegmentObjects objects = await _context.OpenAsync(segment, access).ConfigureAwait(false);
         string owner = read.MemoryOwner ?? MemoryOwners.Node;
         var reader = new SegmentReader(_context, segment, objects, access, owner);
         ReadEnd? earlier = _sequential.Find(segment.Partition, read.Offset);
-        BatchPlace place = earlier?.Segment.Id == segment.Id
+        BatchPlace? found = earlier?.Segment.Id == segment.Id
             ? earlier.Place
-            : await reader.SeekAsync(read.Offset).ConfigureAwait(false);
+            : await reader.TrySeekAsync(read.Offset).ConfigureAwait(false);
+        if (found is not { } place)
+        {
+            return Miss(read, access);
+        }
 
         long bytesInRow = earlier?.BytesInRow ?? 0;
         NarrowRanges? narrow = earlier is null ? null : _sequential.NarrowRangesOf(earlier, objects.Log, place.Position, read.MaxBytes);
@@ -223,7 +201,12 @@ internal sealed class RemoteReader : IAsyncDisposable
             return null;
         }
 
-        using BatchRun run = await reader.ReadAsync(place, read.MaxBytes).ConfigureAwait(false);
+        using BatchRun? run = await reader.TryReadAsync(place, read.MaxBytes).ConfigureAwait(false);
+        if (run is null)
+        {
+            return Miss(read, access);
+        }
+
         BatchFrame first = run.FrameAt(place);
         if (first.LastOffset >= range.End)
         {

@@ -9,6 +9,7 @@ namespace Barnabas.Storage.Tiering.Reading;
 /// <summary>
 /// Reads the batches of one remote segment, for one read or search. Every batch is checked each time that it is read, so
 /// damage shows whether it happened in the store, on the way or in the cache. An index only proposes where to start.
+/// Null is a cache miss, which only an access gets that may not wait.
 /// </summary>
 internal sealed class SegmentReader(
     ReadContext context, RemoteSegment segment, SegmentObjects objects, CacheAccess access, string owner)
@@ -28,19 +29,35 @@ internal sealed class SegmentReader(
 
     public bool IsEnd(BatchPlace place) => place.Position >= Log.Length;
 
+    /// <summary><see cref="TrySeekAsync"/> for an access that may wait.</summary>
+    public async ValueTask<BatchPlace> SeekAsync(long offset) => (await TrySeekAsync(offset).ConfigureAwait(false))!.Value;
+
+    /// <summary><see cref="TryReadAsync"/> for an access that may wait.</summary>
+    public async ValueTask<BatchRun> ReadAsync(BatchPlace place, int maxBytes) =>
+        (await TryReadAsync(place, maxBytes).ConfigureAwait(false))!;
+
     /// <summary>Returns the place of the first batch that ends at or after an offset, or the end of the segment.</summary>
-    public async ValueTask<BatchPlace> SeekAsync(long offset)
+    public async ValueTask<BatchPlace?> TrySeekAsync(long offset)
     {
         if (offset <= segment.StartOffset)
         {
             return First;
         }
 
-        BatchPlace place = await IndexedPlaceAsync(offset).ConfigureAwait(false);
+        if (await IndexedPlaceAsync(offset).ConfigureAwait(false) is not { } place)
+        {
+            return null;
+        }
+
         for (int step = 0; !IsEnd(place); step++)
         {
             await context.StepAsync(step, access).ConfigureAwait(false);
-            using BatchRun run = await ReadAsync(place, SeekBytes).ConfigureAwait(false);
+            using BatchRun? run = await TryReadAsync(place, SeekBytes).ConfigureAwait(false);
+            if (run is null)
+            {
+                return null;
+            }
+
             while (place != run.End)
             {
                 BatchFrame batch = run.FrameAt(place);
@@ -61,8 +78,13 @@ internal sealed class SegmentReader(
     /// A batch whose end has yet to be downloaded comes alone.
     /// </summary>
     /// <exception cref="ObjectStoreException">The first batch is damaged, or cannot be downloaded.</exception>
-    public async ValueTask<BatchRun> ReadAsync(BatchPlace place, int maxBytes)
+    public async ValueTask<BatchRun?> TryReadAsync(BatchPlace place, int maxBytes)
     {
+        if (Lacks(Log, place.Position, BatchFrame.HeaderSize))
+        {
+            return null;
+        }
+
         for (bool isRepeated = false; ; isRepeated = true)
         {
             long suspect = BatchFrame.HeaderSize;
@@ -122,9 +144,15 @@ internal sealed class SegmentReader(
     /// Returns the place after an intact batch that ends below the offset. Any such batch will do, so a damaged index costs
     /// only time. After a useless entry the search goes back, twice as far each time.
     /// </summary>
-    private async ValueTask<BatchPlace> IndexedPlaceAsync(long offset)
+    private async ValueTask<BatchPlace?> IndexedPlaceAsync(long offset)
     {
         CachedObject index = objects.OffsetIndex;
+        int middle = ((index.Length / OffsetIndex.EntrySize) - 1) / 2 * OffsetIndex.EntrySize;
+        if (index.Length >= OffsetIndex.EntrySize && Lacks(index, middle, OffsetIndex.EntrySize))
+        {
+            return null;
+        }
+
         long slot = await LastEntryAsync(index, OffsetIndex.EntrySize, entry => entry.Key < offset - segment.StartOffset)
             .ConfigureAwait(false);
         for (long back = 1; slot >= 0; slot -= back, back *= 2)
@@ -136,13 +164,18 @@ internal sealed class SegmentReader(
                 continue;
             }
 
+            if (Lacks(Log, position, BatchFrame.HeaderSize))
+            {
+                return null;
+            }
+
             try
             {
                 BatchFrame batch = await FrameAtAsync(place).ConfigureAwait(false);
                 if (batch.LastOffset < offset)
                 {
-                    using BatchRun run = await ReadCheckedAsync(place, batch, 0).ConfigureAwait(false);
-                    return run.End;
+                    using BatchRun? run = await ReadCheckedAsync(place, batch, 0).ConfigureAwait(false);
+                    return run?.End;
                 }
             }
             catch (InvalidDataException)
@@ -166,19 +199,25 @@ internal sealed class SegmentReader(
         return IsInOrder(place, frame) ? frame : throw Damaged(place, $"cannot have offset {frame.BaseOffset}");
     }
 
+    private bool Lacks(CachedObject of, long position, long length) =>
+        of.Chunks(position, length).Any(chunk => context.Reader.Cache.Lacks(chunk, access));
+
     private bool IsInOrder(BatchPlace place, in BatchFrame batch) =>
         batch.BaseOffset > place.PreviousOffset && batch.BaseOffset <= batch.LastOffset && batch.LastOffset <= segment.EndOffset;
 
-    private async ValueTask<BatchRun> ReadCheckedAsync(BatchPlace place, BatchFrame first, int maxBytes)
+    private async ValueTask<BatchRun?> ReadCheckedAsync(BatchPlace place, BatchFrame first, int maxBytes)
     {
+        if (Lacks(Log, place.Position, first.Size))
+        {
+            return null;
+        }
+
         long lastByte = place.Position + first.Size - 1;
         int length = (int)Math.Max(first.Size, Math.Min(maxBytes, Log.EndOfChunk(lastByte) - place.Position));
         bool isInOneChunk = lastByte < Log.EndOfChunk(place.Position);
-        if (!isInOneChunk && Log.ChunkAt(lastByte).Key is var last && !context.Reader.Cache.Has(last))
+        if (!isInOneChunk && !context.Reader.Cache.Has(Log.ChunkAt(lastByte).Key))
         {
             // The buffer keeps the start of the batch while the store is awaited, so it is as small as possible.
-            access.Lacked = last;
-            access.AnnounceWait();
             length = (int)first.Size;
         }
 

@@ -103,22 +103,28 @@ public sealed class CrowdedCacheTests
         Assert.Equal((true, Large), (hasRoom, held));
     }
 
-    [Fact]
-    public void Repeated_attempt_costs_no_exception_until_its_download_has_arrived()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Miss_costs_no_exception(bool hasManifest)
     {
         using var bench = new ReaderBench();
-        bench.Upload(Batches(0, 1));
-        Assert.False(bench.IsCached(0));
+        bench.Upload(Batches(0, 300));
+        if (hasManifest)
+        {
+            bench.Read(0);
+        }
+
         int thread = Environment.CurrentManagedThreadId;
         int thrown = 0;
 
         AppDomain.CurrentDomain.FirstChanceException += Count;
-        bool isCached = bench.IsCached(0);
+        bool isCached = bench.IsCached(290);
         AppDomain.CurrentDomain.FirstChanceException -= Count;
 
         Assert.Equal((false, 0), (isCached, thrown));
-        bench.Read(0);
-        Assert.True(bench.IsCached(0));
+        bench.Read(290);
+        Assert.True(bench.IsCached(290));
 
         void Count(object? sender, FirstChanceExceptionEventArgs e) => thrown += Environment.CurrentManagedThreadId == thread ? 1 : 0;
     }
