@@ -70,7 +70,8 @@ public sealed class Release(string version)
 
         // A release cannot be changed, so a later SDK's warnings and advisories must not fail its build.
         string[] flags = ["-v", "q", "-nodeReuse:false", "-p:GenerateDocumentationFile=false", "-p:DebugType=none", "-p:TreatWarningsAsErrors=false"];
-        (await Tool.RunAsync("dotnet", ["build", solution, .. flags], bound: TimeSpan.FromMinutes(10))).Succeeded();
+        string[] unneeded = ["-p:Features=run-nullable-analysis=never", "-p:ProduceReferenceAssembly=false", "-p:NuGetAudit=false"];
+        (await Tool.RunAsync("dotnet", ["build", solution, .. flags, .. unneeded], bound: TimeSpan.FromMinutes(10))).Succeeded();
 
         // The directory gets its name last, so that a build that was interrupted does not count.
         string partial = Directory.CreateDirectory($"{output}-{Guid.NewGuid():N}").FullName;

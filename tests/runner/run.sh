@@ -29,9 +29,10 @@ run_project() {
     # A quarter of the first tier, which would otherwise end alone.
     if [[ $tier == quick && $project == *.Broker.* ]]; then set -- -maxThreads 1.5x "$@"; fi
     local TIMEFORMAT='took %0R s; CPU %0U s user, %0S s system'
-    {
+    # In a subshell, or the time would include that of any worker that this shell has started.
+    (
         time TMPDIR=$temporary within "$seconds" "artifacts/bin/$project/$flavour/$project" -noColor -noLogo -longRunning 120 -result-xml "${log%.log}.xml" "$@"
-    } >"$log" 2>&1
+    ) >"$log" 2>&1
     echo "exit code $?" >>"$log"
 }
 

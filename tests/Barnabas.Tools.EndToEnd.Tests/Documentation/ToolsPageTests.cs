@@ -62,7 +62,7 @@ public sealed partial class ToolsPageTests
         {
             MatchCollection found = Block().Matches(await release.ReadAsync(path));
             blocks += found.Count;
-            if (found.Count == 0 || RunsToday(path, found))
+            if (found.Count == 0 || RunsToday(found))
             {
                 continue;
             }
@@ -83,10 +83,9 @@ public sealed partial class ToolsPageTests
         Assert.True(blocks >= 20, $"Only {blocks} blocks were found.");
     }
 
-    /// <summary>Whether today's page has the same blocks, so that they need not run twice.</summary>
-    private static bool RunsToday(string path, MatchCollection blocks) =>
-        PageNames.Contains(path["docs/".Length..])
-        && Block().Matches(Repository.Read(path)).Select(static block => block.Value).SequenceEqual(blocks.Select(static block => block.Value));
+    /// <summary>Whether one of today's pages has the same blocks, so that they need not run twice.</summary>
+    private static bool RunsToday(MatchCollection blocks) => PageNames.Any(name =>
+        Block().Matches(Repository.Read($"docs/{name}")).Select(static block => block.Value).SequenceEqual(blocks.Select(static block => block.Value)));
 
     private static async Task<string> RunAsync(Checkout checkout, ToolsCluster cluster, string block)
     {
