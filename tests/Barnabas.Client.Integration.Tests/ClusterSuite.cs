@@ -13,7 +13,7 @@ public abstract class ClusterSuite(TargetCluster target) : IAsyncLifetime
 {
     protected static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
 
-    private readonly ClientLog _log = new();
+    private readonly LogLines _log = new();
     private AdminClient? _admin;
 
     protected static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -35,7 +35,12 @@ public abstract class ClusterSuite(TargetCluster target) : IAsyncLifetime
             await _admin.DisposeAsync();
         }
 
-        _log.ShowIfFailed();
+        if (TestContext.Current.TestState?.Result == TestResult.Failed)
+        {
+            var lines = _log.Lines.Select(static line => $"{line.Time:mm:ss.fff} {line}");
+            TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', lines));
+        }
+
         GC.SuppressFinalize(this);
     }
 

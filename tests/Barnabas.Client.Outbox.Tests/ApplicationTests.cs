@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming;
@@ -20,7 +19,7 @@ namespace Barnabas.Client.Outbox.Tests;
 public sealed class ApplicationTests : InboxScenarios
 {
     private readonly SqliteFile _file = new();
-    private readonly ConcurrentQueue<string> _log = [];
+    private readonly LogLines _log = new();
 
     /// <summary>The expected value is from Python's hashlib.</summary>
     [Fact]
@@ -85,7 +84,7 @@ public sealed class ApplicationTests : InboxScenarios
         await Kafka.IdleAsync(Bound);
         await shop.HealthAsync();
 
-        Assert.Contains("INSERT INTO \"kafka_outbox\"", Assert.Single(_log, static line => line.StartsWith("Executed DbCommand", StringComparison.Ordinal)));
+        Assert.Contains("INSERT INTO \"kafka_outbox\"", Assert.Single(_log.Texts, static line => line.StartsWith("Executed DbCommand", StringComparison.Ordinal)));
     }
 
     /// <summary>ASP.NET Core's manual replaces a database in this way.</summary>
@@ -147,7 +146,7 @@ public sealed class ApplicationTests : InboxScenarios
 
         await Kafka.IdleAsync(Bound);
         Assert.Equal(["north", "south"], (await ValuesAsync()).Order());
-        Assert.Contains("west.db", Assert.Single(_log, static line => line.Contains("no relay of this process")));
+        Assert.Contains("west.db", Assert.Single(_log.Texts, static line => line.Contains("no relay of this process")));
         await SaveInScopeAsync(shop, new string('x', 2_000_000), "south");
         await shop.BecomesAsync(HealthStatus.Degraded, "ShopDb/south: Refused records: 1.");
 
@@ -189,20 +188,5 @@ public sealed class ApplicationTests : InboxScenarios
 
     private async Task<string> BusyAsync() => (await Assert.ThrowsAsync<TimeoutException>(() => Kafka.IdleAsync(TimeSpan.Zero))).Message;
 
-    private void AddLog(IServiceCollection services) => services.AddSingleton<ILoggerProvider>(new Lines(_log));
-
-    private sealed class Lines(ConcurrentQueue<string> lines) : ILoggerProvider, ILogger
-    {
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            lines.Enqueue(formatter(state, exception));
-
-        public void Dispose() => lines.Clear();
-    }
+    private void AddLog(IServiceCollection services) => services.AddSingleton<ILoggerProvider>(_log);
 }

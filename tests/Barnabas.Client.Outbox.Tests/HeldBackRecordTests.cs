@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Outbox.Tables;
 using Barnabas.Client.Outbox.Tests.Scenarios;
@@ -24,32 +22,21 @@ public sealed class HeldBackRecordTests : OutboxFixture
     [Fact]
     public async Task Refused_record_behind_a_backlog_is_marked_and_counted_and_the_backlog_is_one_transaction()
     {
-        ConcurrentQueue<string> counted = [];
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = static (instrument, all) =>
-        {
-            if (instrument.Meter.Name == "Barnabas.Client.Outbox")
-            {
-                all.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<long>(
-            (_, count, tags, _) => counted.Enqueue($"{count} {string.Join(' ', tags.ToArray().Select(static tag => tag.Value))}"));
-        listener.SetMeasurementEventCallback<double>((instrument, _, _, _) => counted.Enqueue(instrument.Name));
-        listener.Start();
+        using var counted = new MeterReadings(static instrument => instrument.Meter.Name == "Barnabas.Client.Outbox");
         await Kafka.CreateTopicAsync("customers", 1, ("cleanup.policy", "compact"));
         string[] values = [.. Numbers(0, 200).Select(static number => number.PadRight(2000))];
         await SaveAsync(values);
         await SaveRecordsAsync(new Saved("customers", null, "no key"));
 
         await using Instance instance = await StartAsync(Steady);
-        await Poll.UntilAsync("the refusal is counted", Bound, () => counted.Contains("1 ShopDb customers InvalidRecord"));
+        await Poll.UntilAsync("the refusal is counted", Bound, () => counted.All.Any(
+            static one => one is { Value: 1, Labels: ["ShopDb", "customers", "InvalidRecord"] }));
 
         await RowsLeftAsync(1);
         var records = await ReadAsync();
         Assert.Equal(values, records.Select(static record => record.Value));
         Assert.Equal(199, records[^1].Offset - records[0].Offset);
-        Assert.Contains("barnabas.outbox.delay", counted);
+        Assert.Contains(counted.All, static one => one.Instrument == "barnabas.outbox.delay");
     }
 
     [Fact]

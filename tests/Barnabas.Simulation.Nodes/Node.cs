@@ -14,7 +14,6 @@ using Barnabas.Simulation.Nodes.Tiering;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Simulation.Nodes;

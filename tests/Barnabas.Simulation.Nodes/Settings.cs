@@ -3,7 +3,6 @@ using Barnabas.Simulation.Nodes.Groups;
 using Barnabas.Simulation.Nodes.Transactions;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Simulation.Nodes;
 

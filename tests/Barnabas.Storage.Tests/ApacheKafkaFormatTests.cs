@@ -12,7 +12,7 @@ public sealed class ApacheKafkaFormatTests
     [InlineData("apache-kafka-4.3-killed", false)]
     public void Directory_that_Apache_Kafka_wrote_is_read_whole(string name, bool clean)
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         ZipFile.ExtractToDirectory(Path.Combine(AppContext.BaseDirectory, "Fixtures", name + ".zip"), directory.Path);
         // Soon after it was written: its producers are not forgotten yet.
         var clock = new FakeTimeProvider(new DateTimeOffset(2026, 11, 23, 16, 0, 0, TimeSpan.Zero));

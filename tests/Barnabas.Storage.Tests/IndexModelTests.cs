@@ -17,7 +17,7 @@ public sealed class IndexModelTests
         Gen<(int, int)[]> operations = Gen.Choose(0, 9).Two().ArrayOf(80);
         Prop.ForAll(operations.ToArbitrary(), steps =>
         {
-            using var directory = new TempDirectory();
+            using var directory = new TemporaryDirectory();
             const long Base = 1000;
             SegmentFile File() => new(Files.Of(FileDisk.Instance), directory.Combine("x.index"));
             var index = new OffsetIndex(File(), Base);
@@ -72,7 +72,7 @@ public sealed class IndexModelTests
         Gen<(int, int)[]> operations = Gen.Choose(0, 9).Two().ArrayOf(80);
         Prop.ForAll(operations.ToArbitrary(), steps =>
         {
-            using var directory = new TempDirectory();
+            using var directory = new TemporaryDirectory();
             const long Base = 500;
             SegmentFile File() => new(Files.Of(FileDisk.Instance), directory.Combine("x.timeindex"));
             var index = new TimeIndex(File(), Base);
@@ -123,7 +123,7 @@ public sealed class IndexModelTests
     [Fact]
     public void Large_sealed_index_is_searched_in_its_file()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         var index = new OffsetIndex(new SegmentFile(Files.Of(FileDisk.Instance), directory.Combine("x.index")), 0);
         for (int i = 1; i <= 10_000; i++)
         {

@@ -29,7 +29,7 @@ public sealed class KillPointTests
     /// <summary>Lived and checked when it is made.</summary>
     private sealed class Life : IDisposable
     {
-        private readonly TempDirectory _root = new();
+        private readonly TemporaryDirectory _root = new();
         private readonly FakeTimeProvider _clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
         private readonly Dictionary<TopicPartition, Acknowledged> _acknowledged = [];
         private readonly FaultyDisk _disk;

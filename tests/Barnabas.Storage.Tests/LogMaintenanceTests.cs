@@ -11,7 +11,7 @@ public sealed class LogMaintenanceTests : IDisposable
     private static readonly Guid TopicId = new("01234567-89ab-cdef-0123-456789abcdef");
     private static readonly LogConfig OneBatchPerSegment = new() { SegmentBytes = Batch.Of(1).Length };
 
-    private readonly TempDirectory _root = new();
+    private readonly TemporaryDirectory _root = new();
     private readonly SteppingClock _clock = new();
     private readonly FaultyDisk _disk = new();
     private readonly LogLines _lines = new();

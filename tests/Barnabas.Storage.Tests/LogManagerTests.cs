@@ -10,7 +10,7 @@ public sealed class LogManagerTests : IDisposable
 {
     private static readonly Guid TopicId = new("01234567-89ab-cdef-0123-456789abcdef");
 
-    private readonly TempDirectory _root = new();
+    private readonly TemporaryDirectory _root = new();
     private readonly FakeTimeProvider _clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
     private readonly FaultyDisk _disk = new();
     private readonly List<string> _failed = [];
@@ -404,7 +404,7 @@ public sealed class LogManagerTests : IDisposable
         string directory = manager.Get(new TopicPartition("t", 0))!.DirectoryPath;
         manager.Shutdown(1);
         string copy = directory.StartsWith(_root.Combine("a"), StringComparison.Ordinal) ? _root.Combine("b", "t-0") : _root.Combine("a", "t-0");
-        TempDirectory.Copy(directory, copy);
+        TemporaryDirectory.Copy(directory, copy);
 
         IOException refusal = Assert.Throws<IOException>(() => Open("a", "b"));
 

@@ -14,7 +14,7 @@ public sealed class MovingLogsTests : IDisposable
     private static readonly Guid TopicId = new("01234567-89ab-cdef-0123-456789abcdef");
     private static readonly LogConfig Config = new() { SegmentBytes = 400, IndexIntervalBytes = 0 };
 
-    private readonly TempDirectory _root = new();
+    private readonly TemporaryDirectory _root = new();
     private readonly FakeTimeProvider _clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
     private readonly FaultyDisk _disk = new();
 

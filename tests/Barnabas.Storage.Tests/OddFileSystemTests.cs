@@ -9,7 +9,7 @@ namespace Barnabas.Storage.Tests;
 /// <summary>The real disk, with the answers of network shares and old kernels.</summary>
 public sealed class OddFileSystemTests : IDisposable
 {
-    private readonly TempDirectory _root = new();
+    private readonly TemporaryDirectory _root = new();
 
     public void Dispose() => _root.Dispose();
 

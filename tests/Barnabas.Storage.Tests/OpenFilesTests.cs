@@ -11,7 +11,7 @@ public sealed class OpenFilesTests : IDisposable
 
     private static readonly int Partitions = Tier.Choose(20, 50, 50);
 
-    private readonly TempDirectory _root = new();
+    private readonly TemporaryDirectory _root = new();
     private readonly FaultyDisk _disk = new();
     private readonly LogLines _lines = new();
 

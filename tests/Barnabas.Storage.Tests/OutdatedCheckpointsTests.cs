@@ -12,7 +12,7 @@ public sealed class OutdatedCheckpointsTests : IDisposable
     private static readonly TopicPartition Partition = new("t", 0);
 
     private readonly FaultyDisk _disk = new() { KeepsPower = true };
-    private readonly TempDirectory _root = new();
+    private readonly TemporaryDirectory _root = new();
     private readonly FakeTimeProvider _clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
 
     public void Dispose() => _root.Dispose();

@@ -1,5 +1,4 @@
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;
 
@@ -7,7 +6,7 @@ public sealed class ReserveDiskTests : IDisposable
 {
     private const long Reserve = 16 << 20;
 
-    private readonly TempDirectory _root = new();
+    private readonly TemporaryDirectory _root = new();
     private readonly FaultyDisk _real = new();
     private readonly ReserveDisk _disk;
 

@@ -22,7 +22,7 @@ public sealed class ThreadStressTests : IDisposable
     private static readonly TopicPartition Followed = new("followed", 0);
     private static readonly TopicPartition Recreated = new("recreated", 0);
 
-    private readonly TempDirectory _root = new();
+    private readonly TemporaryDirectory _root = new();
     private readonly ConcurrentQueue<Exception> _failures = new();
     private readonly SortedDictionary<string, string> _acknowledged = [];
     private readonly LogLines _lines = new();
@@ -47,7 +47,7 @@ public sealed class ThreadStressTests : IDisposable
             round => Move(manager, new[] { Compacted, Followed, Recreated }[round % 3]));
 
         Assert.True(_failures.IsEmpty, string.Join('\n', _failures));
-        Assert.True(_lines.Exceptions.Count == 0, string.Join('\n', _lines.Exceptions));
+        Assert.All(_lines.Lines, static line => Assert.True(line.Exception is null, $"{line}"));
         Assert.NotEqual(0, _moves);
         var followed = LogFixture.ReadAll(manager.Get(Followed)!);
         manager.Shutdown(1);

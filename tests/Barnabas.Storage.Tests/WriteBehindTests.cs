@@ -8,7 +8,7 @@ namespace Barnabas.Storage.Tests;
 
 public sealed class WriteBehindTests : IDisposable
 {
-    private readonly TempDirectory _directory = new();
+    private readonly TemporaryDirectory _directory = new();
     private readonly FaultyDisk _disk = new();
     private readonly List<Exception> _failures = [];
 

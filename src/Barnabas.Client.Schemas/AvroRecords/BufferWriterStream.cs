@@ -1,20 +1,11 @@
 using System.Buffers;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Client.Schemas.AvroRecords;
 
 /// <summary>Lets Apache.Avro, which knows only streams, write into a producer's buffer.</summary>
-internal sealed class BufferWriterStream(IBufferWriter<byte> target) : Stream
+internal sealed class BufferWriterStream(IBufferWriter<byte> target) : SequentialStream(FileAccess.Write)
 {
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
-
     public override void Write(byte[] buffer, int offset, int count) => target.Write(buffer.AsSpan(offset, count));
 
     public override void Write(ReadOnlySpan<byte> buffer) => target.Write(buffer);
@@ -24,14 +15,4 @@ internal sealed class BufferWriterStream(IBufferWriter<byte> target) : Stream
         target.GetSpan(1)[0] = value;
         target.Advance(1);
     }
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }

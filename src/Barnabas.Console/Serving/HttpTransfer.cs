@@ -1,4 +1,5 @@
 using Barnabas.Memory;
+using Barnabas.Protocol.Wire;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -8,7 +9,7 @@ namespace Barnabas.WebConsole.Serving;
 /// Stands in for both bodies of an HTTP request. It reserves their memory, and notes how long the peer keeps it waiting.
 /// Owned by the request; other threads may read its figures.
 /// </summary>
-internal sealed class HttpTransfer : Stream
+internal sealed class HttpTransfer : SequentialStream
 {
     /// <summary>Bodies up to this size are not counted, so health checks never depend on the budget.</summary>
     public const int PieceBytes = 16 * 1024;
@@ -30,6 +31,7 @@ internal sealed class HttpTransfer : Stream
     private PeerProgress _peer;
 
     public HttpTransfer(HttpContext http, MemoryBudget memory, TimeProvider time)
+        : base(FileAccess.ReadWrite)
     {
         _input = http.Request.Body;
         _output = http.Response.Body;
@@ -48,16 +50,6 @@ internal sealed class HttpTransfer : Stream
     /// <summary>How long the current piece has waited for the peer.</summary>
     public TimeSpan Waited =>
         Volatile.Read(ref _waitingSince) is not NotWaiting and long since ? _time.GetElapsedTime(since) : TimeSpan.Zero;
-
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public static HttpTransfer Of(HttpContext http) => http.Features.GetRequiredFeature<HttpTransfer>();
 
@@ -128,14 +120,6 @@ internal sealed class HttpTransfer : Stream
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     public override void Flush() => throw new NotSupportedException();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     private void BeginWait(bool holdsMemory)
     {

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net.Security;
 using System.Runtime.CompilerServices;
 using Barnabas.Network.Transports;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Network.Tls;
 
@@ -9,7 +10,7 @@ namespace Barnabas.Network.Tls;
 /// The encrypted bytes between an <see cref="SslStream"/> and a transport. That stream would make a system call for each record of 16 KiB, so this one reads
 /// ahead and collects what is written. It holds its large buffers only while bytes flow. One reader and one writer may use it at the same time.
 /// </summary>
-internal sealed class CipherStream(Transport transport) : Stream
+internal sealed class CipherStream(Transport transport) : SequentialStream(FileAccess.ReadWrite)
 {
     /// <summary>Small enough to stay in the processor's cache between the system call and the cipher.</summary>
     public const int LargeBuffer = 256 * 1024;
@@ -42,16 +43,6 @@ internal sealed class CipherStream(Transport transport) : Stream
     public bool HasEnded { get; private set; }
 
     public int CollectedBytes => _collectedBytes;
-
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     /// <summary>With an empty buffer, waits until there is something to read.</summary>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
@@ -104,16 +95,6 @@ internal sealed class CipherStream(Transport transport) : Stream
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<int> ReceiveAsync(Memory<byte> destination)

@@ -12,7 +12,6 @@ namespace Barnabas.Tools.Consuming;
 /// </summary>
 internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatter, int max, TimeSpan? idleTimeout, bool skipOnError)
 {
-    private static readonly TimeSpan MaxPoll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CloseBound = TimeSpan.FromSeconds(30);
 
     private readonly ArrayBufferWriter<byte> _buffer = new(1 << 16);
@@ -42,43 +41,22 @@ internal sealed class PrintingLoop(ToolContext context, IRecordFormatter formatt
 
     private async Task<int> PrintAsync(KafkaConsumer<byte[]?, byte[]?> consumer, CancellationToken cancellation)
     {
-        long lastRecord = context.Time.GetTimestamp();
-        while (max < 0 || _printed < max)
+        async Task<IReadOnlyList<ConsumerRecord<byte[]?, byte[]?>>> PollAsync(TimeSpan wait) =>
+            await consumer.PollAsync(wait, cancellation).ConfigureAwait(false);
+        while ((max < 0 || _printed < max)
+            && await PrintedRecords.NextAsync(context, idleTimeout, PollAsync, cancellation).ConfigureAwait(false) is { } records)
         {
-            var left = idleTimeout - context.Time.GetElapsedTime(lastRecord);
-            if (left <= TimeSpan.Zero)
-            {
-                return 0;
-            }
-
-            ConsumerRecords<byte[]?, byte[]?> records;
-            try
-            {
-                records = await consumer.PollAsync(left < MaxPoll ? left.Value : MaxPoll, cancellation).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
-            {
-                return 0;
-            }
-
-            if (records.Count == 0)
-            {
-                continue;
-            }
-
             if (!Print(records))
             {
                 return ToolRunner.Failure;
             }
-
-            lastRecord = context.Time.GetTimestamp();
         }
 
         return 0;
     }
 
     /// <summary>Prints records. Returns false if the output is closed or a record cannot be printed.</summary>
-    private bool Print(ConsumerRecords<byte[]?, byte[]?> records)
+    private bool Print(IReadOnlyList<ConsumerRecord<byte[]?, byte[]?>> records)
     {
         bool goesOn = true;
         int before = _printed;

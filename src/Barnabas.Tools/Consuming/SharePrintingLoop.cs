@@ -11,8 +11,6 @@ namespace Barnabas.Tools.Consuming;
 internal sealed class SharePrintingLoop(
     ToolContext context, IRecordFormatter formatter, Action<Delivery<byte[]?, byte[]?>> settle, int max, TimeSpan? idleTimeout, bool rejectOnError)
 {
-    private static readonly TimeSpan MaxPoll = TimeSpan.FromSeconds(1);
-
     private readonly ArrayBufferWriter<byte> _buffer = new(1 << 16);
     private readonly List<Delivery<byte[]?, byte[]?>> _buffered = [];
     private int _processed;
@@ -38,36 +36,14 @@ internal sealed class SharePrintingLoop(
 
     private async Task<int> PrintAsync(KafkaShareConsumer<byte[]?, byte[]?> consumer, CancellationToken cancellation)
     {
-        long lastRecord = context.Time.GetTimestamp();
-        while (max < 0 || _processed < max)
+        Task<IReadOnlyList<Delivery<byte[]?, byte[]?>>> PollAsync(TimeSpan wait) => consumer.PollAsync(wait, cancellation);
+        while ((max < 0 || _processed < max)
+            && await PrintedRecords.NextAsync(context, idleTimeout, PollAsync, cancellation).ConfigureAwait(false) is { } deliveries)
         {
-            var left = idleTimeout - context.Time.GetElapsedTime(lastRecord);
-            if (left <= TimeSpan.Zero)
-            {
-                return 0;
-            }
-
-            IReadOnlyList<Delivery<byte[]?, byte[]?>> deliveries;
-            try
-            {
-                deliveries = await consumer.PollAsync(left < MaxPoll ? left.Value : MaxPoll, cancellation).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
-            {
-                return 0;
-            }
-
-            if (deliveries.Count == 0)
-            {
-                continue;
-            }
-
             if (!Print(max < 0 ? deliveries : deliveries.Take(max - _processed)))
             {
                 return ToolRunner.Failure;
             }
-
-            lastRecord = context.Time.GetTimestamp();
         }
 
         return 0;

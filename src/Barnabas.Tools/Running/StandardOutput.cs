@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Tools.Running;
 
@@ -6,21 +7,11 @@ namespace Barnabas.Tools.Running;
 /// Standard output that reports when its reader is gone. The runtime's own stream ignores a closed pipe, so a tool piped into <c>head</c> would write forever.
 /// A file stream keeps its own position, so it would overwrite what other processes write to the same file. Unix only.
 /// </summary>
-internal sealed partial class StandardOutput : Stream
+internal sealed partial class StandardOutput() : SequentialStream(FileAccess.Write)
 {
     private const int Descriptor = 1;
     private const int Interrupted = 4;
     private const int BrokenPipe = 32;
-
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     /// <summary>Opens the right stream for this system.</summary>
     public static Stream Open() => OperatingSystem.IsWindows() ? Console.OpenStandardOutput() : new StandardOutput();
@@ -52,16 +43,6 @@ internal sealed partial class StandardOutput : Stream
     }
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
     private static partial nint WriteTo(int descriptor, ref byte bytes, nint count);

@@ -12,7 +12,7 @@ public sealed class ApacheMetadataTests(SharedTools tools) : IClassFixture<Share
     [InlineData(true)]
     public async Task Every_file_we_write_is_read_by_Kafkas_dump_log(bool standalone)
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         MetadataNode node = await MetadataNode.StartAsync(directory.Path, maxBytesBetweenSnapshots: 500, standalone: standalone);
         for (int i = 0; i < 5; i++)
         {
@@ -25,7 +25,7 @@ public sealed class ApacheMetadataTests(SharedTools tools) : IClassFixture<Share
         await node.StopAsync();
         string[] snapshots = Directory.GetFiles(log, "*.checkpoint");
         Assert.NotEmpty(snapshots);
-        string files = string.Join(',', [directory["bootstrap.checkpoint"], .. Directory.GetFiles(log, "*.log"), .. snapshots.Order().TakeLast(2)]);
+        string files = string.Join(',', [directory.Combine("bootstrap.checkpoint"), .. Directory.GetFiles(log, "*.log"), .. snapshots.Order().TakeLast(2)]);
         string dump = (await tools.RunAsync("dump-log", $"--cluster-metadata-decoder --files {files}")).Succeeded().Out;
         Assert.DoesNotContain("isvalid: false", dump);
         Assert.DoesNotContain("xception", dump);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Barnabas.Broker.Configuration;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
@@ -14,13 +13,13 @@ namespace Barnabas.Broker.Tests.Authentication;
 /// A broker in this process with a SASL listener and an open one. It collects its own log and that of its clients, and checks at the end that no secret is in
 /// it: every secret of these tests contains "hunter2", and every token begins with "eyJ".
 /// </summary>
-internal sealed class SaslNode : IAsyncDisposable, ILoggerFactory, ILogger
+internal sealed class SaslNode : IAsyncDisposable
 {
     public const string Password = "hunter2";
     public const string PlainModule = "org.apache.kafka.common.security.plain.PlainLoginModule";
     public const string PlainKey = "listener.name.sasl_plaintext.plain.sasl.jaas.config";
 
-    private readonly ConcurrentQueue<string> _log = new();
+    private readonly LogLines _log = new();
     private KafkaBroker? _broker;
 
     public static SaslOptions Alice { get; } = SaslOptions.Plain("alice", Password);
@@ -33,7 +32,7 @@ internal sealed class SaslNode : IAsyncDisposable, ILoggerFactory, ILogger
 
     public KafkaBroker Broker => _broker!;
 
-    public string Log => string.Join('\n', _log);
+    public string Log => _log.ToString();
 
     public string Address => $"127.0.0.1:{Broker.Listeners[0].Port}";
 
@@ -57,12 +56,12 @@ internal sealed class SaslNode : IAsyncDisposable, ILoggerFactory, ILogger
             [PlainKey] = $"{PlainModule} required user_alice={Password} user_bob={Password};",
         };
         Array.ForEach(settings, setting => all[setting.Key] = setting.Value);
-        _broker = await KafkaBroker.StartAsync(new() { Configuration = BrokerConfiguration.Parse(all), Logging = this, Time = Time, SystemProperties = JavaOptions.Parse(KafkaOpts) });
+        _broker = await KafkaBroker.StartAsync(new() { Configuration = BrokerConfiguration.Parse(all), Logging = _log, Time = Time, SystemProperties = JavaOptions.Parse(KafkaOpts) });
     }
 
     public T Client<T>(T options, SaslOptions sasl)
         where T : ClientOptions =>
-        (T)((ClientOptions)options with { BootstrapServers = Address, SecurityProtocol = SecurityProtocol.SaslPlaintext, Sasl = sasl, Logging = this, Time = Time });
+        (T)((ClientOptions)options with { BootstrapServers = Address, SecurityProtocol = SecurityProtocol.SaslPlaintext, Sasl = sasl, Logging = _log, Time = Time });
 
     public AdminClient Admin(SaslOptions sasl) => new(Client(new AdminOptions(), sasl));
 
@@ -71,13 +70,13 @@ internal sealed class SaslNode : IAsyncDisposable, ILoggerFactory, ILogger
     {
         await using AdminClient admin = Admin(sasl);
         await admin.ListTopicsAsync();
-        return _log.Last(static line => line.Contains(" has logged in ")).Split(" has ")[0];
+        return _log.Texts.Last(static line => line.Contains(" has logged in ")).Split(" has ")[0];
     }
 
     public async Task<string> RefusalAsync(SaslOptions sasl)
     {
         var refusal = await Assert.ThrowsAsync<KafkaAuthenticationException>(() => LogInAsync(sasl));
-        _log.Enqueue(refusal.ToString());
+        _log.LogInformation(refusal, "Refused.");
         return refusal.Message;
     }
 
@@ -86,20 +85,5 @@ internal sealed class SaslNode : IAsyncDisposable, ILoggerFactory, ILogger
         await (_broker?.KillAsync() ?? Task.CompletedTask);
         System.IO.Directory.Delete(Directory, recursive: true);
         Assert.DoesNotMatch($@"{Password}|eyJ[\w-]{{30}}", Log);
-    }
-
-    ILogger ILoggerFactory.CreateLogger(string categoryName) => this;
-
-    void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
-
-    bool ILogger.IsEnabled(LogLevel logLevel) => true;
-
-    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        _log.Enqueue($"{formatter(state, exception)}{exception}");
-
-    void IDisposable.Dispose()
-    {
     }
 }

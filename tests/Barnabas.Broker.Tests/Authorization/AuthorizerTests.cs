@@ -7,7 +7,6 @@ using Barnabas.Broker.Discovery;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Schemas;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;

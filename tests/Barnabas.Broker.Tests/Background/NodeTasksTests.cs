@@ -1,5 +1,4 @@
 using Barnabas.Broker.Background;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Testing.Time;
 
 namespace Barnabas.Broker.Tests.Background;

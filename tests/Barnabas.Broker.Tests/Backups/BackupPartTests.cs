@@ -7,7 +7,6 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Testing.Disks;
 using Microsoft.Extensions.Logging;
@@ -15,13 +14,13 @@ using TopicPartition = Barnabas.Client.TopicPartition;
 
 namespace Barnabas.Broker.Tests.Backups;
 
-public sealed class BackupPartTests : ILoggerFactory, ILogger
+public sealed class BackupPartTests : IDisposable
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(30);
 
     private readonly SimulatedStore _store = new();
     private readonly ConcurrentQueue<string> _calls = [];
-    private readonly ConcurrentQueue<string> _log = [];
+    private readonly LogLines _log = new() { Lowest = LogLevel.Warning };
     private volatile bool _isFailing;
 
     public BackupPartTests() => _store.Outcome = (call, key) =>
@@ -50,10 +49,10 @@ public sealed class BackupPartTests : ILoggerFactory, ILogger
 
         _isFailing = true;
         await CommitAsync(admin, 13);
-        await Poll.UntilAsync("a warning", Bound, () => _log.Any(IsWarning));
+        await Poll.UntilAsync("a warning", Bound, () => _log.Texts.Any(IsWarning));
         _calls.Clear();
         await Poll.UntilAsync("further failures", Bound, () => _calls.Count >= 10);
-        Assert.Single(_log, IsWarning);
+        Assert.Single(_log.Texts, IsWarning);
         _isFailing = false;
         await UntilSavedAsync("\"offset\":13");
     }
@@ -67,9 +66,9 @@ public sealed class BackupPartTests : ILoggerFactory, ILogger
         }
 
         _calls.Clear();
-        _log.Clear();
+        _log.Lines.Clear();
         await using KafkaBroker empty = await StartAsync();
-        await Poll.UntilAsync("a warning", Bound, () => _log.Any(static line => line.Contains("belongs to")));
+        await Poll.UntilAsync("a warning", Bound, () => _log.Texts.Any(static line => line.Contains("belongs to")));
         Assert.DoesNotContain(_calls, static call => call.Contains("Put "));
     }
 
@@ -84,7 +83,7 @@ public sealed class BackupPartTests : ILoggerFactory, ILogger
         await _store.PutAsync(key, ObjectContent.Of("""{"version":1,"writerEpoch":77}"""u8.ToArray()), CancellationToken.None);
 
         (await admin.CreateTopicsAsync([new NewTopic("orders", 1, 1)])).EnsureSuccess();
-        await Poll.UntilAsync("a warning", Bound, () => _log.Any(line => IsWarning(line) && line.Contains(key)));
+        await Poll.UntilAsync("a warning", Bound, () => _log.Texts.Any(line => IsWarning(line) && line.Contains(key)));
         Assert.Contains("backing up", broker.Monitor.Impairment);
 
         await _store.DeleteAsync(key, CancellationToken.None);
@@ -116,17 +115,6 @@ public sealed class BackupPartTests : ILoggerFactory, ILogger
         await RoundsAsync(2);
         Assert.Equal([kept], BackupJson.Parse(_store[key], BackupJson.Default.PositionsBackup).Positions);
     }
-
-    ILogger ILoggerFactory.CreateLogger(string categoryName) => this;
-
-    void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
-
-    bool ILogger.IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
-
-    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        _log.Enqueue(formatter(state, exception));
 
     public void Dispose() => _store.Dispose();
 
@@ -163,6 +151,6 @@ public sealed class BackupPartTests : ILoggerFactory, ILogger
         ClusterId = "tUhPDcXgTYqq51kyxS8Cjg",
         Disk = disk ?? new MemoryDisk(TimeProvider.System),
         ObjectStore = _store,
-        Logging = this,
+        Logging = _log,
     });
 }

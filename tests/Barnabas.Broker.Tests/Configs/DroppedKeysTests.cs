@@ -1,6 +1,5 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;

@@ -1,5 +1,4 @@
 using Barnabas.Broker.DynamicConfigs;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
 using Barnabas.Metadata.Images;

@@ -135,25 +135,19 @@ public sealed class BrokerConfigurationTests
     [Fact]
     public void A_log_directory_that_Apache_Kafka_misspelt_is_not_begun_anew()
     {
-        string root = Directory.CreateTempSubdirectory("barnabas-").FullName.Replace('\\', '/');
-        try
-        {
-            string file = Path.Combine(root, "server.properties");
-            File.WriteAllText(file, $"node.id=1\nlog.dirs={root}/datä\n");
-            Assert.Equal($"{root}/datä", BrokerConfiguration.Load(file).LogDirs[0]);
+        using var temporary = new TemporaryDirectory();
+        string root = temporary.Path.Replace('\\', '/');
+        string file = Path.Combine(root, "server.properties");
+        File.WriteAllText(file, $"node.id=1\nlog.dirs={root}/datä\n");
+        Assert.Equal($"{root}/datä", BrokerConfiguration.Load(file).LogDirs[0]);
 
-            Directory.CreateDirectory(Path.Combine(root, "datÃ¤"));
-            string message = Assert.Throws<ConfigurationException>(() => BrokerConfiguration.Load(file)).Message;
-            Assert.Contains($"{root}/datÃ¤ exists", message);
-            Assert.EndsWith($"{root}/dat\\u00c3\\u00a4", message);
+        Directory.CreateDirectory(Path.Combine(root, "datÃ¤"));
+        string message = Assert.Throws<ConfigurationException>(() => BrokerConfiguration.Load(file)).Message;
+        Assert.Contains($"{root}/datÃ¤ exists", message);
+        Assert.EndsWith($"{root}/dat\\u00c3\\u00a4", message);
 
-            File.WriteAllText(file, $"node.id=1\nlog.dirs={root}/dat\\u00c3\\u00a4\n");
-            Assert.Equal($"{root}/datÃ¤", BrokerConfiguration.Load(file).LogDirs[0]);
-        }
-        finally
-        {
-            Directory.Delete(root, recursive: true);
-        }
+        File.WriteAllText(file, $"node.id=1\nlog.dirs={root}/dat\\u00c3\\u00a4\n");
+        Assert.Equal($"{root}/datÃ¤", BrokerConfiguration.Load(file).LogDirs[0]);
     }
 
     [Fact]

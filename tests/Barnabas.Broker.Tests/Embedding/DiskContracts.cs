@@ -1,7 +1,6 @@
 using Barnabas.Simulation.Nodes;
 using Barnabas.Simulation.Nodes.Disks;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Tests.Contracts;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.Embedding;
@@ -12,8 +11,6 @@ public static class DiskContracts
     public sealed class MemoryDiskTests() : DiskContract(new MemoryDisk(TimeProvider.System));
 
     public sealed class TestDiskTests() : RealDiskContract(new TestDisk(FileDisk.Instance));
-
-    public sealed class KillableDiskTests() : RealDiskContract(new KillableDisk(FileDisk.Instance));
 
     public sealed class ProcessDiskTests() : RealDiskContract(HealthyProcessDisk());
 

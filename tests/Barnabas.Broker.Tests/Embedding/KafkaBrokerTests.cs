@@ -247,7 +247,7 @@ public sealed class KafkaBrokerTests
         await using var broker = await EmbeddedBroker.StartAsync();
         await broker.CreateTopicAsync("orders");
         await broker.ProduceAsync("orders", "old");
-        await broker.RestartAsync(whileStopped: () => Copy(Path.Combine(broker.DataDirectory, "orders-0"), Path.Combine(broker.DataDirectory, ".kept")));
+        await broker.RestartAsync(whileStopped: () => TemporaryDirectory.Copy(Path.Combine(broker.DataDirectory, "orders-0"), Path.Combine(broker.DataDirectory, ".kept")));
         await broker.CallAsync(new Protocol.Messages.DeleteTopicsRequest { TopicNames = ["orders"], TimeoutMs = 30_000 }, 5);
 
         // As if a crash had come between the deletion and that of the files.
@@ -276,14 +276,5 @@ public sealed class KafkaBrokerTests
 
         Assert.Equal(["a"], await broker.ReadAsync("orders", 0));
         Assert.Empty(Directory.GetDirectories(broker.DataDirectory, "*-stray"));
-    }
-
-    private static void Copy(string from, string to)
-    {
-        Directory.CreateDirectory(to);
-        foreach (string file in Directory.GetFiles(from))
-        {
-            File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
-        }
     }
 }

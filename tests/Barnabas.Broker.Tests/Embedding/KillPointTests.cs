@@ -27,7 +27,7 @@ public sealed class KillPointTests
     /// <summary>Gives how many changes were left.</summary>
     private static async Task<int> LiveAsync(int killAfter)
     {
-        var disk = new KillableDisk(new MemoryDisk(TimeProvider.System)) { ChangesLeft = killAfter };
+        var disk = new FaultyDisk(new MemoryDisk(TimeProvider.System)) { ChangesLeft = killAfter };
         bool isCreated = false;
         bool isDeleted = false;
         long records = 0;
@@ -86,7 +86,7 @@ public sealed class KillPointTests
         return left;
     }
 
-    private static Task<KafkaBroker> StartAsync(KillableDisk disk) => KafkaBroker.StartAsync(new BrokerOptions
+    private static Task<KafkaBroker> StartAsync(FaultyDisk disk) => KafkaBroker.StartAsync(new BrokerOptions
     {
         Configuration = BrokerConfiguration.Parse(new Dictionary<string, string>
         {

@@ -1,5 +1,4 @@
 using Barnabas.Broker.Discovery;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Metadata.Images;
 using Barnabas.Testing.Time;
 

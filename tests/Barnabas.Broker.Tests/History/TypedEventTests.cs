@@ -1,6 +1,5 @@
 using Barnabas.Broker.History;
 using Barnabas.Broker.Replication;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Groups.Consumers;
 using Barnabas.Protocol.History;

@@ -1,6 +1,5 @@
 using System.Net;
 using Barnabas.Broker.Listeners;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Network.Transports;
 using Barnabas.Testing;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tls;
 using Barnabas.Testing.Security;
 using Microsoft.Extensions.Logging;

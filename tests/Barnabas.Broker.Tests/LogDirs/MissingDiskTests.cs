@@ -196,14 +196,5 @@ public sealed class MissingDiskTests : IAsyncLifetime
         await QuorumSite.UntilAsync(() => _disk.DirectoryExists("/b/orders-0"));
     }
 
-    private async Task<long> ProduceAsync()
-    {
-        ProduceResponse.PartitionProduceResponse written = new();
-        await Wait.UntilAsync(async () =>
-        {
-            written = (await ZooKeeperSite.CallAsync(_broker, EmbeddedBroker.ProduceRequestOf(Topic, 0, "x"), 9)).Responses[0].PartitionResponses[0];
-            return written.ErrorCode == ErrorCode.None;
-        });
-        return written.BaseOffset;
-    }
+    private Task<long> ProduceAsync() => ZooKeeperSite.ProduceAsync(_broker, Topic);
 }

@@ -2,7 +2,6 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Background;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;

@@ -11,7 +11,6 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Testing.Clusters;
 using Barnabas.Testing.Disks;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -171,16 +170,7 @@ public sealed class SingleNodeStartTests : IAsyncDisposable
 
     private async Task StartAsync(params string[] settings) => _node = await KafkaBroker.StartAsync(OptionsOf(settings));
 
-    private async Task<long> ProduceAsync()
-    {
-        ProduceResponse.PartitionProduceResponse written = new();
-        await Wait.UntilAsync(async () =>
-        {
-            written = (await ZooKeeperSite.CallAsync(_node!, EmbeddedBroker.ProduceRequestOf("orders", 0, "x"), 9)).Responses[0].PartitionResponses[0];
-            return written.ErrorCode == ErrorCode.None;
-        });
-        return written.BaseOffset;
-    }
+    private Task<long> ProduceAsync() => ZooKeeperSite.ProduceAsync(_node!, "orders");
 
     private BrokerOptions OptionsOf(params string[] settings)
     {

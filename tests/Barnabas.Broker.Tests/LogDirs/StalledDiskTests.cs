@@ -280,25 +280,9 @@ public sealed class StalledDiskTests : IAsyncLifetime
 
     private List<string> StalledByMetric()
     {
-        List<string> directories = [];
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, self) =>
-        {
-            // All of them, because none may wait for the disk.
-            if (_broker.Monitor.Instruments.Owns(instrument.Meter))
-            {
-                self.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<long>((instrument, seconds, tags, _) =>
-        {
-            if (instrument.Name == "barnabas.log.directory.stalled.seconds" && seconds > 0)
-            {
-                directories.Add((string)tags[0].Value!);
-            }
-        });
-        listener.Start();
-        listener.RecordObservableInstruments();
-        return directories;
+        // All of them, because none may wait for the disk.
+        return [.. MeterReadings.Observe(instrument => _broker.Monitor.Instruments.Owns(instrument.Meter))
+            .Where(static one => one is { Instrument: "barnabas.log.directory.stalled.seconds", Value: > 0 })
+            .Select(static one => one.Labels[0])];
     }
 }

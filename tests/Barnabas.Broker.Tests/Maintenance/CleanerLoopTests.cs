@@ -3,7 +3,6 @@ using Barnabas.Broker.Maintenance;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Background;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;

@@ -5,7 +5,6 @@ using Barnabas.Broker.Membership;
 using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Cluster;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Tests.Embedding;
@@ -11,9 +10,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Tests.Membership;
 
-public sealed class CleanStopTests : ILoggerFactory, ILogger
+public sealed class CleanStopTests
 {
-    private readonly ConcurrentQueue<string> _log = new();
+    private readonly LogLines _log = new() { Lowest = LogLevel.Warning };
 
     [Fact]
     public async Task Single_node_begins_a_leader_epoch_only_after_a_crash()
@@ -42,12 +41,12 @@ public sealed class CleanStopTests : ILoggerFactory, ILogger
     {
         var configuration = new Dictionary<string, string> { ["broker.heartbeat.interval.ms"] = "600000", ["broker.session.timeout.ms"] = "6000000" };
         await using var kafka = await KafkaCluster.StartAsync(
-            new KafkaClusterOptions { Brokers = 3, InMemoryDisk = true, InMemoryConnections = true, Configuration = configuration, Logging = this });
+            new KafkaClusterOptions { Brokers = 3, InMemoryDisk = true, InMemoryConnections = true, Configuration = configuration, Logging = _log });
         (await kafka.Admin.CreateTopicsAsync([new NewTopic("orders") { Assignments = [[1, 2, 3]] }])).EnsureSuccess();
 
         await kafka.Node(1).StopAsync();
 
-        Assert.DoesNotContain(_log, static line => line.Contains("controlled shutdown was not complete", StringComparison.Ordinal));
+        Assert.DoesNotContain(_log.Texts, static line => line.Contains("controlled shutdown was not complete", StringComparison.Ordinal));
         await Wait.UntilAsync(() => Task.FromResult(kafka.Node(3).Broker.Image.Topics.Partition("orders", 0)!.Leader == 2));
     }
 
@@ -64,19 +63,6 @@ public sealed class CleanStopTests : ILoggerFactory, ILogger
         await QuorumSite.UntilAsync(() => site.Controller.Image.Cluster.Broker(1) is not null);
         Assert.Equal(site.Controller.Image.Cluster.Broker(1)!.Epoch, CleanShutdownFile.ReadBrokerEpoch(disk, Path.GetFullPath(QuorumSite.DataDirectory)));
     }
-
-    ILogger ILoggerFactory.CreateLogger(string categoryName) => this;
-
-    void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
-
-    bool ILogger.IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
-
-    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        _log.Enqueue(formatter(state, exception));
-
-    public void Dispose() => _log.Clear();
 
     private sealed class FailsOnceRegistered : IMetadataPublisher
     {

@@ -1,7 +1,6 @@
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Tests.Cluster;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Metadata.Images;
 
 namespace Barnabas.Broker.Tests.Metadata;

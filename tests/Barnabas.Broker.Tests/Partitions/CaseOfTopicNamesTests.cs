@@ -4,7 +4,6 @@ using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.Partitions;

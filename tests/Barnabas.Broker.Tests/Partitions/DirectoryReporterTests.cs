@@ -1,7 +1,6 @@
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Cluster;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Testing.Disks;

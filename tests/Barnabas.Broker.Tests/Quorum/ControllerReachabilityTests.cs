@@ -1,5 +1,4 @@
 using Barnabas.Broker.Quorum;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Protocol.Errors;
 using Barnabas.Raft;
 using Barnabas.Raft.Consensus;

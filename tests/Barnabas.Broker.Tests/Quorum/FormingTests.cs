@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Tests.Quorum;
 
 /// <summary>Which nodes found a cluster, which join one, and what a node says when it can do neither.</summary>
-public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
+public sealed class FormingTests : IAsyncDisposable
 {
     private const string ClusterId = "4L6g3nShT-eMCtK--X86sw";
     private const string GiveUpSoon = "initial.broker.registration.timeout.ms=1000";
@@ -22,7 +22,7 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
     private readonly MemoryNetwork _network = new(TimeProvider.System);
     private readonly ConcurrentStack<KafkaBroker> _nodes = new();
     private readonly ConcurrentDictionary<int, MemoryDisk> _disks = new();
-    private readonly ConcurrentQueue<string> _warnings = new();
+    private readonly LogLines _warnings = new() { Lowest = LogLevel.Warning };
 
     [Theory]
     [InlineData("controller.quorum.voters=1@node-1:9093")]
@@ -91,7 +91,7 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
 
         await StartAsync(1, clusterId: null, "controller.quorum.bootstrap.servers=1@node-1:9093");
 
-        Assert.Single(_warnings, static line => line.Contains("has the entry '1@node-1:9093'"));
+        Assert.Single(_warnings.Texts, static line => line.Contains("has the entry '1@node-1:9093'"));
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
         KafkaBroker[] both = await Task.WhenAll(StartAsync(1, ClusterId, two), StartAsync(2, ClusterId, two));
 
         Assert.All(both, static node => Assert.NotNull(node.Image.Topics.Find("orders")));
-        Assert.Single(_warnings, static line => line.Contains("has changed from the voters 1 to 1, 2"));
+        Assert.Single(_warnings.Texts, static line => line.Contains("has changed from the voters 1 to 1, 2"));
     }
 
     [Fact]
@@ -160,12 +160,12 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
         KafkaBroker first = await StartAsync(1, clusterId: null, "controller.quorum.bootstrap.servers=node-1:9093");
         var upgrade = new UpdateFeaturesRequest { FeatureUpdates = [new() { Feature = "kraft.version", MaxVersionLevel = 1, UpgradeType = 1 }] };
         Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(first, upgrade, 1)).ErrorCode);
-        Assert.DoesNotContain(_warnings, IsWarning);
+        Assert.DoesNotContain(_warnings.Texts, IsWarning);
 
         await StartAsync(2, first.ClusterId, both, "controller.quorum.auto.join.enable=true");
 
-        await QuorumSite.UntilAsync(() => _warnings.Any(IsWarning));
-        Assert.Single(_warnings, IsWarning);
+        await QuorumSite.UntilAsync(() => _warnings.Texts.Any(IsWarning));
+        Assert.Single(_warnings.Texts, IsWarning);
 
         static bool IsWarning(string line) => line.Contains("one of several voters");
     }
@@ -214,7 +214,7 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
         using CancellationTokenSource stop = new();
         Task start = KafkaBroker.StartAsync(OptionsOf(7, ClusterId, ["process.roles=controller", "listeners=CONTROLLERS://node-7:9093"]) with { Time = time }, stop.Token);
 
-        await Wait.UntilAsync(() => Task.FromResult(start.IsCompleted || _warnings.Any(static line => line.Contains("waiting for an active controller"))), () => time.AdvanceMs(250));
+        await Wait.UntilAsync(() => Task.FromResult(start.IsCompleted || _warnings.Texts.Any(static line => line.Contains("waiting for an active controller"))), () => time.AdvanceMs(250));
 
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
@@ -230,7 +230,7 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
         node = await StartAsync(1, clusterId: null, "controller.quorum.bootstrap.servers=node-1:9093,node-2:9093");
 
         Assert.NotNull(node.Image.Topics.Find("orders"));
-        Assert.Single(_warnings, static line => line.Contains("only voter of its own cluster"));
+        Assert.Single(_warnings.Texts, static line => line.Contains("only voter of its own cluster"));
     }
 
     [Fact]
@@ -259,7 +259,7 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
             2, ClusterId, voters, "process.roles=broker", "listeners=PLAINTEXT://127.0.0.1:0,BROKERS://node-2:9092", "initial.broker.registration.timeout.ms=3000"));
 
         Assert.Contains("controller 1 at node-1:9093 belongs to another cluster", failure.Message);
-        Assert.Single(_warnings, static line => line.Contains("INCONSISTENT_CLUSTER_ID") && line.Contains(ClusterId));
+        Assert.Single(_warnings.Texts, static line => line.Contains("INCONSISTENT_CLUSTER_ID") && line.Contains(ClusterId));
     }
 
     [Fact]
@@ -271,10 +271,10 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
             1, ClusterId, ["process.roles=controller", "listeners=CONTROLLERS://node-1:9093", "controller.quorum.voters=1@node-1:9093,2@node-2:9093", GiveUpSoon]);
         Task start = KafkaBroker.StartAsync(options with { Time = time }, stop.Token);
 
-        await Wait.UntilAsync(() => Task.FromResult(_warnings.Any(IsWaiting)), () => time.AdvanceMs(250));
+        await Wait.UntilAsync(() => Task.FromResult(_warnings.Texts.Any(IsWaiting)), () => time.AdvanceMs(250));
         time.Advance(TimeSpan.FromSeconds(10));
 
-        Assert.Contains("A majority of the nodes in controller.quorum.voters must be running", Assert.Single(_warnings, IsWaiting));
+        Assert.Contains("A majority of the nodes in controller.quorum.voters must be running", Assert.Single(_warnings.Texts, IsWaiting));
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
 
@@ -288,19 +288,6 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
             await node.KillAsync();
         }
     }
-
-    ILogger ILoggerFactory.CreateLogger(string categoryName) => this;
-
-    void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-    void IDisposable.Dispose() => _warnings.Clear();
-
-    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
-
-    bool ILogger.IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
-
-    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        _warnings.Enqueue(formatter(state, exception));
 
     private async Task<KafkaBroker> StartAsync(int id, string? clusterId, params string[] settings)
     {
@@ -330,7 +317,7 @@ public sealed class FormingTests : IAsyncDisposable, ILoggerFactory, ILogger
         {
             Configuration = BrokerConfiguration.Parse(properties.Where(static pair => pair.Value.Length > 0).ToDictionary()),
             ClusterId = clusterId,
-            Logging = this,
+            Logging = _warnings,
             Disk = _disks.GetOrAdd(id, static _ => new(TimeProvider.System)),
             Dialer = _network.DialerOf($"node-{id}"),
             Bind = (endpoint, sockets) => NodeProperties.IsBetweenNodes(endpoint.Name) ? _network.Bind(endpoint) : Acceptor.Bind(endpoint, sockets),

@@ -1,5 +1,3 @@
-using Barnabas.Broker.Requests;
-using Barnabas.Broker.Tests.Authentication;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client;
@@ -10,7 +8,6 @@ using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
-using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing;
@@ -189,7 +186,12 @@ public sealed class FullDiskTests
         TaskCompletionSource arrived = new(TaskCreationOptions.RunContinuationsAsynchronously), released = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var site = await QuorumSite.StartAsync(options => options with
         {
-            Decorate = handler => handler.Key == ApiKey.AssignReplicasToDirs ? new HeldHandler(handler, arrived, released.Task) : handler,
+            Decorate = handler => handler.Key != ApiKey.AssignReplicasToDirs ? handler : new Interceptor(handler, async (real, context, body) =>
+            {
+                arrived.TrySetResult();
+                await released.Task;
+                return await real.HandleAsync(context, body);
+            }),
         });
         var both = DataDisk.Create(out var disk);
         var full = await site.StartBrokerAsync(1, adjust: options => options with { Disk = both });
@@ -297,21 +299,5 @@ public sealed class FullDiskTests
         Assert.Equal(1, await site.ProduceAsync(1, Topic));
         disk.MakeRoom();
         await QuorumSite.UntilAsync(() => site[1].Image.Topics.Partition(Topic, 0)!.Isr.Length == 2);
-    }
-
-    private sealed class HeldHandler(IApiHandler handler, TaskCompletionSource arrived, Task released) : IApiHandler
-    {
-        public ApiKey Key => handler.Key;
-
-        public short LowestVersion => handler.LowestVersion;
-
-        public short HighestVersion => handler.HighestVersion;
-
-        public async ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
-        {
-            arrived.TrySetResult();
-            await released;
-            return await handler.HandleAsync(context, body);
-        }
     }
 }

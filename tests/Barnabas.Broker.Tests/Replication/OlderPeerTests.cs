@@ -1,12 +1,10 @@
 using Barnabas.Broker.Lifecycle;
-using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client.Administration.Clusters;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Protocol.Apis;
-using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Tests.Replication;
 
@@ -53,16 +51,5 @@ public sealed class OlderPeerTests
     }
 
     private static Func<BrokerOptions, BrokerOptions> UpTo(ApiKey key, short version) =>
-        options => options with { Decorate = handler => handler.Key == key ? new OlderHandler(handler, version) : handler };
-
-    private sealed class OlderHandler(IApiHandler handler, short highest) : IApiHandler
-    {
-        public ApiKey Key => handler.Key;
-
-        public short LowestVersion => handler.LowestVersion;
-
-        public short HighestVersion => highest;
-
-        public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body) => handler.HandleAsync(context, body);
-    }
+        Interceptor.Of(key, static (real, context, body) => real.HandleAsync(context, body), version);
 }

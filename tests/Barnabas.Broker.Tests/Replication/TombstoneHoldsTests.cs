@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
-using System.Diagnostics.Metrics;
 using System.Text;
 using Barnabas.Broker.Maintenance;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
-using Barnabas.Broker.Tests.Authentication;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client.Administration.Topics;
@@ -166,22 +164,9 @@ public sealed class TombstoneHoldsTests
 
     private static Partition ReplicaOn(KafkaBroker broker) => broker.Partitions.FindTopic(Topic, Guid.Empty)!.Find(0)!;
 
-    private static bool IsHolding(KafkaBroker broker)
-    {
-        bool isHolding = false;
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, _) =>
-        {
-            if (instrument.Meter == broker.Monitor.Instruments.Meter && instrument.Name == "barnabas.log.tombstones.held")
-            {
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<long>((_, value, _, _) => isHolding |= value == 1);
-        listener.Start();
-        listener.RecordObservableInstruments();
-        return isHolding;
-    }
+    private static bool IsHolding(KafkaBroker broker) => MeterReadings
+        .Observe(instrument => instrument.Meter == broker.Monitor.Instruments.Meter && instrument.Name == "barnabas.log.tombstones.held")
+        .Any(static one => one.Value == 1);
 
     /// <summary>Returns the values that a replica has for <see cref="Key"/>.</summary>
     private static List<string?> ValuesOn(KafkaBroker broker)

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.LogDirs;
 using Barnabas.Broker.Tests.ZooKeeperMode;
@@ -132,7 +131,7 @@ public sealed class UnhealthyLeaderTests
         byte[] records = _disk.ReadFile(Segment);
 
         await AddThirdAsync(leader);
-        await log.UntilAsync("broker 2 is damaged at offset");
+        await log.LineAsync("broker 2 is damaged at offset");
 
         await QuorumSite.UntilWrittenAsync(leader, Topic);
         Assert.Equal(records, _disk.ReadFile(Segment)[..records.Length]);

@@ -217,7 +217,7 @@ public sealed class ClusterRegistryTests
     /// <summary>Ignores tagged fields that it does not know, as Apache Kafka does.</summary>
     private static BrokerOptions IgnoringQueries(BrokerOptions options) => options with
     {
-        Decorate = static handler => handler.Key != ApiKey.DescribeCluster ? handler : new Wrapper(handler, (context, body) =>
+        Decorate = static handler => handler.Key != ApiKey.DescribeCluster ? handler : new Interceptor(handler, (_, context, body) =>
         {
             var request = DescribeClusterRequest.Decode(body, context.ApiVersion);
             request.UnknownTaggedFields = null;
@@ -234,21 +234,10 @@ public sealed class ClusterRegistryTests
 
         public void Open() => _opened.SetResult();
 
-        public IApiHandler Before(IApiHandler handler) => handler.Key != ApiKey.Fetch ? handler : new Wrapper(handler, async (context, body) =>
+        public IApiHandler Before(IApiHandler handler) => handler.Key != ApiKey.Fetch ? handler : new Interceptor(handler, async (_, context, body) =>
         {
             await _opened.Task;
             return await handler.HandleAsync(context, body);
         });
-    }
-
-    private sealed class Wrapper(IApiHandler handler, Func<RequestContext, ReadOnlyMemory<byte>, ValueTask<IResponse?>> handle) : IApiHandler
-    {
-        public ApiKey Key => handler.Key;
-
-        public short LowestVersion => handler.LowestVersion;
-
-        public short HighestVersion => handler.HighestVersion;
-
-        public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body) => handle(context, body);
     }
 }

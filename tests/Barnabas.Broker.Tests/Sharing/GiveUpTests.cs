@@ -132,18 +132,7 @@ public sealed class GiveUpTests : IDisposable
     {
         using var meter = new Meter("test");
         _bench.GiveUps.Declare(new Barnabas.Broker.Metrics.Instruments(meter, 100));
-        List<string> series = [];
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, _) =>
-        {
-            if (instrument.Meter == meter)
-            {
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<long>((_, value, tags, _) => series.Add($"{tags[2].Value} {tags[3].Value} {value}"));
-        listener.Start();
-        listener.RecordObservableInstruments();
-        return series;
+        return [.. MeterReadings.Observe(instrument => instrument.Meter == meter)
+            .Select(static one => $"{one.Labels[2]} {one.Labels[3]} {one.Value}")];
     }
 }

@@ -298,20 +298,8 @@ public sealed class ShareDeliveryTests : IDisposable
         _bench.AdvanceMs(30_000);
         await _b.PollAsync(4);
 
-        List<string> series = [];
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, _) =>
-        {
-            if (instrument.Meter == meter)
-            {
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<long>(
-            (instrument, value, tags, _) =>
-                series.Add($"{instrument.Name.Split('.')[^1]}[{string.Join(',', tags.ToArray().Select(static tag => tag.Value))}] {value}"));
-        listener.Start();
-        listener.RecordObservableInstruments();
+        var series = MeterReadings.Observe(instrument => instrument.Meter == meter)
+            .Select(static one => $"{one.Instrument.Split('.')[^1]}[{string.Join(',', one.Labels)}] {one.Value}");
         Assert.Equal(
             [
                 "acquired[mailers,mail,0] 4", "acquisitionlocktimeout[] 7", "full[mailers,mail,0] 0", "recordacknowledgements[Accept] 2",

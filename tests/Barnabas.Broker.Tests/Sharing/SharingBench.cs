@@ -7,7 +7,6 @@ using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Sharing;
 using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Broker.Tests.Background;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Memory;

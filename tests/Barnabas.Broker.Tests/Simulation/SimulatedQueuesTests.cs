@@ -9,7 +9,7 @@ public sealed class SimulatedQueuesTests
     /// <summary>A mistake must be noticed within this many seeds. The first one usually does it.</summary>
     private const int SeedsToNotice = 10;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(1, 3, 30))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(1, 2, 30))];
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -1,7 +1,6 @@
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
 using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 

@@ -4,7 +4,6 @@ using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
 using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 

@@ -1,5 +1,4 @@
 using Barnabas.Broker.RemoteLogs;
-using Barnabas.Broker.Tests.Authentication;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client.Administration.Topics;
@@ -7,7 +6,6 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;

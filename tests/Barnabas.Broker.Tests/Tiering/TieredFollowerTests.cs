@@ -1,6 +1,5 @@
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Storage;
-using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Broker.Tests.Tiering;
 
@@ -65,13 +64,7 @@ public sealed class TieredFollowerTests
         site.Store.Heal();
         await UntilInSyncAsync(site);
 
-        int FetcherWarnings()
-        {
-            lock (site.Log.Texts)
-            {
-                return site.Log.Texts.Count(static text => text.Contains("for a while: OffsetMoved", StringComparison.Ordinal));
-            }
-        }
+        int FetcherWarnings() => site.Log.Texts.Count(static text => text.Contains("for a while: OffsetMoved"));
     }
 
     [Theory]

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
-using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Barnabas.Broker.Lifecycle;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client.Administration;
@@ -11,7 +9,6 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Testing.Disks;
 using Microsoft.Extensions.Logging;
@@ -168,31 +165,12 @@ internal sealed class TieredSite : IAsyncDisposable
     public Task UntilLocalStartAsync(string topic, long offset, int? id = null) =>
         QuorumSite.UntilAsync(() => LogOf(topic, id)?.LocalLogStartOffset >= offset);
 
-    public Task UntilLoggedAsync(string part) => QuorumSite.UntilAsync(() =>
-    {
-        lock (Log.Texts)
-        {
-            return Log.Texts.Exists(text => text.Contains(part, StringComparison.Ordinal));
-        }
-    });
+    public Task UntilLoggedAsync(string part) => Log.LineAsync(part);
 
     /// <summary>The sum of all series of one of the first broker's metrics.</summary>
-    public long Metric(string name)
-    {
-        long sum = 0;
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, self) =>
-        {
-            if (instrument.Name == name && Broker.Monitor.Instruments.Owns(instrument.Meter))
-            {
-                self.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<long>((_, value, _, _) => sum += value);
-        listener.Start();
-        listener.RecordObservableInstruments();
-        return sum;
-    }
+    public long Metric(string name) => MeterReadings
+        .Observe(instrument => instrument.Name == name && Broker.Monitor.Instruments.Owns(instrument.Meter))
+        .Sum(static one => (long)one.Value);
 
     public ValueTask DisposeAsync() => Quorum.DisposeAsync();
 

@@ -2,7 +2,6 @@ using Barnabas.Protocol.History;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 using Barnabas.Storage.Epochs;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;
 using static Barnabas.Broker.Tests.Embedding.QuorumSite;

@@ -1,6 +1,5 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Tests.Cluster;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Topics;
 
 namespace Barnabas.Broker.Tests.Topics;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;

@@ -1,6 +1,4 @@
-using Barnabas.Broker.Tests.Authentication;
 using Barnabas.Broker.Tests.Cluster;
-using Barnabas.Broker.Tests.Configuration;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Broker.Topics;
@@ -59,7 +57,7 @@ public sealed class TopicGrowthTests
         var move = new AlterPartitionReassignmentsRequest { Topics = [new() { Name = Topic, Partitions = [new() { Replicas = [1, 2] }] }] };
         await ZooKeeperSite.CallAsync(first, move, 0);
 
-        await log.UntilAsync($"{Topic} waits for broker 2, which is down");
+        await log.LineAsync($"{Topic} waits for broker 2, which is down");
     }
 
     [Theory]

@@ -86,11 +86,13 @@ internal sealed class ZooKeeperSite : IAsyncDisposable
     }
 
     /// <summary>Writes a record to partition 0 when this broker leads it, and returns its offset.</summary>
-    public async Task<long> ProduceAsync(int id, string topic)
+    public Task<long> ProduceAsync(int id, string topic) => ProduceAsync(this[id], topic);
+
+    public static async Task<long> ProduceAsync(KafkaBroker broker, string topic)
     {
         ProduceResponse.PartitionProduceResponse written = new();
         await Wait.UntilAsync(async () =>
-            (written = (await CallAsync(this[id], EmbeddedBroker.ProduceRequestOf(topic, 0, "x"), 9)).Responses[0].PartitionResponses[0]).ErrorCode == ErrorCode.None);
+            (written = (await CallAsync(broker, EmbeddedBroker.ProduceRequestOf(topic, 0, "x"), 9)).Responses[0].PartitionResponses[0]).ErrorCode == ErrorCode.None);
         return written.BaseOffset;
     }
 

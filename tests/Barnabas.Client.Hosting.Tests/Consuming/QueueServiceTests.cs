@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming;
+using Barnabas.Client.Hosting.Tests.Telemetry;
 using Barnabas.Client.Records;
 using Barnabas.Client.Redriving;
 using Barnabas.Client.Sharing;
@@ -423,24 +423,12 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         TaskCompletionSource proceed = new();
         await StartAsync(new(), (_, _) => proceed.Task);
         await AttemptsAsync(1);
-        List<double> ages = [];
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = static (instrument, all) =>
-        {
-            if (instrument.Name == "barnabas.service.oldest_waiting.age")
-            {
-                all.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<double>((_, age, tags, _) => ages.AddRange(_group.Equals(tags[0].Value) ? [age] : []));
-        listener.Start();
 
-        listener.RecordObservableInstruments();
+        double before = Counts.AgeOf(_group);
         proceed.SetResult();
         await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
-        listener.RecordObservableInstruments();
 
-        Assert.Equal([1, 0], ages.Select(Math.Sign));
+        Assert.Equal((1, 0), (Math.Sign(before), Math.Sign(Counts.AgeOf(_group))));
     }
 
     [Fact]

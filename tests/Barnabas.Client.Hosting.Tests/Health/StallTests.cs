@@ -1,5 +1,5 @@
-using System.Diagnostics.Metrics;
 using Barnabas.Client.Hosting.Tests.Consuming;
+using Barnabas.Client.Hosting.Tests.Telemetry;
 using Barnabas.Protocol.Apis;
 using Barnabas.Testing;
 using Barnabas.Testing.Fakes;
@@ -45,33 +45,16 @@ public sealed class StallTests
 
         kafka.Time.Advance(TimeSpan.FromSeconds(20));
         await service.HealthIsAsync(HealthStatus.Degraded, "s for the handler of orders-0@0");
-        Assert.InRange(AgeOf("hanging"), 20, 200);
+        Assert.InRange(Counts.AgeOf("hanging"), 20, 200);
         reported.SetResult();
         await kafka.CommittedIsAsync("hanging", "orders", 1);
         await service.HealthIsAsync(HealthStatus.Healthy);
-        Assert.Equal(0, AgeOf("hanging"));
+        Assert.Equal(0, Counts.AgeOf("hanging"));
 
         Task HangAsync(object records, CancellationToken cancellation)
         {
             hanging.TrySetResult();
             return reported.Task.WaitAsync(cancellation);
         }
-    }
-
-    private static double AgeOf(string group)
-    {
-        double age = double.NaN;
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = static (instrument, all) =>
-        {
-            if (instrument.Name == "barnabas.service.oldest_waiting.age")
-            {
-                all.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<double>((_, value, tags, _) => age = group.Equals(tags[0].Value) ? value : age);
-        listener.Start();
-        listener.RecordObservableInstruments();
-        return age;
     }
 }

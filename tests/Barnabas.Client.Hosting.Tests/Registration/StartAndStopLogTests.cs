@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Producing;
@@ -16,7 +15,7 @@ public sealed class StartAndStopLogTests
     [InlineData(true, 12)]
     public async Task Application_of_the_guide_logs_few_lines(bool embedsBroker, int mostLines)
     {
-        using Lines log = new();
+        using LogLines log = new();
         using ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddProvider(log));
         await using (var kafka = await KafkaCluster.StartAsync(embedsBroker ? new KafkaClusterOptions { Logging = logging } : new()))
         {
@@ -34,14 +33,14 @@ public sealed class StartAndStopLogTests
             await host.StopAsync();
         }
 
-        Assert.Contains(log.All, static line => line.StartsWith("Consumer of Barnabas", StringComparison.Ordinal) && line.Contains("group.id = billing"));
-        Assert.True(log.All.Count <= mostLines, string.Join('\n', log.All));
+        Assert.Contains(log.Texts, static line => line.StartsWith("Consumer of Barnabas", StringComparison.Ordinal) && line.Contains("group.id = billing"));
+        Assert.True(log.Texts.Sum(static text => text.Split('\n').Length) <= mostLines, $"{log}");
     }
 
     [Fact]
     public async Task Embedded_broker_does_not_warn_of_the_connections_that_are_open_at_its_end()
     {
-        using Lines log = new();
+        using LogLines log = new();
         using ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddProvider(log).SetMinimumLevel(LogLevel.Warning));
         await using (var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { Logging = logging }))
         {
@@ -49,31 +48,11 @@ public sealed class StartAndStopLogTests
             await kafka.KillAsync();
         }
 
-        Assert.DoesNotContain(log.All, static line => line.StartsWith("Closed connection", StringComparison.Ordinal));
+        Assert.DoesNotContain(log.Texts, static line => line.StartsWith("Closed connection", StringComparison.Ordinal));
     }
 
     private sealed class Handler : IRecordHandler<string, string>
     {
         public Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation) => Task.CompletedTask;
-    }
-
-    private sealed class Lines : ILoggerProvider, ILogger
-    {
-        public ConcurrentQueue<string> All { get; } = [];
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Array.ForEach(formatter(state, exception).Split('\n'), All.Enqueue);
-
-        public void Dispose()
-        {
-            // It holds only memory.
-        }
     }
 }

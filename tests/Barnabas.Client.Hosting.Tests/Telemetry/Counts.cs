@@ -1,36 +1,21 @@
-using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
 using Barnabas.Client.Hosting.Telemetry;
 
 namespace Barnabas.Client.Hosting.Tests.Telemetry;
 
 /// <summary>Adds up the counters of one group's services. Thread-safe.</summary>
-internal sealed class Counts : IDisposable
+internal sealed class Counts(string group) : IDisposable
 {
-    private readonly ConcurrentDictionary<string, long> _sums = [];
-    private readonly MeterListener _listener = new();
+    private readonly MeterReadings _readings = new(static instrument => instrument.Meter.Name == HostingTelemetry.MeterName);
 
-    public Counts(string group)
-    {
-        _listener.InstrumentPublished = static (instrument, listener) =>
-        {
-            if (instrument.Meter.Name == HostingTelemetry.MeterName)
-            {
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        _listener.SetMeasurementEventCallback<long>((instrument, count, tags, _) =>
-        {
-            var values = tags.ToArray().ToDictionary();
-            if (group.Equals(values["messaging.consumer.group.name"]))
-            {
-                _sums.AddOrUpdate($"{instrument.Name} {values["barnabas.reason"]}", count, (_, sum) => sum + count);
-            }
-        });
-        _listener.Start();
-    }
+    /// <summary>How many seconds the oldest record of a group has waited.</summary>
+    public static double AgeOf(string group) => MeterReadings
+        .Observe(static instrument => instrument.Name == "barnabas.service.oldest_waiting.age")
+        .LastOrDefault(one => one.Labels[0] == group)?.Value ?? double.NaN;
 
-    public long Of(string outcome, string reason) => _sums.GetValueOrDefault($"barnabas.service.{outcome}.messages {reason}");
+    public long Of(string outcome, string reason) => _readings.All
+        .Where(one => one.Instrument == $"barnabas.service.{outcome}.messages")
+        .Where(one => group.Equals(one.Tags["messaging.consumer.group.name"]) && reason.Equals(one.Tags["barnabas.reason"]))
+        .Sum(static one => (long)one.Value);
 
-    public void Dispose() => _listener.Dispose();
+    public void Dispose() => _readings.Dispose();
 }

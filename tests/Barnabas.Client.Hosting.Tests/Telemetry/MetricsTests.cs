@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Hosting.Telemetry;
@@ -15,20 +13,8 @@ public sealed class MetricsTests(Cluster cluster)
     public async Task Messages_and_durations_are_counted_by_the_conventions_names()
     {
         string topic = await cluster.NewTopicAsync();
-        var seen = new ConcurrentQueue<(string Instrument, double Value, Dictionary<string, object?> Tags)>();
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = static (instrument, self) =>
-        {
-            if (instrument.Meter.Name is KafkaTelemetry.MeterName or HostingTelemetry.MeterName)
-            {
-                self.EnableMeasurementEvents(instrument);
-            }
-        };
-        void Note(Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags, object? state) =>
-            seen.Enqueue((instrument.Name, value, tags.ToArray().ToDictionary(static tag => tag.Key, static tag => tag.Value)));
-        listener.SetMeasurementEventCallback<long>((instrument, value, tags, state) => Note(instrument, value, tags, state));
-        listener.SetMeasurementEventCallback<double>(Note);
-        listener.Start();
+        using var seen = new MeterReadings(
+            static instrument => instrument.Meter.Name is KafkaTelemetry.MeterName or HostingTelemetry.MeterName);
 
         await using (var producer = cluster.Kafka.CreateProducer<int, int>())
         {
@@ -47,7 +33,7 @@ public sealed class MetricsTests(Cluster cluster)
             await host.StopAsync().WaitAsync(Cluster.Bound);
         }
 
-        var ours = seen.Where(measured => Equals(measured.Tags.GetValueOrDefault("messaging.destination.name"), topic)).ToList();
+        var ours = seen.All.Where(measured => Equals(measured.Tags.GetValueOrDefault("messaging.destination.name"), topic)).ToList();
         Assert.All(ours, static measured => Assert.Equal("kafka", measured.Tags["messaging.system"]));
         Assert.Equal(10, ours.Where(static measured => measured.Instrument == "messaging.client.sent.messages").Sum(static measured => measured.Value));
         Assert.Equal(10, ours.Where(static measured => measured.Instrument == "messaging.client.consumed.messages").Sum(static measured => measured.Value));

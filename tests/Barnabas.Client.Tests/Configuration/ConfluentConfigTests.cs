@@ -188,17 +188,17 @@ public sealed class ConfluentConfigTests
 
     private static Reading Read(Type type, IEnumerable<KeyValuePair<string, string>> properties)
     {
-        RecordingLoggerFactory log = new();
+        LogLines log = new();
         try
         {
             var changed = type == typeof(ProducerConfig) ? ProducerOptions.FromProperties(properties, log).ToProperties()
                 : type == typeof(ConsumerConfig) ? ConsumerOptions.FromProperties(properties, log).ToProperties()
                 : AdminOptions.FromProperties(properties, log).ToProperties();
-            return new(string.Join(',', changed.Select(static pair => $"{pair.Key}={pair.Value}")), log.Lines);
+            return new(string.Join(',', changed.Select(static pair => $"{pair.Key}={pair.Value}")), log.Texts);
         }
         catch (ClientConfigurationException refused)
         {
-            return new($"!{refused.Message}", log.Lines);
+            return new($"!{refused.Message}", log.Texts);
         }
     }
 }

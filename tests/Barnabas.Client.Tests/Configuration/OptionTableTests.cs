@@ -11,7 +11,7 @@ namespace Barnabas.Client.Tests.Configuration;
 
 public sealed class OptionTableTests
 {
-    private readonly RecordingLoggerFactory _log = new();
+    private readonly LogLines _log = new();
 
     [Fact]
     public void Every_key_that_is_acted_on_is_a_property_with_its_default()
@@ -155,8 +155,8 @@ public sealed class OptionTableTests
     public void Unknown_keys_and_those_without_effect_are_named_in_the_log()
     {
         AdminOptions.FromProperties(new Dictionary<string, string> { ["clinet.id"] = "a", ["metrics.num.samples"] = "9" }, _log);
-        Assert.Contains(_log.Lines, static line => line.Contains("clinet.id", StringComparison.Ordinal));
-        Assert.Contains(_log.Lines, static line => line.Contains("metrics.num.samples", StringComparison.Ordinal));
+        Assert.Contains(_log.Texts, static line => line.Contains("clinet.id", StringComparison.Ordinal));
+        Assert.Contains(_log.Texts, static line => line.Contains("metrics.num.samples", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -164,16 +164,16 @@ public sealed class OptionTableTests
     {
         AdminOptions.FromProperties(new Dictionary<string, string> { ["client.id"] = "a", ["SSLq83vEjRWeJA"] = "", ["MIIEvQ"] = "=", ["retrys"] = "1" }, _log);
 
-        Assert.StartsWith("Unknown configuration keys, which have no effect: retrys, 2 not shown because they may be parts of a secret (the first follows client.id;", Assert.Single(_log.Lines));
+        Assert.StartsWith("Unknown configuration keys, which have no effect: retrys, 2 not shown because they may be parts of a secret (the first follows client.id;", Assert.Single(_log.Texts));
     }
 
     [Fact]
     public async Task Resolved_configuration_is_logged_at_start()
     {
         await using var admin = new AdminClient(new AdminOptions { BootstrapServers = "one:9092", ClientId = "me", Logging = _log });
-        Assert.Equal(2, _log.Lines.Count);
-        Assert.DoesNotContain('\n', _log.Lines[0]);
-        string line = _log.Lines[1];
+        Assert.Equal(2, _log.Texts.Count);
+        Assert.DoesNotContain('\n', _log.Texts[0]);
+        string line = _log.Texts[1];
         Assert.Contains("\n    client.id = me", line);
         Assert.Contains("\n    default.api.timeout.ms = 60000", line);
     }

@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Serialization;
-using Barnabas.Client.Tests.Configuration;
 
 namespace Barnabas.Client.Tests.Serialization;
 
@@ -54,15 +53,15 @@ public sealed partial class JsonNameTests
     [InlineData("null", 0)]
     public void An_object_without_any_known_property_causes_one_warning(string json, int warnings)
     {
-        using var log = new RecordingLoggerFactory();
+        using var log = new LogLines();
         var exact = Deserializers.Json<Bill>(JsonSerializerOptions.Default);
         var reader = (IDeserializer<Bill>)IWarningDeserializer.Bind(exact, log, TimeProvider.System)!;
 
         Read(reader, json);
         Read(reader, json);
 
-        Assert.Equal(warnings, log.Lines.Count);
-        Assert.All(log.Lines, static line => Assert.StartsWith("A JSON object in bills was read as an empty Bill", line));
+        Assert.Equal(warnings, log.Texts.Count);
+        Assert.All(log.Texts, static line => Assert.StartsWith("A JSON object in bills was read as an empty Bill", line));
     }
 
     private static T Read<T>(IDeserializer<T> reader, string json) => reader.Deserialize(Encoding.UTF8.GetBytes(json), isNull: false, "bills", null);

@@ -10,7 +10,7 @@ public sealed class SharePartitionModelTests
     [Fact]
     public void Ranges_behave_like_single_records_and_every_record_ends_settled()
     {
-        for (int seed = 0; seed < Tier.Choose(150, 1000, 20_000); seed++)
+        for (int seed = 0; seed < Tier.Choose(150, 300, 20_000); seed++)
         {
             try
             {

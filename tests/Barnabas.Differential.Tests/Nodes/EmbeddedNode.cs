@@ -17,7 +17,7 @@ namespace Barnabas.Differential.Tests.Nodes;
 internal sealed class EmbeddedNode(bool needsFiles = false) : Node
 {
     private readonly IDisk _disk = Tier.Choose(needsFiles, true, true) ? FileDisk.Instance : new MemoryDisk(TimeProvider.System);
-    private readonly NodeLog _log = new();
+    private readonly LogLines _log = new();
     private KafkaBroker? _broker;
 
     public string ClusterId { get; init; } = "4L6g3nShT-eMCtK--X86sw";

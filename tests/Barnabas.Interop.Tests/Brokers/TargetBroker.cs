@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Testing;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Interop.Tests.Brokers;
 
@@ -12,7 +13,7 @@ namespace Barnabas.Interop.Tests.Brokers;
 public sealed class TargetBroker(BrokerKind kind, params (string Key, string Value)[] settings) : IAsyncDisposable
 {
     private readonly BrokerProcess _process = new(kind, null, settings);
-    private readonly EmbeddedLog _log = new();
+    private readonly LogLines _log = new() { Lowest = LogLevel.Information };
     private KafkaCluster? _embedded;
 
     /// <summary>Whether our broker, too, runs as the real executable.</summary>

@@ -1,6 +1,7 @@
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Interop.Tests.Loads;
 
@@ -12,7 +13,7 @@ internal sealed class BarnabasClient(string bootstrap, string topic, SentRecords
     private readonly KafkaProducer<string?, long> _producer = new(new()
     {
         BootstrapServers = bootstrap,
-        Logging = new ErrorLog(records.Failures),
+        Logging = new LogLines { Lowest = LogLevel.Error, OnLine = line => records.Failures.Add($"Logged: {line}") },
         RequestTimeoutMs = Load.RequestTimeoutMs,
     });
 
@@ -33,7 +34,7 @@ internal sealed class BarnabasClient(string bootstrap, string topic, SentRecords
         KafkaConsumer<string?, long> consumer = new(new()
         {
             BootstrapServers = bootstrap,
-            Logging = new ErrorLog(records.Failures),
+            Logging = new LogLines { Lowest = LogLevel.Error, OnLine = line => records.Failures.Add($"Logged: {line}") },
             RequestTimeoutMs = Load.RequestTimeoutMs,
             GroupId = group.Name,
             GroupProtocol = Enum.TryParse(group.Name, out GroupProtocol protocol) ? protocol : GroupProtocol.Auto,

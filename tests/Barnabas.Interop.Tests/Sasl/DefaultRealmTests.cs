@@ -22,17 +22,11 @@ public sealed class DefaultRealmTests
     private static async Task<(ToolResult Tool, string Log)> LogInAsync(string brokerPrincipal, string options)
     {
         SaslBroker.RequireKerberos();
-        string directory = Directory.CreateTempSubdirectory("barnabas-realm-").FullName;
-        try
-        {
-            using KeyDistributionCenter kdc = new(directory);
-            await kdc.StartAsync();
-            return await LogInAsync(kdc, brokerPrincipal, options);
-        }
-        finally
-        {
-            Directory.Delete(directory, recursive: true);
-        }
+        using var temporary = new TemporaryDirectory();
+        string directory = temporary.Path;
+        using KeyDistributionCenter kdc = new(directory);
+        await kdc.StartAsync();
+        return await LogInAsync(kdc, brokerPrincipal, options);
     }
 
     private static async Task<(ToolResult Tool, string Log)> LogInAsync(KeyDistributionCenter kdc, string brokerPrincipal, string options)

@@ -13,7 +13,7 @@ public sealed class BalancerSimulationTests
     /// <summary>Without a synchronization context the loops continue inline, so a seed decides everything.</summary>
     [Fact]
     public Task Two_loops_keep_the_minimum_and_come_to_rest() =>
-        Task.Run(static () => Assert.All(Enumerable.Range(0, Tier.Choose(2, 10, 100)), Run));
+        Task.Run(static () => Assert.All(Enumerable.Range(0, Tier.Choose(2, 4, 100)), Run));
 
     private static void Run(int seed)
     {

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tests.Support;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Network.Tests.Serving;
 
@@ -277,7 +278,7 @@ public sealed class LimitTests
     public async Task Address_in_use_is_reported_and_no_port_is_kept()
     {
         await using var server = new TestServer(ScriptedProcessor.Echo);
-        var second = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, new RecordingLogger<SocketServer>());
+        var second = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         await using (second)
         {
             var free = new ListenerEndpoint("A", "127.0.0.1", 0, SecurityProtocol.Plaintext);

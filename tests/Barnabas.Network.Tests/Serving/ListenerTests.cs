@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
 using System.Net.Sockets;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tests.Support;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Network.Tests.Serving;
 
@@ -69,7 +69,7 @@ public sealed class ListenerTests
     [InlineData(SecurityProtocol.SaslSsl)]
     public async Task Security_protocol_that_is_not_built_is_refused_by_name(SecurityProtocol protocol)
     {
-        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, new RecordingLogger<SocketServer>());
+        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         var error = Assert.Throws<NotSupportedException>(() => server.Bind([new ListenerEndpoint("SECURE", "127.0.0.1", 0, protocol)]));
         Assert.Contains("SECURE", error.Message);
         Assert.Contains(protocol.ToString(), error.Message);
@@ -78,7 +78,7 @@ public sealed class ListenerTests
     [Fact]
     public async Task Unknown_host_is_reported()
     {
-        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, new RecordingLogger<SocketServer>());
+        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         var error = Assert.Throws<SocketException>(() => server.Bind([new ListenerEndpoint("A", "no-such-host.invalid", 9092, SecurityProtocol.Plaintext)]));
         Assert.StartsWith("Listener A://no-such-host.invalid:9092 cannot be opened: the host name no-such-host.invalid is not known here; ", error.Message);
     }
@@ -86,7 +86,7 @@ public sealed class ListenerTests
     [Fact]
     public async Task Address_of_another_machine_is_reported_with_what_to_do()
     {
-        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, new RecordingLogger<SocketServer>());
+        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         // An address that documentation may use, and no machine has (RFC 5737).
         var error = Assert.Throws<SocketException>(() => server.Bind([new ListenerEndpoint("A", "192.0.2.1", 9092, SecurityProtocol.Plaintext)]));
         Assert.Equal(
@@ -97,7 +97,7 @@ public sealed class ListenerTests
     [Fact]
     public async Task Connection_before_the_start_is_refused_by_the_system()
     {
-        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, new RecordingLogger<SocketServer>());
+        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         server.Bind([new ListenerEndpoint("A", "127.0.0.1", 0, SecurityProtocol.Plaintext)]);
         await Assert.ThrowsAsync<SocketException>(() => FrameClient.ConnectAsync("127.0.0.1", server.Endpoints[0].Port));
     }
@@ -121,21 +121,8 @@ public sealed class ListenerTests
     [Fact]
     public async Task Requests_and_bytes_are_counted()
     {
-        var totals = new ConcurrentDictionary<string, long>();
         await using var server = new TestServer(ScriptedProcessor.Echo);
-        using var listener = new MeterListener
-        {
-            InstrumentPublished = (instrument, self) =>
-            {
-                if (ReferenceEquals(instrument.Meter, server.Server.Metrics.Meter))
-                {
-                    self.EnableMeasurementEvents(instrument);
-                }
-            },
-        };
-        listener.SetMeasurementEventCallback<long>((instrument, value, _, _) => totals.AddOrUpdate(instrument.Name, value, (_, sum) => sum + value));
-        listener.SetMeasurementEventCallback<int>((instrument, value, _, _) => totals.AddOrUpdate(instrument.Name, value, (_, sum) => sum + value));
-        listener.Start();
+        using var totals = new MeterReadings(instrument => instrument.Meter == server.Server.Metrics.Meter);
         using FrameClient client = await server.ConnectAsync(TransportKind.Memory);
         for (int i = 0; i < 3; i++)
         {
@@ -144,10 +131,10 @@ public sealed class ListenerTests
         }
 
         await server.Server.StopAsync(Bounds.Patience);
-        Assert.Equal(3, totals["barnabas.network.requests"]);
-        Assert.Equal(30, totals["barnabas.network.received"]);
-        Assert.Equal(42, totals["barnabas.network.sent"]);
-        Assert.Equal(0, totals["barnabas.network.connections"]);
-        Assert.Equal(1, totals["barnabas.network.connections.closed"]);
+        Assert.Equal(3, totals.Sum("barnabas.network.requests"));
+        Assert.Equal(30, totals.Sum("barnabas.network.received"));
+        Assert.Equal(42, totals.Sum("barnabas.network.sent"));
+        Assert.Equal(0, totals.Sum("barnabas.network.connections"));
+        Assert.Equal(1, totals.Sum("barnabas.network.connections.closed"));
     }
 }

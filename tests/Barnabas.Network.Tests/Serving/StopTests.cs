@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tests.Support;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Network.Tests.Serving;
@@ -95,7 +96,7 @@ public sealed class StopTests
     [Fact]
     public async Task Server_that_never_started_is_disposed()
     {
-        var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, new RecordingLogger<SocketServer>());
+        var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         server.Bind([new ListenerEndpoint("A", "localhost", 0, SecurityProtocol.Plaintext)]);
         await server.DisposeAsync();
     }

@@ -1,6 +1,7 @@
 using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Transports;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Network.Tests.Support;
 
@@ -17,12 +18,12 @@ internal sealed class TestServer : IAsyncDisposable
     public TestServer(
         MemoryBudget memory, IRequestProcessor processor, TimeProvider? time, SocketServerOptions? options = null, params ListenerEndpoint[] endpoints)
     {
-        Server = new SocketServer(options ?? new SocketServerOptions(), memory, processor, time ?? TimeProvider.System, Log);
+        Server = new SocketServer(options ?? new SocketServerOptions(), memory, processor, time ?? TimeProvider.System, Log.CreateLogger<SocketServer>());
         Server.Bind(endpoints.Length == 0 ? [Loopback] : endpoints);
         Server.Start();
     }
 
-    public RecordingLogger<SocketServer> Log { get; } = new();
+    public LogLines Log { get; } = new();
 
     public SocketServer Server { get; }
 

@@ -22,7 +22,7 @@ public sealed class LargeClusterCostTests(ITestOutputHelper output) : IAsyncDisp
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
     private static readonly int[] Voters = [1, 2, 3];
 
-    private readonly TempDirectory[] _directories = [new(), new(), new()];
+    private readonly TemporaryDirectory[] _directories = [new(), new(), new()];
     private readonly PeerNetwork _network = new();
     private readonly SortedDictionary<int, ControllerNode> _nodes = [];
 
@@ -33,7 +33,7 @@ public sealed class LargeClusterCostTests(ITestOutputHelper output) : IAsyncDisp
             await node.DisposeAsync();
         }
 
-        foreach (TempDirectory directory in _directories)
+        foreach (TemporaryDirectory directory in _directories)
         {
             directory.Dispose();
         }

@@ -13,7 +13,7 @@ public sealed class ControllerLoopTests
     [Fact]
     public async Task Metadata_is_there_again_after_a_clean_restart()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         MetadataNode first = await MetadataNode.StartAsync(directory.Path);
         await first.CreateAsync("t", 3, ("retention.ms", "1000"));
         TopicImage before = first.Image.Topics.Find("t")!;
@@ -30,7 +30,7 @@ public sealed class ControllerLoopTests
     [Fact]
     public async Task Metadata_is_there_again_from_snapshots_alone()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         MetadataNode first = await MetadataNode.StartAsync(directory.Path, maxBytesBetweenSnapshots: 1);
         for (int i = 0; i < 20; i++)
         {
@@ -48,7 +48,7 @@ public sealed class ControllerLoopTests
     [Fact]
     public async Task Subscribers_see_every_change_once_from_the_empty_image_on()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         var publisher = new Recorder();
         await using MetadataNode node = await MetadataNode.StartAsync(directory.Path, publisher: publisher);
         await Task.WhenAll(Enumerable.Range(0, 50).Select(i => node.CreateAsync("t" + i)));
@@ -61,7 +61,7 @@ public sealed class ControllerLoopTests
     [Fact]
     public async Task Reply_comes_after_the_image_was_published()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         await using MetadataNode node = await MetadataNode.StartAsync(directory.Path);
         await node.CreateAsync("t");
         Assert.NotNull(node.Image.Topics.Find("t"));
@@ -70,7 +70,7 @@ public sealed class ControllerLoopTests
     [Fact]
     public async Task Failing_decision_fails_alone()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         await using MetadataNode node = await MetadataNode.StartAsync(directory.Path);
         await Assert.ThrowsAsync<InvalidOperationException>(() => node.Loop.SubmitAsync<bool>((_, _) => throw new InvalidOperationException("no")));
         await node.CreateAsync("t");
@@ -79,7 +79,7 @@ public sealed class ControllerLoopTests
     [Fact]
     public async Task Decision_about_very_many_partitions_becomes_several_batches_and_one_reply()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         var publisher = new Recorder();
         await using MetadataNode node = await MetadataNode.StartAsync(directory.Path, publisher: publisher);
         VersionedRecord[] records =
@@ -96,7 +96,7 @@ public sealed class ControllerLoopTests
     [Fact]
     public async Task Stopped_loop_refuses_requests()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         MetadataNode node = await MetadataNode.StartAsync(directory.Path);
         await node.DisposeAsync();
         await Assert.ThrowsAsync<RaftStorageException>(() => node.CreateAsync("t"));

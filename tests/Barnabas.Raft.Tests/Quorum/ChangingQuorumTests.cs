@@ -14,7 +14,7 @@ public sealed class ChangingQuorumTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private readonly PeerNetwork _network = new();
-    private readonly TempDirectory[] _directories = [new(), new()];
+    private readonly TemporaryDirectory[] _directories = [new(), new()];
     private readonly List<ControllerNode> _nodes = [];
 
     public async ValueTask InitializeAsync()
@@ -27,7 +27,7 @@ public sealed class ChangingQuorumTests : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
-        foreach (TempDirectory directory in _directories)
+        foreach (TemporaryDirectory directory in _directories)
         {
             directory.Dispose();
         }

@@ -2,7 +2,6 @@ using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
-using Barnabas.Raft.Tests.Support;
 using Barnabas.Raft.Voters;
 using Barnabas.Storage;
 using Barnabas.Threading;
@@ -12,7 +11,7 @@ namespace Barnabas.Raft.Tests.Quorum;
 /// <summary>A node without a vote, which nothing but its own timer wakes while it knows no leader.</summary>
 public sealed class ObserverTests : IDisposable
 {
-    private readonly TempDirectory _directory = new();
+    private readonly TemporaryDirectory _directory = new();
 
     public void Dispose() => _directory.Dispose();
 

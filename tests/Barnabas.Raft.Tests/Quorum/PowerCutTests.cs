@@ -5,7 +5,6 @@ using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
-using Barnabas.Storage.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Raft.Tests.Quorum;

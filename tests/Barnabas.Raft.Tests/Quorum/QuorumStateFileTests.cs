@@ -1,5 +1,4 @@
 using Barnabas.Raft.Quorum;
-using Barnabas.Raft.Tests.Support;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Raft.Tests.Quorum;
@@ -17,13 +16,13 @@ public sealed class QuorumStateFileTests
     [InlineData(Format1, true)]
     public void State_is_written_as_Kafka_writes_it(string text, bool isDynamic)
     {
-        using var directory = new TempDirectory();
-        File.WriteAllText(directory["quorum-state"], text);
+        using var directory = new TemporaryDirectory();
+        File.WriteAllText(directory.Combine("quorum-state"), text);
         var file = new QuorumStateFile(FileDisk.Instance, directory.Path);
         QuorumState state = file.Read()!;
         Assert.Equal((1, 3, -1), (state.LeaderId, state.LeaderEpoch, state.VotedId));
         file.Write(state, isDynamic);
-        Assert.Equal(text, File.ReadAllText(directory["quorum-state"]));
+        Assert.Equal(text, File.ReadAllText(directory.Combine("quorum-state")));
     }
 
     [Theory]
@@ -32,15 +31,15 @@ public sealed class QuorumStateFileTests
     [InlineData("""{"leaderId":1,"leaderEpoch":3,"votedId":-1,"data_version":2}""")]
     public void Damaged_state_is_refused(string text)
     {
-        using var directory = new TempDirectory();
-        File.WriteAllText(directory["quorum-state"], text);
+        using var directory = new TemporaryDirectory();
+        File.WriteAllText(directory.Combine("quorum-state"), text);
         Assert.Throws<RaftStorageException>(() => new QuorumStateFile(FileDisk.Instance, directory.Path).Read());
     }
 
     [Fact]
     public void Missing_state_is_none()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         Assert.Null(new QuorumStateFile(FileDisk.Instance, directory.Path).Read());
     }
 }

@@ -1,7 +1,6 @@
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
-using Barnabas.Raft.Tests.Support;
 using Barnabas.Storage;
 using Microsoft.Extensions.Time.Testing;
 
@@ -9,7 +8,7 @@ namespace Barnabas.Raft.Tests.Quorum;
 
 public sealed class SingleVoterQuorumTests : IDisposable
 {
-    private readonly TempDirectory _directory = new();
+    private readonly TemporaryDirectory _directory = new();
     private readonly FakeTimeProvider _time = new(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000));
 
     public void Dispose() => _directory.Dispose();

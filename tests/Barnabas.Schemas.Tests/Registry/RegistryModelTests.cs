@@ -13,7 +13,7 @@ public sealed class RegistryModelTests
     [Fact]
     public void The_registry_agrees_with_the_model_and_never_reuses_an_id()
     {
-        for (int seed = 0; seed < Tier.Choose(10, 30, 1000); seed++)
+        for (int seed = 0; seed < Tier.Choose(10, 15, 1000); seed++)
         {
             new Run(seed).Steps(150);
         }

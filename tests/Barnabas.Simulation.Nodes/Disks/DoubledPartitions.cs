@@ -1,7 +1,6 @@
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Management;
-using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Simulation.Nodes.Disks;
 

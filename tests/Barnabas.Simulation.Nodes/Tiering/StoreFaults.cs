@@ -1,5 +1,3 @@
-using Barnabas.Storage.Tests.Support;
-
 namespace Barnabas.Simulation.Nodes.Tiering;
 
 /// <summary>The store of a run. Until <see cref="Heal"/> it has healthy spells, spells with a fault in some calls, and outages.</summary>

@@ -1,4 +1,3 @@
-using Barnabas.Storage.Tests.Support;
 using Barnabas.ZooKeeper.Serving;
 
 namespace Barnabas.Simulation.Nodes.ZooKeeperMode;

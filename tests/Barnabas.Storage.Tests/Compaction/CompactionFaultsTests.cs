@@ -181,7 +181,7 @@ public sealed class CompactionFaultsTests
     [Fact]
     public void Compaction_begins_anew_where_what_it_had_seen_was_lost()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         using var fixture = new LogFixture();
         var partition = new TopicPartition("t", 0);
         LogManagerOptions options = new() { LogDirectories = [directory.Path], Context = fixture.Context, ConfigOf = static _ => KeyedLog.Config };
@@ -216,7 +216,7 @@ public sealed class CompactionFaultsTests
     [Fact]
     public void Transaction_does_not_open_again_after_a_kill()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         using var fixture = new LogFixture();
         var partition = new TopicPartition("t", 0);
         LogConfig config = KeyedLog.Config with { DeleteRetentionMs = 0 };

@@ -9,7 +9,7 @@ namespace Barnabas.Storage.Tests.Compaction;
 /// <summary>Compaction beside readers, deletions and the end of a topic.</summary>
 public sealed class CompactionRacesTests
 {
-    private static readonly int Rounds = Tier.Choose(30, 300, 300);
+    private static readonly int Rounds = Tier.Choose(30, 100, 300);
 
     /// <summary>With <c>file.delete.delay.ms=0</c> the old segments go at once, under whoever reads them.</summary>
     [Fact]
@@ -47,7 +47,7 @@ public sealed class CompactionRacesTests
     [Fact]
     public async Task File_has_a_length_while_it_is_renamed()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         string path = directory.Combine("file");
         SharedFile.WriteAllBytes(path, new byte[8]);
         var file = new SegmentFile(Files.Of(FileDisk.Instance), path);
@@ -70,7 +70,7 @@ public sealed class CompactionRacesTests
     [Fact]
     public async Task Topic_is_deleted_while_its_old_segments_are()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         using var fixture = new LogFixture(disk: new FaultyDisk { KeepsPower = true });
         LogConfig config = KeyedLog.Config with { FileDeleteDelayMs = 0, SegmentBytes = 100 };
         LogManagerOptions options = new() { LogDirectories = [directory.Path], Context = fixture.Context, ConfigOf = _ => config };

@@ -308,7 +308,7 @@ public sealed class CompactionTests
     [Fact]
     public void Manager_compacts_the_dirtiest_first_and_remembers_it()
     {
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         LogFixture fixture = new();
         using (fixture)
         {

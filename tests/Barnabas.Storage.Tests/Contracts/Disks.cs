@@ -1,6 +1,5 @@
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tests.CrashStates;
-using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests.Contracts;
 

@@ -21,7 +21,7 @@ internal sealed class StorageProcess
     private static readonly FakeTimeProvider Clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
 
     private readonly Scenario _scenario;
-    private readonly OneThread _threads = new();
+    private readonly Queue<Action> _waiting = new();
     private readonly RemoteCatalog _catalog = new();
 
     /// <param name="scenario">The directories and settings.</param>
@@ -41,8 +41,8 @@ internal sealed class StorageProcess
             {
                 Disk = disk,
                 RemoteCatalog = _catalog,
-                Background = _threads.Post,
-                Threads = new DiskThreads(_threads, "disk", static () => 1),
+                Background = _waiting.Enqueue,
+                Threads = new DiskThreads(new OneThread(_waiting.Enqueue), "disk", static () => 1),
             },
             ConfigOf = _ => atLoad,
             InitialTaskDelayMs = long.MaxValue,
@@ -60,7 +60,7 @@ internal sealed class StorageProcess
 
     public bool IsHealthy => Manager.Directories.All(static directory => directory.IsOnline) && Log is { IsFailed: false };
 
-    public int WaitingWork => _threads.Waiting;
+    public int WaitingWork => _waiting.Count;
 
     /// <summary>Counts the topics that have had the partition's name, from 1. Returns 0 for a log without a topic id.</summary>
     public static int GenerationOf(PartitionLog? log) => log is null ? 0 : log.TopicId.ToByteArray()[^1];
@@ -109,9 +109,9 @@ internal sealed class StorageProcess
 
     public void RunBackground()
     {
-        _threads.Drain();
+        RunWaiting();
         Manager.Tick(Batch.Time);
-        _threads.Drain();
+        RunWaiting();
     }
 
     /// <summary>Begins or resumes a move to the other directory, and copies all that there is.</summary>
@@ -136,4 +136,12 @@ internal sealed class StorageProcess
         CopyLog() == ErrorCode.None && Copy?.Flush() == ErrorCode.None && Manager.Moving.TryFinish(Log!, Copy, static () => { }).IsDone;
 
     public void CancelMove() => Manager.Moving.Cancel(Partition);
+
+    private void RunWaiting()
+    {
+        while (_waiting.TryDequeue(out Action? work))
+        {
+            work();
+        }
+    }
 }

@@ -12,7 +12,7 @@ public sealed class FaultyDirectoryTests : IDisposable
     private static readonly Guid TopicId = Guid.NewGuid();
     private static readonly LogConfig TwoBatches = new() { SegmentBytes = 2 * Batch.Of().Length, FileDeleteDelayMs = 0 };
 
-    private readonly TempDirectory _root = new();
+    private readonly TemporaryDirectory _root = new();
     private readonly FaultyDisk _disk = new() { KeepsPower = true };
     private readonly Queue<Action> _background = new();
 

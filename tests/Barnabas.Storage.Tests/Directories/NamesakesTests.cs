@@ -9,7 +9,7 @@ public sealed class NamesakesTests : IDisposable
 {
     private static readonly TopicPartition Partition = new("t", 0);
 
-    private readonly TempDirectory _root = new();
+    private readonly TemporaryDirectory _root = new();
     private readonly FakeTimeProvider _clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
 
     public void Dispose() => _root.Dispose();

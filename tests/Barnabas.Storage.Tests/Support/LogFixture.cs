@@ -14,7 +14,7 @@ internal sealed class LogFixture : IDisposable
 {
     public static readonly TopicPartition Partition = new("topic", 0);
 
-    private readonly TempDirectory _directory = new();
+    private readonly TemporaryDirectory _directory = new();
 
     public LogFixture(LogConfig? config = null, IDisk? disk = null)
     {
@@ -71,7 +71,7 @@ internal sealed class LogFixture : IDisposable
     public PartitionLog OpenAfterKill(long? recoveryPoint = null, Action<string>? damage = null)
     {
         string copy = System.IO.Path.Combine(_directory.Path, $"copy-{Guid.NewGuid():N}", Partition.ToString());
-        TempDirectory.Copy(Path, copy);
+        TemporaryDirectory.Copy(Path, copy);
         damage?.Invoke(copy);
         return Open(clean: false, recoveryPoint ?? Log.RecoveryPoint, Log.LogStartOffset, copy);
     }

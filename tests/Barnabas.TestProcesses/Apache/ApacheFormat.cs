@@ -17,30 +17,13 @@ public static partial class ApacheFormat
         string model = await JavaCache.GetAsync($"formatted-{version}", async made =>
         {
             (await Tool.JavaAsync("storage", $"format -t {BrokerProcess.ClusterId} -c {configuration}", version: version)).Succeeded();
-            Copy(directory, made);
+            TemporaryDirectory.Copy(directory, made);
         });
-        Copy(model, directory);
+        TemporaryDirectory.Copy(model, directory);
         string properties = Path.Combine(directory, "meta.properties");
         // Apache Kafka's ids do not begin with a hyphen.
         string id = $"A{Convert.ToBase64String(Guid.NewGuid().ToByteArray()).Replace('+', '-').Replace('/', '_')[1..22]}";
         File.WriteAllText(properties, DirectoryId().Replace(NodeId().Replace(File.ReadAllText(properties), $"{node}"), id));
-    }
-
-    private static void Copy(string from, string to)
-    {
-        Directory.CreateDirectory(to);
-        foreach (string directory in Directory.GetDirectories(from))
-        {
-            Copy(directory, Path.Combine(to, Path.GetFileName(directory)));
-        }
-
-        foreach (string file in Directory.GetFiles(from))
-        {
-            // A snapshot is read-only, and cannot be overwritten.
-            string copy = Path.Combine(to, Path.GetFileName(file));
-            File.Delete(copy);
-            File.Copy(file, copy);
-        }
     }
 
     [GeneratedRegex("(?<=^node.id=).*$", RegexOptions.Multiline)]

@@ -24,7 +24,7 @@ public sealed class BackupTests
         await (killed ? kafka.KillAsync() : kafka.StopAsync());
         foreach (KafkaNode node in kafka.Nodes)
         {
-            Copy(node.DataDirectory, Path.Combine(backup.Path, $"{node.Id}"));
+            TemporaryDirectory.Copy(node.DataDirectory, Path.Combine(backup.Path, $"{node.Id}"));
         }
 
         await kafka.StartAgainAsync();
@@ -35,7 +35,7 @@ public sealed class BackupTests
         foreach (KafkaNode node in kafka.Nodes)
         {
             Directory.Delete(node.DataDirectory, recursive: true);
-            Copy(Path.Combine(backup.Path, $"{node.Id}"), node.DataDirectory);
+            TemporaryDirectory.Copy(Path.Combine(backup.Path, $"{node.Id}"), node.DataDirectory);
         }
 
         await kafka.StartAgainAsync();
@@ -55,15 +55,5 @@ public sealed class BackupTests
         await using var consumer = kafka.CreateConsumer<string, string>("billing");
         await consumer.CommitAsync(new Dictionary<TopicPartition, OffsetAndMetadata> { [Orders] = new(offset + 1) });
         return offset;
-    }
-
-    private static void Copy(string from, string to)
-    {
-        foreach (string file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
-        {
-            string copy = Path.Combine(to, Path.GetRelativePath(from, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
-        }
     }
 }

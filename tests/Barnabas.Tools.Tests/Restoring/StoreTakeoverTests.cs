@@ -1,7 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Cli.Restoring;
 using Barnabas.Cli.Storage;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Claims;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;

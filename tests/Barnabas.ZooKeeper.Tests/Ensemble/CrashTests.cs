@@ -1,4 +1,3 @@
-using Barnabas.Storage.Tests.Support;
 using Barnabas.ZooKeeper.Configuration;
 using Barnabas.ZooKeeper.Serving;
 using Barnabas.ZooKeeper.Wire;

@@ -88,7 +88,7 @@ public sealed class EnsembleTests : Lab
         Assert.Null(survivor.Mode);
         await Task.WhenAll(running.Append(survivor).Select(server => server.DisposeAsync().AsTask()));
         Directory.Delete(data[1], recursive: true);
-        Copy(data[0], data[1]);
+        TemporaryDirectory.Copy(data[0], data[1]);
         await Task.WhenAll(StartAsync(files[0]), StartAsync(files[1]));
         await (await ConnectAsync(files[1].Address)).DoAsync(Operation.Exists("/kept"));
     }
@@ -113,16 +113,6 @@ public sealed class EnsembleTests : Lab
         Assert.Empty(expiry.Check(0, sessions));
         Assert.Empty(expiry.Check(60_000, sessions));
         Assert.Equal(sessions, expiry.Check(61_000, sessions));
-    }
-
-    private static void Copy(string from, string to)
-    {
-        foreach (string file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
-        {
-            string copy = Path.Combine(to, Path.GetRelativePath(from, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
-        }
     }
 
     private async Task<ZooKeeperServer> StartWithAsync(ServerFiles server, int members)

@@ -39,14 +39,14 @@ public sealed class ClientTests : Lab
     {
         ServerFiles files = Configure();
         ZooKeeperServer server = await StartAsync(files);
-        var clock = new SkippingClock();
+        var clock = new ShiftedTime();
         TestSession expiring = await ConnectAsync(files.Address, options => options with { Time = clock, ExpiresWhenUnreachable = true });
         TestSession waiting = await ConnectAsync(files.Address, options => options with { Time = clock });
         await waiting.DoAsync(Operation.Create("/e", mode: CreateMode.Ephemeral));
         await server.DisposeAsync();
         await FailsToConnectAsync(expiring);
 
-        clock.Skip(TimeSpan.FromMinutes(10));
+        clock.Skip(seconds: 600);
 
         Assert.Equal(KeeperState.Expired, await expiring.Client.Ended.WaitAsync(Patience));
         await FailsToConnectAsync(waiting);
@@ -59,15 +59,5 @@ public sealed class ClientTests : Lab
             Assert.Equal(KeeperError.ConnectionLoss, (await session.Client.SendAsync(Operation.Exists("/"))).Error);
             Assert.Equal(KeeperError.ConnectionLoss, (await session.Client.SendAsync(Operation.Exists("/"))).Error);
         }
-    }
-
-    /// <summary>Its timestamps can jump forward, while its timers run in real time.</summary>
-    private sealed class SkippingClock : TimeProvider
-    {
-        private long _skipped;
-
-        public void Skip(TimeSpan time) => Interlocked.Add(ref _skipped, (long)time.TotalSeconds * TimestampFrequency);
-
-        public override long GetTimestamp() => base.GetTimestamp() + Interlocked.Read(ref _skipped);
     }
 }

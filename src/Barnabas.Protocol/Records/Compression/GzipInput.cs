@@ -1,25 +1,17 @@
+using Barnabas.Protocol.Wire;
+
 namespace Barnabas.Protocol.Records;
 
 /// <summary>
 /// Makes a truncated gzip stream an error; <c>GZipStream</c> by itself just ends. One more byte follows the source. A
 /// decoder that has finished stops at that byte, because it begins no further member. One that asks for more has not.
 /// </summary>
-internal sealed class GzipInput(Stream source) : Stream
+internal sealed class GzipInput(Stream source) : SequentialStream(FileAccess.Read)
 {
     /// <summary>It cannot complete a trailer either, because it would be the highest byte of the size.</summary>
     private const byte EndMark = 0xFF;
 
     private bool _hasEnded;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public override int Read(byte[] buffer, int offset, int count)
     {
@@ -38,14 +30,4 @@ internal sealed class GzipInput(Stream source) : Stream
         buffer[offset] = EndMark;
         return 1;
     }
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

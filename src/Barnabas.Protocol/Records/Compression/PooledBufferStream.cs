@@ -1,33 +1,11 @@
+using Barnabas.Protocol.Wire;
+
 namespace Barnabas.Protocol.Records;
 
 /// <summary>Lets stream classes write to a pooled buffer. Owned by one call.</summary>
-internal sealed class PooledBufferStream(PooledBuffer target) : Stream
+internal sealed class PooledBufferStream(PooledBuffer target) : SequentialStream(FileAccess.Write)
 {
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
     public override void Write(byte[] buffer, int offset, int count) => target.Write(buffer.AsSpan(offset, count));
 
     public override void Write(ReadOnlySpan<byte> buffer) => target.Write(buffer);
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }

@@ -68,13 +68,6 @@ internal sealed class RemoteSegments(IObjectStore store, string keyPrefix = "")
         return new SegmentEndState(producers, epochs);
     }
 
-    /// <summary>Returns the bytes of the segment's <c>.txnindex</c> file, or none.</summary>
-    public async Task<ReadOnlyMemory<byte>> ReadTransactionIndexAsync(RemoteSegment segment, CancellationToken cancellation)
-    {
-        SegmentManifest manifest = await ReadLayoutAsync(segment, cancellation).ConfigureAwait(false);
-        return await ReadIndexAsync(segment, manifest.TransactionIndex, cancellation).ConfigureAwait(false);
-    }
-
     /// <summary>Returns the segment that the manifest under a standard key describes, as a finished one, and its layout.</summary>
     public async Task<(RemoteSegment Segment, SegmentManifest Layout)> ReadManifestAsync(string key, CancellationToken cancellation)
     {

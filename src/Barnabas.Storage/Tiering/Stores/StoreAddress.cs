@@ -19,10 +19,6 @@ internal abstract record StoreAddress
         return pluginKeys is null ? address : new AivenKeys(pluginKeys).AddLogin(address);
     }
 
-    /// <summary>Reads the keys of Aiven's plug-in, given without <c>rsm.config.</c></summary>
-    /// <exception cref="FormatException">A key is missing, is wrong, or asks for something that Barnabas lacks.</exception>
-    public static StoreAddress FromPluginKeys(IReadOnlyDictionary<string, string> pluginKeys) => new AivenKeys(pluginKeys).Address();
-
     public sealed override string ToString() => KeyPrefix.Length == 0 ? BucketLocation : $"{BucketLocation.TrimEnd('/')}/{KeyPrefix}";
 }
 

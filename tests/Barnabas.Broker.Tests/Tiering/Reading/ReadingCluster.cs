@@ -8,7 +8,6 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Testing;
 
 namespace Barnabas.Broker.Tests.Tiering.Reading;

@@ -11,7 +11,6 @@ using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Testing;
 using static Barnabas.Broker.Tests.Tiering.Reading.ReadingCluster;
 

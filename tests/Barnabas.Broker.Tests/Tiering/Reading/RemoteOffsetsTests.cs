@@ -2,7 +2,6 @@ using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage.Tests.Support;
 using static Barnabas.Broker.Tests.Tiering.Reading.ReadingCluster;
 
 namespace Barnabas.Broker.Tests.Tiering.Reading;

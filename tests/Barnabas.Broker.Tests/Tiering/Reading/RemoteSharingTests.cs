@@ -10,7 +10,6 @@ using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage.Tests.Support;
 using static Barnabas.Broker.Tests.Tiering.Reading.ReadingCluster;
 
 namespace Barnabas.Broker.Tests.Tiering.Reading;

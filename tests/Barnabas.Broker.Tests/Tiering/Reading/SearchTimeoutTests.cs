@@ -1,7 +1,6 @@
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Broker.Tests.Tiering.Reading;
 

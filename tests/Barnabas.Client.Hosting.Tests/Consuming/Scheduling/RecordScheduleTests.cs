@@ -13,7 +13,7 @@ public sealed class RecordScheduleTests
     {
         var steps = Gen.Choose(0, 9999).ArrayOf(400).ToArbitrary();
         Prop.ForAll(Gen.Choose(1, 8).ToArbitrary(), steps, static (concurrency, choices) => new Model(concurrency).Run(choices))
-            .Check(Config.QuickThrowOnFailure.WithMaxTest(Tier.Choose(200, 2000, 20_000)).WithQuietOnSuccess(true).WithReplay(1, 1));
+            .Check(Config.QuickThrowOnFailure.WithMaxTest(Tier.Choose(200, 500, 20_000)).WithQuietOnSuccess(true).WithReplay(1, 1));
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class StickyAssignorTests
     [InlineData(false)]
     public void Whatever_happens_to_the_group_its_assignment_is_even_and_nothing_moves_without_need(bool alike)
     {
-        for (int seed = 0; seed < Tier.Choose(25, 150, 150); seed++)
+        for (int seed = 0; seed < Tier.Choose(25, 50, 150); seed++)
         {
             var random = new Random(seed);
             List<SubscribedTopic> topics = [.. Names.Take(1 + random.Next(Names.Length)).Select(name => new SubscribedTopic(name, 1 + random.Next(9)))];

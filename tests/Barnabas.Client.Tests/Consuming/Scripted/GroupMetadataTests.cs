@@ -1,6 +1,5 @@
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Consuming.Assignors;
-using Barnabas.Client.Tests.Configuration;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -111,7 +110,7 @@ public sealed class GroupMetadataTests : ScriptedConsumers
     public async Task Rebalance_cannot_be_enforced_where_the_broker_assigns(bool isMember)
     {
         Write(Partition, "a");
-        var logging = new RecordingLoggerFactory();
+        var logging = new LogLines();
         await using var consumer = Consumer("g", options => options with { GroupProtocol = GroupProtocol.Consumer, Logging = logging });
         consumer.Subscribe(["t"]);
         if (isMember)
@@ -121,7 +120,7 @@ public sealed class GroupMetadataTests : ScriptedConsumers
 
         consumer.EnforceRebalance();
 
-        Assert.Single(logging.Lines, static line => line.Contains("cannot be enforced", StringComparison.Ordinal));
+        Assert.Single(logging.Texts, static line => line.Contains("cannot be enforced", StringComparison.Ordinal));
     }
 
     private KafkaConsumer<string?, string?> Member(GroupProtocol protocol, IConsumerRebalanceListener? listener = null, IConsumerAssignor? assignor = null)

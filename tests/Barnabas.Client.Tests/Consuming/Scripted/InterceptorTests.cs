@@ -1,7 +1,6 @@
 using System.Text;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
-using Barnabas.Client.Tests.Configuration;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -33,7 +32,7 @@ public sealed class InterceptorTests : ScriptedConsumers
     public async Task What_an_interceptor_throws_is_logged_and_the_others_go_on()
     {
         Write(Partition, "a");
-        var log = new RecordingLoggerFactory();
+        var log = new LogLines();
         await using var consumer = Consumer("g", options => options with { Interceptors = [new Marking("1", _seen), new Failing(), new Marking("2", _seen)], Logging = log });
         consumer.Assign([T0]);
 
@@ -41,7 +40,7 @@ public sealed class InterceptorTests : ScriptedConsumers
         await Time.RunAsync(consumer.CommitAsync(TestContext.Current.CancellationToken));
 
         Assert.Equal(["1 consumed a", "2 consumed a", "1 committed 1", "2 committed 1"], _seen);
-        Assert.Equal(2, log.Lines.Count(static line => line.Contains(nameof(Failing), StringComparison.Ordinal) && line.StartsWith("Interceptor", StringComparison.Ordinal)));
+        Assert.Equal(2, log.Texts.Count(static line => line.Contains(nameof(Failing), StringComparison.Ordinal) && line.StartsWith("Interceptor", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -35,19 +35,10 @@ public sealed class LagTests : ScriptedConsumers
 
     private static List<string> Measure()
     {
-        List<string> measured = [];
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = static (instrument, self) =>
-        {
-            if (instrument.Meter.Name == KafkaTelemetry.ConsumerMeterName && instrument.Meter.Tags!.Contains(new("client-id", "lagging")) && instrument.IsObservable)
-            {
-                self.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) =>
-            measured.Add($"{instrument.Name} {(tags.Length == 2 ? $"{tags[0].Value}-{tags[1].Value} " : "")}{value}"));
-        listener.Start();
-        listener.RecordObservableInstruments();
+        var measured = MeterReadings
+            .Observe(static instrument => instrument is { Meter.Name: KafkaTelemetry.ConsumerMeterName, IsObservable: true }
+                && instrument.Meter.Tags!.Contains(new("client-id", "lagging")))
+            .Select(static one => $"{one.Instrument} {(one.Labels is [var topic, var index] ? $"{topic}-{index} " : "")}{one.Value}");
         return [.. measured.Order(StringComparer.Ordinal)];
     }
 }

@@ -1,6 +1,5 @@
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
-using Barnabas.Client.Tests.Configuration;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -87,12 +86,12 @@ public sealed class ProtocolTests : ScriptedConsumers
             Cluster.Next(ApiKey.ConsumerGroupHeartbeat, Refuse(ErrorCode.UnreleasedInstanceId));
         }
 
-        using var logging = new RecordingLoggerFactory();
+        using var logging = new LogLines();
         await using var consumer = Member(GroupProtocol.Consumer, options => options with { GroupInstanceId = "till-1", Logging = logging });
 
         Assert.Equal(["a"], await ReadAsync(consumer, 1));
 
-        Assert.Single(logging.Lines, static message => message.Contains("till-1 is still held by another consumer", StringComparison.Ordinal));
+        Assert.Single(logging.Texts, static message => message.Contains("till-1 is still held by another consumer", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -112,12 +111,12 @@ public sealed class ProtocolTests : ScriptedConsumers
     [Fact]
     public async Task Settings_that_the_consumer_protocol_ignores_are_named_in_the_log()
     {
-        using var logging = new RecordingLoggerFactory();
+        using var logging = new LogLines();
         await using var consumer = Member(GroupProtocol.Consumer, options => options with { HeartbeatIntervalMs = 1000, Logging = logging });
 
         await PollUntilAsync(consumer, () => consumer.Assignment.Count == 1);
 
-        Assert.Contains(logging.Lines, static message => message.Contains("heartbeat.interval.ms, session.timeout.ms ignored", StringComparison.Ordinal));
+        Assert.Contains(logging.Texts, static message => message.Contains("heartbeat.interval.ms, session.timeout.ms ignored", StringComparison.Ordinal));
     }
 
     private static FakeReply Refuse(ErrorCode error) => FakeReply.Answer(new ConsumerGroupHeartbeatResponse { ErrorCode = error, ErrorMessage = "Group g is not a consumer group." });

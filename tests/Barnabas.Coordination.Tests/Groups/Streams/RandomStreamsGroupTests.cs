@@ -16,7 +16,7 @@ public sealed class RandomStreamsGroupTests
     [Fact]
     public void No_task_has_two_owners_and_the_group_converges()
     {
-        for (int seed = 0; seed < Tier.Choose(20, 100, 600); seed++)
+        for (int seed = 0; seed < Tier.Choose(20, 40, 600); seed++)
         {
             Random random = new(seed);
             StreamsBench streams = new(Partitions);

@@ -102,7 +102,7 @@ public sealed class RemoteSegmentsTests
         Assert.Equal(Segment, read with { Epochs = Segment.Epochs });
         Assert.Equal("ppp"u8, state.ProducerSnapshot.Span);
         Assert.Equal("eeee"u8, state.LeaderEpochs.Span);
-        Assert.Equal("aaaaa"u8.ToArray(), (await _segments.ReadTransactionIndexAsync(Segment, Cancellation)).ToArray());
+        Assert.Equal(new IndexRange(9, 5), layout.TransactionIndex);
     }
 
     [Fact]

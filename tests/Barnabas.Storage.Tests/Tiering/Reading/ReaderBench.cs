@@ -19,7 +19,7 @@ internal sealed class ReaderBench : IDisposable
     public static readonly RemotePartition Partition = new("topic", new Guid("00000000-0000-0000-0000-000000001234"), 0);
 
     private readonly SynchronizationContext? _testContext = SynchronizationContext.Current;
-    private readonly TempDirectory _directory = new();
+    private readonly TemporaryDirectory _directory = new();
     private int _segments;
 
     public ReaderBench(Func<RemoteCacheOptions, RemoteCacheOptions>? configure = null, long budget = 1L << 30)

@@ -236,7 +236,7 @@ public sealed class RemoteCacheTests
     [Fact]
     public void Mount_point_without_its_disk_stays_empty_and_the_next_directory_is_used()
     {
-        using var empty = new TempDirectory();
+        using var empty = new TemporaryDirectory();
         using var bench = new ReaderBench(options => options with { LogDirectories = [empty.Path, .. options.LogDirectories] });
         bench.Upload(Log);
 

@@ -92,7 +92,7 @@ public sealed class RemoteReadModelTests
     {
         byte[][] batches = Batches(0, 600, 900);
         var store = new SimulatedStore();
-        using var directory = new TempDirectory();
+        using var directory = new TemporaryDirectory();
         File.WriteAllText(Path.Combine(directory.Path, "meta.properties"), "");
         (RemoteLog log, EpochHistory history, var options) = UploadTo(store, batches);
         store.Outcome = (_, key) => key.EndsWith(".log", StringComparison.Ordinal) && store.Count(StoreCall.Read) == 40

@@ -5,7 +5,6 @@ using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Segments;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Reading;

@@ -1,4 +1,3 @@
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Threading;
 using Microsoft.Extensions.Time.Testing;

@@ -97,5 +97,5 @@ public sealed class StoreAddressTests
         Assert.Contains(reason, Assert.Throws<FormatException>(() => FromKeys(keys)).Message);
 
     private static StoreAddress FromKeys(string keys) =>
-        StoreAddress.FromPluginKeys(keys.Split(' ').Select(static pair => pair.Split('=')).ToDictionary(static pair => pair[0], static pair => pair[1]));
+        new AivenKeys(keys.Split(' ').Select(static pair => pair.Split('=')).ToDictionary(static pair => pair[0], static pair => pair[1])).Address();
 }
