@@ -68,7 +68,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
         {
             MemoryFile file = Find(from);
             FolderOf(to).Files[Path.GetFileName(to)] = file;
-            if (from != to)
+            if (Normalized(from) != Normalized(to))
             {
                 FolderOf(from).Files.Remove(Path.GetFileName(from));
             }
@@ -79,7 +79,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
     {
         lock (_gate)
         {
-            return _folders.ContainsKey(Trimmed(path));
+            return _folders.ContainsKey(Normalized(path));
         }
     }
 
@@ -87,7 +87,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
     {
         lock (_gate)
         {
-            for (string? folder = Trimmed(path); folder is not null && _folders.TryAdd(folder, new()); folder = Path.GetDirectoryName(folder))
+            for (string? folder = Normalized(path); folder is not null && _folders.TryAdd(folder, new()); folder = Path.GetDirectoryName(folder))
             {
             }
         }
@@ -95,7 +95,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
 
     public void MoveDirectory(string from, string to)
     {
-        (from, to) = (Trimmed(from), Trimmed(to));
+        (from, to) = (Normalized(from), Normalized(to));
         lock (_gate)
         {
             if (!_folders.ContainsKey(from))
@@ -118,7 +118,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
 
     public void DeleteDirectory(string path)
     {
-        path = Trimmed(path);
+        path = Normalized(path);
         lock (_gate)
         {
             if (!_folders.ContainsKey(path))
@@ -137,13 +137,13 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
     {
         lock (_gate)
         {
-            return [.. FolderAt(Trimmed(directory)).Files.Keys];
+            return [.. FolderAt(Normalized(directory)).Files.Keys];
         }
     }
 
     public string[] Directories(string directory)
     {
-        directory = Trimmed(directory);
+        directory = Normalized(directory);
         lock (_gate)
         {
             _ = FolderAt(directory);
@@ -153,6 +153,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
 
     public IDisposable? TryLock(string path)
     {
+        path = Normalized(path);
         lock (_gate)
         {
             Open(path, create: true).Dispose();
@@ -166,13 +167,16 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
     {
         lock (_gate)
         {
-            _ = FolderAt(Trimmed(path));
+            _ = FolderAt(Normalized(path));
         }
     }
 
-    private static string Trimmed(string path) => Path.TrimEndingDirectorySeparator(path);
+    /// <summary>Windows spells one path with either slash, and with or without its drive.</summary>
+    private static string Normalized(string path) =>
+        Path.TrimEndingDirectorySeparator(OperatingSystem.IsWindows() && path.Length > 0 ? Path.GetFullPath(path) : path);
 
-    private static string ParentOf(string path) => Path.GetDirectoryName(path) ?? throw new IOException($"{path} is not a file path.");
+    private static string ParentOf(string path) =>
+        Normalized(Path.GetDirectoryName(path) ?? throw new IOException($"{path} is not a file path."));
 
     private string[] Below(string path) =>
         [.. _folders.Keys.Where(folder => folder == path || (folder.StartsWith(path, StringComparison.Ordinal) && folder[path.Length] == Path.DirectorySeparatorChar))];

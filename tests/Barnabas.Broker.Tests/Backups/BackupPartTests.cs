@@ -143,7 +143,7 @@ public sealed class BackupPartTests : IDisposable
             ["log.dirs"] = Path.Combine(Path.GetTempPath(), "barnabas-in-memory"),
             ["offsets.topic.replication.factor"] = "1",
             ["offsets.topic.num.partitions"] = "4",
-            ["barnabas.remote.storage.url"] = "file:///injected",
+            ["barnabas.remote.storage.url"] = "file:///C:/injected",
             ["barnabas.remote.storage.backup.interval.ms"] = "20",
             ["remote.log.manager.task.interval.ms"] = "20",
             ["rlmm.config.remote.log.metadata.topic.num.partitions"] = "1",

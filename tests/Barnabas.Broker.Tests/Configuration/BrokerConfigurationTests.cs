@@ -129,8 +129,9 @@ public sealed class BrokerConfigurationTests
     [InlineData("node.id=abc\ncontroller.quorum.voters=1@host:1", "Invalid value abc for configuration node.id: Not a number of type INT")]
     [InlineData("broker.session.timeout.ms=x\nbroker.heartbeat.interval.ms=8000", "Invalid value x for configuration broker.session.timeout.ms: Not a number of type INT")]
     [InlineData("log.dirs=/d/x/,/d/x", "log.dirs names the directory /d/x twice: /d/x/, /d/x")]
-    public void A_wrong_value_is_reported_once_for_what_it_is(string text, string message) =>
-        Assert.Equal(message, Assert.Throws<ConfigurationException>(() => Parse(text)).Message);
+    public void A_wrong_value_is_reported_once_for_what_it_is(string text, string message) => Assert.Equal(
+        message.Replace("/d/x twice", $"{Path.GetFullPath("/d/x")} twice"),
+        Assert.Throws<ConfigurationException>(() => Parse(text)).Message);
 
     [Fact]
     public void A_log_directory_that_Apache_Kafka_misspelt_is_not_begun_anew()

@@ -59,7 +59,7 @@ internal sealed class TieredSite : IAsyncDisposable
         string[] all =
         [
             .. settings,
-            "barnabas.remote.storage.url=file:///store",
+            "barnabas.remote.storage.url=file:///C:/store",
             "remote.log.manager.task.interval.ms=20",
             "rlmm.config.remote.log.metadata.topic.num.partitions=2",
             $"offsets.topic.replication.factor={brokers}",

@@ -59,7 +59,7 @@ internal sealed class TieringRun
 
     private static void Configure(Dictionary<string, string> properties, Random random)
     {
-        properties["barnabas.remote.storage.url"] = "file:///store";
+        properties["barnabas.remote.storage.url"] = "file:///C:/store";
         properties["remote.log.manager.task.interval.ms"] = $"{random.Next(300, 1500)}";
         properties["rlmm.config.remote.log.metadata.topic.num.partitions"] = "2";
         properties["barnabas.remote.storage.sweep.interval.ms"] = "10000";

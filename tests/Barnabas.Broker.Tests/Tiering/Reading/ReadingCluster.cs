@@ -26,7 +26,7 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
 
     public static readonly Dictionary<string, string> Settings = new()
     {
-        ["barnabas.remote.storage.url"] = "file:///store",
+        ["barnabas.remote.storage.url"] = "file:///C:/store",
         [MaxWaitKey] = $"{LongPollMs}",
         ["remote.log.manager.task.interval.ms"] = "30",
         ["rlmm.config.remote.log.metadata.topic.num.partitions"] = "1",
