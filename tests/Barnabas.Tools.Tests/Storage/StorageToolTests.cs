@@ -52,13 +52,13 @@ public sealed class StorageToolTests : IDisposable
         string config = Config("a,b");
         var result = (await RunAsync($"format -c {config} -t {ClusterId}")).Succeeded();
         Assert.Equal(
-            [$"Formatting data directory {_directory}/b with metadata.version 4.3-IV0.", $"Formatting metadata directory {_directory}/a with metadata.version 4.3-IV0."],
+            [$"Formatting data directory {Path.Combine(_directory, "b")} with metadata.version 4.3-IV0.", $"Formatting metadata directory {Path.Combine(_directory, "a")} with metadata.version 4.3-IV0."],
             result.Lines);
         Assert.Contains($"Log directory {_directory}/a is already formatted. Use --ignore-formatted", (await RunAsync($"format -c {config} -t {ClusterId}")).Failed().Error);
         Assert.Equal("All of the log directories are already formatted.\n", (await RunAsync($"format -c {config} -t {ClusterId} -g")).Succeeded().Out);
         Assert.Contains($"Expected AAAADcXgTYqq51kyxS8Cjg, but read {ClusterId}", (await RunAsync($"format -c {config} -t AAAADcXgTYqq51kyxS8Cjg -g")).Failed().Error);
         Directory.Delete(Path.Combine(_directory, "b"), recursive: true);
-        Assert.Equal([$"Formatting data directory {_directory}/b with metadata.version 4.3-IV0."], (await RunAsync($"format -c {config} -t {ClusterId} -g")).Succeeded().Lines);
+        Assert.Equal([$"Formatting data directory {Path.Combine(_directory, "b")} with metadata.version 4.3-IV0."], (await RunAsync($"format -c {config} -t {ClusterId} -g")).Succeeded().Lines);
     }
 
     [Theory]
@@ -160,7 +160,7 @@ public sealed class StorageToolTests : IDisposable
     {
         string config = Config("a,b", standalone: true);
         var result = (await RunAsync($"format -c {config} -t {ClusterId} -I 2@[::1]:8083:MvDxzVmcRsaTz33bUuRU6A,1@127.0.0.1:9093:JEXY6aqzQY-32P5TStzaFg")).Succeeded();
-        Assert.Equal($"Formatting dynamic metadata voter directory {_directory}/a with metadata.version 4.3-IV0.", result.Lines[^1]);
+        Assert.Equal($"Formatting dynamic metadata voter directory {Path.Combine(_directory, "a")} with metadata.version 4.3-IV0.", result.Lines[^1]);
         Assert.Contains("directory.id=JEXY6aqzQY-32P5TStzaFg", await File.ReadAllLinesAsync(Path.Combine(_directory, "a", "meta.properties")));
         string[] lines = (await DumpAsync("a/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint")).Lines;
         Assert.Contains(lines, static line => line.EndsWith("KRaftVersion {\"version\":0,\"kRaftVersion\":1}", StringComparison.Ordinal));
@@ -178,7 +178,7 @@ public sealed class StorageToolTests : IDisposable
     public async Task A_node_that_others_begin_the_quorum_of_does_not_begin_its_own(string arguments, string kind)
     {
         string config = Config("a", standalone: true);
-        Assert.Equal($"Formatting {kind} {_directory}/a with metadata.version 4.3-IV0.\n", (await RunAsync($"format -c {config} -t {ClusterId} {arguments}")).Succeeded().Out);
+        Assert.Equal($"Formatting {kind} {Path.Combine(_directory, "a")} with metadata.version 4.3-IV0.\n", (await RunAsync($"format -c {config} -t {ClusterId} {arguments}")).Succeeded().Out);
         await RequireWaitingAsync(config);
     }
 
