@@ -54,7 +54,7 @@ public sealed class StorageToolTests : IDisposable
         Assert.Equal(
             [$"Formatting data directory {Path.Combine(_directory, "b")} with metadata.version 4.3-IV0.", $"Formatting metadata directory {Path.Combine(_directory, "a")} with metadata.version 4.3-IV0."],
             result.Lines);
-        Assert.Contains($"Log directory {_directory}/a is already formatted. Use --ignore-formatted", (await RunAsync($"format -c {config} -t {ClusterId}")).Failed().Error);
+        Assert.Contains($"Log directory {Path.Combine(_directory, "a")} is already formatted. Use --ignore-formatted", (await RunAsync($"format -c {config} -t {ClusterId}")).Failed().Error);
         Assert.Equal("All of the log directories are already formatted.\n", (await RunAsync($"format -c {config} -t {ClusterId} -g")).Succeeded().Out);
         Assert.Contains($"Expected AAAADcXgTYqq51kyxS8Cjg, but read {ClusterId}", (await RunAsync($"format -c {config} -t AAAADcXgTYqq51kyxS8Cjg -g")).Failed().Error);
         Directory.Delete(Path.Combine(_directory, "b"), recursive: true);
