@@ -3,6 +3,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Outbox.Inbox;
 using Barnabas.Client.Outbox.Relaying;
+using Barnabas.Client.Outbox.Tables;
 using Barnabas.Client.Outbox.Tests.Scenarios;
 using Barnabas.Client.Serialization;
 using Microsoft.EntityFrameworkCore;
@@ -85,6 +86,16 @@ public sealed class ApplicationTests : InboxScenarios
         await shop.HealthAsync();
 
         Assert.Contains("INSERT INTO \"kafka_outbox\"", Assert.Single(_log.Texts, static line => line.StartsWith("Executed DbCommand", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Context_may_choose_its_internal_services_in_OnConfiguring()
+    {
+        var services = new ServiceCollection().AddLogging().AddDbContext<SelfConfiguredDb>(UseDatabase);
+        QuietStatements.Register(services, typeof(SelfConfiguredDb));
+        using ServiceProvider provider = services.BuildServiceProvider();
+
+        Assert.True(provider.GetRequiredService<SelfConfiguredDb>().Database.IsSqlite());
     }
 
     /// <summary>ASP.NET Core's manual replaces a database in this way.</summary>
@@ -189,4 +200,10 @@ public sealed class ApplicationTests : InboxScenarios
     private async Task<string> BusyAsync() => (await Assert.ThrowsAsync<TimeoutException>(() => Kafka.IdleAsync(TimeSpan.Zero))).Message;
 
     private void AddLog(IServiceCollection services) => services.AddSingleton<ILoggerProvider>(_log);
+
+    private sealed class SelfConfiguredDb(DbContextOptions<SelfConfiguredDb> options) : DbContext(options)
+    {
+        protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
+            optionsBuilder.UseInternalServiceProvider(new ServiceCollection().AddEntityFrameworkSqlite().BuildServiceProvider());
+    }
 }

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -48,6 +49,9 @@ internal sealed class QuietStatements(ILoggerFactory inner) : ILoggerFactory
     private sealed class Configuration<TContext>(IEnumerable<PolledContext> polled) : IDbContextOptionsConfiguration<TContext>
         where TContext : DbContext
     {
+        private static readonly bool ConfiguresItself = typeof(TContext)
+            .GetMethod("OnConfiguring", BindingFlags.Instance | BindingFlags.NonPublic, [typeof(DbContextOptionsBuilder)])?.DeclaringType != typeof(DbContext);
+
         public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
         {
             if (!polled.Any(static context => context.Type == typeof(TContext)))
@@ -55,9 +59,9 @@ internal sealed class QuietStatements(ILoggerFactory inner) : ILoggerFactory
                 return;
             }
 
-            // A context with its own internal service provider must not be given a logger factory.
+            // A context with its own internal service provider must not be given a logger factory. OnConfiguring may set one later.
             var core = optionsBuilder.Options.FindExtension<CoreOptionsExtension>();
-            bool hasOwnServices = core?.InternalServiceProvider is not null
+            bool hasOwnServices = ConfiguresItself || core?.InternalServiceProvider is not null
                 || serviceProvider.GetService<IServiceProviderIsService>()?.IsService(typeof(IDatabaseProvider)) == true;
             if (!hasOwnServices && (core?.LoggerFactory ?? serviceProvider.GetService<ILoggerFactory>()) is { } logging)
             {
