@@ -93,7 +93,7 @@ internal sealed class StoragePart : NodePart
         {
             LogDirectories = configuration.LogDirs,
             Context = storage,
-            HostMemory = configuration.ZooKeeper.IsMode ? null : _node.Options.HostMemory,
+            HostMemory = configuration.ZooKeeper.ReportsCleanStops ? _node.Options.HostMemory : null,
             ConfigOf = _ => config,
             RecoveryThreadsPerDirectory = configuration.NumRecoveryThreadsPerDataDir,
             InitialTaskDelayMs = configuration.LogInitialTaskDelayMs,

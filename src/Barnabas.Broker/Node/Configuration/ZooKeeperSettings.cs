@@ -21,6 +21,9 @@ internal readonly struct ZooKeeperSettings(ConfigLayers layers)
     /// <summary>Whether a controller may write the ISR and the replicas of a partition separately.</summary>
     public bool ReassignmentsEndInSteps => IsMode;
 
+    /// <summary>A registration in ZooKeeper has no field for how the broker last stopped.</summary>
+    public bool ReportsCleanStops => !IsMode;
+
     public bool HasMetadataLog => !IsMode || IsMigrating;
 
     public bool SetsAcls => layers.Get(ZooKeeperSetAcl);

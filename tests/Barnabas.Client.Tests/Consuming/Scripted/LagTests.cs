@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Barnabas.Client.Telemetry;
 
 namespace Barnabas.Client.Tests.Consuming.Scripted;

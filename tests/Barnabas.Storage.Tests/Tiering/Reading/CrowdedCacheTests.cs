@@ -1,6 +1,5 @@
 using System.Runtime.ExceptionServices;
 using Barnabas.Memory;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Reading;
 using static Barnabas.Storage.Tests.Tiering.Reading.ReaderBench;

@@ -1,5 +1,4 @@
 using Barnabas.Memory;
-using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Cache;
 using Barnabas.Storage.Tiering.Reading;
 using Barnabas.Storage.Tiering.Stores;
