@@ -42,6 +42,12 @@ if (JavaEnvironment.Gather(isServer: args is ["server", ..] or ["zookeeper", "st
     return 1;
 }
 
+if (args is ["--help" or "-h" or "-?" or "help"])
+{
+    Console.WriteLine(Overview.Text);
+    return 0;
+}
+
 if (args is ["zookeeper", "shell", .. var words])
 {
     return await ZooKeeperCommand.ShellAsync(words);

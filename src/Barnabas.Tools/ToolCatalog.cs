@@ -13,6 +13,7 @@ using Barnabas.Tools.Measuring;
 using Barnabas.Tools.MetadataShell;
 using Barnabas.Tools.Offsets;
 using Barnabas.Tools.Producing;
+using Barnabas.Tools.Profiles;
 using Barnabas.Tools.Quorum;
 using Barnabas.Tools.Redriving;
 using Barnabas.Tools.Replicas;
@@ -74,6 +75,9 @@ public static class ToolCatalog
         "can-stop",
         "redrive",
         "schemas",
+        "produce",
+        "consume",
+        "profile",
     ];
 
     /// <summary>The tool with this name, or null if there is none.</summary>
@@ -119,6 +123,9 @@ public static class ToolCatalog
         "can-stop" => new CanStopTool(),
         "redrive" => new RedriveTool(),
         "schemas" => new SchemasTool(),
+        "produce" => new ProduceTool(),
+        "consume" => new ConsumeTool(),
+        "profile" => new ProfileTool(),
         _ => null,
     };
 }

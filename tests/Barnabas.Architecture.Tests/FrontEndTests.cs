@@ -12,7 +12,6 @@ public sealed class FrontEndTests
     [
         "CreateTopicsAsync", "CreatePartitionsAsync", "DeleteTopicsAsync", "DeleteAclsAsync", "AlterUserScramCredentialsAsync",
         "DeleteConsumerGroupsAsync", "DeleteConsumerGroupOffsetsAsync", "DeleteShareGroupOffsetsAsync",
-        "DeleteRecordsAsync", "AlterConsumerGroupOffsetsAsync", "AlterShareGroupOffsetsAsync",
     ];
 
     [Fact]

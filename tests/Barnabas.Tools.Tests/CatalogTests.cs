@@ -6,7 +6,11 @@ namespace Barnabas.Tools.Tests;
 public sealed class CatalogTests
 {
     /// <summary>Those that Apache Kafka has not.</summary>
-    private static readonly string[] OnlyOurs = ["top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "restore", "kubernetes", "console", "completion"];
+    internal static readonly string[] OnlyOurs =
+    [
+        "produce", "consume", "profile", "top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "restore",
+        "kubernetes", "console", "completion",
+    ];
 
     public static TheoryData<string> Names() => [.. CommandCatalog.All().Select(static tool => tool.Name)];
 
@@ -19,6 +23,14 @@ public sealed class CatalogTests
         string help = (await OurTool.RunAsync(name, "--help")).Succeeded().Out;
         Assert.Matches($@"Example:\s+barnabas {name}\b", help);
         Assert.Contains("--output", help);
+    }
+
+    [Fact]
+    public void The_overview_has_every_command_and_fits_a_terminal()
+    {
+        var commands = CommandCatalog.Root(new(Stream.Null, Stream.Null, TextWriter.Null)).Subcommands;
+        Assert.Empty(commands.Where(static one => !one.Hidden).Select(static one => one.Name).Except(Overview.Text.Split(' ', ',', '\r', '\n')));
+        Assert.DoesNotContain(Overview.Text.Split('\n'), static line => line.Length > 80);
     }
 
     [Theory]

@@ -11,6 +11,9 @@ internal sealed record CommandWords(string[] Path, (string Name, string Descript
 {
     private const string FileValue = "file";
 
+    /// <summary>The kinds of its arguments that <see cref="NameSource"/> knows.</summary>
+    public string[] Names { get; init; } = [];
+
     /// <summary>The words of a command and of all its subcommands.</summary>
     public static IEnumerable<CommandWords> Of(Command command) => Of(command, [], []);
 
@@ -21,9 +24,12 @@ internal sealed record CommandWords(string[] Path, (string Name, string Descript
             path,
             [
                 .. command.Subcommands.Where(static one => !one.Hidden).Select(static one => (one.Name, FirstSentence(one.Description))),
-                .. command.Arguments.SelectMany(static argument => argument.GetCompletions(CompletionContext.Empty)).Select(static word => (word.Label, word.Detail ?? "")),
+                .. command.Arguments.Where(static argument => !argument.Hidden).SelectMany(static argument => argument.GetCompletions(CompletionContext.Empty)).Select(static word => (word.Label, word.Detail ?? "")),
             ],
-            [.. options.DistinctBy(static option => option.Name).Select(FlagOf)]);
+            [.. options.DistinctBy(static option => option.Name).Select(FlagOf)])
+        {
+            Names = [.. command.Arguments.Select(static argument => argument.Name).Intersect(NameSource.Kinds)],
+        };
         foreach (var below in command.Subcommands.Where(static one => !one.Hidden))
         {
             foreach (var words in Of(below, [.. path, below.Name], [.. options.Where(static option => option.Recursive)]))

@@ -4,7 +4,7 @@ namespace Barnabas.Cli.Completion;
 
 /// <summary>
 /// Writes the script with which a shell completes the command lines of <c>barnabas</c> and of the <c>kafka-*.sh</c> wrappers. It contains all the
-/// words, so that completing starts no process. Stateless.
+/// words, so that only the names of topics, groups, profiles and settings cost a process. Stateless.
 /// </summary>
 internal static class CompletionScript
 {
@@ -15,15 +15,45 @@ internal static class CompletionScript
     /// <param name="tools">The tools that have a <c>kafka-*.sh</c>.</param>
     public static string Text(string shell, IReadOnlyList<CommandWords> commands, IReadOnlyList<string> tools) => shell switch
     {
-        "bash" => Table(commands) + Bash + $"complete -o default -F _barnabas barnabas {Names(tools)}\n",
-        "zsh" => $"#compdef barnabas {Names(tools)}\n" + Table(commands) + Zsh + $"compdef _barnabas barnabas {Names(tools)}\n",
+        "bash" => Table(commands) + Lookup + Bash + $"complete -o default -F _barnabas barnabas {Names(tools)}\n",
+        "zsh" => $"#compdef barnabas {Names(tools)}\n" + Table(commands) + Lookup + Zsh + $"compdef _barnabas barnabas {Names(tools)}\n",
         _ => Fish(commands, tools),
     };
+
+    /// <summary>Takes a kind and the words so far, and asks the cluster that they name. It works in bash and zsh.</summary>
+    private const string Lookup = """
+        _barnabas_names() {
+            local kind=$1 program=${2/#\~/$HOME}
+            local -a cluster
+            case $program in *kafka-*.sh) program=${program%kafka-*}barnabas ;; esac
+            while (($# > 1)); do
+                case $1 in --profile | --bootstrap-server | --command-config) cluster+=("$1" "$2") ;; esac
+                shift
+            done
+            "$program" completion --names "$kind" "${cluster[@]}" 2>/dev/null
+        }
+
+        """;
+
+    private const string FishLookup = """
+        function __barnabas_names
+            set -l words (commandline -opc)
+            set -l cluster
+            for i in (seq 2 (count $words))
+                set -l flag $words[(math $i - 1)]
+                contains -- $flag --profile --bootstrap-server --command-config; and set -a cluster $flag $words[$i]
+            end
+            set -l kind $argv[-1]
+            test $words[-1] = $argv[1]; and set kind $argv[2]
+            command -q $words[1]; and command $words[1] completion --names $kind $cluster 2>/dev/null
+        end
+
+        """;
 
     private const string Bash = """
         _barnabas() {
             local current=${COMP_WORDS[COMP_CWORD]} previous=${COMP_WORDS[COMP_CWORD-1]} at= i word
-            local commands switches values files forms
+            local commands switches values files forms names
             case ${COMP_WORDS[0]##*/} in kafka-*.sh) at=${COMP_WORDS[0]##*/kafka-}; at=${at#kafka-}; at=${at%.sh} ;; esac
             _barnabas_table "$at"
             for ((i = 1; i < COMP_CWORD; i++)); do
@@ -45,7 +75,16 @@ internal static class CompletionScript
             done
             # Without words of ours, bash completes the names of files.
             if [[ " $files " == *" $previous "* ]]; then return; fi
-            if [[ " $values " == *" $previous "* ]]; then compopt +o default 2>/dev/null; return; fi
+            if [[ $previous == --profile ]]; then names=profile; elif [[ " $values " == *" $previous "* ]]; then compopt +o default 2>/dev/null; return; fi
+            if [[ -n $names && $current != -* ]]; then
+                [[ $previous == "${at##* }" ]] && names=${names%% *}
+                # COMP_WORDS has an address in three parts.
+                local -a line
+                read -ra line <<<"${COMP_LINE:-${COMP_WORDS[*]}}"
+                COMPREPLY=($(compgen -W "$(_barnabas_names "${names##* }" "${line[@]}")" -- "$current"))
+                compopt +o default 2>/dev/null
+                return 0
+            fi
             if [[ -n $commands && $current != -* ]]; then
                 COMPREPLY=($(compgen -W "$commands" -- "$current"))
                 return
@@ -59,7 +98,7 @@ internal static class CompletionScript
     private const string Zsh = """
         _barnabas() {
             local previous=${words[CURRENT-1]} at= i word
-            local commands switches values files forms
+            local commands switches values files forms names
             case ${words[1]:t} in kafka-*.sh) at=${${words[1]:t}#kafka-}; at=${at%.sh} ;; esac
             _barnabas_table "$at"
             for ((i = 2; i < CURRENT; i++)); do
@@ -76,7 +115,12 @@ internal static class CompletionScript
                 fi
             done
             if [[ " $files " == *" $previous "* ]]; then _files; return; fi
-            if [[ " $values " == *" $previous "* ]]; then _message 'a value'; return; fi
+            if [[ $previous == --profile ]]; then names=profile; elif [[ " $values " == *" $previous "* ]]; then _message 'a value'; return; fi
+            if [[ -n $names && ${words[CURRENT]} != -* ]]; then
+                [[ $previous == "${at##* }" ]] && names=${names%% *}
+                compadd -- $(_barnabas_names "${names##* }" "${words[@]}")
+                return
+            fi
             if [[ -n $commands && ${words[CURRENT]} != -* ]]; then compadd -- ${=commands}; return; fi
             for word in ${=forms}; do values+=" ${word%%=*}"; done
             compadd -- ${=switches} ${=values} ${=files}
@@ -90,7 +134,7 @@ internal static class CompletionScript
     private static string Table(IReadOnlyList<CommandWords> commands)
     {
         StringBuilder script = new();
-        script.Append("_barnabas_table() {\n    commands= switches= values= files= forms=\n    case $1 in\n");
+        script.Append("_barnabas_table() {\n    commands= switches= values= files= forms= names=\n    case $1 in\n");
         foreach (var command in commands)
         {
             script.Append($"        \"{string.Join(' ', command.Path)}\")\n");
@@ -99,6 +143,7 @@ internal static class CompletionScript
             Append("values", command.Flags.Where(static flag => flag is { Value: FlagValue.Text, Known: [] }).Select(static flag => flag.Name));
             Append("files", command.Flags.Where(static flag => flag.Value == FlagValue.File).Select(static flag => flag.Name));
             Append("forms", command.Flags.Where(static flag => flag is { Value: FlagValue.Text, Known: not [] }).Select(static flag => $"{flag.Name}={string.Join(',', flag.Known)}"));
+            Append("names", command.Names);
             script.Append("            ;;\n");
         }
 
@@ -109,7 +154,7 @@ internal static class CompletionScript
 
     private static string Fish(IReadOnlyList<CommandWords> commands, IReadOnlyList<string> tools)
     {
-        StringBuilder script = new();
+        StringBuilder script = new(FishLookup);
         foreach (var command in commands)
         {
             string seen = string.Join("; and ", command.Path.Select(static name => $"__fish_seen_subcommand_from {name}"));
@@ -120,12 +165,18 @@ internal static class CompletionScript
                 script.Append($"complete -c barnabas -f -n '{here}' -a {name} -d '{Escape(description)}'\n");
             }
 
+            if (command.Names is not [])
+            {
+                script.Append($"complete -c barnabas -f -n '{here}' -a '(__barnabas_names {command.Path[^1]} {string.Join(' ', command.Names)})'\n");
+            }
+
             foreach (var flag in command.Flags.Where(static flag => flag.Name.StartsWith("--", StringComparison.Ordinal)))
             {
                 string value = flag switch
                 {
                     { Value: FlagValue.None } => "-f",
                     { Value: FlagValue.File } => "-r -F",
+                    { Name: "--profile" } => "-x -a '(__barnabas_names profile profile)'",
                     { Known: [] } => "-x",
                     _ => $"-x -a '{string.Join(' ', flag.Known)}'",
                 };

@@ -38,7 +38,7 @@ internal sealed class ConsoleTool : Tool
 
     internal override IEnumerable<Option> Options => [.. Connection.All, Listen, SchemaRegistry, Cluster, ReadOnly];
 
-    private Connection Connection { get; } = new();
+    private Connection Connection { get; } = Connection.ForReading();
 
     private Option<string?> Listen { get; } =
         Flags.Text("--listen", "host:port", $"A port, or an address on loopback (default: 127.0.0.1:{DefaultPort}, or a free port if that is taken).");
@@ -61,7 +61,8 @@ internal sealed class ConsoleTool : Tool
             bool holdsCredentials = false;
             foreach (var (name, properties) in run.Has(Cluster) ? NamedClusters(run) : [(null, PropertiesOf(run))])
             {
-                var cluster = new ShownCluster(name, ClientOf(run, properties)) { IsReadOnly = run.Has(ReadOnly) };
+                bool isMarked = name is null ? Connection.IsReadOnly(run.Parsed) : ProfileStore.TakeReadOnly(properties);
+                var cluster = new ShownCluster(name, ClientOf(run, properties)) { IsReadOnly = isMarked || run.Has(ReadOnly) };
                 if (RegistryOf(properties, run.Context.Time) is { } registry)
                 {
                     registries.Add(registry);

@@ -1,26 +1,16 @@
 using System.Net;
 using Barnabas.Client;
-using Barnabas.Client.Administration;
-using Barnabas.Client.Consuming;
+using Barnabas.Client.Administration.Offsets;
+using Barnabas.Client.Errors;
+using Barnabas.Operations.Offsets;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Groups;
 
 /// <summary>Resets a group's offsets in two steps: the preview works out the offsets, and exactly those are committed. Stateless.</summary>
 internal static class OffsetReset
 {
-    private enum Target
-    {
-        Earliest,
-        Latest,
-        Time,
-        Offset,
-        Shift,
-    }
-
     public static async Task<object> PreviewAsync(ApiCall call, Func<ApiCall, Task<Dictionary<TopicPartition, long?>>> currentOffsets)
     {
         var request = await call.ReadAsync<ResetRequest>();
@@ -46,24 +36,19 @@ internal static class OffsetReset
         var partitions = request.Partition is { } only
             ? [all.ElementAtOrDefault(only) ?? throw new Refusal($"Topic {topic} has no partition {only}.")]
             : all;
-        await call.Session.Brokers.FindBoundsAsync(partitions);
-        var atTime = new long?[all.Length];
-        if (request.To == Target.Time)
+        if (Array.Find(partitions, static partition => partition.Leader < 0) is { } offline)
         {
-            await call.Session.Brokers.ListOffsetsAsync(partitions, Math.Max(request.Value, 0), (partition, offset) => atTime[partition.Index] = offset < 0 ? partition.End : offset);
+            throw new Refusal($"The leader of partition {offline.Index} of {topic} cannot be reached.", HttpStatusCode.ServiceUnavailable);
         }
 
-        return Array.ConvertAll(partitions, partition => Plan(request, partition, committed.GetValueOrDefault(partition.Id), atTime[partition.Index]));
+        var target = new SeekTarget(request.To, request.Value);
+        var steps = await SeekOf(call).PlanAsync([.. partitions.Select(static partition => partition.Id)], _ => target, committed);
+        return Array.ConvertAll(steps, step => new Step(topic, step.Partition.Partition, step.To, step.From, step.Change, step.DeletedUnread));
     }
 
-    public static async Task ApplyAsync(ApiCall call)
-    {
-        var offsets = (await OffsetsAsync(call)).ToDictionary(static pair => pair.Key, static pair => new OffsetAndMetadata(pair.Value));
-        Check(await call.Admin.AlterConsumerGroupOffsetsAsync(call["group"], offsets, null, call.Aborted));
-    }
+    public static Task ApplyAsync(ApiCall call) => CommitAsync(call, isQueue: false);
 
-    public static async Task ApplyToQueueAsync(ApiCall call) =>
-        Check(await call.Admin.AlterShareGroupOffsetsAsync(call["group"], await OffsetsAsync(call), null, call.Aborted));
+    public static Task ApplyToQueueAsync(ApiCall call) => CommitAsync(call, isQueue: true);
 
     private static async Task<Dictionary<TopicPartition, long>> OffsetsAsync(ApiCall call)
     {
@@ -76,39 +61,21 @@ internal static class OffsetReset
         return steps.ToDictionary(static step => new TopicPartition(step.Topic, step.Partition), static step => step.To);
     }
 
-    private static void Check(Outcomes<TopicPartition, Done> outcomes)
-    {
-        if (outcomes.Failures.Any(static failure => failure.Value.Code is ErrorCode.UnknownMemberId or ErrorCode.NonEmptyGroup))
-        {
-            throw new Refusal("The group has members. Stop its consumers, then reset the offsets.", HttpStatusCode.Conflict);
-        }
+    private static GroupSeek SeekOf(ApiCall call) => new(call.Admin, new ListOffsetsOptions(), call.Aborted);
 
-        outcomes.EnsureSuccess();
+    private static async Task CommitAsync(ApiCall call, bool isQueue)
+    {
+        try
+        {
+            await SeekOf(call).ApplyAsync(call["group"], isQueue, await OffsetsAsync(call));
+        }
+        catch (KafkaException e) when (e.Code == ErrorCode.NonEmptyGroup)
+        {
+            throw new Refusal(e.Message, HttpStatusCode.Conflict);
+        }
     }
 
-    private static Step Plan(ResetRequest request, PartitionFacts partition, long? committed, long? atTime)
-    {
-        long? wanted = request.To switch
-        {
-            Target.Earliest => partition.Start,
-            Target.Latest => partition.End,
-            Target.Time => atTime,
-            Target.Offset => request.Value,
-            _ => long.CreateSaturating((Int128)request.Value + (committed ?? throw new Refusal($"The group has no offset to shift in partition {partition.Index} of {partition.Topic}."))),
-        };
-        if (wanted is null || partition is not { Start: { } start, End: { } end })
-        {
-            throw new Refusal($"The leader of partition {partition.Index} of {partition.Topic} cannot be reached.", HttpStatusCode.ServiceUnavailable);
-        }
+    private sealed record ResetRequest(SeekTarget.Kind To, string? Topic = null, string[]? Topics = null, long Value = 0, int? Partition = null);
 
-        long Within(long offset) => Math.Max(start, Math.Min(offset, end));
-        long to = Within(wanted.Value);
-        long? change = committed is { } from ? to - Within(from) : null;
-        return new(partition.Topic, partition.Index, to, committed, change, new GroupPosition(partition.Log, committed).DeletedUnread);
-    }
-
-    private sealed record ResetRequest(Target To, string? Topic = null, string[]? Topics = null, long Value = 0, int? Partition = null);
-
-    /// <summary>A positive change skips records, and a negative one reads them again. Records that retention has deleted do not count.</summary>
     private sealed record Step(string Topic, int Partition, long To, long? From = null, long? Change = null, long DeletedUnread = 0);
 }

@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using System.Net;
-using Barnabas.Client;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Topics;
-using Barnabas.Protocol.Errors;
+using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
@@ -73,31 +72,7 @@ internal static class TopicApi
         select storage.Key;
 
     /// <summary>Deletes the records up to the high watermark of each partition.</summary>
-    public static async Task EmptyAsync(ApiCall call)
-    {
-        string topic = call["topic"];
-        var partitions = await call.Session.Brokers.PartitionsAsync(topic);
-        if (Array.Find(partitions, static partition => partition.Leader < 0) is { } offline)
-        {
-            throw new Refusal($"Partition {offline.Index} is offline, so the topic cannot be emptied now. Nothing was deleted.", HttpStatusCode.Conflict);
-        }
-
-        var ends = partitions.ToDictionary(partition => new TopicPartition(topic, partition.Index), static _ => BrokerCalls.Latest);
-        var outcomes = await call.Admin.DeleteRecordsAsync(ends, null, call.Aborted);
-        if (outcomes.Failures.ToArray() is not [var first, ..] failed)
-        {
-            return;
-        }
-
-        if (failed.Length < ends.Count)
-        {
-            throw new Refusal($"Emptied {ends.Count - failed.Length} of {ends.Count} partitions. {first.Key}: {first.Value.Message}", HttpStatusCode.Conflict);
-        }
-
-        throw first.Value.Code == ErrorCode.PolicyViolation
-            ? new Refusal("Brokers empty a topic only if its cleanup.policy includes delete. Nothing was deleted.", HttpStatusCode.Conflict)
-            : first.Value;
-    }
+    public static Task EmptyAsync(ApiCall call) => TopicEmptying.RunAsync(call.Admin, call["topic"], call.Aborted);
 
     /// <summary>Leaves out the topics whose configuration the user may not see.</summary>
     private static async Task<Dictionary<string, TopicStorage>> StorageOfAsync(ApiCall call, IEnumerable<string> topics)

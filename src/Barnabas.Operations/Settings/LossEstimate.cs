@@ -2,8 +2,7 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Errors;
-using Barnabas.Protocol.Apis;
-using Barnabas.Protocol.History;
+using Barnabas.Operations.Topics;
 
 namespace Barnabas.Operations.Settings;
 
@@ -79,20 +78,10 @@ internal sealed class LossEstimate(AdminClient admin, TimeProvider time, Cancell
         Dictionary<TopicPartition, (long, long?)> sizes = [];
         foreach (int broker in leaders.Values.Distinct())
         {
-            using var timeout = new CancellationTokenSource(Timeout, time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-            using var answer = await admin.Cluster
-                .AskAsync(broker, ApiKey.DescribeLogDirs, RemoteSizes.RequestFor, either.Token).ConfigureAwait(false);
-            foreach (var topic in answer.Response.Results.SelectMany(static directory => directory.Topics))
+            var logs = await new LogSizes(admin, time, Timeout).OfAsync(broker, cancellation).ConfigureAwait(false);
+            foreach (var (id, size) in logs.Where(log => leaders.GetValueOrDefault(log.Key, -1) == broker))
             {
-                foreach (var log in topic.Partitions.Where(static log => !log.IsFutureKey))
-                {
-                    var id = new TopicPartition(topic.Name, log.PartitionIndex);
-                    if (leaders.GetValueOrDefault(id, -1) == broker)
-                    {
-                        sizes[id] = (log.PartitionSize, RemoteSizes.Of(answer.Response, log));
-                    }
-                }
+                sizes[id] = size;
             }
         }
 

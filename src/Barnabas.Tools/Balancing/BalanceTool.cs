@@ -20,7 +20,7 @@ internal sealed class BalanceTool : Tool
 
     internal override IEnumerable<Option> Options => [Execute, Status, Cancel, Throttle, Exclude, .. Connection.All];
 
-    private Connection Connection { get; } = new();
+    private Connection Connection { get; } = Connection.ForChanging();
 
     private Option<bool> Execute { get; } = Flags.Switch("--execute", "Carries out the plan, which is otherwise only printed.");
 

@@ -20,7 +20,7 @@ internal sealed class CanStopTool : Tool
 
     internal override IEnumerable<Option> Options => [Node, Wait, .. Connection.All];
 
-    private Connection Connection { get; } = new();
+    private Connection Connection { get; } = Connection.ForReading();
 
     private Option<int?> Node { get; } = Flags.Number("--node", "id", "The broker or controller.");
 

@@ -18,7 +18,7 @@ internal sealed class DrainTool : Tool
 
     internal override IEnumerable<Option> Options => [Broker, Directory, Unregister, DryRun, Throttle, .. Connection.All];
 
-    private Connection Connection { get; } = new();
+    private Connection Connection { get; } = Connection.ForChanging();
 
     private Option<int?> Broker { get; } = Flags.Number("--broker", "id", "The broker to empty. It may be down.");
 

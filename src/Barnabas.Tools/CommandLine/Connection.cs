@@ -9,38 +9,67 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Tools.CommandLine;
 
-/// <summary>The flags that tell a tool how to connect to its cluster. Immutable.</summary>
+/// <summary>The flags that tell a tool how to connect to its cluster. Created for one run.</summary>
 internal sealed class Connection
 {
-    private const string ServersKey = "bootstrap.servers";
+    public const string ServersKey = "bootstrap.servers";
+    public const string DefaultServers = "localhost:9092";
+
+    private const string ServersVariable = "BARNABAS_BOOTSTRAP_SERVER";
+    private const string ProfileVariable = "BARNABAS_PROFILE";
     private const string ControllersKey = "bootstrap.controllers";
+
+    private Choice? _choice;
 
     public Option<string?> BootstrapServer { get; init; } = Flags.Text("--bootstrap-server", "host:port", "The brokers to connect to, separated by commas.");
 
     public Option<string?> CommandConfig { get; init; } = Flags.Text("--command-config", "file", "A file of Kafka client properties, for example request.timeout.ms=5000.");
 
-    public IEnumerable<Option> All => [BootstrapServer, CommandConfig];
+    public ProfileFlag Profile { get; private init; } = new();
+
+    /// <summary>
+    /// Whether the environment, the current profile or this machine stand in for the flags. Kafka's tools have no defaults, so
+    /// that an old script never reaches another cluster.
+    /// </summary>
+    public bool HasDefaults { get; init; }
+
+    /// <summary>Whether the command may use a read-only profile. In Kafka's tools, these two actions exclude all others.</summary>
+    public Func<ParseResult, bool> OnlyReads { get; init; } =
+        static parsed => parsed.CommandResult.Command.Options.Any(flag => flag.Name is "--list" or "--describe" && parsed.Has(flag));
+
+    public IEnumerable<Option> All => [BootstrapServer, CommandConfig, Profile];
 
     /// <summary>The flags of a tool that can also connect to controllers.</summary>
     public IEnumerable<Option> WithControllers => [.. All, BootstrapController];
 
     public Option<string?> BootstrapController { get; private init; } = Flags.Text("--bootstrap-controller", "host:port", "The controllers to connect to, instead of --bootstrap-server (KIP-919).");
 
+    /// <summary>For a command of our own that changes nothing.</summary>
+    public static Connection ForReading() => new() { HasDefaults = true, OnlyReads = static _ => true };
+
+    /// <summary>For a command of our own that may change the cluster.</summary>
+    public static Connection ForChanging() => new() { HasDefaults = true };
+
     /// <summary>The same cluster, with the properties file of another flag.</summary>
-    public Connection WithCommandConfig(Option<string?> flag) => new() { BootstrapServer = BootstrapServer, BootstrapController = BootstrapController, CommandConfig = flag };
+    public Connection WithCommandConfig(Option<string?> flag) =>
+        new() { BootstrapServer = BootstrapServer, BootstrapController = BootstrapController, Profile = Profile, CommandConfig = flag };
 
     /// <summary>Whether the tool connects to controllers instead of brokers.</summary>
     public bool AsksControllers(ParseResult parsed) => parsed.Has(BootstrapController);
 
     /// <summary>The addresses of the brokers.</summary>
     /// <exception cref="UsageException">No address was given.</exception>
-    public string ServersOf(ParseResult parsed) => parsed.GetValue(BootstrapServer) is { Length: > 0 } servers
+    public string ServersOf(ParseResult parsed) => (parsed.GetValue(BootstrapServer) ?? ChoiceOf(parsed).Servers) is { Length: > 0 } servers
         ? servers
         : throw new UsageException("--bootstrap-server is missing: it names a broker as host:port, for example --bootstrap-server localhost:9092.");
 
-    /// <summary>The properties in the given file.</summary>
-    public Dictionary<string, string> PropertiesOf(ParseResult parsed) =>
-        parsed.GetValue(CommandConfig) is { } file ? PropertiesText.Load(CommandConfig.Name, file) : new(StringComparer.Ordinal);
+    /// <summary>The properties of the profile, overridden by those in the given file.</summary>
+    public Dictionary<string, string> PropertiesOf(ParseResult parsed) => new(ChoiceOf(parsed).Properties, StringComparer.Ordinal);
+
+    public bool IsReadOnly(ParseResult parsed) => ChoiceOf(parsed).IsReadOnly;
+
+    /// <summary>The cluster as messages name it.</summary>
+    public string NameOf(ParseResult parsed) => ChoiceOf(parsed).Profile is { } name ? $"{name} ({ServersOf(parsed)})" : ServersOf(parsed);
 
     /// <summary>
     /// Opens an admin client once a broker or controller has responded. Set <paramref name="isNodeFile"/> if the properties file belongs to a node, so that
@@ -62,18 +91,18 @@ internal sealed class Connection
         }
 
         Name(properties, parsed);
-        var options = AdminOptions.FromProperties(properties, isNodeFile ? NullLoggerFactory.Instance : context.Logging) with { Logging = context.Logging };
+        var options = AdminOptions.FromProperties(KeysOf(ClientKind.Admin, properties, parsed), isNodeFile ? NullLoggerFactory.Instance : context.Logging) with { Logging = context.Logging };
         return CheckedAsync(options, options.BootstrapControllers, context, cancellation);
     }
 
     public Task<ProducerOptions> ProducerOptionsAsync(Dictionary<string, string> properties, ParseResult parsed, ToolContext context, CancellationToken cancellation) =>
-        CheckedAsync(ProducerOptions.FromProperties(WithServers(properties, parsed), context.Logging), context, cancellation);
+        CheckedAsync(ProducerOptions.FromProperties(KeysOf(ClientKind.Producer, WithServers(properties, parsed), parsed), context.Logging), context, cancellation);
 
     /// <summary>Options of a tool's consumer. Like Apache's tools, and unlike our client, it lets the broker create a topic that does not exist.</summary>
     public Task<ConsumerOptions> ConsumerOptionsAsync(Dictionary<string, string> properties, ParseResult parsed, ToolContext context, CancellationToken cancellation)
     {
         properties.TryAdd("allow.auto.create.topics", "true");
-        return CheckedAsync(ConsumerOptions.FromProperties(WithServers(properties, parsed), context.Logging), context, cancellation);
+        return CheckedAsync(ConsumerOptions.FromProperties(KeysOf(ClientKind.Consumer, WithServers(properties, parsed), parsed), context.Logging), context, cancellation);
     }
 
     public Task<ShareConsumerOptions> ShareConsumerOptionsAsync(
@@ -115,11 +144,70 @@ internal sealed class Connection
 
     private Dictionary<string, string> WithServers(Dictionary<string, string> properties, ParseResult parsed)
     {
-        if (parsed.GetValue(BootstrapServer) is not null || !properties.ContainsKey(ServersKey))
+        if (parsed.GetValue(BootstrapServer) is not null || ChoiceOf(parsed).Profile is not null || !properties.ContainsKey(ServersKey))
         {
             properties[ServersKey] = ServersOf(parsed);
         }
 
         return properties;
     }
+
+    /// <summary>A profile serves all kinds of clients, so the keys of the others deserve no warning.</summary>
+    private Dictionary<string, string> KeysOf(ClientKind kind, Dictionary<string, string> properties, ParseResult parsed) =>
+        HasDefaults || parsed.Has(Profile)
+            ? properties.Where(pair => ClientKeys.Knows(kind, pair.Key)
+                || !(ClientKeys.Knows(ClientKind.Producer, pair.Key) || ClientKeys.Knows(ClientKind.Consumer, pair.Key))).ToDictionary()
+            : properties;
+
+    /// <summary>Chosen once, so that a command stays with its cluster if the current profile changes.</summary>
+    private Choice ChoiceOf(ParseResult parsed) => _choice ??= Choose(parsed);
+
+    private Choice Choose(ParseResult parsed)
+    {
+        var file = parsed.GetValue(CommandConfig) is { } path ? PropertiesText.Load(CommandConfig.Name, path) : [];
+        var store = new ProfileStore(Profile.Variables);
+        string? name = ProfileOf(parsed, store, hasAddress: parsed.Has(BootstrapServer) || AsksControllers(parsed) || file.ContainsKey(ServersKey));
+        var properties = name is null ? [] : store.Load(name);
+        bool isReadOnly = ProfileStore.TakeReadOnly(properties) | ProfileStore.TakeReadOnly(file);
+        if (isReadOnly && !OnlyReads(parsed))
+        {
+            throw new ToolException($"The profile {name ?? parsed.GetValue(CommandConfig)} is read-only, and this command can change the cluster.");
+        }
+
+        foreach (var (key, value) in file)
+        {
+            properties[key] = value;
+        }
+
+        string? servers = properties.GetValueOrDefault(ServersKey);
+        if (name is null)
+        {
+            return new Choice(null, HasDefaults ? servers ?? Profile.Variables(ServersVariable) ?? DefaultServers : null, properties, isReadOnly);
+        }
+
+        return new Choice(name, servers ?? throw new ToolException($"The profile {name} has no {ServersKey}: add it again."), properties, isReadOnly);
+    }
+
+    /// <summary>An address that is given directly never gets a profile's credentials.</summary>
+    private string? ProfileOf(ParseResult parsed, ProfileStore store, bool hasAddress)
+    {
+        if (parsed.GetValue(Profile) is { } given)
+        {
+            return hasAddress ? throw new UsageException($"{Profile.Name} and an address both name a cluster: leave one out.") : given;
+        }
+
+        if (hasAddress || !HasDefaults)
+        {
+            return null;
+        }
+
+        return (Profile.Variables(ServersVariable), Profile.Variables(ProfileVariable)) switch
+        {
+            (null, var name) => name ?? store.Current,
+            (_, null) => null,
+            _ => throw new ToolException($"{ServersVariable} and {ProfileVariable} both name a cluster: unset one."),
+        };
+    }
+
+    private sealed record Choice(string? Profile, string? Servers, Dictionary<string, string> Properties, bool IsReadOnly);
 }

@@ -51,6 +51,28 @@ internal static class Flags
 
     public static Option<double?> RealNumber(string name, string valueName, string description) => NumberOf<double>(name, valueName, description);
 
+    /// <summary>A word that needs no flag, such as a topic's name.</summary>
+    public static Argument<string> Word(string name, string description)
+    {
+        var word = new Argument<string>(name) { Description = description };
+        word.Validators.Add(static result =>
+        {
+            // The parser takes an unknown flag for the word.
+            if (result.Tokens is [{ Value: ['-', '-', ..] }])
+            {
+                result.AddError("A name cannot begin with two dashes.");
+            }
+        });
+        return word;
+    }
+
+    /// <summary>Gives the flag a second name.</summary>
+    public static Option<T> Or<T>(this Option<T> flag, string alias)
+    {
+        flag.Aliases.Add(alias);
+        return flag;
+    }
+
     /// <summary>Whether the flag was given.</summary>
     public static bool Has(this ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
 

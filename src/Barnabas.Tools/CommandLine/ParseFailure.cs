@@ -16,7 +16,9 @@ internal static class ParseFailure
 
     public static string Sentence(ParseResult parsed)
     {
-        if (parsed.UnmatchedTokens is [var unknown, ..])
+        var words = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(static word => word.Tokens);
+        var flags = words.Select(static word => word.Value).Where(static word => word is ['-', '-', ..]);
+        if (flags.Concat(parsed.UnmatchedTokens).FirstOrDefault() is { } unknown)
         {
             string[] known = [.. NamesAt(parsed.CommandResult)];
             string given = unknown.Split('=')[0];
@@ -25,13 +27,18 @@ internal static class ParseFailure
                 return $"There is no flag '{given}' any more: use {replacement}.";
             }
 
-            string? meant = known.OrderBy(name => Distance(given, name)).FirstOrDefault(name => Distance(given, name) <= Math.Max(2, name.Length / 4));
+            string? meant = Suggestion.Nearest(given, known).FirstOrDefault();
             string what = unknown.StartsWith('-') ? "flag" : parsed.CommandResult.Command.Subcommands.Count > 0 ? "command" : "argument";
             return $"There is no {what} '{given}'{(meant is null ? "." : $": did you mean {meant}?")}";
         }
 
+        if (parsed.Errors[0].SymbolResult is ArgumentResult { Tokens: [], Parent: CommandResult } missing)
+        {
+            return $"Name the {missing.Argument.Name} after {parsed.CommandResult.Command.Name}.";
+        }
+
         return parsed.CommandResult.Command is RootCommand && parsed.Tokens.Count == 0
-            ? "Specify a command, such as topics, console-consumer or top."
+            ? "Specify a command, such as topics, produce or consume."
             : parsed.Errors[0].Message;
     }
 
@@ -49,24 +56,5 @@ internal static class ParseFailure
                 yield return subcommand.Name;
             }
         }
-    }
-
-    /// <summary>The number of insertions, deletions and replacements between two strings.</summary>
-    private static int Distance(string one, string other)
-    {
-        int[] row = [.. Enumerable.Range(0, other.Length + 1)];
-        for (int i = 1; i <= one.Length; i++)
-        {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= other.Length; j++)
-            {
-                int above = row[j];
-                row[j] = Math.Min(Math.Min(row[j], row[j - 1]) + 1, diagonal + (one[i - 1] == other[j - 1] ? 0 : 1));
-                diagonal = above;
-            }
-        }
-
-        return row[^1];
     }
 }

@@ -3,6 +3,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Operations.Settings;
+using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
@@ -70,7 +71,7 @@ internal sealed class ResourceConfigs(Invocation run, IAdminClient admin, Config
 
         KeyValuePair<string, string?>[] values =
         [
-            .. change.Added.Select(static pair => new KeyValuePair<string, string?>(pair.Key, pair.Value)),
+            .. change.Added.Select(static pair => new KeyValuePair<string, string?>(pair.Key, Units.Expand(pair.Key, pair.Value))),
             .. change.Deleted.Select(static key => new KeyValuePair<string, string?>(key, null)),
         ];
         await new SettingsChange(resource, values).ApplyAsync(admin, run.Cancellation).ConfigureAwait(false);

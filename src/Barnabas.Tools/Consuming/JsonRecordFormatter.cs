@@ -1,12 +1,15 @@
 using System.Buffers;
-using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Unicode;
 using Barnabas.Client.Consuming;
 
 namespace Barnabas.Tools.Consuming;
 
-/// <summary>Writes each record as a JSON object on its own line. The deserializers in the properties turn bytes into text. Immutable.</summary>
+/// <summary>
+/// Writes each record as a JSON object on its own line. The deserializers in the properties turn bytes into text. Without one,
+/// bytes that are not UTF-8 are shown in hex, beside a member such as <c>valueBase64</c>, as in the console's download. Immutable.
+/// </summary>
 internal sealed class JsonRecordFormatter(IReadOnlyDictionary<string, string> properties) : IRecordFormatter
 {
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -37,7 +40,7 @@ internal sealed class JsonRecordFormatter(IReadOnlyDictionary<string, string> pr
             {
                 writer.WriteStartObject();
                 writer.WriteString("key", header.Key);
-                writer.WriteString("value", TextOf(_header, header.Value));
+                Write(writer, "value", _header, header.Value, isJson: false);
                 writer.WriteEndObject();
             }
 
@@ -57,11 +60,22 @@ internal sealed class JsonRecordFormatter(IReadOnlyDictionary<string, string> pr
         {
             writer.WriteRawValue(bytes, skipInputValidation: true);
         }
+        else if (bytes is null)
+        {
+            writer.WriteNullValue();
+        }
+        else if (text is not null)
+        {
+            writer.WriteStringValue(text.Of(bytes));
+        }
+        else if (Utf8.IsValid(bytes))
+        {
+            writer.WriteStringValue(bytes);
+        }
         else
         {
-            writer.WriteStringValue(TextOf(text, bytes));
+            writer.WriteStringValue(Convert.ToHexStringLower(bytes));
+            writer.WriteBase64String($"{name}Base64", bytes);
         }
     }
-
-    private static string? TextOf(ValueText? text, byte[]? bytes) => bytes is null ? null : text is null ? Encoding.UTF8.GetString(bytes) : text.Of(bytes);
 }

@@ -28,7 +28,7 @@ internal sealed class WhyTool : Tool
 
     internal override IEnumerable<Argument> Arguments => [Kind, Subject];
 
-    private Connection Connection { get; } = new();
+    private Connection Connection { get; } = Connection.ForReading();
 
     private Argument<string?> Kind { get; } = new("kind") { Description = $"One of {Kinds}; or memory, for who holds the brokers' memory.", Arity = ArgumentArity.ZeroOrOne };
 

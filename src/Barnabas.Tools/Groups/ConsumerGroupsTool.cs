@@ -5,6 +5,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
+using Barnabas.Operations.Offsets;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;

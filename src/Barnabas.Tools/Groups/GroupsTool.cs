@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Groups.Verbs;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
@@ -14,11 +15,13 @@ internal sealed class GroupsTool : Tool
 
     internal override string Name => "groups";
 
-    internal override string Summary => "Lists groups of every type.";
+    internal override string Summary => "Lists groups of every type, shows their lag, and moves their offsets.";
 
-    internal override string[] Examples => ["--bootstrap-server localhost:9092 --list", "--bootstrap-server localhost:9092 --list --consumer"];
+    internal override string[] Examples => ["list", "describe billing", "seek billing --to start", "--bootstrap-server localhost:9092 --list --consumer"];
 
     internal override IEnumerable<Option> Options => [List, Consumer, Share, Streams, Type, Protocol, .. Connection.All];
+
+    internal override IEnumerable<Tool> Verbs => [new ListGroupsVerb(), new DescribeGroupVerb(), new SeekGroupVerb()];
 
     private Connection Connection { get; } = new();
 

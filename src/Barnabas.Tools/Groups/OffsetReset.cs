@@ -3,8 +3,8 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
+using Barnabas.Operations.Offsets;
 using Barnabas.Protocol.Errors;
-using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
@@ -14,7 +14,7 @@ namespace Barnabas.Tools.Groups;
 internal sealed class OffsetReset(GroupAdminTool flags, Invocation run, IAdminClient admin)
 {
     private readonly CallOptions _call = flags.CallOf(run);
-    private readonly OffsetLookup _offsets = new(admin, new ListOffsetsOptions { Timeout = flags.TimeoutOf(run) }, run.Cancellation);
+    private readonly GroupSeek _seek = new(admin, new ListOffsetsOptions { Timeout = flags.TimeoutOf(run) }, run.Cancellation);
 
     private long _timestamp;
 
@@ -116,67 +116,53 @@ internal sealed class OffsetReset(GroupAdminTool flags, Invocation run, IAdminCl
             }
 
             await PartitionArguments.RequireAsync(admin, planned.Keys, _call, run.Cancellation).ConfigureAwait(false);
-            return await WithinRangeAsync(planned).ConfigureAwait(false);
+            return await OffsetsAsync([.. planned.Keys], id => new SeekTarget(SeekTarget.Kind.Offset, planned[id]), []).ConfigureAwait(false);
         }
 
         var known = await flags.OffsetsAsync(run, admin, group).ConfigureAwait(false);
-        var committed = known.Where(static pair => pair.Value is not null).ToDictionary(static pair => pair.Key, static pair => pair.Value!.Value);
         TopicPartition[] partitions = run.Has(flags.AllTopics)
             ? [.. known.Keys]
             : await PartitionArguments.FindAsync(admin, run.All(flags.Topic), _call, run.Cancellation).ConfigureAwait(false);
         await PartitionArguments.RequireAsync(admin, partitions, _call, run.Cancellation).ConfigureAwait(false);
-        if (run.Get(flags.ToOffset) is { } offset)
+        SeekTarget target = Target();
+        var kept = partitions.ToLookup(id => run.Has(flags.ToCurrent) && known.GetValueOrDefault(id) is not null);
+        var offsets = await OffsetsAsync([.. kept[false]], _ => target, known.ToDictionary()).ConfigureAwait(false);
+        foreach (TopicPartition partition in kept[true])
         {
-            return await WithinRangeAsync(partitions.ToDictionary(static partition => partition, _ => offset)).ConfigureAwait(false);
+            offsets[partition] = known[partition]!.Value;
         }
 
-        if (run.Get(flags.ShiftBy) is { } shift)
-        {
-            return await WithinRangeAsync(partitions.ToDictionary(
-                static partition => partition,
-                partition => committed.TryGetValue(partition, out long current)
-                    ? current + shift
-                    : throw new UsageException($"Cannot shift offset for partition {partition} since there is no current committed offset"))).ConfigureAwait(false);
-        }
-
-        if (run.Has(flags.ToEarliest))
-        {
-            return await _offsets.FindAsync(partitions, OffsetSpec.Earliest).ConfigureAwait(false);
-        }
-
-        if (run.Has(flags.ToLatest))
-        {
-            return await _offsets.FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
-        }
-
-        if (run.Has(flags.ToCurrent))
-        {
-            var ends = await _offsets.FindAsync([.. partitions.Where(partition => !committed.ContainsKey(partition))], OffsetSpec.Latest).ConfigureAwait(false);
-            return partitions.ToDictionary(static partition => partition, partition => committed.TryGetValue(partition, out long current) ? current : ends[partition]);
-        }
-
-        return await _offsets.ByTimeAsync(partitions, _timestamp, WarnOfEmpty).ConfigureAwait(false);
+        return offsets;
     }
 
-    private void WarnOfEmpty(TopicPartition partition) =>
-        run.Results.Tell("", $"Warn: Partition {partition.Partition} from topic {partition.Topic} is empty. Falling back to latest known offset.");
-
-    private async Task<IReadOnlyDictionary<TopicPartition, long>> WithinRangeAsync(IReadOnlyDictionary<TopicPartition, long> wanted)
+    private SeekTarget Target() => (run.Get(flags.ToOffset), run.Get(flags.ShiftBy)) switch
     {
-        TopicPartition[] partitions = [.. wanted.Keys];
-        var first = await _offsets.FindAsync(partitions, OffsetSpec.Earliest).ConfigureAwait(false);
-        var end = await _offsets.FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
-        Dictionary<TopicPartition, long> bounded = [];
-        foreach (var (partition, offset) in wanted)
+        ({ } offset, _) => new SeekTarget(SeekTarget.Kind.Offset, offset),
+        (_, { } shift) => new SeekTarget(SeekTarget.Kind.Shift, shift),
+        _ when run.Has(flags.ToEarliest) => new SeekTarget(SeekTarget.Kind.Earliest),
+        _ when run.Has(flags.ToLatest) || run.Has(flags.ToCurrent) => new SeekTarget(SeekTarget.Kind.Latest),
+        _ => new SeekTarget(SeekTarget.Kind.Time, _timestamp),
+    };
+
+    private async Task<Dictionary<TopicPartition, long>> OffsetsAsync(
+        TopicPartition[] partitions, Func<TopicPartition, SeekTarget> targetOf, Dictionary<TopicPartition, long?> committed)
+    {
+        SeekStep[] steps = await _seek.PlanAsync(partitions, targetOf, committed).ConfigureAwait(false);
+        foreach (SeekStep step in steps)
         {
-            bounded[partition] = Math.Clamp(offset, first[partition], Math.Max(first[partition], end[partition]));
-            if (bounded[partition] != offset)
+            TopicPartition partition = step.Partition;
+            if (step.Wanted is null)
             {
-                string which = offset > end[partition] ? "higher than latest" : "lower than earliest";
-                run.Context.Error.WriteLine($"WARN New offset ({offset}) is {which} offset for topic partition {partition}. Value will be set to {bounded[partition]}");
+                run.Results.Tell("", $"Warn: Partition {partition.Partition} from topic {partition.Topic} is empty. Falling back to latest known offset.");
+            }
+            else if (step.Wanted != step.To)
+            {
+                string which = step.Wanted > step.End ? "higher than latest" : "lower than earliest";
+                run.Context.Error.WriteLine(
+                    $"WARN New offset ({step.Wanted}) is {which} offset for topic partition {partition}. Value will be set to {step.To}");
             }
         }
 
-        return bounded;
+        return steps.ToDictionary(static step => step.Partition, static step => step.To);
     }
 }

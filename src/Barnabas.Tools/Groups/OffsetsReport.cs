@@ -13,7 +13,11 @@ internal sealed class OffsetsReport(Invocation run, bool isVerbose)
 
     public void Show(IReadOnlyList<GroupLag> groups, Action<ConsumerGroupDescription> remark)
     {
-        var listing = new Listing("Offsets", "Group", "Topic", "Partition", "Leader Epoch", "Current Offset", "Log End Offset", "Lag", "Consumer Id", "Host", "Client Id");
+        var listing = new Listing("Offsets", "Group", "Topic", "Partition", "Leader Epoch", "Current Offset", "Log End Offset", "Lag", "Consumer Id", "Host", "Client Id")
+        {
+            Minor = ["Leader Epoch", "Consumer Id", "Host", "Log End Offset", "Client Id"],
+            Summed = "Lag",
+        };
         foreach (var group in groups)
         {
             foreach (var lag in group.Partitions())

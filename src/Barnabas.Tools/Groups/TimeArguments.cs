@@ -22,6 +22,27 @@ internal static partial class TimeArguments
         return ((local.Ticks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMillisecond) + Milliseconds(parts.Groups["fraction"]) - (OffsetMinutes(parts) * 60_000L);
     }
 
+    /// <summary>Reads now, a duration before now such as <c>2h</c> or <c>2h ago</c>, a date, or a date and a time.</summary>
+    /// <param name="flag">For the error.</param>
+    /// <param name="text">The flag's value.</param>
+    /// <param name="nowMs">The current time.</param>
+    /// <param name="words">The other values that the flag takes.</param>
+    public static long Past(string flag, string text, long nowMs, params string[] words)
+    {
+        string duration = text.Replace("ago", "", StringComparison.Ordinal).Trim(' ', '-');
+        if ((text == "now" ? 0 : Units.Milliseconds(duration.EndsWith('m') ? $"{duration}in" : duration)) is { } ago)
+        {
+            return Math.Max(0, nowMs - ago);
+        }
+
+        string time = Array.Find([text, $"{text}T00:00"], DateTimeForm().IsMatch) ?? throw new UsageException(
+            $"{flag} is '{text}': write {string.Join(", ", [.. words, "now"])}, a duration such as 2h, or a time such as 2026-01-31T12:00.");
+        long instant = Instant(flag, time);
+        return instant <= nowMs
+            ? Math.Max(0, instant)
+            : throw new UsageException($"{flag} is '{text}', which is in the future: a time without a zone such as +01:00 is UTC.");
+    }
+
     /// <summary>The duration in milliseconds; negative for a time in the future.</summary>
     /// <exception cref="UsageException">The text is not an ISO 8601 duration.</exception>
     public static long Duration(string flag, string text)

@@ -68,6 +68,9 @@ internal static class JsonListing
             case long number:
                 writer.WriteNumberValue(number);
                 break;
+            case ByteCount size:
+                writer.WriteNumberValue(size.Bytes);
+                break;
             case double number when double.IsFinite(number):
                 writer.WriteNumberValue(number);
                 break;

@@ -16,6 +16,12 @@ internal sealed class Listing(string title, params string[] columns)
 
     public IReadOnlyList<object?[]> Rows => _rows;
 
+    /// <summary>The columns that a narrow terminal may leave out, the least useful first. If not null, each row keeps to one line.</summary>
+    public string[]? Minor { get; init; }
+
+    /// <summary>The column whose sum people see below the rows.</summary>
+    public string? Summed { get; init; }
+
     public Listing Add(params object?[] cells)
     {
         if (cells.Length != Columns.Count)

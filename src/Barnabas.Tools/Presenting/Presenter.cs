@@ -1,3 +1,5 @@
+using System.CommandLine;
+using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 using Spectre.Console;
 
@@ -6,7 +8,14 @@ namespace Barnabas.Tools.Presenting;
 /// <summary>Shows results in the form that the user wants: Kafka's text in a pipe, tables on a terminal, JSON on request. Owned by one run.</summary>
 internal sealed class Presenter(ToolContext context, OutputForm form)
 {
+    private const int MinWidth = 20, UsualWidth = 80;
+
     public OutputForm Form { get; } = form;
+
+    /// <summary>Some terminals report no size.</summary>
+    private int Width => context.IsTerminal && context.Size().Width is >= MinWidth and var width ? width : UsualWidth;
+
+    public static Option<bool> WideFlag() => Flags.Switch("--wide", "Shows every column in full, even if the terminal is narrower.");
 
     /// <summary>A console that draws on the run's output.</summary>
     public static IAnsiConsole ConsoleOf(ToolContext context) => AnsiConsole.Create(new AnsiConsoleSettings
@@ -26,12 +35,28 @@ internal sealed class Presenter(ToolContext context, OutputForm form)
             case OutputForm.Json:
                 WriteJson(listing);
                 break;
+            case OutputForm.Table when listing.Minor is not null:
+                LineListing.Write(context.Out, listing, Width);
+                break;
             case OutputForm.Table:
                 DrawTable(listing);
                 break;
             default:
                 plain(context.Out);
                 break;
+        }
+    }
+
+    /// <summary>Shows a result that has no form in Kafka's tools. A pipe gets every column.</summary>
+    public void Show(Listing listing, bool isWide)
+    {
+        if (Form == OutputForm.Json)
+        {
+            WriteJson(listing);
+        }
+        else
+        {
+            LineListing.Write(context.Out, listing, isWide || Form == OutputForm.Plain ? int.MaxValue : Width);
         }
     }
 

@@ -120,7 +120,7 @@ internal static class TableListing
     private static int LeastWidthOf(IReadOnlyList<object?[]> rows, int column) =>
         rows.Any(row => row[column] is string or IEnumerable) ? Math.Min(MinWrapWidth, WidthOf(rows, column)) : WidthOf(rows, column);
 
-    private static string TextOf(object? cell) => cell switch
+    public static string TextOf(object? cell) => cell switch
     {
         null => "-",
         string text => PrintableText.Line(text),

@@ -22,7 +22,7 @@ internal sealed class RedriveTool : Tool
 
     internal override IEnumerable<Option> Options => [.. Connection.All, Topic, To, IncludeOld, DryRun, Execute];
 
-    private Connection Connection { get; } = new();
+    private Connection Connection { get; } = Connection.ForChanging();
 
     private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "The dead-letter topic.");
 

@@ -28,6 +28,8 @@ internal sealed class Invocation
 
     public T? Get<T>(Option<T> option) => Parsed.GetValue(option);
 
+    public T Get<T>(Argument<T> argument) => Parsed.GetValue(argument)!;
+
     public string[] All(Option<string[]> option) => Parsed.GetValue(option) ?? [];
 
     public bool Has(Option option) => Parsed.Has(option);

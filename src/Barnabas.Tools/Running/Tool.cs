@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Barnabas.Tools.CommandLine;
 
 namespace Barnabas.Tools.Running;
@@ -22,6 +23,9 @@ public abstract class Tool
 
     /// <summary>Commands within this tool.</summary>
     internal virtual IEnumerable<Tool> Subtools => [];
+
+    /// <summary>Commands within this tool that share none of its flags.</summary>
+    internal virtual IEnumerable<Tool> Verbs => [];
 
     private Option<string?> Output { get; } = OutputFlag();
 
@@ -48,6 +52,7 @@ public abstract class Tool
         foreach (var option in (IEnumerable<Option>)[.. Options, Output, Version])
         {
             option.Recursive = subtools.Length > 0;
+            (option as ProfileFlag)?.Variables = context.Variables;
             command.Add(option);
         }
 
@@ -56,9 +61,16 @@ public abstract class Tool
             command.Add(subtool.ToSubcommand(this, context, called));
         }
 
+        foreach (var verb in Verbs)
+        {
+            command.Add(verb.ToCommand(context, called));
+        }
+
         command.SetAction((parsed, cancellation) => InvokeAsync(this, parsed, context, cancellation));
         return command;
     }
+
+    private protected UsageException NoVerb() => new($"Specify a command: {string.Join(", ", Verbs.Select(static verb => verb.Name))}.");
 
     private static Option<string?> OutputFlag()
     {
@@ -91,6 +103,18 @@ public abstract class Tool
         {
             context.Out.WriteLine($"{ToolVersion.Kafka} (Barnabas {ToolVersion.Own})");
             return Task.FromResult(0);
+        }
+
+        if (parsed.Tokens.Count == 1 && Verbs.Any())
+        {
+            throw NoVerb();
+        }
+
+        // An address before a verb would be ignored, and the verb would act on another cluster.
+        if ((parsed.CommandResult.Parent as CommandResult)?.Children.OfType<OptionResult>()
+            .FirstOrDefault(static flag => flag is { Implicit: false, Option.Recursive: false }) is { } early)
+        {
+            throw new UsageException($"{early.Option.Name} cannot come before {Name}: write the flags after it.");
         }
 
         return RunAsync(new Invocation(parsed, context, flags.Output, cancellation));

@@ -51,6 +51,9 @@ internal sealed class ToolContext
     /// <summary>Registers a function that is called with each key pressed from then on, without echo. Null if there is no keyboard.</summary>
     public Action<Action<char>>? OnKey { get; init; }
 
+    /// <summary>Reads an environment variable.</summary>
+    public Func<string, string?> Variables { get; init; } = static _ => null;
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public Random Random { get; init; } = new(0);

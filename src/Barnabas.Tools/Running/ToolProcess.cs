@@ -50,6 +50,7 @@ public static class ToolProcess
             IsTerminal = !Console.IsOutputRedirected,
             IsInputTerminal = !Console.IsInputRedirected,
             Size = static () => (Console.WindowWidth, Console.WindowHeight),
+            Variables = static name => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null,
             OnKey = Console.IsInputRedirected ? null : ReadKeys,
             // For payloads and names, not for secrets. Loading the cryptography library would take milliseconds.
             Random = new Random(HashCode.Combine(Environment.ProcessId, TimeProvider.System.GetTimestamp())),

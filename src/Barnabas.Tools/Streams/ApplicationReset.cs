@@ -2,6 +2,7 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
+using Barnabas.Operations.Offsets;
 using Barnabas.Tools.Groups;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;

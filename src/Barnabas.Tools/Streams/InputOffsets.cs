@@ -1,6 +1,7 @@
 using Barnabas.Client;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
+using Barnabas.Operations.Offsets;
 using Barnabas.Tools.Groups;
 using Barnabas.Tools.Running;
 

@@ -4,6 +4,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Operations.Offsets;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Groups;
 using Barnabas.Tools.Presenting;
@@ -129,7 +130,11 @@ internal sealed class StreamsGroupReport(StreamsGroupsTool flags, Invocation run
     /// <summary>Like Kafka's tool, this shows the partitions of active tasks, and so nothing for a group without members.</summary>
     private async Task ShowOffsetsAsync(StreamsGroupDescription[] groups)
     {
-        var listing = new Listing("Offsets", "Group", "Topic", "Partition", "Current Offset", "Leader Epoch", "Log End Offset", "Lag");
+        var listing = new Listing("Offsets", "Group", "Topic", "Partition", "Current Offset", "Leader Epoch", "Log End Offset", "Lag")
+        {
+            Minor = ["Leader Epoch", "Log End Offset"],
+            Summed = "Lag",
+        };
         OffsetLookup lookup = new(admin, new ListOffsetsOptions { Timeout = flags.TimeoutOf(run) }, run.Cancellation);
         foreach (var group in groups)
         {

@@ -88,7 +88,7 @@ internal sealed class StreamsResetTool : Tool
 
         var connection = run.Has(ConfigFile) ? _connection.WithCommandConfig(ConfigFile) : _connection;
         var properties = connection.PropertiesOf(run.Parsed);
-        if (!run.Has(connection.BootstrapServer))
+        if (!run.Has(connection.BootstrapServer) && !run.Has(connection.Profile))
         {
             RequireDefaultServer(properties);
         }

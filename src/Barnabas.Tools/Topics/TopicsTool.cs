@@ -5,6 +5,7 @@ using Barnabas.Tools.Balancing;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
+using Barnabas.Tools.Topics.Verbs;
 
 namespace Barnabas.Tools.Topics;
 
@@ -17,6 +18,8 @@ internal sealed class TopicsTool : Tool
 
     internal override string[] Examples =>
     [
+        "create orders -p 6 --set retention=7d",
+        "list",
         "--bootstrap-server localhost:9092 --create --topic orders --partitions 3",
         "--bootstrap-server localhost:9092 --describe --topic orders",
     ];
@@ -26,6 +29,9 @@ internal sealed class TopicsTool : Tool
         List, Create, Describe, Alter, Delete, Topic, TopicId, Partitions, ReplicationFactor, ReplicaAssignment, Configs, DeleteConfigs, IfNotExists, IfExists,
         UnderReplicated, Unavailable, UnderMinIsr, AtMinIsr, WithOverrides, ExcludeInternal, PartitionsPerAnswer, MinIsr, Throttle, .. Connection.All,
     ];
+
+    internal override IEnumerable<Tool> Verbs =>
+        [new CreateTopicVerb(), new ListTopicsVerb(), new DescribeTopicVerb(), new SetTopicVerb(), new EmptyTopicVerb(), new DeleteTopicVerb()];
 
     internal Connection Connection { get; } = new();
 

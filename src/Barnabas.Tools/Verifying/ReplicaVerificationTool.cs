@@ -37,7 +37,7 @@ internal sealed class ReplicaVerificationTool : Tool
 
     internal override async Task<int> RunAsync(Invocation run)
     {
-        run.Require(Connection.BootstrapServer);
+        run.Require(run.Has(Connection.Profile) ? Connection.Profile : Connection.BootstrapServer);
         var topics = TopicSelection.Expression(TopicsInclude.Name, run.Get(TopicsInclude) ?? ".*");
         long time = run.Get(Time) ?? -1;
         var spec = time switch

@@ -79,7 +79,7 @@ internal sealed record ClusterActivity
 
     private static IEnumerable<GroupActivity> GroupsOf(ClusterSample last, ILookup<string, ReadPartition> read) =>
         from sample in last.Groups.Values
-        let partitions = PartitionsOf(sample, last)
+        let partitions = sample.Partitions(last.Partitions.ContainsKey)
         let positions = partitions.ConvertAll(id =>
             new GroupPosition(last.Partitions.GetValueOrDefault(id)?.Log ?? default, Committed(last, sample.Name, id)))
         select new GroupActivity(
@@ -90,15 +90,6 @@ internal sealed record ClusterActivity
             positions.Sum(static position => position.Lag ?? 0),
             Sum(read[sample.Name].Select(static one => one.PerSecond)),
             GroupPosition.NamesOf(GroupPosition.ReasonsOf(positions)));
-
-    private static List<TopicPartition> PartitionsOf(GroupSample group, ClusterSample last)
-    {
-        var own = group.Committed.Keys.Union(group.Assigned).ToList();
-        return group.HasHadMembers ? [.. own.Union(own.Select(static id => id.Topic).Distinct().SelectMany(AllOf))] : own;
-
-        IEnumerable<TopicPartition> AllOf(string topic) =>
-            Enumerable.InfiniteSequence(0, 1).Select(index => new TopicPartition(topic, index)).TakeWhile(last.Partitions.ContainsKey);
-    }
 
     private static double? Arriving(TopicPartition partition, IReadOnlyList<ClusterSample> samples)
     {

@@ -7,6 +7,7 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
+using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Watching;
 
@@ -16,11 +17,16 @@ namespace Barnabas.Tools.Watching;
 /// </summary>
 internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, TimeSpan timeout)
 {
+    /// <summary>For a single listing, which leaves a broker's figures out rather than wait a minute for it.</summary>
+    public static readonly TimeSpan ListingTimeout = TimeSpan.FromSeconds(15);
+
     /// <summary>Without a quorum there is no answer, and the other figures must not wait long for it.</summary>
     private static readonly TimeSpan QuorumTimeout = TimeSpan.FromSeconds(3);
 
     private readonly long _began = time.GetTimestamp();
     private readonly MachineConnections _connections = new();
+
+    public static ClusterSampler ForListing(Invocation run, IAdminClient admin) => new(admin, run.Context.Time, ListingTimeout);
 
     /// <exception cref="KafkaException">The cluster does not respond or does not describe its topics.</exception>
     public async Task<ClusterSample> SampleAsync(CancellationToken cancellation)
@@ -29,7 +35,7 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
         var cluster = await admin.DescribeClusterAsync(new DescribeClusterOptions { Timeout = timeout }, cancellation).ConfigureAwait(false);
         int? controller = await ControllerAsync(cluster.Controller?.Id, notes, cancellation).ConfigureAwait(false);
         var topics = await TopicsAsync(cancellation).ConfigureAwait(false);
-        var groups = await GroupsAsync(notes, cancellation).ConfigureAwait(false);
+        var groups = await GroupsAsync(null, notes, cancellation).ConfigureAwait(false);
         var disks = await admin.DescribeLogDirsAsync(cluster.Nodes.Select(static node => node.Id), new CallOptions { Timeout = timeout }, cancellation).ConfigureAwait(false);
         // The end offsets are requested last, so that they are never lower than committed offsets. The sample is dated accordingly.
         var logs = await LogsAsync(topics, cancellation).ConfigureAwait(false);
@@ -47,6 +53,14 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
             Connections = await _connections.CountAsync(cluster.Nodes, cancellation).ConfigureAwait(false),
             Notes = [.. notes],
         };
+    }
+
+    /// <summary>Samples only the partitions of some topics.</summary>
+    public async Task<Dictionary<TopicPartition, PartitionSample>> PartitionsAsync(
+        TopicDescription[] topics, Dictionary<TopicPartition, long> sizes, CancellationToken cancellation)
+    {
+        var logs = await LogsAsync(topics, cancellation).ConfigureAwait(false);
+        return topics.SelectMany(topic => topic.Partitions.Select(partition => Sample(topic, partition, logs, sizes))).ToDictionary();
     }
 
     private static KeyValuePair<TopicPartition, PartitionSample> Sample(
@@ -81,25 +95,27 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
         }
     }
 
-    private async Task<TopicDescription[]> TopicsAsync(CancellationToken cancellation)
+    public async Task<TopicDescription[]> TopicsAsync(CancellationToken cancellation)
     {
         var listed = await admin.ListTopicsAsync(new ListTopicsOptions { ListInternal = true, Timeout = timeout }, cancellation).ConfigureAwait(false);
         var described = await admin.DescribeTopicsAsync(listed.Select(static topic => topic.Name), new DescribeTopicsOptions { Timeout = timeout }, cancellation).ConfigureAwait(false);
         return [.. described.Values.Where(static topic => topic.IsSuccess).Select(static topic => topic.Value)];
     }
 
-    private Task<Dictionary<TopicPartition, LogBounds>> LogsAsync(TopicDescription[] topics, CancellationToken cancellation)
+    public Task<Dictionary<TopicPartition, LogBounds>> LogsAsync(TopicDescription[] topics, CancellationToken cancellation)
     {
         var asked = topics
             .SelectMany(static topic => topic.Partitions.Where(static partition => partition.Leader is not null).Select(partition => new TopicPartition(topic.Name, partition.Partition)));
         return new LogBoundsLookup(admin, timeout, cancellation).ReadAsync([.. asked]);
     }
 
-    private async Task<ImmutableDictionary<string, GroupSample>> GroupsAsync(List<string> notes, CancellationToken cancellation)
+    /// <summary>The consumer and streams groups among <paramref name="wanted"/>, or all if that is null.</summary>
+    public async Task<ImmutableDictionary<string, GroupSample>> GroupsAsync(
+        IEnumerable<GroupListing>? wanted, List<string> notes, CancellationToken cancellation)
     {
         try
         {
-            var listed = (await admin.ListGroupsAsync(new ListGroupsOptions { Timeout = timeout }, cancellation).ConfigureAwait(false))
+            var listed = (wanted ?? await admin.ListGroupsAsync(new ListGroupsOptions { Timeout = timeout }, cancellation).ConfigureAwait(false))
                 .ToLookup(static group => group.ProtocolType, static group => group.GroupId);
             DescribeGroupsOptions call = new() { Timeout = timeout };
             var consumers = await admin.DescribeConsumerGroupsAsync([.. listed["consumer"], .. listed[""]], call, cancellation).ConfigureAwait(false);
@@ -116,6 +132,7 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
                 group => new GroupSample(group.GroupId, group.State, group.Members.Length, CommittedOf(offsets[group.GroupId].Value))
                 {
                     Assigned = [.. group.Members.SelectMany(static member => member.Assignment)],
+                    Owners = [.. group.Members],
                     HasHadMembers = !group.IsSimple,
                 });
         }

@@ -15,5 +15,8 @@ internal sealed record PartitionSample(long? End, long? Bytes, int? Leader, int 
 
     public long? Stable { get; init; }
 
+    /// <summary>Markers and the gaps of compaction count too.</summary>
+    public long? Records => End - Start is { } offsets ? Math.Max(offsets, 0) : null;
+
     public LogBounds Log => new(Start, Stable, End);
 }

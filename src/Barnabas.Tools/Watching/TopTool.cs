@@ -33,7 +33,7 @@ internal sealed class TopTool : Tool
 
     internal override IEnumerable<Option> Options => [.. Connection.All, Interval, Once, Rows, IncludeInternal];
 
-    private Connection Connection { get; } = new();
+    private Connection Connection { get; } = Connection.ForReading();
 
     private Option<double?> Interval { get; } = Flags.RealNumber("--interval", "seconds", "The time between two samples (default: 2).");
 

@@ -8,7 +8,7 @@ namespace Barnabas.Architecture.Tests.Manual;
 public sealed class FlagsPageTests
 {
     /// <summary>The page explains these once, at its top.</summary>
-    private static readonly string[] Common = ["--help", "--version", "--output"];
+    private static readonly string[] Common = ["--help", "--version", "--output", "--profile"];
 
     [Fact]
     public void The_page_has_every_command_and_flag()

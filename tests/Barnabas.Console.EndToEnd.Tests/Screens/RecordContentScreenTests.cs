@@ -139,6 +139,7 @@ public sealed class RecordContentScreenTests(ShopInBrowser shop)
         var rows = JsonNode.Parse(await tab.DownloadAsync("Download JSON"))!.AsArray();
         Assert.Equal(["Bonn", "Lyon"], rows.Select(row => (string?)JsonNode.Parse((string)row!["value"]!)!["city"]));
         Assert.Equal("sales-value", (string?)rows[0]!["valueSchema"]!["subject"]);
+        Assert.Equal(0, Convert.FromBase64String((string)rows[0]!["valueBase64"]!)[0]);
     }
 
     [Fact]

@@ -161,6 +161,55 @@ public sealed partial class EarlierProgramTests
         Assert.Equal("second chunk\nsecond chunk\n", await SampleRun.OfAsync(Assembly.Load(program), []));
     }
 
+    [Theory]
+    [MemberData(nameof(ReleasesWithShop))]
+    public async Task Slow_handler_is_healthy_as_it_was_compiled(string version)
+    {
+        const string Source = """
+            using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+            await using var kafka = await KafkaCluster.StartAsync();
+            await using var producer = kafka.CreateProducer<string, string>();
+            await producer.SendAsync(new("reports", "key", "yearly"));
+            using SemaphoreSlim called = new(0), done = new(0);
+            var builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Services.AddHealthChecks().AddKafkaConsumers();
+            builder.Services
+                .AddKafkaConsumerService<string, string>(
+                    new() { Topics = ["reports"] },
+                    options => options with
+                    {
+                        BootstrapServers = kafka.BootstrapServers, GroupId = "printers", AutoOffsetReset = AutoOffsetReset.Earliest,
+                        Time = kafka.Time, RequestTimeoutMs = 600_000,
+                    })
+                .Handle((_, _, token) =>
+                {
+                    called.Release();
+                    return done.WaitAsync(token);
+                });
+            using IHost host = builder.Build();
+            await host.StartAsync();
+            await called.WaitAsync();
+            kafka.Time.Advance(TimeSpan.FromSeconds(25));
+
+            // The jump of the clock also ages the fetch that is under way.
+            var health = host.Services.GetRequiredService<HealthCheckService>();
+            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+            while ((await health.CheckHealthAsync()).Status != HealthStatus.Healthy)
+            {
+                await timer.WaitForNextTickAsync();
+            }
+
+            Console.WriteLine("healthy");
+            done.Release();
+            await host.StopAsync();
+            """;
+        var release = new Release(version);
+        byte[] program = Compile(await release.BuildAsync(), "Slow", ("Slow.cs", Source), ("Context.cs", await ContextOfAsync(release)));
+
+        Assert.Equal("healthy\n", await SampleRun.OfAsync(Assembly.Load(program), []));
+    }
+
     /// <summary>The packages' tests build its source.</summary>
     [Theory]
     [MemberData(nameof(ReleasesWithShop))]

@@ -28,7 +28,8 @@ public sealed class ShellCompletionTests
     [InlineData("kafka-cluster.sh|cluster-id|--boot", "--bootstrap-server --bootstrap-controller")]
     [InlineData("barnabas|top|--on", "--once")]
     [InlineData("barnabas|completion|", "bash zsh fish")]
-    [InlineData("barnabas|topics|--topic|", "")]
+    [InlineData("barnabas|topics|--partitions|", "")]
+    [InlineData("barnabas|topics|de", "delete describe")]
     [InlineData("barnabas|topics|--command-config|", "")]
     public async Task Bash_completes_the_word(string line, string offered)
     {

@@ -12,13 +12,11 @@ namespace Barnabas.Tools.EndToEnd.Tests.Documentation;
 /// </summary>
 public sealed partial class ReadmeTests
 {
-    private const int Interrupted = 130;
-
     [Fact]
     public async Task The_first_minutes_go_as_the_readme_says()
     {
         string readme = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "README.md"));
-        string section = readme[readme.IndexOf("## Use it with Kafka's tools", StringComparison.Ordinal)..];
+        string section = readme[readme.IndexOf("## From the command line", StringComparison.Ordinal)..];
         section = section[..section.IndexOf("\n#", 1, StringComparison.Ordinal)];
         using var checkout = new Checkout();
         string port = Ports.Next().ToString(CultureInfo.InvariantCulture);
@@ -32,7 +30,8 @@ public sealed partial class ReadmeTests
                 string[] pasted = block.Groups["commands"].Value.Split('\n', StringSplitOptions.RemoveEmptyEntries);
                 foreach (string command in pasted)
                 {
-                    await RunAsync(checkout, command.Replace("localhost:9092", $"localhost:{port}", StringComparison.Ordinal), command == pasted[^1] ? block.Groups["output"].Value : "");
+                    string line = $"export BARNABAS_BOOTSTRAP_SERVER=localhost:9092; {command}".Replace("9092", port, StringComparison.Ordinal);
+                    await RunAsync(checkout, line, command == pasted[^1] ? block.Groups["output"].Value : "");
                     commands++;
                 }
             }
@@ -56,7 +55,7 @@ public sealed partial class ReadmeTests
         {
             await using var shell = checkout.Start(command);
             (await shell.EndAsync()).Succeeded();
-            if (command.Contains("server-start", StringComparison.Ordinal))
+            if (command.Contains("server start", StringComparison.Ordinal))
             {
                 string log = Path.Combine(checkout.Root, "logs", "kafkaServer.out");
                 int port = int.Parse(PortOf().Match(await File.ReadAllTextAsync(Path.Combine(checkout.Root, "config", "server.properties"))).Groups[1].Value, CultureInfo.InvariantCulture);
@@ -67,20 +66,9 @@ public sealed partial class ReadmeTests
         }
 
         await using var terminal = TerminalRun.StartCommand("/bin/bash", ["-c", $"cd '{checkout.Root}' && {command}"]);
-        if (command.StartsWith("bin/kafka-console-consumer.sh", StringComparison.Ordinal))
-        {
-            // It reads until Ctrl-C.
-            await terminal.SeeAsync(output => Shown(output) == expected, $"exactly what the README has below '{command}'");
-            await terminal.WriteAsync(TerminalRun.CtrlC);
-            Assert.Equal(Interrupted, (await terminal.EndAsync()).ExitCode);
-            return;
-        }
-
-        Assert.Equal(expected, Shown((await terminal.EndAsync()).Succeeded().Out));
+        string shown = TerminalRun.Shown((await terminal.EndAsync()).Succeeded().Out);
+        Assert.Equal(Time().Replace(expected, ""), Time().Replace(shown, ""));
     }
-
-    /// <summary>What is to be read at the terminal, without colours and without blanks around it.</summary>
-    private static string Shown(string output) => Trailing().Replace(Control().Replace(output, ""), "\n").Trim('\n') + "\n";
 
     private static bool Listens(int port)
     {
@@ -114,11 +102,8 @@ public sealed partial class ReadmeTests
     [GeneratedRegex("^```sh\n(?<commands>(.*\n)*?)```\n(```text\n(?<output>(.*\n)*?)```)?", RegexOptions.Multiline)]
     private static partial Regex Block();
 
-    [GeneratedRegex(@"\x1b\[[\d;?]*[A-Za-z]|\x1b[=>]|\r")]
-    private static partial Regex Control();
-
-    [GeneratedRegex(@" +\n")]
-    private static partial Regex Trailing();
+    [GeneratedRegex(@"[\d-]{10} [\d:]{8}Z")]
+    private static partial Regex Time();
 
     [GeneratedRegex(@"listeners=PLAINTEXT://localhost:(\d+)")]
     private static partial Regex PortOf();

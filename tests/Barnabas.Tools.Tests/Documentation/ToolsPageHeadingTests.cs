@@ -9,6 +9,6 @@ public sealed class ToolsPageHeadingTests
         string[] scripts = [.. Directory.EnumerateFiles(Path.Combine(Repository.Root, "bin"), "kafka-*.sh").Select(static script => Path.GetFileNameWithoutExtension(script)!).Except(["kafka-server-start", "kafka-server-stop", "kafka-run-class"])];
         string headings = string.Join('\n', page.Split('\n').Where(static line => line.StartsWith("## ", StringComparison.Ordinal)));
         Assert.All(scripts, script => Assert.Contains(script, headings));
-        Assert.All(Cli.CommandCatalog.All().Select(static tool => tool.Name).Except(["top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "restore", "kubernetes", "console", "completion"]), tool => Assert.Contains("kafka-" + tool, scripts));
+        Assert.All(Cli.CommandCatalog.All().Select(static tool => tool.Name).Except(CatalogTests.OnlyOurs), tool => Assert.Contains("kafka-" + tool, scripts));
     }
 }

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
+import { fromText, toBase64 } from "../formats/bytes";
 import { detect, type Decoders } from "../formats/decode";
 import { messageOf } from "../page/api";
 import { bytes, count, visible } from "../page/words";
@@ -14,6 +15,9 @@ export function download(name: string, content: BlobPart) {
 const schemaOf = (reading?: SchemaReading) =>
     reading && Object.fromEntries(Object.entries(reading).filter(([name, value]) => value !== null && name !== "json" && name !== "isCut"));
 
+/** The bytes, if the text does not give them back. `barnabas produce --input json` prefers them. */
+const exact = (base64: string | null, text: string | null) => (base64 === null || base64 === toBase64(fromText(text ?? "")) ? undefined : base64);
+
 /** One record after the other, because the node runs only a few searches at once. */
 async function decodeAll(topic: string, previews: KafkaRecord[], decoders: Decoders) {
     const rows = [];
@@ -21,10 +25,14 @@ async function decodeAll(topic: string, previews: KafkaRecord[], decoders: Decod
         const record = await wholeOf(topic, preview);
         const key = read(record, "key", decoders),
             value = read(record, "value", decoders);
-        const headers = record.headers.map((header) => ({ key: header.key, value: detect(header.value).text }));
+        const headers = record.headers.map((header) => {
+            const { text } = detect(header.value);
+            return { key: header.key, value: text, valueBase64: exact(header.value, text) };
+        });
+        const originals = { keyBase64: exact(record.key, key.text), valueBase64: exact(record.value, value.text) };
         const schemas = { keySchema: schemaOf(record.keySchema), valueSchema: schemaOf(record.valueSchema) };
         const { keyAsPasted, valueAsPasted, ...fields } = record;
-        rows.push({ ...fields, key: key.text, value: value.text, headers, keyFormat: key.format, valueFormat: value.format, ...schemas });
+        rows.push({ ...fields, key: key.text, value: value.text, headers, keyFormat: key.format, valueFormat: value.format, ...schemas, ...originals });
     }
     return rows;
 }

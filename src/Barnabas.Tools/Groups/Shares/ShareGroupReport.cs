@@ -39,7 +39,11 @@ internal sealed class ShareGroupReport(GroupAdminTool flags, Invocation run, IAd
     {
         var wanted = groups.ToDictionary(static group => group, static _ => (IReadOnlyCollection<TopicPartition>?)null);
         var found = await admin.ListShareGroupOffsetsAsync(wanted, flags.CallOf(run), run.Cancellation).ConfigureAwait(false);
-        var listing = new Listing("Offsets", "Group", "Topic", "Partition", "Leader Epoch", "Start Offset", "Lag");
+        var listing = new Listing("Offsets", "Group", "Topic", "Partition", "Leader Epoch", "Start Offset", "Lag")
+        {
+            Minor = ["Leader Epoch"],
+            Summed = "Lag",
+        };
         int code = 0;
         foreach (string group in groups)
         {

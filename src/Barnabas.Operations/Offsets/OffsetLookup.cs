@@ -3,7 +3,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 
-namespace Barnabas.Tools.Groups;
+namespace Barnabas.Operations.Offsets;
 
 /// <summary>Looks up the offsets from which a reset is planned. A failure of any partition fails the call. Owned by one run.</summary>
 internal sealed class OffsetLookup(IAdminClient admin, ListOffsetsOptions options, CancellationToken cancellation)

@@ -1,0 +1,39 @@
+using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Protocol.Errors;
+
+namespace Barnabas.Operations.Topics;
+
+/// <summary>Deletes all records of a topic, for the tools and the console. Stateless.</summary>
+internal static class TopicEmptying
+{
+    private const long HighWatermark = -1;
+
+    /// <exception cref="OperationException">The topic's state has prevented it.</exception>
+    public static async Task RunAsync(IAdminClient admin, string topic, CancellationToken cancellation)
+    {
+        var partitions = (await admin.DescribeTopicsAsync([topic], null, cancellation).ConfigureAwait(false))[topic].EnsureSuccess().Partitions;
+        if (partitions.FirstOrDefault(static partition => partition.Leader is null) is { } offline)
+        {
+            throw Conflict($"Partition {offline.Partition} is offline, so the topic cannot be emptied now. Nothing was deleted.");
+        }
+
+        var ends = partitions.ToDictionary(partition => new TopicPartition(topic, partition.Partition), static _ => HighWatermark);
+        var outcomes = await admin.DeleteRecordsAsync(ends, null, cancellation).ConfigureAwait(false);
+        if (outcomes.Failures.ToArray() is not [var first, ..] failed)
+        {
+            return;
+        }
+
+        if (failed.Length < ends.Count)
+        {
+            throw Conflict($"Emptied {ends.Count - failed.Length} of {ends.Count} partitions. {first.Key}: {first.Value.Message}");
+        }
+
+        throw first.Value.Code == ErrorCode.PolicyViolation
+            ? Conflict("Brokers empty a topic only if its cleanup.policy includes delete. Nothing was deleted.")
+            : first.Value;
+    }
+
+    private static OperationException Conflict(string message) => new(message) { IsConflict = true };
+}

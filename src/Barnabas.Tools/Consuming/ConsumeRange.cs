@@ -1,0 +1,35 @@
+using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Offsets;
+using Barnabas.Client.Consuming;
+using Barnabas.Operations.Offsets;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Consuming;
+
+/// <summary>The offsets between which <c>barnabas consume</c> reads each partition. Immutable.</summary>
+internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> Starts, IReadOnlyDictionary<TopicPartition, long> Ends)
+{
+    /// <summary>A partition begins at its first record from <paramref name="since"/> on, and ends before its first one after the other time.</summary>
+    public static async Task<ConsumeRange> FindAsync(
+        Invocation run, IAdminClient admin, TopicPartition[] partitions, IsolationLevel isolation, long? since, long? until)
+    {
+        var all = new OffsetLookup(admin, new ListOffsetsOptions(), run.Cancellation);
+        var visible = new OffsetLookup(admin, new ListOffsetsOptions { IsolationLevel = isolation }, run.Cancellation);
+        var written = await all.FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
+        var stable = await visible.FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
+        var starts = await FindOrEndAsync(since is { } first ? OffsetSpec.ForTimestamp(first) : OffsetSpec.Earliest).ConfigureAwait(false);
+        var ends = until is { } last ? await FindOrEndAsync(OffsetSpec.ForTimestamp(last + 1)).ConfigureAwait(false) : written;
+        foreach (TopicPartition held in partitions.Where(id => stable[id] < ends[id]))
+        {
+            ends[held] = stable[held];
+            run.Context.Error.WriteLine($"An open transaction holds {held} back from offset {stable[held]} on; --uncommitted reads past it.");
+        }
+
+        return new ConsumeRange(starts, ends);
+
+        async Task<Dictionary<TopicPartition, long>> FindOrEndAsync(OffsetSpec spec) =>
+            (await all.FindAsync(partitions, spec).ConfigureAwait(false)).ToDictionary(
+                static found => found.Key, found => found.Value < 0 ? written[found.Key] : Math.Min(found.Value, written[found.Key]));
+    }
+}

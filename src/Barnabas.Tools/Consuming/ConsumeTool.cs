@@ -1,0 +1,222 @@
+using System.Buffers;
+using System.CommandLine;
+using System.Text;
+using Barnabas.Client;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Serialization;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Groups;
+using Barnabas.Tools.Presenting;
+using Barnabas.Tools.Running;
+using Barnabas.Tools.Schemas;
+using Barnabas.Tools.Topics;
+
+namespace Barnabas.Tools.Consuming;
+
+/// <summary><c>barnabas consume</c>: prints a topic's records. Kafka has no such tool.</summary>
+internal sealed class ConsumeTool : Tool
+{
+    private const string End = "end";
+
+    private static readonly TimeSpan LongPoll = TimeSpan.FromSeconds(1);
+
+    private readonly ArrayBufferWriter<byte> _buffer = new(1 << 16);
+
+    public ConsumeTool() => Connection = new Connection { HasDefaults = true, OnlyReads = parsed => !parsed.Has(Group) };
+
+    internal override string Name => "consume";
+
+    internal override string Summary =>
+        "Prints a topic's records, and then waits for more.\nIn a pipe it prints only the values. --output json keeps every byte.";
+
+    internal override string[] Examples =>
+    [
+        "orders",
+        "orders --last 10",
+        "orders --since 1h --until now",
+        "orders --until end --key alice",
+    ];
+
+    internal override IEnumerable<Option> Options =>
+        [Last, Since, Until, Follow, Key, Partition, Group, Uncommitted, Registry, .. Connection.All];
+
+    internal override IEnumerable<Argument> Arguments => [Topic];
+
+    private Connection Connection { get; }
+
+    private Argument<string> Topic { get; } = Flags.Word("topic", "What to read.");
+
+    private Option<int?> Last { get; } = Flags.Number("--last", "n", "Prints only the topic's newest records, oldest first, and ends.");
+
+    private Option<string?> Since { get; } = Flags.Text("--since", "time", "Starts at now, a while ago such as 2h, or a time such as 2026-01-31T12:00 (UTC).");
+
+    private Option<string?> Until { get; } = Flags.Text("--until", "time", "Ends at such a time, or with 'end' after the records that are there now.");
+
+    private Option<bool> Follow { get; } = Flags.Switch("--follow", "Waits for more after --last.").Or("-f");
+
+    private Option<string?> Key { get; } = Flags.Text("--key", "text", "Only records with exactly this key.").Or("-k");
+
+    private Option<int?> Partition { get; } = Flags.Number("--partition", "n", "Only this partition.").Or("-p");
+
+    private Option<string?> Group { get; } = Flags.Text("--group", "group", "Reads as a member of this group, and commits what it has printed.").Or("-g");
+
+    private Option<bool> Uncommitted { get; } = Flags.Switch("--uncommitted", "Also prints the records of open and aborted transactions.");
+
+    private Option<string?> Registry { get; } = Flags.Text(
+        "--schema-registry", "url", "Decodes records by their schemas (default: the profile's schema.registry.url, except with --output json).");
+
+    internal override async Task<int> RunAsync(Invocation run)
+    {
+        Check(run);
+        long? since = run.Get(Since) is { } first and not "start" ? TimeArguments.Past(Since.Name, first, run.Context.NowMs) : null;
+        long? until = run.Get(Until) is { } last and not End ? TimeArguments.Past(Until.Name, last, run.Context.NowMs, End) : null;
+        if (since > until)
+        {
+            throw new UsageException($"{Since.Name} is later than {Until.Name}.");
+        }
+
+        ConsumerOptions options = await OptionsAsync(run).ConfigureAwait(false);
+        ConsumeRange range;
+        await using (var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false))
+        {
+            TopicPartition[] partitions = await KnownTopic.PartitionsAsync(run, admin, run.Get(Topic), run.Get(Partition)).ConfigureAwait(false);
+            range = await ConsumeRange.FindAsync(run, admin, partitions, options.IsolationLevel, since, until).ConfigureAwait(false);
+        }
+
+        IRecordFormatter formatter = FormatterOf(run, options);
+        using var registry = formatter as IDisposable;
+        try
+        {
+            await ReadAsync(run, options, range, records => Print(run, formatter, records)).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (run.Cancellation.IsCancellationRequested && Follows(run))
+        {
+            // That is the only way to end it.
+        }
+
+        return 0;
+    }
+
+    private bool Follows(Invocation run) => run.Has(Follow) || !(run.Has(Last) || run.Has(Until));
+
+    private void Check(Invocation run)
+    {
+        if (run.Get(Last) < 0)
+        {
+            throw new UsageException($"{Last.Name} is {run.Get(Last)}: write the number without a sign.");
+        }
+
+        if (run.Has(Until))
+        {
+            run.Refuse(Until.Name, Follow);
+        }
+
+        // The group would commit records that nobody has seen.
+        if (run.Has(Group))
+        {
+            run.Refuse(Group.Name, Last, Since, Key, Partition);
+        }
+    }
+
+    private async Task<ConsumerOptions> OptionsAsync(Invocation run)
+    {
+        var properties = Connection.PropertiesOf(run.Parsed);
+        properties.Remove("key.deserializer");
+        properties.Remove("value.deserializer");
+        properties.TryAdd("client.id", "barnabas-consume");
+        properties.TryAdd("max.poll.records", "5000");
+        properties.TryAdd("fetch.max.bytes", $"{8 << 20}");
+        properties.TryAdd("metadata.max.age.ms", "10000");
+        ConsumerOptions options = await Connection.ConsumerOptionsAsync(properties, run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
+        return options with
+        {
+            GroupId = run.Get(Group),
+            GroupInstanceId = null,
+            EnableAutoCommit = run.Has(Group),
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+            AllowAutoCreateTopics = false,
+            IsolationLevel = run.Has(Uncommitted) ? IsolationLevel.ReadUncommitted : IsolationLevel.ReadCommitted,
+            FetchMaxWaitMs = Follows(run) ? options.FetchMaxWaitMs : (int)RangeReader.ShortPoll.TotalMilliseconds,
+            KeyDeserializer = Deserializers.Bytes,
+            ValueDeserializer = Deserializers.Bytes,
+        };
+    }
+
+    private IRecordFormatter FormatterOf(Invocation run, ConsumerOptions options)
+    {
+        OutputForm form = run.Results.Form;
+        Dictionary<string, string> properties = new() { ["null.literal"] = "", ["print.key"] = $"{form == OutputForm.Table}" };
+        IRecordFormatter formatter = form switch
+        {
+            OutputForm.Json => new JsonRecordFormatter(properties),
+            OutputForm.Table => new TerminalRecordFormatter(),
+            _ => new RecordFormatter(properties),
+        };
+        string? saved = Connection.PropertiesOf(run.Parsed).GetValueOrDefault(ToolRegistry.UrlKey);
+        if ((run.Get(Registry) ?? (form == OutputForm.Json ? null : saved)) is not { } url)
+        {
+            return formatter;
+        }
+
+        // Another registry does not get the credentials of the saved one.
+        properties[ToolRegistry.UrlKey] = url;
+        var credentials = (saved ?? url) == url ? options.SchemaRegistry : new SchemaRegistryOptions();
+        return new DecodingRecordFormatter(formatter, properties, requiresIds: false, credentials, run);
+    }
+
+    private async Task ReadAsync(Invocation run, ConsumerOptions options, ConsumeRange range, Action<List<ConsumerRecord<byte[]?, byte[]?>>> print)
+    {
+        string topic = run.Get(Topic);
+        await using var consumer = new KafkaConsumer<byte[]?, byte[]?>(options);
+        var reader = new RangeReader(consumer, options, run.Cancellation) { Key = run.Get(Key) is { } key ? Encoding.UTF8.GetBytes(key) : null };
+        if (run.Has(Group))
+        {
+            consumer.Subscribe([topic]);
+        }
+        else if (run.Get(Last) is { } count)
+        {
+            print(await new LastRecords(reader, range.Starts, range.Ends, count).FindAsync().ConfigureAwait(false));
+            reader.Start(range.Ends);
+        }
+        else
+        {
+            reader.Start(range.Starts);
+        }
+
+        while (Follows(run))
+        {
+            await reader.PollAsync(LongPoll, ends: null, print).ConfigureAwait(false);
+            int partitions = consumer.Cluster.View.FindTopic(topic)?.Partitions.Length ?? 0;
+            if (!run.Has(Group) && !run.Has(Partition) && partitions > consumer.Assignment.Count)
+            {
+                consumer.Assign([.. Enumerable.Range(0, partitions).Select(index => new TopicPartition(topic, index))]);
+            }
+        }
+
+        await reader.ReadAsync(range.Ends, print).ConfigureAwait(false);
+        if (run.Has(Group))
+        {
+            await consumer.CommitAsync(run.Cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private void Print(Invocation run, IRecordFormatter formatter, List<ConsumerRecord<byte[]?, byte[]?>> records)
+    {
+        _buffer.ResetWrittenCount();
+        foreach (var record in records)
+        {
+            try
+            {
+                formatter.Write(record, _buffer);
+            }
+            catch (FormatException e)
+            {
+                run.Context.Output.Write(_buffer.WrittenSpan);
+                throw new ToolException($"Stopped at offset {record.Offset} of {record.TopicPartition}. {e.Message} --output json shows its bytes.", e);
+            }
+        }
+
+        run.Context.Output.Write(_buffer.WrittenSpan);
+        run.Context.Output.Flush();
+    }
+}

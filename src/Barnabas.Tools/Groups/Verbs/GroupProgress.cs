@@ -1,0 +1,82 @@
+using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Groups;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Protocol.History;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Running;
+using Barnabas.Tools.Watching;
+
+namespace Barnabas.Tools.Groups.Verbs;
+
+/// <summary>Where a group of any type stands in its partitions. Immutable.</summary>
+/// <param name="Listing">The group.</param>
+/// <param name="Rows">Null if its offsets are unknown.</param>
+internal sealed record GroupProgress(GroupListing Listing, GroupProgress.Row[]? Rows)
+{
+    public string Name => Listing.GroupId;
+
+    public string? Type => Listing.Type?.ToString();
+
+    public string? State => Listing.State?.ToString();
+
+    public bool IsQueue => Listing.Type == GroupType.Share;
+
+    public static async Task<GroupProgress[]> OfAllAsync(Invocation run, IAdminClient admin)
+    {
+        var groups = await admin.ListGroupsAsync(null, run.Cancellation).ConfigureAwait(false);
+        return await ReadAsync(run, admin, [.. groups.OrderBy(static group => group.GroupId, StringComparer.Ordinal)]).ConfigureAwait(false);
+    }
+
+    /// <exception cref="ToolException">The group does not exist, or its offsets are unknown.</exception>
+    public static async Task<GroupProgress> OfAsync(Invocation run, IAdminClient admin, string name)
+    {
+        var groups = await admin.ListGroupsAsync(null, run.Cancellation).ConfigureAwait(false);
+        GroupListing found = groups.FirstOrDefault(group => group.GroupId == name) ?? throw new ToolException(
+            $"There is no group '{name}': {Suggestion.For(name, groups.Select(static group => group.GroupId), "see 'barnabas groups list'")}");
+        return await ReadAsync(run, admin, [found]).ConfigureAwait(false) is [{ Rows: not null } progress]
+            ? progress
+            : throw new ToolException($"The offsets of {name} cannot be read: check that it is a group of consumers, and that you may describe it.");
+    }
+
+    private static async Task<GroupProgress[]> ReadAsync(Invocation run, IAdminClient admin, GroupListing[] groups)
+    {
+        List<string> notes = [];
+        var sampler = ClusterSampler.ForListing(run, admin);
+        var consumers = await sampler.GroupsAsync(groups, notes, run.Cancellation).ConfigureAwait(false);
+        var shares = groups.Where(static group => group.Type == GroupType.Share)
+            .ToDictionary(static group => group.GroupId, static IReadOnlyCollection<TopicPartition>? (_) => null);
+        var queues = (await admin.ListShareGroupOffsetsAsync(shares, null, run.Cancellation).ConfigureAwait(false))
+            .Where(static queue => queue.Value.IsSuccess)
+            .ToDictionary(static queue => queue.Key, static queue => queue.Value.Value);
+        var names = consumers.Values.SelectMany(static group => group.Partitions(static _ => false))
+            .Concat(queues.Values.SelectMany(static offsets => offsets.Keys))
+            .Select(static id => id.Topic);
+        var described = await admin.DescribeTopicsAsync(names.Distinct(), null, run.Cancellation).ConfigureAwait(false);
+        TopicDescription[] topics = [.. described.Values.Where(static topic => topic.IsSuccess).Select(static topic => topic.Value)];
+        var logs = await sampler.LogsAsync(topics, run.Cancellation).ConfigureAwait(false);
+        notes.ForEach(run.Context.Error.WriteLine);
+        return Array.ConvertAll(groups, group => new GroupProgress(
+            group,
+            (OfConsumers(consumers.GetValueOrDefault(group.GroupId)) ?? OfQueue(queues.GetValueOrDefault(group.GroupId)))
+                ?.OrderBy(static row => row.Partition.Topic, StringComparer.Ordinal).ThenBy(static row => row.Partition.Partition).ToArray()));
+
+        bool Exists(TopicPartition id) => described[id.Topic] is { IsSuccess: true } topic && id.Partition < topic.Value.Partitions.Length;
+
+        IEnumerable<Row>? OfConsumers(GroupSample? group) => group?.Partitions(Exists).Select(id =>
+        {
+            var position = new GroupPosition(logs.GetValueOrDefault(id), group.Committed.TryGetValue(id, out long offset) ? offset : null);
+            var owner = group.Owners.FirstOrDefault(member => member.Assignment.Contains(id));
+            return new Row(id, position.Committed, position.Log.End, position.Lag, owner, GroupPosition.NamesOf(position.Reasons));
+        });
+
+        IEnumerable<Row>? OfQueue(Outcomes<TopicPartition, SharePartitionOffset?>? offsets) => offsets?.Select(pair => pair.Value switch
+        {
+            { IsSuccess: false } => new Row(pair.Key, null, null, null, null, pair.Value.Error?.Message),
+            { Value: var start } => new Row(pair.Key, start?.StartOffset, logs.GetValueOrDefault(pair.Key).End, start is null ? 0 : start.Lag, null, null),
+        });
+    }
+
+    /// <summary>One partition. Null means unknown or none.</summary>
+    internal sealed record Row(TopicPartition Partition, long? Offset, long? End, long? Lag, ConsumerGroupMember? Owner, string? Note);
+}

@@ -1,0 +1,75 @@
+using Barnabas.Client.Errors;
+using Barnabas.Client.Records;
+using Barnabas.Tools.Presenting;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Producing;
+
+/// <summary>Counts what <c>barnabas produce</c> has sent, and keeps its first failure. Thread-safe.</summary>
+internal sealed class SentRecords(string topic)
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<int, (long Count, long LastOffset)> _partitions = [];
+    private long _lastSentLine;
+    private long _failedLine = long.MaxValue;
+    private volatile string? _error;
+
+    public bool HasFailed => _error is not null;
+
+    public void OnDelivery(long line, RecordMetadata place, KafkaException? failure)
+    {
+        if (failure is not null)
+        {
+            OnFailure(line, failure);
+            return;
+        }
+
+        lock (_gate)
+        {
+            _partitions[place.Partition] = (_partitions.GetValueOrDefault(place.Partition).Count + 1, place.Offset);
+            _lastSentLine = Math.Max(_lastSentLine, line);
+        }
+    }
+
+    public void OnFailure(long line, Exception failure)
+    {
+        lock (_gate)
+        {
+            if (line < _failedLine)
+            {
+                _failedLine = line;
+                _error = $"Line {line} {(failure is KafkaTimeoutException ? "was not acknowledged" : "cannot be sent")}: {failure.Message}";
+            }
+        }
+    }
+
+    /// <summary>Call once the producer is closed.</summary>
+    /// <exception cref="ToolException">A line has failed.</exception>
+    public void Report(Invocation run)
+    {
+        string sent = $"Sent {Counted.Of(_partitions.Values.Sum(static one => one.Count), "record")} to {topic}";
+        if (_error is { } error)
+        {
+            throw new ToolException([error, _lastSentLine > _failedLine ? $"{sent}, some of them from later lines, up to {_lastSentLine}." : $"{sent} before it."]);
+        }
+
+        var listing = new Listing("Sent", "Topic", "Partition", "Records", "Last Offset");
+        foreach (var (partition, (count, offset)) in _partitions.OrderBy(static one => one.Key))
+        {
+            listing.Add(topic, partition, count, offset);
+        }
+
+        if (run.Results.Form == OutputForm.Json)
+        {
+            run.Results.Show(listing, isWide: true);
+        }
+
+        run.Results.Tell(_partitions.ToArray() switch
+        {
+            [(var partition, (1, var offset))] => $"{sent}, partition {partition}, at offset {offset}.",
+            [(var partition, (_, var offset))] => $"{sent}, partition {partition}, up to offset {offset}.",
+            [] => $"{sent}.",
+            var several => $"{sent}, in {several.Length} partitions.",
+        });
+    }
+}

@@ -1,0 +1,78 @@
+using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Errors;
+using Barnabas.Operations.Topics;
+using Barnabas.Protocol.Errors;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Presenting;
+using Barnabas.Tools.Running;
+using Barnabas.Tools.Watching;
+
+namespace Barnabas.Tools.Topics;
+
+/// <summary>Finds a topic by its exact name, or says which names are near it. Stateless.</summary>
+internal static class KnownTopic
+{
+    /// <exception cref="ToolException">It does not exist.</exception>
+    public static async Task<TopicDescription> DescribeAsync(Invocation run, IAdminClient admin, string name)
+    {
+        var outcome = (await admin.DescribeTopicsAsync([name], null, run.Cancellation).ConfigureAwait(false))[name];
+        if (outcome.Error?.Code is not (ErrorCode.UnknownTopicOrPartition or ErrorCode.InvalidTopicException))
+        {
+            return outcome.EnsureSuccess();
+        }
+
+        var all = await admin.ListTopicsAsync(null, run.Cancellation).ConfigureAwait(false);
+        string advice = Suggestion.For(name, all.Select(static topic => topic.Name), "see 'barnabas topics list' and 'barnabas topics create'");
+        throw new ToolException($"There is no topic '{name}': {advice}");
+    }
+
+    /// <summary>All of its partitions, or only one.</summary>
+    public static async Task<TopicPartition[]> PartitionsAsync(Invocation run, IAdminClient admin, string name, int? only = null)
+    {
+        int count = (await DescribeAsync(run, admin, name).ConfigureAwait(false)).Partitions.Length;
+        return only < 0 || only >= count
+            ? throw new ToolException($"{name} has no partition {only}: its partitions are 0 to {count - 1}.")
+            : [.. Enumerable.Range(only ?? 0, only is null ? count : 1).Select(index => new TopicPartition(name, index))];
+    }
+
+    /// <summary>Such as "12 records", for a question before they are deleted.</summary>
+    public static async Task<string> ContentsAsync(Invocation run, IAdminClient admin, TopicDescription topic)
+    {
+        var logs = await ClusterSampler.ForListing(run, admin).LogsAsync([topic], run.Cancellation).ConfigureAwait(false);
+        return logs.Count == topic.Partitions.Length && logs.Values.Total(static log => log.End - log.Start) is { } records
+            ? Counted.Of(records, "record")
+            : "records";
+    }
+
+    /// <summary>Says on standard error which figures are missing.</summary>
+    public static async Task<Dictionary<TopicPartition, PartitionSample>> SampleAsync(
+        Invocation run, AdminClient admin, params TopicDescription[] topics)
+    {
+        var brokers = new LogSizes(admin, run.Context.Time, ClusterSampler.ListingTimeout);
+        var leaders =
+            from topic in topics
+            from partition in topic.Partitions
+            where partition.Leader is not null
+            group new TopicPartition(topic.Name, partition.Partition) by partition.Leader!.Id;
+        Dictionary<TopicPartition, long> sizes = [];
+        foreach (var (led, asked) in leaders.Select(led => (led, brokers.OfAsync(led.Key, run.Cancellation))).ToArray())
+        {
+            try
+            {
+                var logs = await asked.ConfigureAwait(false);
+                foreach (TopicPartition id in led.Where(logs.ContainsKey))
+                {
+                    sizes[id] = logs[id].Local + (logs[id].Remote ?? 0);
+                }
+            }
+            catch (Exception e) when (e is KafkaException or OperationCanceledException && !run.Cancellation.IsCancellationRequested)
+            {
+                run.Context.Error.WriteLine($"Sizes on broker {led.Key} are not known: {(e as KafkaException)?.Message ?? "it does not respond."}");
+            }
+        }
+
+        return await ClusterSampler.ForListing(run, admin).PartitionsAsync(topics, sizes, run.Cancellation).ConfigureAwait(false);
+    }
+}

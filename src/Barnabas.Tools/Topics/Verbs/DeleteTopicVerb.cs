@@ -1,0 +1,37 @@
+using System.CommandLine;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Topics.Verbs;
+
+/// <summary><c>barnabas topics delete</c>.</summary>
+internal sealed class DeleteTopicVerb : Tool
+{
+    internal override string Name => "delete";
+
+    internal override string Summary => "Deletes a topic and its records.";
+
+    internal override string[] Examples => ["orders"];
+
+    internal override IEnumerable<Option> Options => [Confirmation.Yes, .. Connection.All];
+
+    internal override IEnumerable<Argument> Arguments => [Topic];
+
+    private Connection Connection { get; } = Connection.ForChanging();
+
+    private Confirmation Confirmation => field ??= new Confirmation(Connection);
+
+    private Argument<string> Topic { get; } = Flags.Word("topic", "Its name, which is never a pattern.");
+
+    internal override async Task<int> RunAsync(Invocation run)
+    {
+        await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
+        TopicDescription topic = await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false);
+        string contents = await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false);
+        await Confirmation.RequireAsync(run, $"deletes the topic {topic.Name} and its {contents}").ConfigureAwait(false);
+        (await admin.DeleteTopicsAsync([topic.Name], null, run.Cancellation).ConfigureAwait(false))[topic.Name].EnsureSuccess();
+        run.Results.Tell($"Deleted topic {topic.Name}.");
+        return 0;
+    }
+}

@@ -1,0 +1,63 @@
+namespace Barnabas.Tools.Tests.Everyday;
+
+public sealed class ConsumeTests : Workstation
+{
+    [Theory]
+    [InlineData("--last 3", "3 2 1")]
+    [InlineData("--last 0", "")]
+    [InlineData("--last 2 --key k0", "20 10")]
+    [InlineData("--last 2 --partition 0", "4 2")]
+    [InlineData("--last 9 --since 4.5h --until 1.5h", "4 3 2")]
+    [InlineData("--since 1.5h --until now", "1")]
+    [InlineData("--since now --until end", "")]
+    public async Task A_range_spans_the_partitions(string flags, string expected)
+    {
+        await using var producer = Kafka.CreateProducer<string, string>();
+        for (int age = 30; age > 0; age--)
+        {
+            long time = TimeProvider.System.GetUtcNow().AddHours(-age).ToUnixTimeMilliseconds();
+            await producer.SendAsync(new("orders", age % 2, time, $"k{age % 10}", $"{age}"));
+        }
+
+        Assert.Equal(expected, string.Join(' ', await LinesAsync($"consume orders {flags}")));
+    }
+
+    [Theory]
+    [InlineData("--last 1", "committed")]
+    [InlineData("--until end", "committed")]
+    [InlineData("--until end --uncommitted", "committed aborted open")]
+    public async Task It_ends_after_markers_and_behind_an_open_transaction(string flags, string expected)
+    {
+        await using var producer = Kafka.CreateProducer<string, string>(new() { TransactionalId = "writer" });
+        await producer.InitTransactionsAsync();
+        await BeginAsync("committed");
+        await producer.CommitTransactionAsync();
+        await BeginAsync("aborted");
+        await producer.AbortTransactionAsync();
+        await BeginAsync("open");
+
+        var result = (await RunAsync($"consume orders {flags}", [])).Succeeded();
+
+        Assert.Equal(expected, string.Join(' ', result.Lines));
+        Assert.Equal(result.Lines.Length == 1, result.Error.Contains("An open transaction holds orders-0 back from offset 4"));
+
+        async Task BeginAsync(string value)
+        {
+            producer.BeginTransaction();
+            await producer.SendAsync(new("orders", 0, null, "key", value));
+        }
+    }
+
+    [Fact]
+    public async Task Only_a_group_commits_and_goes_on_where_it_ended()
+    {
+        await LinesAsync("produce orders", "a");
+        Assert.Equal(["a"], await LinesAsync("consume orders --until end"));
+        Assert.Equal(["[]"], await LinesAsync("groups list --output json"));
+
+        Assert.Equal(["a"], await LinesAsync("consume orders --until end --group billing"));
+        await LinesAsync("produce orders", "b");
+        Assert.Contains("makes billing skip 1 record: add --yes", await ErrorAsync("groups seek billing --to end"));
+        Assert.Equal(["b"], await LinesAsync("consume orders --until end --group billing"));
+    }
+}
