@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Barnabas.Broker.Changes;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Http;
 using Barnabas.Broker.Lifecycle;
@@ -70,6 +71,8 @@ public sealed class KafkaBroker : IAsyncDisposable
 
     /// <summary>Serves requests from this process without a connection.</summary>
     internal LocalRequests Local => _parts.Local;
+
+    internal ChangeLog Changes => _parts.Node.Changes;
 
     /// <summary>The schema registry.</summary>
     internal SchemasPart Schemas => _parts.Schemas;

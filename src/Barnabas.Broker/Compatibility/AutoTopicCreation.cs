@@ -1,3 +1,4 @@
+using Barnabas.Broker.Changes;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -8,7 +9,7 @@ public sealed partial class AutoTopicCreation
 {
     /// <summary>Creates an instance that logs nothing.</summary>
     public AutoTopicCreation(IActiveController controller, Func<BrokerConfiguration> configuration, TimeProvider time)
-        : this(controller, _ => Task.FromResult(configuration()), time, NullLogger.Instance)
+        : this(controller, new ChangeLog(NullLogger.Instance), _ => Task.FromResult(configuration()), time, NullLogger.Instance)
     {
     }
 }

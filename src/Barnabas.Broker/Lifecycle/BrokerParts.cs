@@ -162,7 +162,10 @@ internal sealed class BrokerParts
         Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, pushed.Instances, _clients, _controllers) { Tiering = tiering?.Report });
 
         metadata.Subscribe(parts.Parts);
-        Handlers = new(parts.Parts, metadata.Source, handler => node.Options.Decorate(authorization.Guard(Schemas.WithQueries(handler))));
+        Handlers = new(
+            parts.Parts,
+            metadata.Source,
+            handler => node.Options.Decorate(authorization.Guard(node.Changes.Watch(Schemas.WithQueries(handler)))));
         Node = node;
         List = parts;
         Tls = tls;

@@ -3,8 +3,10 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Barnabas.Broker;
+using Barnabas.Broker.Changes;
 using Barnabas.Client.Administration;
 using Barnabas.Memory;
+using Barnabas.Protocol.Errors;
 using Barnabas.Schemas.Rest;
 using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;
@@ -71,6 +73,13 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
     public string? Text(string name) => http.Request.Query[name];
 
     public Task<Survey> SurveyAsync() => session.Surveys.CurrentAsync().WaitAsync(Aborted);
+
+    /// <summary>The brokers log the details of a change, but see this node's address instead of the browser's.</summary>
+    public void LogChange() => node?.Changes.Write(
+        $"User:{session.User ?? "ANONYMOUS"}",
+        $"{SiteRules.PeerOf(http)}",
+        "console",
+        new Change(ErrorCode.None, $"called {Change.Quote($"{http.Request.Method} {http.Request.Path}")}"));
 
     private MemoryLease OpenLease()
     {

@@ -87,6 +87,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
     private static async Task<object> ChangeAsync(ApiCall call, Func<ApiCall, Task> change)
     {
         await change(call);
+        call.LogChange();
         call.Session.Surveys.Outdate();
         return new { };
     }

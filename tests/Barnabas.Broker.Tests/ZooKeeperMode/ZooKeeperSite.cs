@@ -15,6 +15,8 @@ using Barnabas.ZooKeeper.Security;
 using Barnabas.ZooKeeper.Serving;
 using Barnabas.ZooKeeper.Sessions;
 using Barnabas.ZooKeeper.Wire;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.ZooKeeperMode;
 
@@ -36,6 +38,8 @@ internal sealed class ZooKeeperSite : IAsyncDisposable
 
     /// <summary>The dialer of the nodes that start from now on; null for sockets.</summary>
     public IBrokerDialer? Dialer { get; set; }
+
+    public ILoggerFactory Logging { get; set; } = NullLoggerFactory.Instance;
 
     public KafkaBroker this[int id] => _nodes[$"{id}"];
 
@@ -76,7 +80,7 @@ internal sealed class ZooKeeperSite : IAsyncDisposable
         var properties = all.Select(static line => line.Split('=', 2)).GroupBy(static pair => pair[0], static pair => pair[1])
             .Where(static values => values.Last().Length > 0).ToDictionary(static values => values.Key, static values => values.Last());
         return _nodes[name] = await KafkaBroker.StartAsync(
-            new() { Configuration = BrokerConfiguration.Parse(properties), SystemProperties = SystemProperties, Disk = Disk, Dialer = Dialer });
+            new() { Configuration = BrokerConfiguration.Parse(properties), SystemProperties = SystemProperties, Disk = Disk, Dialer = Dialer, Logging = Logging });
     }
 
     public async Task CreateTopicAsync(string name, params ImmutableArray<int> replicas)

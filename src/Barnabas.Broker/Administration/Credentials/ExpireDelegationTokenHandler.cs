@@ -19,8 +19,11 @@ internal sealed class ExpireDelegationTokenHandler(IClusterController active, To
     protected override ValueTask<ExpireDelegationTokenResponse?> AnswerAsync(RequestContext context, ExpireDelegationTokenRequest request) =>
         TokenRequests.AreAllowed(context) ? base.AnswerAsync(context, request) : new(Refuse(request, new(ErrorCode.DelegationTokenRequestNotAllowed)));
 
-    protected override ControllerResult<ExpireDelegationTokenResponse> Decide(RequestContext context, ExpireDelegationTokenRequest request, Controller controller, long nowMs) =>
-        new TokenControl(controller.Image, settings, context.Connection.PrincipalText, nowMs).Expire(request);
+    protected override ControllerResult<ExpireDelegationTokenResponse> Decide(RequestContext context, ExpireDelegationTokenRequest request, Controller controller, long nowMs)
+    {
+        context.TokenId = settings.Find(controller.Image.DelegationTokens, request.Hmac)?.TokenId;
+        return new TokenControl(controller.Image, settings, context.Connection.PrincipalText, nowMs).Expire(request);
+    }
 
     protected override bool IsApplied(MetadataImage image, ExpireDelegationTokenRequest request, ExpireDelegationTokenResponse response) =>
         response.ErrorCode != ErrorCode.None

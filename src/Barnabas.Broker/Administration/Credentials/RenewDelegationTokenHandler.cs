@@ -21,8 +21,11 @@ internal sealed class RenewDelegationTokenHandler(IClusterController active, Tok
     protected override ValueTask<RenewDelegationTokenResponse?> AnswerAsync(RequestContext context, RenewDelegationTokenRequest request) =>
         TokenRequests.AreAllowed(context) ? base.AnswerAsync(context, request) : new(Refuse(request, new(ErrorCode.DelegationTokenRequestNotAllowed)));
 
-    protected override ControllerResult<RenewDelegationTokenResponse> Decide(RequestContext context, RenewDelegationTokenRequest request, Controller controller, long nowMs) =>
-        new TokenControl(controller.Image, settings, context.Connection.PrincipalText, nowMs).Renew(request);
+    protected override ControllerResult<RenewDelegationTokenResponse> Decide(RequestContext context, RenewDelegationTokenRequest request, Controller controller, long nowMs)
+    {
+        context.TokenId = settings.Find(controller.Image.DelegationTokens, request.Hmac)?.TokenId;
+        return new TokenControl(controller.Image, settings, context.Connection.PrincipalText, nowMs).Renew(request);
+    }
 
     protected override bool IsApplied(MetadataImage image, RenewDelegationTokenRequest request, RenewDelegationTokenResponse response) =>
         response.ErrorCode != ErrorCode.None

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Broker.Changes;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
@@ -22,14 +23,20 @@ public sealed partial class AutoTopicCreation
     private const short ControllersDefault = -1;
 
     private readonly IActiveController _controller;
+    private readonly ChangeLog _changes;
     private readonly Func<string, Task<BrokerConfiguration>> _configurationFor;
     private readonly TimeProvider _time;
     private readonly CreationWarnings _warnings;
 
     internal AutoTopicCreation(
-        IActiveController controller, Func<string, Task<BrokerConfiguration>> configurationFor, TimeProvider time, ILogger logger)
+        IActiveController controller,
+        ChangeLog changes,
+        Func<string, Task<BrokerConfiguration>> configurationFor,
+        TimeProvider time,
+        ILogger logger)
     {
         _controller = controller;
+        _changes = changes;
         _configurationFor = configurationFor;
         _time = time;
         _warnings = new CreationWarnings(logger);
@@ -76,8 +83,8 @@ public sealed partial class AutoTopicCreation
             return failures;
         }
 
-        var decider = client is null ? _controller : _controller.For(client);
-        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => decider.CreateTopicsAsync(request), TimeoutMs, _time).ConfigureAwait(false);
+        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(
+            () => _changes.CreateTopicsAsync(_controller, client, request), TimeoutMs, _time).ConfigureAwait(false);
         if (answer.Response is null)
         {
             request.Topics.ForEach(topic => _warnings.OnNoController(topic.Name));

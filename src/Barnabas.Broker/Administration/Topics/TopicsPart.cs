@@ -12,6 +12,7 @@ internal sealed class TopicsPart(NodeContext node, MetadataPart metadata) : Node
 
     public AutoTopicCreation Creation { get; } = new(
         metadata.Source.ActiveController,
+        node.Changes,
         new SmallClusterReplicas(node, metadata).ForAsync,
         node.Time,
         node.Logging.CreateLogger<AutoTopicCreation>());

@@ -13,6 +13,7 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups) : Gr
 
     protected override async Task<ConsumerGroupDescribeResponse> AnswerAsync(RequestContext context, ConsumerGroupDescribeRequest request)
     {
+        context.Connection.HasDescribedGroups = true;
         if (!groups.OffersConsumerProtocol)
         {
             return new() { Groups = request.GroupIds.ConvertAll(static id => Refused(id, ErrorCode.UnsupportedVersion)) };

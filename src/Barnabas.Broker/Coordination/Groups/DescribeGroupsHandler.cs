@@ -15,6 +15,7 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator groups) : GroupApiH
 
     protected override async Task<DescribeGroupsResponse> AnswerAsync(RequestContext context, DescribeGroupsRequest request)
     {
+        context.Connection.HasDescribedGroups = true;
         var origin = OriginOf(context);
         var described = await GroupsByPartition.AskAsync<DescribeGroupsResponse, DescribeGroupsResponse.DescribedGroup>(
             groups,

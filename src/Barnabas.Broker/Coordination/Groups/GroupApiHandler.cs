@@ -27,7 +27,19 @@ internal abstract class GroupApiHandler<TRequest, TResponse> : IApiHandler
         body = body.ToArray();
         var request = RequestBody.Decode<TRequest>(body, context.ApiVersion, context.Memory);
         context.ReleaseBody();
-        return (context.Authorizer is null ? null : Authorize(context, request)) ?? await AnswerAsync(context, request).ConfigureAwait(false);
+        if (context.Authorizer is not null && Authorize(context, request) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (context.Changes is not { } changes)
+        {
+            return await AnswerAsync(context, request).ConfigureAwait(false);
+        }
+
+        TResponse response = await AnswerAsync(context, request).ConfigureAwait(false);
+        changes.OnAnswered(context, request, response);
+        return response;
     }
 
     /// <inheritdoc cref="ApiHandler{TRequest, TResponse}.Authorize"/>

@@ -45,7 +45,11 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
             context.Connection.MemoryOwner,
             request.GroupId,
             shard => GroupGrowth.By(request, shard),
-            (shard, decision, reply) => shard.Offsets.Commit(decision, origin, request, reply));
+            (shard, decision, reply) =>
+            {
+                context.ResetsOffsets = OffsetResets.IsReset(context, request, shard);
+                shard.Offsets.Commit(decision, origin, request, reply);
+            });
         var answer = await groups.AskLoadedAsync(request.GroupId, decide).ConfigureAwait(false);
 
         // The coordinator got the topics' ids in every version, but the response has them only if the request had.

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Background;
+using Barnabas.Broker.Changes;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.History;
@@ -33,6 +34,8 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
     public int Id => identity.NodeId;
 
     public NodeHistory History => history;
+
+    public ChangeLog Changes { get; } = new(options.Logging.CreateLogger(ChangeLog.Name));
 
     public Threads Threads => options.Threads;
 

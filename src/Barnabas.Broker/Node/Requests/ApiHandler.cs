@@ -25,6 +25,11 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
         }
 
         var answer = MayWaitForDisk(context, request) ? OffloadAnswerAsync(context, request) : AnswerAsync(context, request);
+        if (context.Changes is { } changes)
+        {
+            return ReportAsync(changes, context, request, answer);
+        }
+
         return answer.IsCompletedSuccessfully ? new(answer.Result) : AwaitAsync(answer);
     }
 
@@ -47,6 +52,14 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
 
     private async ValueTask<TResponse?> OffloadAnswerAsync(RequestContext context, TRequest request) =>
         await (await context.Offload(() => AnswerAsync(context, request)).ConfigureAwait(false)).ConfigureAwait(false);
+
+    private static async ValueTask<IResponse?> ReportAsync(
+        IChangeObserver changes, RequestContext context, TRequest request, ValueTask<TResponse?> answer)
+    {
+        TResponse response = (await answer.ConfigureAwait(false))!;
+        changes.OnAnswered(context, request, response);
+        return response;
+    }
 
     private static async ValueTask<IResponse?> AwaitAsync(ValueTask<TResponse?> answer) => await answer.ConfigureAwait(false);
 }

@@ -47,6 +47,9 @@ public sealed class ClientConnection(string listenerName, EndPoint? remote)
     /// <summary>The security protocol of the listener.</summary>
     internal SecurityProtocol Protocol { get; init; }
 
+    /// <summary>Administrators' tools describe groups, and consumers do not.</summary>
+    internal bool HasDescribedGroups { get; set; }
+
     /// <summary>The client id of the last request. The next one nearly always has the same id and can reuse the string.</summary>
     public string? LastClientId { get; set; }
 

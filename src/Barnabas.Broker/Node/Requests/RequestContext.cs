@@ -49,6 +49,15 @@ public sealed partial class RequestContext
     /// <summary>Decides what the client may do; null if it may do everything. Set before the handler sees the request.</summary>
     internal IAuthorizer? Authorizer { get; set; }
 
+    /// <summary>Null unless the API can change the cluster. Set before the handler sees the request.</summary>
+    internal IChangeObserver? Changes { get; set; }
+
+    /// <summary>Whether a commit is a reset and not a consumer's progress. Set by the handler, for <see cref="Changes"/>.</summary>
+    internal bool ResetsOffsets { get; set; }
+
+    /// <summary>The delegation token that the request names by its secret. Set on the controller, for <see cref="Changes"/>.</summary>
+    internal string? TokenId { get; set; }
+
     /// <summary>What the audit log calls a request that is not one of Kafka's; null for the name of <see cref="ApiKey"/>.</summary>
     internal string? AuditName { get; init; }
 

@@ -76,7 +76,7 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
         }
 
         return await RefuseBesideOthersAsync().WaitAsync(cancellation).ConfigureAwait(false)
-            ?? await CommitAsync(partition, query.LeaderEpoch, snapshot.End, decision, cancellation).ConfigureAwait(false);
+            ?? await CommitAsync(partition, query.LeaderEpoch, snapshot.End, call, decision, cancellation).ConfigureAwait(false);
     }
 
     private async Task<RegistryReply?> RefuseBesideOthersAsync()
@@ -89,7 +89,8 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
             : null;
     }
 
-    private async Task<RegistryReply> CommitAsync(Partition partition, int leaderEpoch, long end, RegistryDecision decision, CancellationToken cancellation)
+    private async Task<RegistryReply> CommitAsync(
+        Partition partition, int leaderEpoch, long end, ForwardedCall call, RegistryDecision decision, CancellationToken cancellation)
     {
         var appended = await context.Disk.Run(() => partition.AppendAt(end, BatchOf(decision.Records), leaderEpoch)).ConfigureAwait(false);
         switch (appended.ErrorCode)
@@ -106,10 +107,12 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
                 return new(appended.ErrorCode, $"{SchemasTopic.Name} has fewer in-sync replicas than its min.insync.replicas");
             default:
                 // A flush can fail after the records have been appended.
+                Log(call, decision, ErrorCode.RequestTimedOut);
                 return new(ErrorCode.RequestTimedOut, $"broker {context.Node.Id} cannot write to {SchemasTopic.Name}: {appended.ErrorCode}");
         }
 
         var outcome = await WaitForCommitAsync(partition, appended, cancellation).ConfigureAwait(false);
+        Log(call, decision, outcome == ErrorCode.None ? outcome : ErrorCode.RequestTimedOut);
         return outcome == ErrorCode.None ? Respond(decision.Response)
             : new(ErrorCode.RequestTimedOut, $"the change did not reach all in-sync replicas of {SchemasTopic.Name}: {outcome}");
     }
@@ -125,6 +128,9 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
             return ErrorCode.RequestTimedOut;
         }
     }
+
+    private void Log(ForwardedCall call, RegistryDecision decision, ErrorCode outcome) => context.Node.Changes.Write(
+        $"{call.Principal}", $"{call.Client}", "schema registry", decision.Records.Select(record => RegistryChanges.Of(record, outcome)));
 
     private byte[] BatchOf(IReadOnlyList<RegistryRecord> records)
     {

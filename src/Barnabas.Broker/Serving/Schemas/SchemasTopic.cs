@@ -90,7 +90,8 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
         var settings = validateOnly ? node.Current.Value : await _replicas.ForAsync(Name).ConfigureAwait(false);
         CreateTopicsRequest request = new() { TimeoutMs = timeoutMs, ValidateOnly = validateOnly, Topics = [InternalTopicSettings.OfSchemas(settings)] };
         IActiveController controller = metadata.Source.ActiveController;
-        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => controller.CreateTopicsAsync(request), timeoutMs, node.Time).ConfigureAwait(false);
+        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(
+            () => node.Changes.CreateTopicsAsync(controller, client: null, request), timeoutMs, node.Time).ConfigureAwait(false);
         return answer.Response?.Topics is [var result] ? result : new() { ErrorCode = ErrorCode.NotController, ErrorMessage = "no controller responds" };
     }
 

@@ -18,6 +18,8 @@ internal sealed class StreamsGroupDescribeHandler(GroupCoordinator groups, Func<
 
     protected override async Task<StreamsGroupDescribeResponse> AnswerAsync(RequestContext context, StreamsGroupDescribeRequest request)
     {
+        context.Connection.HasDescribedGroups = true;
+
         // A group that is named twice gets one result, so that a small request cannot multiply a large topology.
         List<string> ids = [.. request.GroupIds.Distinct(StringComparer.Ordinal)];
         if (!isOffered())

@@ -10,7 +10,7 @@ internal sealed class StreamsGroupsPart(NodeContext node, MetadataPart metadata,
 {
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [] :
     [
-        new StreamsGroupHeartbeatHandler(groups, IsOffered, new(site.Controller, node.Time)),
+        new StreamsGroupHeartbeatHandler(groups, IsOffered, new(site.Controller, node.Changes, node.Time)),
         new StreamsGroupDescribeHandler(groups, IsOffered),
         new TopologyDescriptionUpdateHandler(),
     ];

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Changes;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
@@ -13,7 +14,7 @@ namespace Barnabas.Broker.Groups.Streams;
 /// Creates the repartition and changelog topics of Streams groups, with the rights and the quota of the member whose heartbeat found them missing. A group
 /// makes at most one attempt in a heartbeat interval, however many members it has. Thread-safe.
 /// </summary>
-internal sealed class StreamsTopicCreation(IActiveController controller, TimeProvider time)
+internal sealed class StreamsTopicCreation(IActiveController controller, ChangeLog changes, TimeProvider time)
 {
     /// <summary>The longest that a heartbeat waits for the controller, which continues without it.</summary>
     private const int MaxWaitMs = 2000;
@@ -46,7 +47,8 @@ internal sealed class StreamsTopicCreation(IActiveController controller, TimePro
         }
 
         CreateTopicsRequest request = new() { TimeoutMs = Math.Min(intervalMs, MaxWaitMs), Topics = FirstBatch(missing) };
-        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => controller.For(client).CreateTopicsAsync(request), request.TimeoutMs, time)
+        var answer = await ControllerAnswer<CreateTopicsResponse>
+            .AskAsync(() => changes.CreateTopicsAsync(controller, client, request), request.TimeoutMs, time)
             .ConfigureAwait(false);
         string[] errors = answer.Response is not { } response
             ? ["the controller has not responded yet"]

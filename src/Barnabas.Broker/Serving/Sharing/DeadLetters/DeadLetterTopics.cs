@@ -1,3 +1,4 @@
+using Barnabas.Broker.Changes;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Controllers;
@@ -14,7 +15,14 @@ namespace Barnabas.Broker.Sharing.DeadLetters;
 
 /// <summary>Creates dead-letter topics and produces to them with acks=all, on this broker or another. Thread-safe.</summary>
 internal sealed class DeadLetterTopics(
-    int brokerId, string listenerName, LocalRequests local, PeerLinks peers, IActiveController controller, Func<MetadataImage> image, TimeProvider time)
+    int brokerId,
+    string listenerName,
+    LocalRequests local,
+    PeerLinks peers,
+    IActiveController controller,
+    ChangeLog changes,
+    Func<MetadataImage> image,
+    TimeProvider time)
 {
     /// <summary>How long the controller or a leader may take.</summary>
     public const int TimeoutMs = 5_000;
@@ -40,7 +48,8 @@ internal sealed class DeadLetterTopics(
                 },
             ],
         };
-        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(() => controller.CreateTopicsAsync(request), TimeoutMs, time).ConfigureAwait(false);
+        var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(
+            () => changes.CreateTopicsAsync(controller, client: null, request), TimeoutMs, time).ConfigureAwait(false);
         return answer.Response?.Topics is not [var created] ? new(ErrorCode.RequestTimedOut, "No controller has responded.")
             : created.ErrorCode == ErrorCode.TopicAlreadyExists ? ApiError.None
             : new(created.ErrorCode, created.ErrorMessage);

@@ -1,0 +1,38 @@
+using Barnabas.Broker.Requests;
+using Barnabas.Coordination.Groups;
+using Barnabas.Coordination.Groups.Offsets;
+using Barnabas.Protocol.Messages;
+
+namespace Barnabas.Broker.Groups;
+
+/// <summary>
+/// Recognizes resets for the log of changes. The protocol does not mark them: a consumer that assigns its partitions itself
+/// sends the same request. Stateless.
+/// </summary>
+internal static class OffsetResets
+{
+    public static bool IsReset(RequestContext context, OffsetCommitRequest request, GroupShard shard) =>
+        request is { GenerationIdOrMemberEpoch: < 0, MemberId: "" } && (IsAdministrator(context) || Rewinds(request, shard));
+
+    /// <summary>Tools first check that the group is empty. Java's admin client and the console also have telling ids.</summary>
+    private static bool IsAdministrator(RequestContext context) => context.Connection.HasDescribedGroups
+        || context.ClientId == "barnabas-console"
+        || context.ClientId?.StartsWith("adminclient-", StringComparison.Ordinal) == true;
+
+    private static bool Rewinds(OffsetCommitRequest request, GroupShard shard)
+    {
+        foreach (var topic in request.Topics)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                var key = new OffsetKey(request.GroupId, topic.Name, partition.PartitionIndex);
+                if (shard.Offsets.TryGet(key, out CommittedOffset old) && partition.CommittedOffset < old.Offset)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,10 @@
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Broker.Requests;
+
+/// <summary>Sees the requests that can change the cluster, before their responses are sent. Thread-safe.</summary>
+internal interface IChangeObserver
+{
+    /// <summary>The handler may have removed refused parts from the request, and filled in the names of topics.</summary>
+    void OnAnswered(RequestContext context, IRequest request, IResponse response);
+}
