@@ -5,6 +5,7 @@ using Barnabas.Cli.Kubernetes;
 using Barnabas.Cli.LocalClusters;
 using Barnabas.Cli.Processes;
 using Barnabas.Cli.Restoring;
+using Barnabas.Cli.SecureClusters;
 using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
 using Barnabas.Cli.ZooKeeper;
@@ -28,8 +29,8 @@ internal static class CommandCatalog
         "storage" => new StorageTool(),
         "restore" => new RestoreTool(),
         "kubernetes" => new KubernetesTool(PodProperties.FindError),
-        // Kafka's tool, plus the commands for local clusters.
-        "cluster" => new ClusterTool(LocalClusterTool.All),
+        // Kafka's tool, plus the commands for local and for secure clusters.
+        "cluster" => new ClusterTool(static cluster => [.. LocalClusterTool.All(cluster), .. SecureClusterTool.All(cluster)]),
         "completion" => new CompletionTool(),
         "dump-log" => new DumpLogTool(IsPublicKey),
         "metadata-shell" => new MetadataShellTool(IsPublicKey),

@@ -103,6 +103,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         _ = AuthorizerSettings.Of(configuration);
         ConfigurationLog.WarnOfKeysWithoutEffect(logger, configuration);
         ConfigurationLog.WarnOfGroupConflicts(logger, configuration);
+        ConfigurationLog.WarnOfOpenControllerPort(logger, configuration);
         if (OpenFileLimit.OfProcess < FewOpenFiles)
         {
             BrokerLog.FewOpenFiles(logger, OpenFileLimit.OfProcess, OpenFileLimit.Share);

@@ -58,23 +58,23 @@ internal static class ClusterFiles
 
     /// <summary>Formats the data directory of a node that has none: a new one, or one whose disk was replaced.</summary>
     /// <exception cref="ToolException">The directory cannot be written.</exception>
-    public static void Format(LocalNode node, string clusterId, ToolContext context)
+    public static void Format(string directory, int nodeId, string clusterId, ToolContext context, params VersionedRecord[] users)
     {
-        var records = new InitialFeatures(null, [], isDynamic: false).Records;
+        var records = new InitialFeatures(null, [], isDynamic: false).Records.Concat(users);
         try
         {
             new StorageFormatter(new StorageContext(context.Time, context.Random), context.Random).Format(new FormatOptions
             {
-                LogDirectories = [node.DataDirectory],
-                MetadataDirectory = node.DataDirectory,
+                LogDirectories = [directory],
+                MetadataDirectory = directory,
                 ClusterId = clusterId,
-                NodeId = node.Id,
+                NodeId = nodeId,
                 BootstrapRecords = [.. records.Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
             });
         }
         catch (Exception e) when (e is RaftStorageException or IOException or UnauthorizedAccessException)
         {
-            throw new ToolException($"{node.DataDirectory} cannot be formatted: {e.Message}", e);
+            throw new ToolException($"{directory} cannot be formatted: {e.Message}", e);
         }
     }
 }

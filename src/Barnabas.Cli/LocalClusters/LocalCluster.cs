@@ -77,7 +77,7 @@ internal sealed record LocalCluster(string DirectoryPath, IReadOnlyList<LocalNod
         string clusterId = ids.FirstOrDefault() ?? KafkaUuid.ToText(KafkaUuid.Create(context.Random));
         foreach (var node in Nodes.Where(static node => node.ClusterId is null))
         {
-            ClusterFiles.Format(node, clusterId, context);
+            ClusterFiles.Format(node.DataDirectory, node.Id, clusterId, context);
         }
     }
 

@@ -21,7 +21,7 @@ internal sealed class ClusterTool : Tool
 
     internal override string Name => "cluster";
 
-    internal override string Summary => "Shows the cluster's id and its brokers, unregisters nodes, and runs a cluster on this machine.";
+    internal override string Summary => "Shows the cluster's id and its brokers, unregisters nodes, sets up a secure cluster, and runs one on this machine.";
 
     internal override string[] Examples => ["cluster-id --bootstrap-server localhost:9092", "start"];
 

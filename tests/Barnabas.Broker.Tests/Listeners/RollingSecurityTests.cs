@@ -13,7 +13,7 @@ using Barnabas.Testing;
 
 namespace Barnabas.Broker.Tests.Listeners;
 
-/// <summary>The procedure of docs/security/README.md, on three nodes with real sockets.</summary>
+/// <summary>The procedure of docs/security/existing.md, on three nodes with real sockets.</summary>
 public sealed class RollingSecurityTests : IAsyncDisposable
 {
     private const int Partitions = 3;

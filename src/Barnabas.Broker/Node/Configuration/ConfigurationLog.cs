@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Network.Serving;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Configuration;
@@ -33,6 +35,20 @@ public static partial class ConfigurationLog
         }
     }
 
+    /// <summary>Apache Kafka refuses such listeners, but earlier releases have run with them.</summary>
+    internal static void WarnOfOpenControllerPort(ILogger logger, BrokerConfiguration configuration)
+    {
+        var map = configuration.Synonyms(ListenersConfigs.ListenerSecurityProtocolMap.Name);
+        var open = configuration.Listeners.Where(static listener => listener.SecurityProtocol == SecurityProtocol.Plaintext).ToList();
+        if (map.All(static value => value.Source == ConfigSource.Default) && open.Count < configuration.Listeners.Count)
+        {
+            foreach (var listener in open.Where(listener => configuration.ControllerListenerNames.Contains(listener.Name)))
+            {
+                OpenControllerPort(logger, listener.Name);
+            }
+        }
+    }
+
     /// <summary>Returns a callback for each dynamic change of the configuration. It warns once about each key that has no effect, and about each invalid value.</summary>
     public static Action<BrokerConfiguration> WarnOfDynamicKeysWithoutEffect(ILogger logger)
     {
@@ -64,6 +80,12 @@ public static partial class ConfigurationLog
             TopicKeysDropped(logger, topic, string.Join(", ", added));
         }
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The controller listener {Listener} takes anybody's requests without TLS or a login, unlike other listeners of this "
+            + "node. Give it a protocol in listener.security.protocol.map")]
+    private static partial void OpenControllerPort(ILogger logger, string listener);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Correct these settings of share and Streams groups, which Apache Kafka would refuse: {Conflicts}")]
     private static partial void GroupConflicts(ILogger logger, string conflicts);

@@ -11,12 +11,17 @@ namespace Barnabas.Broker.Configuration;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public static class PropertiesReader
 {
+    /// <summary>In a value, stands for the directory of the file, so that a node's folder can move.</summary>
+    internal const string OwnDirectory = "${barnabas.config.dir}";
+
     /// <exception cref="ConfigurationException">The file cannot be read, or contains a malformed escape.</exception>
     public static Dictionary<string, string> ReadFile(string path)
     {
         try
         {
-            return JavaProperties.Parse(File.ReadAllBytes(path));
+            var properties = JavaProperties.Parse(File.ReadAllBytes(path));
+            InsertDirectory(properties, Path.GetDirectoryName(Path.GetFullPath(path))!);
+            return properties;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or FormatException)
         {
@@ -51,6 +56,16 @@ public static class PropertiesReader
             }
 
             properties[argument[..equals].Trim()] = JavaText.Trim(argument[(equals + 1)..]);
+        }
+    }
+
+    private static void InsertDirectory(Dictionary<string, string> properties, string directory)
+    {
+        foreach (string key in properties.Keys.Where(key => properties[key].Contains(OwnDirectory, StringComparison.Ordinal)).ToArray())
+        {
+            properties[key] = directory.Contains(',')
+                ? throw new FormatException($"the comma in its path would turn {OwnDirectory} into a list, so rename the directory.")
+                : properties[key].Replace(OwnDirectory, directory, StringComparison.Ordinal);
         }
     }
 }
