@@ -117,6 +117,9 @@ public sealed partial class EverydayCommandTests
     {
         await using var shell = Start(command);
         string[] lines = TerminalRun.Shown((await shell.EndAsync()).Succeeded().Out).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+        // A terminal also shows the client's warnings, such as those about a slow broker.
+        lines = Array.FindAll(lines, static line => !line.StartsWith("WARN ", StringComparison.Ordinal));
         Assert.DoesNotContain(lines, line => _isTerminal && line.Length > Columns);
         return Array.ConvertAll(lines, static line => Time().Replace(string.Join(' ', OurTool.Words(line)), ""));
     }

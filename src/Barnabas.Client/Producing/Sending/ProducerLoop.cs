@@ -188,10 +188,10 @@ internal sealed class ProducerLoop : IDisposable
                 _machine.OnProducerId(happened.Identity);
                 break;
             case LoopEventKind.NoProducerId:
-                // A cluster that cannot be reached has been reported already.
-                if (_cluster.LastMetadataError is null)
+                // A cluster that cannot be reached has been reported already. A new broker of Apache Kafka is always still loading.
+                if (_cluster.LastMetadataError is null && happened.Error!.Code != ErrorCode.CoordinatorLoadInProgress)
                 {
-                    ProducerLog.NoProducerId(_logger, happened.Error!.Code, happened.Error.Message);
+                    ProducerLog.NoProducerId(_logger, happened.Error.Code, happened.Error.Message);
                 }
 
                 _machine.OnProducerIdFailed(happened.Error!, _nowMs(), _actions);
