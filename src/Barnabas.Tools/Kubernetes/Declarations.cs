@@ -18,17 +18,19 @@ internal sealed class Declarations(Invocation run, AdminClient admin)
     private static readonly AclMistakes Mistakes = new("set prefixed: true");
 
     /// <summary>Needs no cluster, because declared ACLs name no hosts.</summary>
-    /// <exception cref="ToolException">An ACL would not apply to what it seems to name.</exception>
+    /// <exception cref="ToolException">A deny rule would not apply to what it seems to name.</exception>
     public static void Check(Release release) =>
-        Mistakes.Report(release.Acls.SelectMany(static acl => acl.ToBindings()), matchesRanges: false, Refuse);
+        Mistakes.Report(release.Acls.Where(static acl => acl.Deny).SelectMany(static acl => acl.ToBindings()), matchesRanges: false, Refuse);
 
     public async Task ApplyAsync(Release release, PodFiles files)
     {
+        Check(release);
+
         // The ACLs come first, so that a new user never has what a new rule denies.
         AclBinding[] acls = [.. release.Acls.OrderBy(static acl => !acl.Deny).SelectMany(static acl => acl.ToBindings()).Distinct()];
         if (acls.Length > 0)
         {
-            await new AccessChanges(admin, run.Cancellation).AddAclsAsync(acls, Mistakes, Refuse).ConfigureAwait(false);
+            await new AccessChanges(admin, run.Cancellation).AddAclsAsync(acls, Mistakes, Warn).ConfigureAwait(false);
         }
 
         foreach (DeclaredTopic topic in release.Topics)
@@ -82,6 +84,10 @@ internal sealed class Declarations(Invocation run, AdminClient admin)
             }
         }
     }
+
+    /// <summary>An allow rule that matches nothing grants nothing, and its odd name may be meant, so it blocks no upgrade.</summary>
+    private void Warn(AclBinding acl, string mistake) =>
+        run.Context.Error.WriteLine($"WARN Check the rule in acls for {acl.Principal} and '{acl.ResourceName}'. {mistake}");
 
     private static void Refuse(AclBinding acl, string mistake) => throw new ToolException(
         $"Correct the rule in acls for {acl.Principal} and '{acl.ResourceName}'. {mistake} No ACL, topic or user was changed.");

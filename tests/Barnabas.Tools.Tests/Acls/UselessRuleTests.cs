@@ -22,6 +22,20 @@ public sealed class UselessRuleTests
     }
 
     [Fact]
+    public async Task An_odd_allow_rule_blocks_no_upgrade()
+    {
+        const string Release = """
+            {"name":"kafka", "namespace":"shop", "clusterDomain":"invalid", "clusterId":"ZXZlcnlkYXktZmF1bHRzLg", "controllers":1,
+             "acls":[{"user":"CN=*.example.com", "topic":"orders", "operations":["Read"]},
+                     {"user":"reports", "group":"reports*", "operations":["Read"]}]}
+            """;
+
+        var result = await OurTool.RunAsync("kubernetes", ["prepare", "--next", Release]);
+
+        Assert.Contains("There is no earlier release", Assert.Single(result.Succeeded().Lines));
+    }
+
+    [Fact]
     public async Task Kafkas_tools_store_such_rules_with_a_warning()
     {
         await using var kafka = await KafkaCluster.StartAsync(
