@@ -21,8 +21,6 @@ internal sealed class ConsoleTool : Tool
 
     private const string ServersKey = "bootstrap.servers";
 
-    private static readonly string[] RegistryPrefixes = ["schema.registry.", "basic.auth.", "bearer.auth."];
-
     internal override string Name => "console";
 
     internal override string Summary =>
@@ -38,7 +36,7 @@ internal sealed class ConsoleTool : Tool
 
     internal override IEnumerable<Option> Options => [.. Connection.All, Listen, SchemaRegistry, Cluster, ReadOnly];
 
-    private Connection Connection { get; } = Connection.ForReading();
+    private Connection Connection => field ??= new Connection { HasDefaults = true, OnlyReads = static _ => true, Registry = SchemaRegistry };
 
     private Option<string?> Listen { get; } =
         Flags.Text("--listen", "host:port", $"A port, or an address on loopback (default: 127.0.0.1:{DefaultPort}, or a free port if that is taken).");
@@ -71,7 +69,7 @@ internal sealed class ConsoleTool : Tool
 
                 clusters.Add(cluster);
                 holdsCredentials |= cluster.Client.SecurityProtocol != SecurityProtocol.Plaintext
-                    || properties.Any(static pair => pair.Key == RegistrySettings.UrlKey ? pair.Value.Contains('@') : IsOfRegistry(pair.Key));
+                    || properties.Any(static pair => pair.Key == RegistrySettings.UrlKey ? pair.Value.Contains('@') : Connection.IsOfRegistry(pair.Key));
             }
 
             WebFramework.Require("The console", "use an archive of Barnabas, which includes it");
@@ -93,8 +91,6 @@ internal sealed class ConsoleTool : Tool
             registries.ForEach(static registry => registry.Dispose());
         }
     }
-
-    private static bool IsOfRegistry(string key) => RegistryPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 
     private static HttpRegistry? RegistryOf(Dictionary<string, string> properties, TimeProvider time)
     {
@@ -234,7 +230,7 @@ internal sealed class ConsoleTool : Tool
 
     private static AdminOptions ClientOf(Invocation run, Dictionary<string, string> properties)
     {
-        var own = properties.Where(static pair => !IsOfRegistry(pair.Key) && pair.Key != "bootstrap.controllers").ToDictionary();
+        var own = properties.Where(static pair => !Connection.IsOfRegistry(pair.Key) && pair.Key != "bootstrap.controllers").ToDictionary();
 
         // As in a node's console, a page does not wait a minute for a broker.
         own.TryAdd("client.id", "barnabas-console");

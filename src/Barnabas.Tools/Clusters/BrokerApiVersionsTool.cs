@@ -20,7 +20,7 @@ internal sealed class BrokerApiVersionsTool : Tool
 
     internal override IEnumerable<Option> Options => Connection.All;
 
-    private Connection Connection { get; } = new();
+    private Connection Connection { get; } = new() { OnlyReads = static _ => true };
 
     internal override async Task<int> RunAsync(Invocation run)
     {

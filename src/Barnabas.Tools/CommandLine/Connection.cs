@@ -3,7 +3,9 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
+using Barnabas.Client.Serialization;
 using Barnabas.Client.Sharing;
+using Barnabas.Schemas.Remote;
 using Barnabas.Tools.Running;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -18,6 +20,8 @@ internal sealed class Connection
     private const string ServersVariable = "BARNABAS_BOOTSTRAP_SERVER";
     private const string ProfileVariable = "BARNABAS_PROFILE";
     private const string ControllersKey = "bootstrap.controllers";
+
+    private static readonly string[] RegistryPrefixes = ["schema.registry.", "basic.auth.", "bearer.auth."];
 
     private Choice? _choice;
 
@@ -37,6 +41,9 @@ internal sealed class Connection
     public Func<ParseResult, bool> OnlyReads { get; init; } =
         static parsed => parsed.CommandResult.Command.Options.Any(flag => flag.Name is "--list" or "--describe" && parsed.Has(flag));
 
+    /// <summary>The tool's flag for a schema registry. Another registry than the profile's does not get its credentials.</summary>
+    public Option<string?>? Registry { get; init; }
+
     public IEnumerable<Option> All => [BootstrapServer, CommandConfig, Profile];
 
     /// <summary>The flags of a tool that can also connect to controllers.</summary>
@@ -49,6 +56,8 @@ internal sealed class Connection
 
     /// <summary>For a command of our own that may change the cluster.</summary>
     public static Connection ForChanging() => new() { HasDefaults = true };
+
+    public static bool IsOfRegistry(string key) => RegistryPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>The same cluster, with the properties file of another flag.</summary>
     public Connection WithCommandConfig(Option<string?> flag) =>
@@ -65,6 +74,16 @@ internal sealed class Connection
 
     /// <summary>The properties of the profile, overridden by those in the given file.</summary>
     public Dictionary<string, string> PropertiesOf(ParseResult parsed) => new(ChoiceOf(parsed).Properties, StringComparer.Ordinal);
+
+    /// <summary>For a tool that also takes the file by a deprecated flag.</summary>
+    public Dictionary<string, string> PropertiesOf(ParseResult parsed, Option<string?> deprecated) =>
+        (parsed.Has(deprecated) ? WithCommandConfig(deprecated) : this).PropertiesOf(parsed);
+
+    /// <summary>The client's settings for a registry, unless a formatter or reader names another one than the profile.</summary>
+    public SchemaRegistryOptions RegistryFor(ParseResult parsed, Dictionary<string, string> format, SchemaRegistryOptions ofClient) =>
+        parsed.Has(Profile) && IsOtherRegistry(format.GetValueOrDefault(RegistrySettings.UrlKey), PropertiesOf(parsed))
+            ? new SchemaRegistryOptions()
+            : ofClient;
 
     public bool IsReadOnly(ParseResult parsed) => ChoiceOf(parsed).IsReadOnly;
 
@@ -111,6 +130,9 @@ internal sealed class Connection
         properties.TryAdd("allow.auto.create.topics", "true");
         return CheckedAsync(ShareConsumerOptions.FromProperties(WithServers(properties, parsed), context.Logging), context, cancellation);
     }
+
+    private static bool IsOtherRegistry(string? url, Dictionary<string, string> saved) =>
+        url is not null && url != saved.GetValueOrDefault(RegistrySettings.UrlKey, url);
 
     private static Task<T> CheckedAsync<T>(T options, ToolContext context, CancellationToken cancellation)
         where T : Client.ClientOptions => CheckedAsync(options, "", context, cancellation);
@@ -172,6 +194,19 @@ internal sealed class Connection
         if (isReadOnly && !OnlyReads(parsed))
         {
             throw new ToolException($"The profile {name ?? parsed.GetValue(CommandConfig)} is read-only, and this command can change the cluster.");
+        }
+
+        // Whoever has forgotten the address would send this login, and the command, to the wrong cluster.
+        if (name is not null && !parsed.Has(Profile) && file.Keys.Any(static key => key.Split('.')[0] is "security" or "sasl" or "ssl"))
+        {
+            throw new UsageException(
+                $"{CommandConfig.Name} has security settings but names no cluster: add {BootstrapServer.Name}, or {Profile.Name} {name}.");
+        }
+
+        string? registry = (Registry is null ? null : parsed.GetValue(Registry)) ?? file.GetValueOrDefault(RegistrySettings.UrlKey);
+        if (IsOtherRegistry(registry, properties))
+        {
+            properties = properties.Where(static pair => !IsOfRegistry(pair.Key)).ToDictionary();
         }
 
         foreach (var (key, value) in file)

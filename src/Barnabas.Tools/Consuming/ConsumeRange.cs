@@ -10,6 +10,8 @@ namespace Barnabas.Tools.Consuming;
 /// <summary>The offsets between which <c>barnabas consume</c> reads each partition. Immutable.</summary>
 internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> Starts, IReadOnlyDictionary<TopicPartition, long> Ends)
 {
+    private long? Since { get; init; }
+
     /// <summary>A partition begins at its first record from <paramref name="since"/> on, and ends before its first one after the other time.</summary>
     public static async Task<ConsumeRange> FindAsync(
         Invocation run, IAdminClient admin, TopicPartition[] partitions, IsolationLevel isolation, long? since, long? until)
@@ -26,10 +28,14 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
             run.Context.Error.WriteLine($"An open transaction holds {held} back from offset {stable[held]} on; --uncommitted reads past it.");
         }
 
-        return new ConsumeRange(starts, ends);
+        return new ConsumeRange(starts, ends) { Since = since };
 
         async Task<Dictionary<TopicPartition, long>> FindOrEndAsync(OffsetSpec spec) =>
             (await all.FindAsync(partitions, spec).ConfigureAwait(false)).ToDictionary(
                 static found => found.Key, found => found.Value < 0 ? written[found.Key] : Math.Min(found.Value, written[found.Key]));
     }
+
+    /// <summary>Timestamps need not ascend. A record that arrives during the run is new, whatever its producer's clock says.</summary>
+    public bool IsTooOld(ConsumerRecord<byte[]?, byte[]?> record) =>
+        record.Timestamp < Since && record.Offset < Ends.GetValueOrDefault(record.TopicPartition);
 }

@@ -17,6 +17,7 @@ namespace Barnabas.Tools.Consuming;
 internal sealed class ConsumeTool : Tool
 {
     private const string End = "end";
+    private const int BytesPerWrite = 1 << 20;
 
     private static readonly TimeSpan LongPoll = TimeSpan.FromSeconds(1);
 
@@ -69,7 +70,9 @@ internal sealed class ConsumeTool : Tool
     {
         Check(run);
         long? since = run.Get(Since) is { } first and not "start" ? TimeArguments.Past(Since.Name, first, run.Context.NowMs) : null;
-        long? until = run.Get(Until) is { } last and not End ? TimeArguments.Past(Until.Name, last, run.Context.NowMs, End) : null;
+
+        // A search for now would stop at the first record of a producer whose clock is ahead.
+        long? until = run.Get(Until) is { } last and not (End or "now") ? TimeArguments.Past(Until.Name, last, run.Context.NowMs, End) : null;
         if (since > until)
         {
             throw new UsageException($"{Since.Name} is later than {Until.Name}.");
@@ -167,8 +170,13 @@ internal sealed class ConsumeTool : Tool
     private async Task ReadAsync(Invocation run, ConsumerOptions options, ConsumeRange range, Action<List<ConsumerRecord<byte[]?, byte[]?>>> print)
     {
         string topic = run.Get(Topic);
-        await using var consumer = new KafkaConsumer<byte[]?, byte[]?>(options);
-        var reader = new RangeReader(consumer, options, run.Cancellation) { Key = run.Get(Key) is { } key ? Encoding.UTF8.GetBytes(key) : null };
+        byte[]? key = run.Get(Key) is { } given ? Encoding.UTF8.GetBytes(given) : null;
+        var missed = new MissedRecords(run.Context.Error, Follows(run) ? null : range);
+        await using var consumer = new KafkaConsumer<byte[]?, byte[]?>(options with { ResetPolicy = missed });
+        var reader = new RangeReader(consumer, options, missed, run.Cancellation)
+        {
+            IsWanted = record => !range.IsTooOld(record) && (key is null || record.Key?.AsSpan().SequenceEqual(key) == true),
+        };
         if (run.Has(Group))
         {
             consumer.Subscribe([topic]);
@@ -198,6 +206,8 @@ internal sealed class ConsumeTool : Tool
         {
             await consumer.CommitAsync(run.Cancellation).ConfigureAwait(false);
         }
+
+        missed.RequireNone();
     }
 
     private void Print(Invocation run, IRecordFormatter formatter, List<ConsumerRecord<byte[]?, byte[]?>> records)
@@ -213,6 +223,12 @@ internal sealed class ConsumeTool : Tool
             {
                 run.Context.Output.Write(_buffer.WrittenSpan);
                 throw new ToolException($"Stopped at offset {record.Offset} of {record.TopicPartition}. {e.Message} --output json shows its bytes.", e);
+            }
+
+            if (_buffer.WrittenCount >= BytesPerWrite)
+            {
+                run.Context.Output.Write(_buffer.WrittenSpan);
+                _buffer.ResetWrittenCount();
             }
         }
 

@@ -77,6 +77,7 @@ internal abstract class PrintingTool : Tool
     {
         bool requiresIds = SchemaProperties.TypeOfClass(run.Get(Formatter), "MessageFormatter") is not null;
         bool usesSchemas = requiresIds || SchemaProperties.AreUsed(output.Properties);
+        registry = Connection.RegistryFor(run.Parsed, output.Properties, registry);
         using var decoding = usesSchemas ? new DecodingRecordFormatter(output.Formatter, output.Properties, requiresIds, registry, run) : null;
         int code = await loop(decoding ?? output.Formatter).ConfigureAwait(false);
         if (run.Has(SystestEvents))
@@ -90,7 +91,7 @@ internal abstract class PrintingTool : Tool
     /// <summary>The properties of the file and the flags. They have a <c>group.id</c> only if the user named a group.</summary>
     private protected Dictionary<string, string> ClientProperties(Invocation run)
     {
-        var properties = run.Get(OldConfig) is { } old ? PropertiesText.Load(OldConfig.Name, old) : Connection.PropertiesOf(run.Parsed);
+        var properties = Connection.PropertiesOf(run.Parsed, OldConfig);
         string? fromFile = properties.GetValueOrDefault("group.id");
         var given = KeyValuePairs.Parse(CommandProperties.Name, [.. run.All(OldConsumerProperties), .. run.All(CommandProperties)]);
         string[] groups = [.. new[] { run.Get(Group), fromFile, given.GetValueOrDefault("group.id") }.OfType<string>().Distinct()];

@@ -8,13 +8,14 @@ namespace Barnabas.Tools.Consuming;
 /// Reads a consumer's partitions up to given offsets. Positions decide where a partition ends, because its last offsets may be
 /// markers, aborted or compacted away. Owned by one run.
 /// </summary>
-internal sealed class RangeReader(KafkaConsumer<byte[]?, byte[]?> consumer, ConsumerOptions options, CancellationToken cancellation)
+internal sealed class RangeReader(
+    KafkaConsumer<byte[]?, byte[]?> consumer, ConsumerOptions options, MissedRecords missed, CancellationToken cancellation)
 {
     /// <summary>How soon an end without a record is noticed.</summary>
     public static readonly TimeSpan ShortPoll = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>If not null, records with other keys are passed over.</summary>
-    public byte[]? Key { get; init; }
+    /// <summary>Other records are passed over.</summary>
+    public required Predicate<ConsumerRecord<byte[]?, byte[]?>> IsWanted { get; init; }
 
     /// <summary>Assigns the partitions, and moves to these offsets.</summary>
     public void Start(IReadOnlyDictionary<TopicPartition, long> starts)
@@ -80,7 +81,7 @@ internal sealed class RangeReader(KafkaConsumer<byte[]?, byte[]?> consumer, Cons
             {
                 beyond.Add(record);
             }
-            else if (Key is null || record.Key?.AsSpan().SequenceEqual(Key) == true)
+            else if (IsWanted(record))
             {
                 wanted.Add(record);
             }
@@ -89,6 +90,7 @@ internal sealed class RangeReader(KafkaConsumer<byte[]?, byte[]?> consumer, Cons
         IEnumerable<ConsumerRecord<byte[]?, byte[]?>> untaken = records;
         try
         {
+            missed.Report();
             if (records.Count > 0)
             {
                 take(wanted);

@@ -109,7 +109,7 @@ internal sealed class ProducerPerfTool : Tool
 
     private Dictionary<string, string> Properties(Invocation run)
     {
-        var properties = run.Get(OldConfig) is { } old ? PropertiesText.Load(OldConfig.Name, old) : Connection.PropertiesOf(run.Parsed);
+        var properties = Connection.PropertiesOf(run.Parsed, OldConfig);
         foreach (var (key, value) in KeyValuePairs.Parse(CommandProperties.Name, [.. run.All(OldProperties), .. run.All(CommandProperties)]))
         {
             properties[key] = value;

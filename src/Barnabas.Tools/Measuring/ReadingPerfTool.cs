@@ -60,7 +60,7 @@ internal abstract class ReadingPerfTool : Tool
 
     private protected Dictionary<string, string> ClientProperties(Invocation run, string clientId)
     {
-        var properties = run.Get(OldConfig) is { } old ? PropertiesText.Load(OldConfig.Name, old) : Connection.PropertiesOf(run.Parsed);
+        var properties = Connection.PropertiesOf(run.Parsed, OldConfig);
         foreach (var (key, value) in KeyValuePairs.Parse(CommandProperties.Name, run.All(CommandProperties)))
         {
             properties[key] = value;

@@ -25,7 +25,7 @@ internal sealed class GetOffsetsTool : Tool
 
     internal override IEnumerable<Option> Options => [Topic, Partitions, TopicPartitions, Time, ExcludeInternal, .. Connection.All];
 
-    private Connection Connection { get; } = new();
+    private Connection Connection { get; } = new() { OnlyReads = static _ => true };
 
     private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "The topics, as a regular expression (default: all).");
 

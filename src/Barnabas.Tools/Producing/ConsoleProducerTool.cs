@@ -94,7 +94,8 @@ internal sealed class ConsoleProducerTool : Tool
         var options = await Connection.ProducerOptionsAsync(ProducerProperties(run), run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
         if (schemaType is not null || SchemaProperties.AreUsed(lineProperties))
         {
-            parser.Encoder = await LineEncoder.CreateAsync(run, topic, lineProperties, schemaType, options.SchemaRegistry).ConfigureAwait(false);
+            var registry = Connection.RegistryFor(run.Parsed, lineProperties, options.SchemaRegistry);
+            parser.Encoder = await LineEncoder.CreateAsync(run, topic, lineProperties, schemaType, registry).ConfigureAwait(false);
         }
 
         await using var producer = new KafkaProducer<byte[]?, byte[]?>(options);
@@ -162,7 +163,7 @@ internal sealed class ConsoleProducerTool : Tool
 
     private Dictionary<string, string> ProducerProperties(Invocation run)
     {
-        var properties = run.Get(OldConfig) is { } old ? PropertiesText.Load(OldConfig.Name, old) : Connection.PropertiesOf(run.Parsed);
+        var properties = Connection.PropertiesOf(run.Parsed, OldConfig);
         foreach (var (key, value) in KeyValuePairs.Parse(CommandProperties.Name, [.. run.All(OldProducerProperties), .. run.All(CommandProperties)]))
         {
             properties[key] = value;

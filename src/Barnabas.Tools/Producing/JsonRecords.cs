@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using System.Text.Unicode;
 using Barnabas.Client.Records;
 using Barnabas.Tools.CommandLine;
 
@@ -9,6 +10,10 @@ namespace Barnabas.Tools.Producing;
 /// <summary>Reads a record as <c>--output json</c> and the console's download write it. Stateless.</summary>
 internal static class JsonRecords
 {
+    private const string NotUnicode = "it is not valid Unicode; save the file as UTF-8.";
+
+    private static readonly string[] HeaderMembers = ["key", "value", "valueBase64"];
+
     private static readonly string[] Members =
     [
         "key", "keyBase64", "value", "valueBase64", "headers", "timestamp", "partition",
@@ -27,7 +32,7 @@ internal static class JsonRecords
         }
         catch (InvalidOperationException e)
         {
-            throw new FormatException("it is not valid Unicode; save the file as UTF-8.", e);
+            throw new FormatException(NotUnicode, e);
         }
     }
 
@@ -54,11 +59,12 @@ internal static class JsonRecords
             throw new FormatException($"it is not a JSON object; {Advice}.");
         }
 
-        if (json.EnumerateObject().Select(static member => member.Name).FirstOrDefault(static name => !Members.Contains(name)) is { } unknown)
+        if (!Utf8.IsValid(JsonMarshal.GetRawUtf8Value(json)))
         {
-            throw new FormatException($"a record has no member '{unknown}'; {Suggestion.For(unknown, Members, Advice)}");
+            throw new FormatException(NotUnicode);
         }
 
+        CheckMembers(json, "a record", Members, Advice);
         if (!json.TryGetProperty("value", out _) && Member(json, "valueBase64") is null)
         {
             throw new FormatException("it has no value; a tombstone needs \"value\": null.");
@@ -67,6 +73,27 @@ internal static class JsonRecords
         if (Member(json, "transaction") is { } state)
         {
             throw new FormatException($"its transaction is {state}; remove the record, or that member to send it anyway.");
+        }
+    }
+
+    private static void CheckMembers(JsonElement json, string owner, string[] known, string advice)
+    {
+        Span<bool> isSeen = stackalloc bool[known.Length];
+        isSeen.Clear();
+        foreach (JsonProperty member in json.EnumerateObject())
+        {
+            int index = Array.IndexOf(known, member.Name);
+            if (index < 0)
+            {
+                throw new FormatException($"{owner} has no member '{member.Name}'; {Suggestion.For(member.Name, known, advice)}");
+            }
+
+            if (isSeen[index])
+            {
+                throw new FormatException($"it has the member '{member.Name}' twice.");
+            }
+
+            isSeen[index] = true;
         }
     }
 
@@ -99,8 +126,14 @@ internal static class JsonRecords
     {
         null => [],
         { ValueKind: JsonValueKind.Object } named => named.EnumerateObject().Select(static one => new Header(one.Name, Bytes(one.Value))),
-        { ValueKind: JsonValueKind.Array } listed => listed.EnumerateArray().Select(static one =>
-            new Header(Member(one, "key")?.ToString() ?? throw new FormatException("one of its headers has no key."), Bytes(one, "value"))),
+        { ValueKind: JsonValueKind.Array } listed => listed.EnumerateArray().Select(HeaderOf),
         _ => throw new FormatException("its headers are not a list."),
     };
+
+    private static Header HeaderOf(JsonElement json)
+    {
+        string key = Member(json, "key")?.ToString() ?? throw new FormatException("one of its headers has no key.");
+        CheckMembers(json, "a header", HeaderMembers, "it has a key and a value");
+        return new Header(key, Bytes(json, "value"));
+    }
 }

@@ -63,7 +63,7 @@ internal sealed class VerifiableConsumerTool : Tool
 
     private Dictionary<string, string> Properties(Invocation run)
     {
-        var properties = run.Get(OldConfig) is { } old ? PropertiesText.Load(OldConfig.Name, old) : Connection.PropertiesOf(run.Parsed);
+        var properties = Connection.PropertiesOf(run.Parsed, OldConfig);
         properties.Remove("key.deserializer");
         properties.Remove("value.deserializer");
         string protocol = run.Get(GroupProtocol)?.ToLowerInvariant() ?? Classic;

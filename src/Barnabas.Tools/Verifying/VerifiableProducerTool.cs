@@ -63,7 +63,7 @@ internal sealed class VerifiableProducerTool : Tool
 
     private Dictionary<string, string> Properties(Invocation run)
     {
-        var properties = run.Get(OldConfig) is { } old ? PropertiesText.Load(OldConfig.Name, old) : Connection.PropertiesOf(run.Parsed);
+        var properties = Connection.PropertiesOf(run.Parsed, OldConfig);
         properties.Remove("key.serializer");
         properties.Remove("value.serializer");
         properties.TryAdd("acks", (run.Get(Acks) ?? -1).ToString(CultureInfo.InvariantCulture));

@@ -49,6 +49,40 @@ public sealed class ConsumeTests : Workstation
     }
 
     [Fact]
+    public async Task Timestamps_may_be_out_of_order()
+    {
+        await using var producer = Kafka.CreateProducer<string, string>();
+        foreach (int minutes in (int[])[-2, -120, 30, -1])
+        {
+            long time = TimeProvider.System.GetUtcNow().AddMinutes(minutes).ToUnixTimeMilliseconds();
+            await producer.SendAsync(new("orders", 0, time, "key", $"{minutes}"));
+        }
+
+        Assert.Equal(["-2", "30", "-1"], await LinesAsync("consume orders --since 1h --until now"));
+    }
+
+    [Theory]
+    [InlineData("topics empty orders --yes", "to 39 of orders-0 were deleted")]
+    [InlineData("topics delete orders --yes; topics create orders -p 3", "created again")]
+    public async Task An_export_fails_if_its_records_are_deleted_meanwhile(string commands, string cause)
+    {
+        // Small fetches keep the consumer from reading everything ahead.
+        await File.WriteAllTextAsync(Path.Combine(Home, "small"), "fetch.max.bytes=1000\nmax.partition.fetch.bytes=1000\nmax.poll.records=1");
+        await LinesAsync("produce orders -p 0", string.Join('\n', Enumerable.Repeat(new string('x', 200_000), 40)));
+        using var pipe = new HeldPipe();
+        var export = RunAsync("consume orders --until end --command-config ~/small", [], pipe);
+        await pipe.Reached.Task.WaitAsync(TimeSpan.FromMinutes(1));
+
+        foreach (string command in commands.Split("; "))
+        {
+            await LinesAsync(command);
+        }
+
+        pipe.Opened.Set();
+        Assert.Contains(cause, (await export).Failed().Error);
+    }
+
+    [Fact]
     public async Task Only_a_group_commits_and_goes_on_where_it_ended()
     {
         await LinesAsync("produce orders", "a");
@@ -59,5 +93,21 @@ public sealed class ConsumeTests : Workstation
         await LinesAsync("produce orders", "b");
         Assert.Contains("makes billing skip 1 record: add --yes", await ErrorAsync("groups seek billing --to end"));
         Assert.Equal(["b"], await LinesAsync("consume orders --until end --group billing"));
+    }
+
+    private sealed class HeldPipe : MemoryStream
+    {
+        public TaskCompletionSource Reached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ManualResetEventSlim Opened { get; } = new();
+
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            Reached.TrySetResult();
+            if (!Opened.Wait(TimeSpan.FromMinutes(1)))
+            {
+                throw new TimeoutException("The pipe was never opened.");
+            }
+        }
     }
 }

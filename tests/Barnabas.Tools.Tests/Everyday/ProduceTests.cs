@@ -49,6 +49,8 @@ public sealed class ProduceTests : Workstation
     [Theory]
     [InlineData("""{"value": }""", "not valid JSON")]
     [InlineData("""{"vaule": "x"}""", "did you mean value?")]
+    [InlineData("""{"value": "x", "headers": [{"key": "h", "vaule": "x"}]}""", "did you mean value?")]
+    [InlineData("""{"value": "x", "value": "y"}""", "twice")]
     [InlineData("""{"key": "x"}""", "a tombstone needs")]
     [InlineData("""{"valueBase64": "?"}""", "not Base64")]
     [InlineData("""{"value": "x", "timestamp": -5}""", "timestamp")]
@@ -60,6 +62,13 @@ public sealed class ProduceTests : Workstation
         Assert.Contains(cause, error);
         Assert.EndsWith("Sent 1 record to orders before it.\n", error);
         Assert.Equal(["a"], await LinesAsync("consume orders --until end"));
+    }
+
+    [Fact]
+    public async Task Json_in_a_code_page_of_Windows_is_refused()
+    {
+        var result = await RunAsync("produce orders --input json", SavedOnWindows("""{"value": {"city": "Köln"}}""", "latin1"));
+        Assert.Contains("save the file as UTF-8", result.Failed().Error);
     }
 
     [Fact]

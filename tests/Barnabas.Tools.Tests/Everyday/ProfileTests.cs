@@ -1,3 +1,7 @@
+using System.CommandLine;
+using Barnabas.Client.Serialization;
+using Barnabas.Tools.CommandLine;
+
 namespace Barnabas.Tools.Tests.Everyday;
 
 public sealed class ProfileTests : Workstation
@@ -48,6 +52,48 @@ public sealed class ProfileTests : Workstation
 
         Assert.Contains("prod is read-only", await ErrorAsync(command, "a"));
         Assert.Empty(await LinesAsync("consume orders --until end"));
+    }
+
+    [Fact]
+    public async Task A_read_only_profile_allows_offsets_and_a_dry_run()
+    {
+        await LinesAsync("consume orders --until end --group billing");
+        await UseAsync($"bootstrap.servers={Kafka.BootstrapServers}", flags: "--read-only");
+
+        Assert.Contains("orders:0:0", await LinesAsync("get-offsets --topic orders --profile prod"));
+        Assert.NotEmpty(await LinesAsync("groups seek billing --to start --topic orders --dry-run"));
+        Assert.Contains("read-only", await ErrorAsync("groups seek billing --to start"));
+    }
+
+    [Theory]
+    [InlineData("topics delete orders --yes --command-config ~/other", "security.protocol=PLAINTEXT", "names no cluster")]
+    [InlineData("console-producer --topic orders --profile prod --producer.config ~/other", "bootstrap.servers=", "both name")]
+    [InlineData("console-producer --topic orders --profile prod --producer.config ~/other", "linger.ms=1", "acks")]
+    public async Task Further_settings_neither_confuse_clusters_nor_replace_the_profile(string command, string other, string error)
+    {
+        await UseAsync($"bootstrap.servers={Kafka.BootstrapServers}\nacks=unusable");
+        await File.WriteAllTextAsync(Path.Combine(Home, "other"), other);
+
+        Assert.Contains(error, await ErrorAsync(command, "a"));
+    }
+
+    [Theory]
+    [InlineData("http://saved.invalid", true)]
+    [InlineData("http://other.invalid", false)]
+    public async Task Only_the_saved_registry_gets_the_saved_login(string url, bool hasLogin)
+    {
+        await UseAsync($"bootstrap.servers={Kafka.BootstrapServers}\nschema.registry.url=http://saved.invalid\nbasic.auth.user.info=a:b");
+        var connection = new Connection { HasDefaults = true, Registry = new Option<string?>("--schema-registry") };
+        connection.Profile.Variables = Variables.GetValueOrDefault;
+
+        var parsed = new Command("console") { connection.Registry }.Parse(["--schema-registry", url]);
+
+        Assert.Equal(hasLogin, connection.PropertiesOf(parsed).ContainsKey("basic.auth.user.info"));
+
+        connection = connection.WithCommandConfig(connection.CommandConfig);
+        parsed = new Command("console-consumer") { connection.Profile }.Parse(["--profile", "prod"]);
+        var saved = new SchemaRegistryOptions();
+        Assert.Equal(hasLogin, ReferenceEquals(saved, connection.RegistryFor(parsed, new() { ["schema.registry.url"] = url }, saved)));
     }
 
     private async Task UseAsync(string properties, string encoding = "utf-8", string flags = "")

@@ -41,10 +41,10 @@ public abstract class Workstation : IAsyncLifetime
         (await RunAsync(command, Encoding.UTF8.GetBytes(input))).Failed().Error;
 
     /// <summary>A ~ stands for <see cref="Home"/>.</summary>
-    protected async Task<ToolResult> RunAsync(string command, byte[] input)
+    protected async Task<ToolResult> RunAsync(string command, byte[] input, MemoryStream? pipe = null)
     {
         string[] words = Array.ConvertAll(OurTool.Words(command), word => word.Replace("~", Home));
-        using var output = new MemoryStream();
+        using var output = pipe ?? new MemoryStream();
         using var error = new StringWriter { NewLine = "\n" };
         var context = new ToolContext(new MemoryStream(input), output, error) { Variables = Variables.GetValueOrDefault };
         int code = await ToolRunner.RunAsync(Cli.CommandCatalog.Find(words[0])!, words[1..], context, default)

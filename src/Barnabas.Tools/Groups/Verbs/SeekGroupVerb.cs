@@ -22,7 +22,7 @@ internal sealed class SeekGroupVerb : Tool
 
     internal override IEnumerable<Argument> Arguments => [Group, Ago];
 
-    private Connection Connection { get; } = Connection.ForChanging();
+    private Connection Connection => field ??= new Connection { HasDefaults = true, OnlyReads = parsed => parsed.Has(DryRun) };
 
     private Confirmation Confirmation => field ??= new Confirmation(Connection);
 
