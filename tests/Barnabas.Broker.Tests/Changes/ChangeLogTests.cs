@@ -15,6 +15,7 @@ public sealed class ChangeLogTests
     private const string Author = "\"User:ANONYMOUS\" at 127.0.0.1 (client \"test\"";
     private const sbyte OfTopic = 2;
     private const sbyte OfBroker = 4;
+    private const sbyte OfLoggers = 8;
 
     private static readonly string[] Settings =
     [
@@ -62,6 +63,7 @@ public sealed class ChangeLogTests
         await ExpectAsync(Set(OfBroker, "1", "listener.name.other.ssl.key.password", "s3cret"), 1,
             "set 'listener.name.other.ssl.key.password'=[hidden] for broker '1'");
         await ExpectAsync(new UnregisterBrokerRequest { BrokerId = 7 }, 0);
+        await ExpectAsync(Set(OfLoggers, "1", ChangeLog.Name, "FATAL"), 1, "changed the log levels of this node");
 
         Assert.Contains($"{Author}, forwarded) deleted topic \"orders\"", ofController.Texts);
         Assert.DoesNotContain("s3cret", ofController.ToString());

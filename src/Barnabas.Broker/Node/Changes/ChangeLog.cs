@@ -32,10 +32,11 @@ internal sealed partial class ChangeLog(ILogger logger) : IChangeObserver
             return;
         }
 
-        string way = $"client {Quote(context.ClientId)}{(context.IsForwarded ? ", forwarded" : "")}";
-        var changes = ChangingApis.Find(request.ApiKey)!(context, request, response);
-        Write(context.Connection.PrincipalText, context.Connection.Host, way, changes);
+        Write(context, ChangingApis.Find(request.ApiKey)!(context, request, response));
     }
+
+    public void OnChangingLogLevels(RequestContext context) =>
+        Write(context, [new Change(ErrorCode.None, "changed the log levels of this node")]);
 
     /// <summary>Creates topics on their first use by a client or, if that is null, by this node.</summary>
     public async Task<CreateTopicsResponse> CreateTopicsAsync(
@@ -59,6 +60,12 @@ internal sealed partial class ChangeLog(ILogger logger) : IChangeObserver
 
     public void Write(string principal, string host, string way, params IEnumerable<Change> changes) =>
         Write($"{Quote(principal)} at {host} ({way})", changes);
+
+    private void Write(RequestContext context, IEnumerable<Change> changes)
+    {
+        string way = $"client {Quote(context.ClientId)}{(context.IsForwarded ? ", forwarded" : "")}";
+        Write(context.Connection.PrincipalText, context.Connection.Host, way, changes);
+    }
 
     private void Write(string author, IEnumerable<Change> changes)
     {

@@ -7,4 +7,7 @@ internal interface IChangeObserver
 {
     /// <summary>The handler may have removed refused parts from the request, and filled in the names of topics.</summary>
     void OnAnswered(RequestContext context, IRequest request, IResponse response);
+
+    /// <summary>Called first, because the new levels may silence the line that would name their author.</summary>
+    void OnChangingLogLevels(RequestContext context);
 }
