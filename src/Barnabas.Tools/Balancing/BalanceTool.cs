@@ -20,7 +20,11 @@ internal sealed class BalanceTool : Tool
 
     internal override IEnumerable<Option> Options => [Execute, Status, Cancel, Throttle, Exclude, .. Connection.All];
 
-    private Connection Connection { get; } = Connection.ForChanging();
+    private Connection Connection => field ??= new Connection
+    {
+        HasDefaults = true,
+        OnlyReads = parsed => !parsed.Has(Execute) && !parsed.Has(Cancel) && !parsed.Has(Throttle),
+    };
 
     private Option<bool> Execute { get; } = Flags.Switch("--execute", "Carries out the plan, which is otherwise only printed.");
 

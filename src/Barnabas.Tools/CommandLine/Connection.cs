@@ -39,7 +39,8 @@ internal sealed class Connection
 
     /// <summary>Whether the command may use a read-only profile. In Kafka's tools, these two actions exclude all others.</summary>
     public Func<ParseResult, bool> OnlyReads { get; init; } =
-        static parsed => parsed.CommandResult.Command.Options.Any(flag => flag.Name is "--list" or "--describe" && parsed.Has(flag));
+        static parsed => parsed.CommandResult.Command.Name.Split('-')[0] is "list" or "describe"
+            || parsed.CommandResult.Command.Options.Any(flag => flag.Name is "--list" or "--describe" && parsed.Has(flag));
 
     /// <summary>The tool's flag for a schema registry. Another registry than the profile's does not get its credentials.</summary>
     public Option<string?>? Registry { get; init; }

@@ -22,6 +22,12 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
         var stable = await visible.FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
         var starts = await FindOrEndAsync(since is { } first ? OffsetSpec.ForTimestamp(first) : OffsetSpec.Earliest).ConfigureAwait(false);
         var ends = until is { } last ? await FindOrEndAsync(OffsetSpec.ForTimestamp(last + 1)).ConfigureAwait(false) : written;
+        if (partitions.Any(id => ends[id] < written[id]))
+        {
+            // Brokers index only ascending times, so nothing but reading all the rest could tell.
+            run.Context.Error.WriteLine("Each partition ends at its first later record. If timestamps are out of order, use --until end.");
+        }
+
         foreach (TopicPartition held in partitions.Where(id => stable[id] < ends[id]))
         {
             ends[held] = stable[held];

@@ -23,6 +23,9 @@ internal sealed class Presenter(ToolContext context, OutputForm form)
         Out = new AnsiConsoleOutput(context.Screen),
         Ansi = context.IsTerminal ? AnsiSupport.Detect : AnsiSupport.No,
         Interactive = InteractionSupport.No,
+
+        // They would write colours into a pipe on GitHub's runners.
+        Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
     });
 
     /// <summary>Shows a result.</summary>

@@ -19,7 +19,10 @@ public sealed class ConsumeTests : Workstation
             await producer.SendAsync(new("orders", age % 2, time, $"k{age % 10}", $"{age}"));
         }
 
-        Assert.Equal(expected, string.Join(' ', await LinesAsync($"consume orders {flags}")));
+        var result = (await RunAsync($"consume orders {flags}", [])).Succeeded();
+
+        Assert.Equal(expected, string.Join(' ', result.Lines));
+        Assert.Equal(flags.Contains("--until 1.5h"), result.Error.Contains("If timestamps are out of order"));
     }
 
     [Theory]

@@ -96,6 +96,15 @@ public sealed class ProfileTests : Workstation
         Assert.Equal(hasLogin, ReferenceEquals(saved, connection.RegistryFor(parsed, new() { ["schema.registry.url"] = url }, saved)));
     }
 
+    [Theory]
+    [InlineData("balance --status")]
+    [InlineData("features --profile prod describe")]
+    public async Task A_read_only_profile_may_look(string command)
+    {
+        await UseAsync($"bootstrap.servers={Kafka.BootstrapServers}", flags: "--read-only");
+        Assert.NotEmpty(await LinesAsync(command));
+    }
+
     private async Task UseAsync(string properties, string encoding = "utf-8", string flags = "")
     {
         Variables.Remove(ServersVariable);

@@ -31,6 +31,7 @@ public sealed class TableListingTests
         listing.Add("billing", "orders", 0, 500L, 300_000L, 299_500L, member, client);
         using var text = new StringWriter { NewLine = "\n" };
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(text), Ansi = AnsiSupport.No, Interactive = InteractionSupport.No });
+        console.Profile.Capabilities.Ansi = false;
         console.Profile.Width = Width;
         TableListing.Draw(console, listing);
         string[] lines = text.ToString().Split('\n');
