@@ -46,7 +46,7 @@ public sealed class PartitionLog
         _closing = new LogClosing(_state, _flusher, _compaction);
         Relocation = new LogRelocation(_state, _writer, _retention, _compaction);
         Salvage = new LogSalvage(_state);
-        Damage = new LogDamage(_state, loaded.Recovery);
+        Damage = new LogDamage(_state);
         Recovery = loaded.Recovery;
         WasDamaged = loaded.IsDamaged;
     }

@@ -49,6 +49,39 @@ public sealed class MovingLogsTests : IDisposable
         Assert.Empty(Directory.GetDirectories(_root.Combine("a")));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Hole_outlasts_a_move_and_restarts_until_it_is_cut_off_or_deleted(bool isCut)
+    {
+        using (LogManager manager = Open())
+        {
+            string segment = Path.Combine(Fill(manager, 20).DirectoryPath, "00000000000000000000.log");
+            manager.Shutdown(1);
+            File.WriteAllBytes(segment, File.ReadAllBytes(segment)[..^1]);
+            File.Delete(Path.ChangeExtension(segment, "index"));
+        }
+
+        using (LogManager manager = Open())
+        {
+            PartitionLog original = manager.Get(Partition)!;
+            PartitionLog copy = manager.Moving.Begin(original, Other(manager));
+            Assert.Equal((ErrorCode.None, true), manager.Moving.TryFinish(original, copy, static () => { }));
+        }
+
+        using (LogManager manager = Open())
+        {
+            PartitionLog log = Fill(manager, 1);
+            Assert.Equal((0, true, false), (log.Damage.From, log.Damage.MaySkipHole(0), log.Damage.MaySkipHole(15)));
+            Assert.Equal(ErrorCode.None, isCut ? log.TruncateTo(0) : log.DeleteRecords(15));
+            Assert.Null(Fill(manager, 20).Damage.From);
+            manager.Shutdown(1);
+        }
+
+        using LogManager last = Open();
+        Assert.Null(last.Get(Partition)!.Damage.From);
+    }
+
     [Fact]
     public void Copy_follows_an_original_that_loses_records_at_both_ends()
     {

@@ -330,6 +330,7 @@ internal sealed class LogLoader
         }
 
         _notes.Remove(note => note.Kind == NoteKind.Flushed && note.Offset > end);
+        _notes.Remove(note => note.Kind == NoteKind.Hole && (note.Offset > end || note.Offset <= localStart));
         if (_notes.Announcement is { } change)
         {
             _options.UnlessDiskFull(() =>

@@ -202,12 +202,17 @@ internal sealed class LogRecovery(
             _context.Salvages.Add(isDamage ? SalvageReason.Damaged : SalvageReason.Unconfirmed);
         }
 
+        long? next = segments.ElementAtOrDefault(index + 1)?.BaseOffset;
+        if (next is { } end && end > scanned.NextOffset)
+        {
+            options.UnlessDiskFull(() => notes.NoteHole(scanned.NextOffset, end));
+        }
+
         syncer.SyncDirectory(options.Directory);
         _truncations.Add(new RecoveryTruncation(segment.Log.Path, scanned.ValidBytes, scanned.NextOffset, bytes, later, fault));
         StorageLog.Truncated(_context.Logger, segment.Log.Path, scanned.ValidBytes, scanned.NextOffset - 1, fault, bytes, later);
         if (isDamage)
         {
-            long? next = segments.ElementAtOrDefault(index + 1)?.BaseOffset;
             _context.Report(new LogEvent.Damaged(options.TopicPartition, scanned.NextOffset, fault, salvage.Directory) { ResumesAt = next });
         }
         else if (salvage.Directory is { } kept)

@@ -1,45 +1,43 @@
+using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Loading;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
 
 /// <summary>
-/// Knows the first segment of a log that was found damaged in this run. A leader sends its files unchecked, so it verifies
-/// batches only on suspicion. Thread-safe.
+/// Knows a log's holes, and the first segment in which this run has found a bad batch. A leader sends its files unchecked,
+/// so it verifies batches only on suspicion. Thread-safe.
 /// </summary>
-internal sealed class LogDamage
+internal sealed class LogDamage(LogState state)
 {
     private const int HeaderBufferBytes = 4096;
 
-    private readonly LogState _state;
+    private readonly LogState _state = state;
     private volatile LogSegment? _segment;
-    private volatile Hole[] _holes;
     private bool _isVerifying;
     private long _owed = -1;
-
-    /// <summary>A recovery that has cut any segment but the last has left a hole.</summary>
-    public LogDamage(LogState state, RecoveryReport? recovery)
-    {
-        _state = state;
-        SegmentSet segments = state.Segments;
-        _holes =
-        [
-            .. from cut in recovery?.Truncations ?? []
-               where cut.Offset < state.LogEndOffset
-               let index = Math.Max(segments.Floor(cut.Offset), 0)
-               where segments[index].Log.Path == cut.File && index + 1 < segments.Count
-               select new Hole(segments[index], cut.Offset, segments[index + 1].BaseOffset),
-        ];
-        _segment = _holes.FirstOrDefault()?.Segment;
-    }
 
     /// <summary>
     /// The offset from which the log has to be copied again, or null. It is the start of a segment, because the offsets
     /// within a damaged one cannot be trusted.
     /// </summary>
-    public long? From => _segment is { } segment && Has(segment) ? segment.BaseOffset : null;
+    public long? From
+    {
+        get
+        {
+            long? from = _segment is { } segment && Has(segment) ? segment.BaseOffset : null;
+            foreach (LogNote note in _state.Notes.All)
+            {
+                if (IsHole(note))
+                {
+                    from = Math.Min(from ?? long.MaxValue, SegmentStartOf(note));
+                }
+            }
+
+            return from;
+        }
+    }
 
     /// <summary>The high watermark before the cut, while the controller believes that the log still reaches it. Otherwise null.</summary>
     public long? Owed
@@ -49,24 +47,33 @@ internal sealed class LogDamage
     }
 
     /// <summary>Called when the log has been cut at <see cref="From"/>.</summary>
-    public void Forget()
-    {
-        _segment = null;
-        _holes = [];
-    }
+    public void Forget() => _segment = null;
 
-    /// <summary>Whether the start has found any offsets of a range missing, before others that are there.</summary>
-    public bool HasHoleIn(long from, long end)
+    /// <summary>Whether a start has found any offsets of a range missing, before others that are there.</summary>
+    public bool HasHoleIn(long from, long end) => _state.Notes.All.Any(note => IsHole(note) && note.From < end && from < note.Offset);
+
+    /// <summary>Whether a read from an offset could pass a hole. Compaction or a move may have put one inside a segment.</summary>
+    public bool MaySkipHole(long offset)
     {
-        foreach (Hole hole in _holes)
+        foreach (LogNote note in _state.Notes.All)
         {
-            if (hole.From < end && from < hole.End && Has(hole.Segment) && From is not null)
+            if (IsHole(note) && offset < note.Offset && offset >= SegmentStartOf(note))
             {
                 return true;
             }
         }
 
         return false;
+    }
+
+    /// <summary>Called before this log replaces the one from which it was copied.</summary>
+    public ErrorCode TakeHolesOf(LogDamage original)
+    {
+        List<LogNote> holes = [.. original._state.Notes.All.Where(original.IsHole)];
+        lock (_state.AppendLock)
+        {
+            return holes.Count == 0 ? ErrorCode.None : _state.Change(() => holes.ForEach(_state.Notes.Add));
+        }
     }
 
     /// <summary>Checks about so many bytes from an offset on, in the background, while this replica leads an epoch.</summary>
@@ -118,6 +125,14 @@ internal sealed class LogDamage
         }
 
         return batches.Fault is { } fault ? (batches.Position, fault) : null;
+    }
+
+    private bool IsHole(LogNote note) => note.Kind == NoteKind.Hole && note.Offset > _state.LocalStart;
+
+    private long SegmentStartOf(LogNote hole)
+    {
+        SegmentSet segments = _state.Segments;
+        return segments[Math.Max(segments.Floor(hole.From), 0)].BaseOffset;
     }
 
     private bool Has(LogSegment segment)
@@ -175,6 +190,4 @@ internal sealed class LogDamage
             return true;
         }
     }
-
-    private sealed record Hole(LogSegment Segment, long From, long End);
 }

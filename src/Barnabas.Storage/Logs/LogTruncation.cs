@@ -165,7 +165,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
             segments[last].EndAt(size, state.Context.Now);
             Lower(offset, Math.Min(state.LogStartOffset, offset), Math.Min(state.LocalStart, offset));
             DeleteFrom(segments, last + 1);
-            state.Notes.Remove(note => note.Kind == NoteKind.After && note.Offset > offset);
+            state.Notes.Remove(note => note.Kind is NoteKind.After or NoteKind.Hole && note.Offset > offset);
             if (state.Notes.Find(note => note.Kind == NoteKind.Flushed && note.Offset > offset) is { } flushed)
             {
                 state.Notes.Replace(flushed, flushed with { Offset = offset });
@@ -205,7 +205,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
     private void DropAll(long start, long end)
     {
         DeleteFrom(state.Segments, 0);
-        state.Notes.Remove(static other => other.Kind is NoteKind.After or NoteKind.Flushed);
+        state.Notes.Remove(static other => other.Kind is NoteKind.After or NoteKind.Flushed or NoteKind.Hole);
         state.Snapshots.DeleteAll();
         state.Epochs.Delete();
         state.Segments = SegmentSet.Empty.With(state.NewSegment(end));

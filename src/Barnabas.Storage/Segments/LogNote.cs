@@ -6,15 +6,17 @@ namespace Barnabas.Storage.Segments;
 /// A fact for the next start, in the name of an empty file: see docs/design/storage.md. The name ends in <c>.deleted</c>, so Apache Kafka and earlier releases
 /// remove the file, and it cannot outlive a run of software that does not keep it true.
 /// </summary>
-internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes = 0, Guid TopicId = default)
+internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes = 0, Guid TopicId = default, long From = 0)
 {
     private const string TopicPrefix = "topic-";
     private const string AfterPrefix = "after-";
+    private const string HolePrefix = "hole-";
 
     public string FileName => Kind switch
     {
         NoteKind.Topic => $"{TopicPrefix}{TopicId:N}",
         NoteKind.After => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{AfterPrefix}{Bytes}")),
+        NoteKind.Hole => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{HolePrefix}{From}")),
         NoteKind.Cut => LogFileNames.Of(Offset, ".cut"),
         NoteKind.Reset => LogFileNames.Of(Offset, ".reset"),
         NoteKind.Void => LogFileNames.Of(Offset, ".void"),
@@ -52,6 +54,13 @@ internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes =
         {
             return long.TryParse(fact[AfterPrefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out long bytes)
                 ? new LogNote(NoteKind.After, offset, bytes)
+                : null;
+        }
+
+        if (fact.StartsWith(HolePrefix, StringComparison.Ordinal))
+        {
+            return long.TryParse(fact[HolePrefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out long from)
+                ? new LogNote(NoteKind.Hole, offset, From: from)
                 : null;
         }
 

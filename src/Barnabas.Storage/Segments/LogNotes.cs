@@ -13,6 +13,8 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
     private ImmutableArray<LogNote> _notes = [.. names.Select(LogNote.Parse).OfType<LogNote>()];
     private ImmutableArray<LogNote> _owed = [];
 
+    public ImmutableArray<LogNote> All => _notes;
+
     /// <summary>The cut or reset that is not finished. There is at most one.</summary>
     public LogNote? Announcement => Find(static note => note.IsAnnouncement);
 
@@ -121,6 +123,14 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
         {
             Remove(static note => note.Kind == NoteKind.Lost);
         }
+    }
+
+    /// <inheritdoc cref="NoteLost"/>
+    public void NoteHole(long from, long end)
+    {
+        var hole = new LogNote(NoteKind.Hole, end, From: from);
+        Remember(hole);
+        Add(hole);
     }
 
     /// <summary>Removes the notes with the lowest offsets first. Returns whether there were any.</summary>

@@ -26,4 +26,7 @@ internal enum NoteKind
 
     /// <summary><c>0.lost.deleted</c>: the log may have lost records or stand in for a lost one, and has not caught up with a leader or the remote store.</summary>
     Lost,
+
+    /// <summary><c>N.hole-FROM.deleted</c>: damage, and not compaction, has taken the offsets from FROM to below N.</summary>
+    Hole,
 }

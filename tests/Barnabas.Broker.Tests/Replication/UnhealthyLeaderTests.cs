@@ -138,9 +138,11 @@ public sealed class UnhealthyLeaderTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Longest_log_has_its_hole_filled_if_a_shorter_one_has_the_records(bool isFilled)
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public async Task Longest_log_has_its_hole_filled_if_a_shorter_one_has_the_records(bool isFilled, bool restarts)
     {
         await using var site = await QuorumSite.StartAsync();
         var shorterDisk = new MemoryDisk(TimeProvider.System);
@@ -157,6 +159,10 @@ public sealed class UnhealthyLeaderTests
         await longest.StopAsync();
         SpoilLastBatch(_disk);
         _disk.DeleteFile(Path.ChangeExtension(Segment, "index"));
+        if (restarts)
+        {
+            await (await StartAsync(site, 1, _disk)).StopAsync();
+        }
 
         var emptyDisk = new MemoryDisk(TimeProvider.System);
         await StartAsync(site, 2, emptyDisk);

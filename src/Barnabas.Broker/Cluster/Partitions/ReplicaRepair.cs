@@ -125,7 +125,7 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
     /// hole, and could then lead with it.
     /// </summary>
     public bool Withholds(long offset) =>
-        partition.Log.Damage.HasHoleIn(offset, offset + 1) && MayRepair && !_lacksSource && _state is { Replicas.Length: > 1 };
+        partition.Log.Damage.MaySkipHole(offset) && MayRepair && !_lacksSource && _state is { Replicas.Length: > 1 };
 
     /// <summary>Makes a leader check records that could not be read, or that a follower keeps asking for.</summary>
     public void Verify(long offset, int bytes)

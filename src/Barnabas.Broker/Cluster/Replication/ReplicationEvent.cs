@@ -45,7 +45,8 @@ internal static class ReplicationEvent
     {
         protected override string Predicate =>
             $"stays damaged, because no running replica has it intact from offset {From} on: {Faults}. Readers skip a hole, and "
-            + "stop at a bad batch. Save what the replicas have with kafka-dump-log.sh, then pass the damage with kafka-delete-records.sh";
+            + "stop at a bad batch. If the bad batches differ, add a replica and let the damaged ones lead in turn, so that it copies "
+            + "from each. Otherwise save the records with kafka-dump-log.sh, then pass the damage with kafka-delete-records.sh";
     }
 
     public sealed record OnlyReplicaMissing(TopicPartition Partition, string DirectoryId) : ReplicaEvent(Partition, LogLevel.Error)

@@ -223,6 +223,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             if (bytes == 0)
             {
                 ErrorCode error = copy.Relocation.ExtendTo(original.LogEndOffset);
+                error = error != ErrorCode.None ? error : copy.Damage.TakeHolesOf(original.Damage);
                 if (error == ErrorCode.None)
                 {
                     original.Relocation.PassStateTo(copy.Relocation);
