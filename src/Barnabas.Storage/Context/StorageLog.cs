@@ -98,7 +98,7 @@ internal static partial class StorageLog
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The ends of the logs cannot be kept in shared memory, so elections will take a kill of this broker for a power failure: {Reason}")]
+        Message = "The ends of the logs cannot be remembered, so elections will take a kill of this broker for a power failure: {Reason}")]
     public static partial void EndsNotRemembered(ILogger logger, string reason);
 
     [LoggerMessage(Message = "{Partition}{Text}")]

@@ -2,7 +2,7 @@ namespace Barnabas.Storage.Disk;
 
 /// <summary>
 /// Named memory that outlasts a process, but not its machine's power. A block has every write or is gone as a whole.
-/// Writes within its length never wait or fail. Every other failure is an <see cref="IOException"/>.
+/// Every failure is an <see cref="IOException"/>.
 /// </summary>
 internal interface IHostMemory
 {
@@ -13,4 +13,7 @@ internal interface IHostMemory
     IDiskFile Create(string name);
 
     void Delete(string name);
+
+    /// <summary>Marks one block as in use, and deletes those with the prefix that have not been for a week.</summary>
+    void Tidy(string prefix, string inUse);
 }

@@ -1,62 +1,35 @@
 using System.IO.MemoryMappedFiles;
-using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Storage.Disk;
 
-/// <summary>Linux's shared memory. A block is locked while its process runs, so no other can read it. Stateless.</summary>
-[SupportedOSPlatform("linux")]
-internal sealed class SharedMemory : IHostMemory
+/// <summary>Linux's shared memory, which is written without a system call. Stateless.</summary>
+internal sealed class SharedMemory() : HostFiles(Folder)
 {
     private const string Folder = "/dev/shm";
-    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    public byte[]? Read(string name) => Translated(() =>
-    {
-        string path = Path.Combine(Folder, name);
-
-        // Every user may create files there.
-        return File.Exists(path) && File.GetUnixFileMode(path) == Private ? File.ReadAllBytes(path) : null;
-    });
-
-    public IDiskFile Create(string name) => Translated(() =>
-    {
-        if (new DriveInfo(Folder).DriveType != DriveType.Ram)
-        {
-            throw new IOException($"{Folder} is not a file system in memory.");
-        }
-
-        Delete(name);
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.ReadWrite,
-            Share = FileShare.None,
-            UnixCreateMode = Private,
-        };
-        return new Block(new FileStream(Path.Combine(Folder, name), options));
-    });
-
-    public void Delete(string name)
-    {
-        string path = Path.Combine(Folder, name);
-        if (File.Exists(path))
-        {
-            FileDisk.Instance.DeleteFile(path);
-        }
-    }
-
-    private static T Translated<T>(Func<T> call)
+    /// <summary>Whether the process that replaces this one will have the same shared memory.</summary>
+    public static bool OutlastsProcess()
     {
         try
         {
-            return call();
+            bool isInPod = Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is not null;
+            return OperatingSystem.IsLinux() && IsLasting(File.ReadLines("/proc/self/mounts"), isInPod);
         }
-        catch (UnauthorizedAccessException refusal)
+        catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
         {
-            throw new IOException(refusal.Message, refusal);
+            return false;
         }
     }
+
+    /// <summary>Container runtimes call their mount "shm". It ends with the container, unless it belongs to a pod.</summary>
+    public static bool IsLasting(IEnumerable<string> mounts, bool isInPod) =>
+        mounts.Select(static line => line.Split(' ')).LastOrDefault(static mount => mount is [_, Folder, ..])
+            is [var source, _, "tmpfs", ..] && (source != "shm" || isInPod);
+
+    protected override byte[] ContentOf(string name, byte[] file) => file;
+
+    protected override IDiskFile BlockOf(string name, FileStream file) => new Block(file);
 
     /// <summary>The garbage collector unmaps its views, so that a write needs no lock against growing and closing.</summary>
     private sealed class Block(FileStream file) : IDiskFile

@@ -47,6 +47,7 @@ internal sealed class LogMaintenance(
         if (retention)
         {
             Try("The expiry of strays", () => StrayExpiry.Run(manager, directory, context, now));
+            context.Try("The expiry of remembered ends", manager.Ends.Tidy);
 
             // Names hash differently in each process, and a simulation has to repeat the deletions in the same order.
             logs = logs.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal);

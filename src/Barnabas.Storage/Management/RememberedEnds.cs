@@ -16,6 +16,7 @@ namespace Barnabas.Storage.Management;
 internal sealed class RememberedEnds(LogManager manager, IHostMemory? memory, ILogger logger) : IDisposable
 {
     private const long NoEpoch = -1;
+    private const string Prefix = "barnabas-ends-";
 
     /// <summary>A cache line, so that appends to different logs do not slow each other down. Slot 0 is the header.</summary>
     private const int SlotBytes = 64;
@@ -31,13 +32,14 @@ internal sealed class RememberedEnds(LogManager manager, IHostMemory? memory, IL
     private readonly Stack<int> _free = [];
     private volatile IDiskFile? _block;
     private volatile bool _isVoid;
+    private volatile bool _hasGivenUp;
     private long _epoch = NoEpoch;
 
     /// <summary>The broker epoch of the last run if it was killed, and the logs have all that it wrote. Otherwise -1.</summary>
     public long ProvenEpoch { get; private set; } = NoEpoch;
 
     /// <summary>Another layout needs another name.</summary>
-    private string? Name => manager.Directories[0].Meta?.DirectoryId is { } id ? $"barnabas-ends-{KafkaUuid.ToText(id)}" : null;
+    private string? Name => manager.Directories[0].Meta?.DirectoryId is { } id ? Prefix + KafkaUuid.ToText(id) : null;
 
     /// <summary>Called when the logs are loaded.</summary>
     public void Check() => Use((host, name) =>
@@ -120,7 +122,23 @@ internal sealed class RememberedEnds(LogManager manager, IHostMemory? memory, IL
     {
         _isVoid = true;
         Interlocked.MemoryBarrier();
-        _block?.Write([1], VoidAt);
+        try
+        {
+            _block?.Write([1], VoidAt);
+        }
+        catch (IOException)
+        {
+            Discard();
+        }
+    }
+
+    /// <summary>Called every few minutes, to remove what brokers have left that were killed and never came back.</summary>
+    public void Tidy()
+    {
+        if (_block is not null)
+        {
+            memory!.Tidy(Prefix, Name!);
+        }
     }
 
     /// <summary>Called after a clean stop, whose marker says the same.</summary>
@@ -130,8 +148,40 @@ internal sealed class RememberedEnds(LogManager manager, IHostMemory? memory, IL
 
     private static ulong KeyOf(TopicPartition partition) => XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(partition.ToString()));
 
-    private static void Write(IDiskFile block, int position, in Entry entry) =>
-        block.Write(MemoryMarshal.AsBytes(new ReadOnlySpan<Entry>(in entry)), position);
+    /// <summary>A failure costs the proof, and not the append.</summary>
+    private void Write(IDiskFile block, int position, in Entry entry)
+    {
+        try
+        {
+            if (!_hasGivenUp)
+            {
+                block.Write(MemoryMarshal.AsBytes(new ReadOnlySpan<Entry>(in entry)), position);
+            }
+        }
+        catch (IOException failure)
+        {
+            GiveUp(failure);
+        }
+    }
+
+    private void GiveUp(IOException failure)
+    {
+        Void();
+        _hasGivenUp = true;
+        StorageLog.EndsNotRemembered(logger, failure.Message);
+    }
+
+    private void Discard()
+    {
+        try
+        {
+            memory!.Delete(Name!);
+        }
+        catch (IOException failure)
+        {
+            StorageLog.TaskFailed(logger, failure, "The deletion of outdated remembered ends");
+        }
+    }
 
     private IDiskFile Create(IHostMemory host, string name)
     {
@@ -171,8 +221,7 @@ internal sealed class RememberedEnds(LogManager manager, IHostMemory? memory, IL
         }
         catch (IOException failure)
         {
-            Void();
-            StorageLog.EndsNotRemembered(logger, failure.Message);
+            GiveUp(failure);
         }
     }
 

@@ -23,4 +23,9 @@ internal sealed class NodeMemory(TimeProvider time) : IHostMemory
     public IDiskFile Create(string name) => _blocks[name] = new MemoryFile(time);
 
     public void Delete(string name) => _blocks.TryRemove(name, out _);
+
+    public void Tidy(string prefix, string inUse)
+    {
+        // The blocks end with the embedded broker.
+    }
 }

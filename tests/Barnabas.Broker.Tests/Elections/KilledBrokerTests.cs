@@ -8,13 +8,17 @@ using Barnabas.Testing.Disks;
 namespace Barnabas.Broker.Tests.Elections;
 
 /// <summary>Which epoch a broker claims after a kill. It had epoch 9, and two unflushed records in each of many logs.</summary>
-public sealed class KilledBrokerTests
+public sealed class KilledBrokerTests : IDisposable
 {
     private const int Logs = 70;
 
     private static readonly TopicPartition Last = new("t", Logs - 1);
     private static readonly string Home = LogDirectory.FullPath("/data");
     private static readonly string Folder = Path.Combine(Home, Last.ToString());
+
+    private readonly DirectoryInfo _temporary = Directory.CreateTempSubdirectory();
+
+    public void Dispose() => _temporary.Delete(recursive: true);
 
     [Theory]
     [InlineData("nothing", 9)]
@@ -30,10 +34,44 @@ public sealed class KilledBrokerTests
     public void Only_logs_that_reach_their_remembered_ends_count_as_whole(string happened, long epoch)
     {
         Assert.Equal(epoch, EpochAfter(happened, new NodeMemory(TimeProvider.System)));
+        Assert.Equal(epoch, EpochAfter(happened, new CachedFiles(_temporary.FullName, BootId.For)));
         if (OperatingSystem.IsLinux())
         {
             Assert.Equal(epoch, EpochAfter(happened, new SharedMemory()));
         }
+    }
+
+    [Fact]
+    public void A_file_from_before_the_machine_restarted_proves_nothing() =>
+        Assert.Equal(-1, EpochAfter("nothing", new CachedFiles(_temporary.FullName, static _ => Guid.NewGuid())));
+
+    [Fact]
+    public void An_end_that_cannot_be_written_costs_the_proof_but_not_the_append() =>
+        Assert.Equal(-1, EpochAfter("memory failed", new CachedFiles(_temporary.FullName, BootId.For)));
+
+    [Theory]
+    [InlineData("tmpfs /dev/shm tmpfs rw 0 0", false, true)]
+    [InlineData("shm /dev/shm tmpfs rw 0 0", false, false)]
+    [InlineData("shm /dev/shm tmpfs rw 0 0", true, true)]
+    [InlineData("shm /dev/shm tmpfs rw 0 0|tmpfs /dev/shm tmpfs rw 0 0", false, true)]
+    [InlineData("/dev/sda1 /dev/shm ext4 rw 0 0", true, false)]
+    [InlineData("tmpfs /run tmpfs rw 0 0", false, false)]
+    public void Shared_memory_is_used_only_if_it_outlasts_the_container(string mounts, bool isInPod, bool isUsed) =>
+        Assert.Equal(isUsed, SharedMemory.IsLasting(mounts.Split('|'), isInPod));
+
+    [Fact]
+    public void Blocks_are_deleted_a_week_after_their_last_use()
+    {
+        var memory = new CachedFiles(_temporary.FullName, BootId.For);
+        using IDiskFile running = memory.Create("ends-running");
+        Array.ForEach(["ends-gone", "foreign"], name => memory.Create(name).Dispose());
+        Array.ForEach(_temporary.GetFiles(), static file => file.LastWriteTimeUtc -= TimeSpan.FromDays(8));
+        memory.Create("ends-killed").Dispose();
+
+        memory.Tidy("ends-", "ends-running");
+        memory.Tidy("ends-", "ends-neighbour");
+
+        Assert.Equal(["ends-killed", "ends-running", "foreign"], _temporary.GetFiles().Select(static file => file.Name).Order());
     }
 
     private static long EpochAfter(string happened, IHostMemory memory)
@@ -81,6 +119,10 @@ public sealed class KilledBrokerTests
                 break;
             case "repair unfinished":
                 logs.Get(Last)!.NoteLost(true);
+                break;
+            case "memory failed":
+                logs.Ends.Dispose();
+                Assert.Equal(ErrorCode.None, logs.Get(Last)!.AppendAsFollower(Batches(3, epoch: 2).AsMemory(Batches(2, epoch: 2).Length), 2).ErrorCode);
                 break;
             case "memory lost":
                 logs.Ends.Delete();

@@ -49,10 +49,10 @@ public sealed record BrokerOptions
     /// <summary>The disk that holds the log directories.</summary>
     public IDisk Disk { get; init; } = FileDisk.Instance;
 
-    /// <summary>Lets a broker that was killed prove that it has lost nothing. Null if the machine has no such memory.</summary>
+    /// <summary>Lets a broker that was killed prove that it has lost nothing. Null by default on a simulated disk.</summary>
     internal IHostMemory? HostMemory
     {
-        get => field ?? (Disk is FileDisk && OperatingSystem.IsLinux() ? new SharedMemory() : null);
+        get => field ?? (Disk is FileDisk ? HostFiles.OfThisMachine() : null);
         init;
     }
 
