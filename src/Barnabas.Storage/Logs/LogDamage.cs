@@ -49,7 +49,7 @@ internal sealed class LogDamage(LogState state)
     /// <summary>Called when the log has been cut at <see cref="From"/>.</summary>
     public void Forget() => _segment = null;
 
-    /// <summary>Whether a start has found any offsets of a range missing, before others that are there.</summary>
+    /// <summary>Whether damage has taken any offsets of a range, before others that are there.</summary>
     public bool HasHoleIn(long from, long end) => _state.Notes.All.Any(note => IsHole(note) && note.From < end && from < note.Offset);
 
     /// <summary>Whether a read from an offset could pass a hole. Compaction or a move may have put one inside a segment.</summary>
@@ -66,14 +66,43 @@ internal sealed class LogDamage(LogState state)
         return false;
     }
 
-    /// <summary>Called before this log replaces the one from which it was copied.</summary>
-    public ErrorCode TakeHolesOf(LogDamage original)
+    /// <summary>The holes that end after an offset, or null if there are none.</summary>
+    public List<(long From, long End)>? HolesAfter(long offset)
     {
-        List<LogNote> holes = [.. original._state.Notes.All.Where(original.IsHole)];
-        lock (_state.AppendLock)
+        List<(long From, long End)>? holes = null;
+        foreach (LogNote note in _state.Notes.All)
         {
-            return holes.Count == 0 ? ErrorCode.None : _state.Change(() => holes.ForEach(_state.Notes.Add));
+            if (IsHole(note) && offset < note.Offset)
+            {
+                holes ??= [];
+                holes.Add((note.From, note.Offset));
+            }
         }
+
+        return holes;
+    }
+
+    /// <summary>Called before this log replaces the one from which it was copied.</summary>
+    public ErrorCode TakeHolesOf(LogDamage original) => original.HolesAfter(0) is { } holes ? Note(holes) : ErrorCode.None;
+
+    /// <summary>Runs the append of a leader's batches. The holes that they pass are noted first, in case of a crash.</summary>
+    public ErrorCode AppendAcross(List<(long From, long End)> holes, ReadOnlySpan<byte> batches, Func<ErrorCode> append)
+    {
+        long end = _state.LogEndOffset;
+        long last = -1;
+        while (BatchFrame.TryParse(batches, out BatchFrame frame) && frame.Size <= batches.Length)
+        {
+            last = frame.LastOffset;
+            batches = batches[(int)frame.Size..];
+        }
+
+        var passed = holes.Where(hole => hole.End > end && hole.End <= last);
+        ErrorCode error = Note([.. passed.Select(hole => (Math.Max(hole.From, end), hole.End))]);
+        error = error != ErrorCode.None ? error : append();
+
+        // Another leader may have the records of a hole that the append has not reached.
+        ErrorCode undone = Change(() => _state.Notes.Remove(note => note.Kind == NoteKind.Hole && note.Offset > _state.LogEndOffset));
+        return error != ErrorCode.None ? error : undone;
     }
 
     /// <summary>Checks about so many bytes from an offset on, in the background, while this replica leads an epoch.</summary>
@@ -127,7 +156,19 @@ internal sealed class LogDamage(LogState state)
         return batches.Fault is { } fault ? (batches.Position, fault) : null;
     }
 
-    private bool IsHole(LogNote note) => note.Kind == NoteKind.Hole && note.Offset > _state.LocalStart;
+    private ErrorCode Note(List<(long From, long End)> holes) =>
+        Change(() => holes.ForEach(hole => _state.Notes.NoteHole(hole.From, hole.End)));
+
+    private ErrorCode Change(Action change)
+    {
+        lock (_state.AppendLock)
+        {
+            return _state.Change(change);
+        }
+    }
+
+    private bool IsHole(LogNote note) =>
+        note.Kind == NoteKind.Hole && note.Offset > _state.LocalStart && note.Offset <= _state.LogEndOffset;
 
     private long SegmentStartOf(LogNote hole)
     {

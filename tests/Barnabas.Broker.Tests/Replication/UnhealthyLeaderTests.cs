@@ -116,15 +116,17 @@ public sealed class UnhealthyLeaderTests
     }
 
     [Fact]
-    public async Task Two_replicas_with_a_bad_byte_each_keep_their_records_and_take_writes()
+    public async Task Two_replicas_with_a_bad_byte_each_take_writes_and_pass_on_what_is_intact()
     {
         await using var site = await QuorumSite.StartAsync(settings: TwoInSync);
         var log = new LogLines();
         var leader = await site.StartBrokerAsync(1, adjust: options => options with { Disk = _disk, Logging = log });
         var otherDisk = new MemoryDisk(TimeProvider.System);
         await StartAsync(site, 2, otherDisk);
-        await site.StartBrokerAsync(3);
+        var added = new MemoryDisk(TimeProvider.System);
+        await StartAsync(site, 3, added);
         await CreateAndWriteAsync(leader);
+        byte[] intact = _disk.ReadFile(Segment);
         SpoilLastBatch(_disk);
         await QuorumSite.UntilWrittenAsync(leader, Topic);
         SpoilLastBatch(otherDisk);
@@ -135,6 +137,9 @@ public sealed class UnhealthyLeaderTests
 
         await QuorumSite.UntilWrittenAsync(leader, Topic);
         Assert.Equal(records, _disk.ReadFile(Segment)[..records.Length]);
+
+        await leader.StopAsync();
+        await QuorumSite.UntilAsync(() => added.FileExists(Segment) && added.ReadFile(Segment).AsSpan().StartsWith(intact));
     }
 
     [Theory]
@@ -171,6 +176,8 @@ public sealed class UnhealthyLeaderTests
         await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 3);
 
         Assert.All([_disk, emptyDisk, shorterDisk], disk => Assert.Equal((isFilled, true), (Has(disk, 'a'), Has(disk, 'b'))));
+        Assert.All([_disk, emptyDisk, shorterDisk], disk =>
+            Assert.Equal(!isFilled, disk.Files(Folder).Any(static name => name.Contains(".hole-", StringComparison.Ordinal))));
 
         async Task WriteLargeAsync(char letter)
         {

@@ -53,6 +53,9 @@ internal sealed class SourceScan(PeerQuestions peers, int brokerId, Partition da
 
     private static Answer Read(FetchResponse response) => response.Responses is [{ Partitions: [var data] }]
         ? new Answer(data.ErrorCode, data.HighWatermark, data.Records.IsNull ? [] : data.Records.Memory.ToArray())
+        {
+            Holes = HolesField.Read(data.UnknownTaggedFields),
+        }
         : new Answer(response.ErrorCode, long.MaxValue, []);
 
     private FetchRequest FetchOf(short version)
@@ -69,6 +72,12 @@ internal sealed class SourceScan(PeerQuestions peers, int brokerId, Partition da
 
     private ErrorCode Check(Answer answer)
     {
+        if (answer.Holes is [var hole, ..])
+        {
+            Fault = $"lacks the offsets {hole.From} to {hole.End - 1}";
+            return ErrorCode.None;
+        }
+
         if (answer.Records.Length == 0)
         {
             // A quota or a remote store may hold records back.
@@ -158,5 +167,8 @@ internal sealed class SourceScan(PeerQuestions peers, int brokerId, Partition da
         return ErrorCode.None;
     }
 
-    private sealed record Answer(ErrorCode Error, long HighWatermark, byte[] Records);
+    private sealed record Answer(ErrorCode Error, long HighWatermark, byte[] Records)
+    {
+        public List<(long From, long End)>? Holes { get; init; }
+    }
 }

@@ -25,6 +25,9 @@ public readonly record struct FetchPartitionResult(
     /// <summary>The broker from which the consumer should read instead (KIP-392), or null.</summary>
     internal int? PreferredReplica { get; init; }
 
+    /// <summary>For the <see cref="Partitions.HolesField"/>. Null for consumers.</summary>
+    internal List<(long From, long End)>? Holes { get; init; }
+
     /// <summary>Whether the records are for a follower, and count towards the replication throttle.</summary>
     internal bool IsThrottled { get; init; }
 

@@ -122,6 +122,7 @@ internal static class PartitionReading
         return new(ErrorCode.None, highWatermark, stable, logStart, read.Records is { } records ? new RecordData(records) : RecordData.Empty)
         {
             AbortedTransactions = aborted,
+            Holes = isFollower || limits.ReplicaId == DebuggingConsumer ? partition.Log.Damage.HolesAfter(asked.FetchOffset) : null,
             IsThrottled = isThrottled,
             IsAtEnd = isAtEnd,
             CannotGrow = read.IsInClosedSegment,

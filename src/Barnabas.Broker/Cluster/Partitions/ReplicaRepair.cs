@@ -170,6 +170,9 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
             lock (_gate)
             {
                 _source = null;
+
+                // A hole that it copies from now on has to wait for another leader epoch.
+                _followsFromDamage = false;
             }
         }
 

@@ -57,7 +57,20 @@ internal static class FollowerLog
         }
 
         var records = data.Records.IsNull ? default : data.Records.Memory;
-        return followed.UnconfirmedFrom is { } from ? Confirm(partition, followed, from, records, data) : Append(partition, followed, records, data);
+        if (followed.UnconfirmedFrom is { } from)
+        {
+            return Confirm(partition, followed, from, records, data);
+        }
+
+        var error = Append(partition, followed, records, data);
+        if (error != ErrorCode.CorruptMessage)
+        {
+            return error;
+        }
+
+        // The batches before a bad one may be just those that are damaged on the other replicas.
+        _ = FetchedBatches.Check(records.Span, out int intact);
+        return intact > 0 && intact < records.Length ? Append(partition, followed, records[..intact], data) : error;
     }
 
     /// <summary>
@@ -138,8 +151,21 @@ internal static class FollowerLog
         bool areAllDeleted = Math.Max(partition.Log.LogStartOffset, data.LogStartOffset) >= partition.Log.LogEndOffset;
         var leader = new Alignment.Other(Math.Min(data.LogStartOffset, partition.Log.LogEndOffset), followed.LeaderEpoch);
         var error = areAllDeleted ? Align(partition, leader with { NextBatch = FetchedBatches.OffsetsOfFirst(records) }) : ErrorCode.None;
-        return error != ErrorCode.None ? error : partition.AppendAsFollower(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
+        if (error != ErrorCode.None)
+        {
+            return error;
+        }
+
+        return HolesField.Read(data.UnknownTaggedFields) is { } holes
+            ? AppendAcross(holes, partition, followed.LeaderEpoch, records, data)
+            : partition.AppendAsFollower(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
     }
+
+    /// <summary>A method of its own, so that other appends allocate no closure.</summary>
+    private static ErrorCode AppendAcross(
+        List<(long From, long End)> holes, Partition partition, int leaderEpoch, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data) =>
+        partition.Log.Damage.AppendAcross(
+            holes, records.Span, () => partition.AppendAsFollower(records, leaderEpoch, data.HighWatermark, data.LogStartOffset));
 
     /// <summary>
     /// Messages of formats v0 and v1 have no epoch that would let the leader detect that the logs have diverged. Returns the first of them that is not known to

@@ -197,7 +197,9 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
                 response.Responses.Add(topic);
             }
 
-            topic.Partitions.Add(ToMessage(partition, _downConverter.Convert(result, partition, context.ApiVersion, context.Memory)));
+            var data = ToMessage(partition, _downConverter.Convert(result, partition, context.ApiVersion, context.Memory));
+            data.UnknownTaggedFields = HolesField.Of(result.Holes, context.ApiVersion);
+            topic.Partitions.Add(data);
         }
 
         _hints.AddTo(response, context);
