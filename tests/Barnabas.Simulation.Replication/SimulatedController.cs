@@ -14,7 +14,7 @@ namespace Barnabas.Simulation.Replication;
 internal sealed class SimulatedController : SimulatedProcess
 {
     private const int ProcessId = 0;
-    private const int FenceInterval = 250;
+    private const int TickInterval = 250;
     private const int LateCopy = 3000;
 
     private readonly SimulatedCluster _cluster;
@@ -41,7 +41,7 @@ internal sealed class SimulatedController : SimulatedProcess
         Decide((controller, context) => controller.Activate(
             cluster.Settings.HasElr ? bootstrap : [.. bootstrap.Where(static record => record.Message is not FeatureLevelRecord { Name: FeatureName.EligibleLeaderReplicasVersion })],
             context));
-        In(FenceInterval, FenceStaleBrokers);
+        In(TickInterval, Tick);
     }
 
     public MetadataImage Image => _controller.Image;
@@ -126,13 +126,14 @@ internal sealed class SimulatedController : SimulatedProcess
         Decide((controller, _) => controller.AlterPartition(request));
     }
 
-    private void FenceStaleBrokers()
+    private void Tick()
     {
         while (Decide(static (controller, context) => controller.FenceStaleBroker(context)))
         {
         }
 
-        In(FenceInterval, FenceStaleBrokers);
+        Decide(static (controller, context) => controller.ElectLeadersWhenDue(context));
+        In(TickInterval, Tick);
     }
 
     private void Commit(IReadOnlyList<VersionedRecord> decided)

@@ -51,6 +51,10 @@ public sealed class ReplicationSimulationTests
     public void Seed_6_a_truncation_that_fails_on_a_full_disk_leaves_no_hole() =>
         Assert.Null(SimulatedCluster.Run(6, hasMoves: true, situations: Takeovers | Situations.FullDisks).Failure);
 
+    [Fact]
+    public void Seed_771046699_a_new_controller_elects_once_it_knows_that_no_broker_reports_logs() =>
+        Assert.Null(SimulatedCluster.Run(771046699, hasMoves: true).Failure);
+
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void A_mistake_is_noticed(string name)
