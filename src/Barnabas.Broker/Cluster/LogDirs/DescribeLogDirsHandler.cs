@@ -67,6 +67,9 @@ public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfigura
         }
 
         result.IsCordoned = isCordoned;
+
+        // At the end of a move, the new log is for a moment among both the logs and the copies.
+        partitions = partitions.DistinctBy(static log => log.TopicPartition);
         foreach (var topic in partitions.GroupBy(static log => log.TopicPartition.Topic, StringComparer.Ordinal))
         {
             result.Topics.Add(new()
