@@ -25,12 +25,22 @@ internal static class AccessApi
             var acls =
                 from acl in stored
                 let mistake = Mistakes.Find(acl, matchesRanges)
-                select new { acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.Permission, mistake };
-            return new { hasAuthorizer = true, acls };
+                select new Fields
+                {
+                    ["resourceType"] = acl.ResourceType,
+                    ["resourceName"] = acl.ResourceName,
+                    ["patternType"] = acl.PatternType,
+                    ["principal"] = acl.Principal,
+                    ["host"] = acl.Host,
+                    ["operation"] = acl.Operation,
+                    ["permission"] = acl.Permission,
+                    ["mistake"] = mistake,
+                };
+            return new Fields { ["hasAuthorizer"] = true, ["acls"] = acls };
         }
         catch (KafkaException e) when (e.Code == ErrorCode.SecurityDisabled)
         {
-            return new { hasAuthorizer = false, acls = Array.Empty<AclBinding>() };
+            return new Fields { ["hasAuthorizer"] = false, ["acls"] = Array.Empty<Fields>() };
         }
     }
 
@@ -39,13 +49,14 @@ internal static class AccessApi
     {
         var body = await call.ReadAsync<JsonElement>();
         JsonElement[] items = body.ValueKind == JsonValueKind.Array ? [.. body.EnumerateArray()] : [body];
-        var acls = Array.ConvertAll(items, static item => item.Deserialize<AclBinding>(ApiCall.Json) ?? throw new Refusal("An ACL must not be null."));
+        var acls = Array.ConvertAll(items, static item =>
+            item.Deserialize(ApiJson.Of<Acl>(ApiJson.Strict))?.ToBinding() ?? throw new Refusal("An ACL must not be null."));
         await ChangesOf(call).AddAclsAsync(acls, Mistakes, static (_, mistake) => throw new Refusal(mistake));
     }
 
     public static async Task RemoveAclAsync(ApiCall call)
     {
-        var acl = await call.ReadAsync<AclBinding>();
+        var acl = await call.ReadAsync<Acl>();
         if (acl is { ResourceType: AclResourceType.Any } or { PatternType: AclPatternType.Any or AclPatternType.Match } or { Operation: AclOperation.Any } or { Permission: AclPermission.Any })
         {
             throw new Refusal("Name exactly one ACL, without Any or Match.");
@@ -68,7 +79,12 @@ internal static class AccessApi
     }
 
     public static async Task<object> ListUsersAsync(ApiCall call) => (await call.Admin.DescribeUserScramCredentialsAsync(null, null, call.Aborted)).EnsureSuccess()
-        .SelectMany(static user => user.Value, static (user, credential) => new { name = user.Key, credential.Mechanism, credential.Iterations });
+        .SelectMany(static user => user.Value, static (user, credential) => new Fields
+        {
+            ["name"] = user.Key,
+            ["mechanism"] = credential.Mechanism,
+            ["iterations"] = credential.Iterations,
+        });
 
     /// <summary>A null password removes the credential.</summary>
     public static async Task AlterUserAsync(ApiCall call)
@@ -97,10 +113,23 @@ internal static class AccessApi
 
     private static QuotaName? NameOf(string? text) => text is null ? default(QuotaName?) : new QuotaName(text == DefaultName ? null : text);
 
-    private sealed record User(string Name, ScramMechanism Mechanism, string? Password)
+    internal sealed record Acl(
+        AclResourceType ResourceType,
+        string ResourceName,
+        string Principal,
+        AclOperation Operation,
+        AclPatternType PatternType = AclPatternType.Literal,
+        string Host = "*",
+        AclPermission Permission = AclPermission.Allow)
+    {
+        public AclBinding ToBinding() =>
+            new(ResourceType, ResourceName, Principal, Operation) { PatternType = PatternType, Host = Host, Permission = Permission };
+    }
+
+    internal sealed record User(string Name, ScramMechanism Mechanism, string? Password)
     {
         public override string ToString() => Name;
     }
 
-    private sealed record Quota(string Key, double? Value, string? User = null, string? ClientId = null, string? Ip = null);
+    internal sealed record Quota(string Key, double? Value, string? User = null, string? ClientId = null, string? Ip = null);
 }

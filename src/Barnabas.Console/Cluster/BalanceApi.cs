@@ -18,13 +18,19 @@ internal sealed class BalanceApi
     {
         await using var work = call.Session.OpenBalancer(call.Aborted);
         var (_, goals, plan, error) = await PrepareAsync(call, work);
-        return new
+        return new Fields
         {
-            brokers = plan.Brokers.Select(static change => new { change.Broker.Id, change.Broker.Rack, change.Before, change.After }),
-            moves = plan.Moves.Count,
-            summary = BalanceText.Summary(plan, goals.Throttle),
-            notes = BalanceText.Few(plan.Notes),
-            refusal = error,
+            ["brokers"] = plan.Brokers.Select(static change => new Fields
+            {
+                ["id"] = change.Broker.Id,
+                ["rack"] = change.Broker.Rack,
+                ["before"] = change.Before,
+                ["after"] = change.After,
+            }),
+            ["moves"] = plan.Moves.Count,
+            ["summary"] = BalanceText.Summary(plan, goals.Throttle),
+            ["notes"] = BalanceText.Few(plan.Notes),
+            ["refusal"] = error,
         };
     }
 

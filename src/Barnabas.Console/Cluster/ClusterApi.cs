@@ -47,25 +47,25 @@ internal static class ClusterApi
         string?[] gaps = lacksController
             ? ["Reassignments are unknown until there is a controller.", Gap("Stopped brokers", failures[2])]
             : [Gap("Controllers", failures[0]), Gap("Reassignments", failures[1]), Gap("Stopped brokers", failures[2])];
-        return new
+        return new Fields
         {
-            survey.ClusterId,
-            problems = state.Problems(),
-            gaps = survey.Gaps.Concat(gaps.OfType<string>()),
-            partitions = survey.Partitions.Count(),
-            hasQuorum,
-            lacksController,
-            controller = lacksController ? null : hasQuorum ? quorum?.LeaderId : survey.Controller,
-            voters = quorum?.Voters.Select(voter => new
+            ["clusterId"] = survey.ClusterId,
+            ["problems"] = state.Problems(),
+            ["gaps"] = survey.Gaps.Concat(gaps.OfType<string>()),
+            ["partitions"] = survey.Partitions.Count(),
+            ["hasQuorum"] = hasQuorum,
+            ["lacksController"] = lacksController,
+            ["controller"] = lacksController ? null : hasQuorum ? quorum?.LeaderId : survey.Controller,
+            ["voters"] = quorum?.Voters.Select(voter => new Fields
             {
-                voter.Id,
-                behind = voter.LogEndOffset < 0 ? (long?)null : Math.Max(quorum.HighWatermark - voter.LogEndOffset, 0),
-                lastHeard = voter.LastFetchTimestamp,
+                ["id"] = voter.Id,
+                ["behind"] = voter.LogEndOffset < 0 ? (long?)null : Math.Max(quorum.HighWatermark - voter.LogEndOffset, 0),
+                ["lastHeard"] = voter.LastFetchTimestamp,
             }),
-            state.Brokers,
-            state.Troubles,
-            job = jobs.StatusFor(call.Session),
-            moves = moving.Select(pair => Progress(pair.Key, pair.Value, survey.Find(pair.Key.Topic, pair.Key.Partition))),
+            ["brokers"] = state.Brokers,
+            ["troubles"] = state.Troubles,
+            ["job"] = jobs.StatusFor(call.Session),
+            ["moves"] = moving.Select(pair => Progress(pair.Key, pair.Value, survey.Find(pair.Key.Topic, pair.Key.Partition))),
         };
     }
 

@@ -31,15 +31,15 @@ internal static class ConfigApi
     {
         var options = new DescribeConfigsOptions { IncludeSynonyms = true, IncludeDocumentation = true, Timeout = BrokerCalls.RequestTimeout };
         var described = await call.Admin.DescribeConfigsAsync([resource], options, call.Aborted);
-        return described[resource].Value.Entries.Values.Select(static entry => new
+        return described[resource].Value.Entries.Values.Select(static entry => new Fields
         {
-            entry.Name,
-            value = entry.IsSensitive ? null : entry.Value,
-            entry.Source,
-            setAs = entry.Synonyms.FirstOrDefault()?.Name,
-            documentation = SettingText.Plain(entry.Documentation),
-            entry.IsSensitive,
-            entry.IsReadOnly,
+            ["name"] = entry.Name,
+            ["value"] = entry.IsSensitive ? null : entry.Value,
+            ["source"] = entry.Source,
+            ["setAs"] = entry.Synonyms.FirstOrDefault()?.Name,
+            ["documentation"] = SettingText.Plain(entry.Documentation),
+            ["isSensitive"] = entry.IsSensitive,
+            ["isReadOnly"] = entry.IsReadOnly,
         });
     }
 

@@ -25,11 +25,19 @@ internal static class WhyApi
         var queues = await QueueEvents.FindAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
         var (lags, gap) = await LagEvents.FindAsync(call.Admin, query, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
         report = await SkipEvents.AddAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
-        return new
+        return new Fields
         {
-            gaps = report.UnknownNodes.Select(static node => $"The events of node {node} are unknown.").Append(gap).OfType<string>(),
-            events = queues.Concat(lags).Concat(report.Events.Reverse())
-                .Select(static entry => new { time = entry.TimeMs, node = entry.NodeId, entry.Topic, entry.Partition, entry.Text, entry.Count }),
+            ["gaps"] = report.UnknownNodes.Select(static node => $"The events of node {node} are unknown.").Append(gap).OfType<string>(),
+            ["events"] = queues.Concat(lags).Concat(report.Events.Reverse())
+                .Select(static entry => new Fields
+                {
+                    ["time"] = entry.TimeMs,
+                    ["node"] = entry.NodeId,
+                    ["topic"] = entry.Topic,
+                    ["partition"] = entry.Partition,
+                    ["text"] = entry.Text,
+                    ["count"] = entry.Count,
+                }),
         };
     }
 }

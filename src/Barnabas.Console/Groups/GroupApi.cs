@@ -16,7 +16,7 @@ internal static class GroupApi
     public static async Task<object> ListAsync(ApiCall call)
     {
         var survey = await call.SurveyAsync();
-        return new { survey.Gaps, groups = survey.Groups.All };
+        return new Fields { ["gaps"] = survey.Gaps, ["groups"] = survey.Groups.All };
     }
 
     public static async Task<object> DescribeAsync(ApiCall call, TimeProvider time)
@@ -44,33 +44,33 @@ internal static class GroupApi
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var positions = await new LogBoundsLookup(call.Admin, LogBoundsLookup.ShortTimeout, call.Aborted)
             .PositionsAsync(group, committed, await call.Session.Brokers.LogsAsync(partitions), nowMs);
-        return new
+        return new Fields
         {
-            time = nowMs,
-            reason = GroupPosition.NamesOf(GroupPosition.ReasonsOf(positions.Values)),
+            ["time"] = nowMs,
+            ["reason"] = GroupPosition.NamesOf(GroupPosition.ReasonsOf(positions.Values)),
 
             // Clients write these counts, so a sum of longs could overflow.
-            skipped = skips.Sum(static skip => (decimal)skip.Count),
-            group.State,
-            group.Type,
-            group.Assignor,
-            coordinator = group.Coordinator.Id,
-            members = MembersOf(group),
-            offsets =
+            ["skipped"] = skips.Sum(static skip => (decimal)skip.Count),
+            ["state"] = group.State,
+            ["type"] = group.Type,
+            ["assignor"] = group.Assignor,
+            ["coordinator"] = group.Coordinator.Id,
+            ["members"] = MembersOf(group),
+            ["offsets"] =
                 from partition in partitions
                 let position = positions[partition.Id]
-                select new
+                select new Fields
                 {
-                    partition.Topic,
-                    partition = partition.Index,
-                    position.Committed,
-                    position.Log.Start,
-                    position.Log.Stable,
-                    position.Log.End,
-                    position.Lag,
-                    position.DeletedUnread,
-                    position.Owner,
-                    reason = position.Explanation,
+                    ["topic"] = partition.Topic,
+                    ["partition"] = partition.Index,
+                    ["committed"] = position.Committed,
+                    ["start"] = position.Log.Start,
+                    ["stable"] = position.Log.Stable,
+                    ["end"] = position.Log.End,
+                    ["lag"] = position.Lag,
+                    ["deletedUnread"] = position.DeletedUnread,
+                    ["owner"] = position.Owner,
+                    ["reason"] = position.Explanation,
                 },
         };
     }
@@ -100,7 +100,14 @@ internal static class GroupApi
         (await call.Admin.ListConsumerGroupOffsetsAsync(call["group"], null, null, call.Aborted)).EnsureSuccess().ToDictionary(static pair => pair.Key, static pair => pair.Value?.Offset);
 
     public static IEnumerable<object> MembersOf(ConsumerGroupDescription group) =>
-        group.Members.Select(static member => new { member.MemberId, member.InstanceId, member.ClientId, member.Host, member.Assignment });
+        group.Members.Select(static member => new Fields
+        {
+            ["memberId"] = member.MemberId,
+            ["instanceId"] = member.InstanceId,
+            ["clientId"] = member.ClientId,
+            ["host"] = member.Host,
+            ["assignment"] = member.Assignment,
+        });
 
     /// <summary>Those of the partitions that exist, sorted by topic, with their leaders.</summary>
     public static async Task<PartitionFacts[]> PartitionsAsync(ApiCall call, HashSet<TopicPartition> wanted, bool wholeTopics = false)

@@ -75,7 +75,7 @@ internal static class OffsetReset
         }
     }
 
-    private sealed record ResetRequest(SeekTarget.Kind To, string? Topic = null, string[]? Topics = null, long Value = 0, int? Partition = null);
+    internal sealed record ResetRequest(SeekTarget.Kind To, string? Topic = null, string[]? Topics = null, long Value = 0, int? Partition = null);
 
-    private sealed record Step(string Topic, int Partition, long To, long? From = null, long? Change = null, long DeletedUnread = 0);
+    internal sealed record Step(string Topic, int Partition, long To, long? From = null, long? Change = null, long DeletedUnread = 0);
 }

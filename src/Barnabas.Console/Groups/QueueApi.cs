@@ -15,19 +15,19 @@ internal static class QueueApi
     public static async Task<object> ListAsync(ApiCall call)
     {
         var (report, notes) = await AskLeadersAsync(call, "");
-        return new
+        return new Fields
         {
-            notes,
-            queues =
+            ["notes"] = notes,
+            ["queues"] =
                 from queue in report?.Queues ?? []
                 group queue by queue.Group into partitions
-                select new
+                select new Fields
                 {
-                    name = partitions.Key,
-                    inFlight = partitions.Sum(static queue => queue.Acquired),
-                    deadLetters = partitions.Sum(static queue => queue.DeadLetters + queue.Archiving),
-                    isHeldUp = partitions.Any(static queue => queue.IsFull),
-                    hasProblem = partitions.Any(static queue => queue.DeadLetterProblem is not null),
+                    ["name"] = partitions.Key,
+                    ["inFlight"] = partitions.Sum(static queue => queue.Acquired),
+                    ["deadLetters"] = partitions.Sum(static queue => queue.DeadLetters + queue.Archiving),
+                    ["isHeldUp"] = partitions.Any(static queue => queue.IsFull),
+                    ["hasProblem"] = partitions.Any(static queue => queue.DeadLetterProblem is not null),
                 },
         };
     }
@@ -44,45 +44,45 @@ internal static class QueueApi
         var statuses = (report?.Queues ?? []).ToLookup(static queue => (queue.Topic, queue.Partition, queue.Leader));
         var partitions = await GroupApi.PartitionsAsync(call, [.. offsets.Keys, .. share.Members.SelectMany(static member => member.Assignment)]);
         await call.Session.Brokers.FindBoundsAsync(partitions);
-        return new
+        return new Fields
         {
-            time = time.GetUtcNow().ToUnixTimeMilliseconds(),
-            notes = notes.Concat(offsets.Failures.Select(static failure => $"The lag of {failure.Key} is unknown. {failure.Value.Message}")),
-            share.State,
-            share.Type,
-            share.Assignor,
-            coordinator = share.Coordinator.Id,
-            members = GroupApi.MembersOf(share),
-            deadLetterTopic = deadLetters.Topic,
-            deadLetterRecords = deadLetters.Topic is { Length: > 0 } name
+            ["time"] = time.GetUtcNow().ToUnixTimeMilliseconds(),
+            ["notes"] = notes.Concat(offsets.Failures.Select(static failure => $"The lag of {failure.Key} is unknown. {failure.Value.Message}")),
+            ["state"] = share.State,
+            ["type"] = share.Type,
+            ["assignor"] = share.Assignor,
+            ["coordinator"] = share.Coordinator.Id,
+            ["members"] = GroupApi.MembersOf(share),
+            ["deadLetterTopic"] = deadLetters.Topic,
+            ["deadLetterRecords"] = deadLetters.Topic is { Length: > 0 } name
                 ? (await call.SurveyAsync()).Find(name)?.Total(static partition => partition.End - partition.Start)
                 : null,
-            deadLetterWarning = deadLetters.Warning,
-            partitions =
+            ["deadLetterWarning"] = deadLetters.Warning,
+            ["partitions"] =
                 from partition in partitions
                 let outcome = offsets.GetValueOrDefault(new TopicPartition(partition.Topic, partition.Index))
                 let stored = outcome is { IsSuccess: true } ? outcome.Value : null
                 let live = statuses[(partition.Topic, partition.Index, partition.Leader)].FirstOrDefault()
                 let isReported = report is not null && partition.Leader >= 0 && !report.UnknownNodes.Contains(partition.Leader)
                 let status = live ?? (isReported ? new QueueStatus(share.GroupId, partition.Topic, partition.Index) : null)
-                select new
+                select new Fields
                 {
-                    partition.Topic,
-                    partition = partition.Index,
-                    hasStarted = stored is not null || outcome is { IsSuccess: false },
+                    ["topic"] = partition.Topic,
+                    ["partition"] = partition.Index,
+                    ["hasStarted"] = stored is not null || outcome is { IsSuccess: false },
 
                     // The stored start offset is one write behind the leader's.
-                    start = live?.StartOffset ?? stored?.StartOffset,
-                    partition.End,
-                    stored?.Lag,
-                    inFlight = status?.Acquired,
-                    status?.Released,
+                    ["start"] = live?.StartOffset ?? stored?.StartOffset,
+                    ["end"] = partition.End,
+                    ["lag"] = stored?.Lag,
+                    ["inFlight"] = status?.Acquired,
+                    ["released"] = status?.Released,
 
                     // A leader forgets its count when the last consumer disconnects.
-                    deadLetters = live is null && share.Members.IsEmpty ? null : status?.DeadLetters + status?.Archiving,
-                    isHeldUp = status is { IsFull: true },
-                    oldest = live is null ? null : QueueEvents.Head(live, share),
-                    problem = live is null ? null : QueueEvents.Problem(live),
+                    ["deadLetters"] = live is null && share.Members.IsEmpty ? null : status?.DeadLetters + status?.Archiving,
+                    ["isHeldUp"] = status is { IsFull: true },
+                    ["oldest"] = live is null ? null : QueueEvents.Head(live, share),
+                    ["problem"] = live is null ? null : QueueEvents.Problem(live),
                 },
         };
     }

@@ -37,7 +37,7 @@ internal static class ProduceApi
         var result = (await call.Session.Brokers.SendAsync(partition.Leader, request, PartitionReader.VersionWithNames)).Responses[0].PartitionResponses[0];
         Failure.ThrowIf(result.ErrorCode, result.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage ?? result.ErrorMessage);
         call.Session.Surveys.Outdate();
-        return new { partition = partition.Index, offset = result.BaseOffset };
+        return new Fields { ["partition"] = partition.Index, ["offset"] = result.BaseOffset };
     }
 
     /// <summary>The version of a subject that a record would be encoded with, by default the latest.</summary>
@@ -45,7 +45,15 @@ internal static class ProduceApi
     {
         var found = await registry.GetVersionAsync(call["subject"], call.Number("version") ?? RegistryClient.Latest, call.Aborted);
         var schema = await ParseAsync(call, registry, found);
-        return new { found.Subject, found.Version, found.Id, schema.Type, schema = schema.Text, example = ExampleOf(schema, call.Text("message")) };
+        return new Fields
+        {
+            ["subject"] = found.Subject,
+            ["version"] = found.Version,
+            ["id"] = found.Id,
+            ["type"] = schema.Type,
+            ["schema"] = schema.Text,
+            ["example"] = ExampleOf(schema, call.Text("message")),
+        };
     });
 
     private static string? ExampleOf(ParsedSchema schema, string? message)
@@ -127,7 +135,7 @@ internal static class ProduceApi
     }
 
     /// <summary>With a schema, the key or the value is JSON in UTF-8.</summary>
-    private sealed record NewRecord(
+    internal sealed record NewRecord(
         byte[]? Value,
         byte[]? Key = null,
         int? Partition = null,
@@ -135,5 +143,5 @@ internal static class ProduceApi
         SchemaChoice? KeySchema = null,
         SchemaChoice? ValueSchema = null);
 
-    private sealed record SchemaChoice(string Subject, int? Version = null, string? Message = null);
+    internal sealed record SchemaChoice(string Subject, int? Version = null, string? Message = null);
 }

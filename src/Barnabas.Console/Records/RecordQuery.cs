@@ -24,7 +24,7 @@ internal sealed record RecordQuery
     public int? Partition { get; init; }
 
     /// <summary>See <see cref="Filters.RecordFilter"/>.</summary>
-    public string Filter { get; init; } = "";
+    public string Filter { get; set; } = "";
 
     /// <summary>Whether the beginning of each key, value and header is enough.</summary>
     public bool Preview { get; init; }

@@ -21,8 +21,22 @@ internal sealed class RedriveApi
     public Task<object> PreviewAsync(ApiCall call) => InTurnAsync(call, async redrive =>
     {
         var plan = await redrive.PlanAsync(call.Aborted);
-        var kinds = plan.Kinds.Select(static kind => new { kind.Failure, kind.Topic, kind.Records });
-        return new { target = plan.DefaultTarget, plan.Ends, plan.Records, plan.Strays, plan.Old, plan.IsCut, kinds };
+        var kinds = plan.Kinds.Select(static kind => new Fields
+        {
+            ["failure"] = kind.Failure,
+            ["topic"] = kind.Topic,
+            ["records"] = kind.Records,
+        });
+        return new Fields
+        {
+            ["target"] = plan.DefaultTarget,
+            ["ends"] = plan.Ends,
+            ["records"] = plan.Records,
+            ["strays"] = plan.Strays,
+            ["old"] = plan.Old,
+            ["isCut"] = plan.IsCut,
+            ["kinds"] = kinds,
+        };
     });
 
     /// <summary>Takes the topic and the ends that the user saw in the preview.</summary>
@@ -33,7 +47,7 @@ internal sealed class RedriveApi
         {
             await redrive.RunAsync(confirmed.Ends, confirmed.Target, call.Aborted);
             call.Session.Surveys.Outdate();
-            return new { records = redrive.Copied };
+            return new Fields { ["records"] = redrive.Copied };
         });
     }
 
@@ -87,5 +101,5 @@ internal sealed class RedriveApi
         }
     }
 
-    private sealed record Confirmation(string Target, Dictionary<int, long> Ends);
+    internal sealed record Confirmation(string Target, Dictionary<int, long> Ends);
 }

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Barnabas.Broker;
 using Barnabas.Broker.Changes;
 using Barnabas.Client.Administration;
@@ -17,16 +15,6 @@ namespace Barnabas.WebConsole.Serving;
 /// <summary>One request to the JSON API, made in a session.</summary>
 internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? node, MemoryBudget budget)
 {
-    /// <summary>Strict, because a misspelt field must not turn into a default.</summary>
-    public static JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web)
-    {
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        Converters = { new JsonStringEnumConverter(allowIntegerValues: false), new LongStringConverter() },
-        TypeInfoResolver = JsonTypeInfoResolver.Combine(FirstPageJson.Default, new DefaultJsonTypeInfoResolver()),
-    };
-
     public Session Session => session;
 
     /// <summary>Null if the console runs by itself, for a cluster elsewhere.</summary>
@@ -58,7 +46,7 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
         await http.Request.Body.CopyToAsync(body, HttpTransfer.PieceBytes, http.RequestAborted);
         ReadOnlySpan<byte> json = body.GetBuffer().AsSpan(0, (int)body.Length);
         ReadOnlySpan<byte> byteOrderMark = "\uFEFF"u8;
-        return JsonSerializer.Deserialize<T>(json.StartsWith(byteOrderMark) ? json[byteOrderMark.Length..] : json, Json)
+        return JsonSerializer.Deserialize(json.StartsWith(byteOrderMark) ? json[byteOrderMark.Length..] : json, ApiJson.Of<T>(ApiJson.Strict))
             ?? throw new Refusal("The body must not be null.");
     }
 

@@ -89,6 +89,6 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         await change(call);
         call.LogChange();
         call.Session.Surveys.Outdate();
-        return new { };
+        return new Fields();
     }
 }

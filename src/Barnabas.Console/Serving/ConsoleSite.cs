@@ -55,12 +55,12 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time, boo
         }
         catch (Exception e) when (EventStreams.HasBegun(http.Response) && StatusOf(e) is { } status)
         {
-            await EventStreams.SendAsync(http, "error", new { error = e.Message, status = (int)status });
+            await EventStreams.SendAsync(http, "error", new Fields { ["error"] = e.Message, ["status"] = (int)status });
         }
         catch (Exception e) when (!http.Response.HasStarted && StatusOf(e) is { } status)
         {
             http.Response.StatusCode = (int)status;
-            await WriteAsync(http, new { error = e.Message });
+            await WriteAsync(http, new Fields { ["error"] = e.Message });
         }
     }
 

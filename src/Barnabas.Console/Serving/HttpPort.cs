@@ -89,7 +89,7 @@ internal sealed class HttpPort(KestrelServer server, HttpAddress address) : IAsy
                 context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
                 context.Response.ContentLength = null;
                 context.Response.ContentType = "application/json; charset=utf-8";
-                await context.Response.WriteJsonAsync(new { error = refused.Message });
+                await context.Response.WriteJsonAsync(new Fields { ["error"] = refused.Message });
             }
             finally
             {

@@ -41,7 +41,7 @@ internal static class ResponseBodies
         var json = new LeasedStream(HttpTransfer.Of(response.HttpContext).OpenLease());
         try
         {
-            JsonSerializer.Serialize(json, answer, ApiCall.Json);
+            JsonSerializer.Serialize(json, answer, ApiJson.Of<object>(ApiJson.Strict));
             return json;
         }
         catch

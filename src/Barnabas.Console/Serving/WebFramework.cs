@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using Barnabas.Broker.Lifecycle;
@@ -12,6 +13,15 @@ internal static class WebFramework
     /// <param name="alternative">What to do instead of installing it.</param>
     /// <exception cref="BrokerStartException">It is not installed.</exception>
     public static void Require(string user = HttpAddress.Key, string alternative = "remove the key")
+    {
+        // A native executable has it compiled in.
+        if (RuntimeFeature.IsDynamicCodeSupported)
+        {
+            Find(user, alternative);
+        }
+    }
+
+    private static void Find(string user, string alternative)
     {
         string runtimeDirectory = RuntimeEnvironment.GetRuntimeDirectory();
         if (File.Exists(Path.Combine(runtimeDirectory, "Microsoft.AspNetCore.dll")))

@@ -23,11 +23,11 @@ internal static class SubjectApi
         var registry = new UserRegistry(call);
         var live = (await registry.GetAsync<string[]>($"/subjects?{Everywhere}")).ToHashSet();
         string[] all = await registry.GetAsync<string[]>($"/subjects?{Everywhere}&deleted=true");
-        return new
+        return new Fields
         {
-            subjects = all.Union(live).Select(name => new { name, isDeleted = !live.Contains(name) }),
-            level = (await registry.FindAsync<Settings>("/config"))?.CompatibilityLevel,
-            mode = (await registry.FindAsync<Settings>("/mode"))?.Mode,
+            ["subjects"] = all.Union(live).Select(name => new Fields { ["name"] = name, ["isDeleted"] = !live.Contains(name) }),
+            ["level"] = (await registry.FindAsync<Settings>("/config"))?.CompatibilityLevel,
+            ["mode"] = (await registry.FindAsync<Settings>("/mode"))?.Mode,
         };
     }
 
@@ -42,7 +42,13 @@ internal static class SubjectApi
             int before = latest.Count;
             foreach (var version in page)
             {
-                latest[version.Subject] = new { version.Subject, version.Version, version.Id, type = version.SchemaType ?? DefaultType };
+                latest[version.Subject] = new Fields
+                {
+                    ["subject"] = version.Subject,
+                    ["version"] = version.Version,
+                    ["id"] = version.Id,
+                    ["type"] = version.SchemaType ?? DefaultType,
+                };
             }
 
             // A registry that ignores the offset repeats its first page.
@@ -61,13 +67,21 @@ internal static class SubjectApi
         int[] all = await registry.GetAsync<int[]>($"/subjects/{subject}/versions?deleted=true");
         var config = await registry.FindAsync<Settings>($"/config/{subject}");
         string? level = config?.CompatibilityLevel, mode = (await registry.FindAsync<Settings>($"/mode/{subject}"))?.Mode;
-        return new
+        return new Fields
         {
-            versions = all.Union(live).Order().Select(version => new { version, isDeleted = !live.Contains(version) }),
-            level = new { value = level ?? (await InheritedAsync("config"))?.CompatibilityLevel, isOwn = level is not null },
-            mode = new { value = mode ?? (await InheritedAsync("mode"))?.Mode, isOwn = mode is not null },
-            config?.Alias,
-            topic = await TopicOfAsync(call, call["subject"]),
+            ["versions"] = all.Union(live).Order().Select(version => new Fields
+            {
+                ["version"] = version,
+                ["isDeleted"] = !live.Contains(version),
+            }),
+            ["level"] = new Fields
+            {
+                ["value"] = level ?? (await InheritedAsync("config"))?.CompatibilityLevel,
+                ["isOwn"] = level is not null,
+            },
+            ["mode"] = new Fields { ["value"] = mode ?? (await InheritedAsync("mode"))?.Mode, ["isOwn"] = mode is not null },
+            ["alias"] = config?.Alias,
+            ["topic"] = await TopicOfAsync(call, call["subject"]),
         };
 
         Task<Settings?> InheritedAsync(string path) => registry.FindAsync<Settings>($"/{path}/{subject}?defaultToGlobal=true");
@@ -77,7 +91,17 @@ internal static class SubjectApi
     {
         var version = await new UserRegistry(call).GetAsync<StoredVersion>($"{VersionPath(call)}?deleted=true");
         var (type, references) = (version.SchemaType ?? DefaultType, version.References ?? []);
-        return new { version.Version, version.Id, version.Guid, type, version.Schema, references, version.Metadata, version.RuleSet };
+        return new Fields
+        {
+            ["version"] = version.Version,
+            ["id"] = version.Id,
+            ["guid"] = version.Guid,
+            ["type"] = type,
+            ["schema"] = version.Schema,
+            ["references"] = references,
+            ["metadata"] = version.Metadata,
+            ["ruleSet"] = version.RuleSet,
+        };
     }
 
     /// <summary>The versions that refer to one. The registry names only the ids of their schemas.</summary>
@@ -94,7 +118,7 @@ internal static class SubjectApi
             unlisted += found is [] ? 1 : 0;
         }
 
-        return new { referrers, unlisted };
+        return new Fields { ["referrers"] = referrers, ["unlisted"] = unlisted };
     }
 
     /// <summary>Checks as a registration would: against the versions that the subject's level names.</summary>
@@ -102,7 +126,7 @@ internal static class SubjectApi
     {
         string target = $"/compatibility/subjects/{UserRegistry.Segment(call["subject"])}/versions?verbose=true";
         var verdict = await new UserRegistry(call).SendAsync<Verdict>("POST", target, await call.ReadAsync<Draft>());
-        return new { isCompatible = verdict.IsCompatible, reasons = verdict.Messages ?? [] };
+        return new Fields { ["isCompatible"] = verdict.IsCompatible, ["reasons"] = verdict.Messages ?? [] };
     }
 
     public static async Task<object> RegisterAsync(ApiCall call) =>
@@ -136,24 +160,24 @@ internal static class SubjectApi
     private static async Task<string?> TopicOfAsync(ApiCall call, string subject) => subject.LastIndexOf('-') is > 0 and var dash
         && (await call.Session.Brokers.MetadataAsync([subject[..dash]])).Topics is [{ ErrorCode: ErrorCode.None } topic] ? topic.Name : null;
 
-    private sealed record Reference(string Name, string Subject, int Version);
+    internal sealed record Reference(string Name, string Subject, int Version);
 
-    private sealed record Draft(string Schema, string SchemaType, Reference[] References);
+    internal sealed record Draft(string Schema, string SchemaType, Reference[] References);
 
     /// <summary>A null subject stands for all subjects, and a null value removes the setting.</summary>
-    private sealed record Change(string? Subject, string? Value);
+    internal sealed record Change(string? Subject, string? Value);
 
-    private sealed record Deletion(bool IsPermanent);
+    internal sealed record Deletion(bool IsPermanent);
 
-    private sealed record Settings(string? CompatibilityLevel, string? Mode, string? Alias);
+    internal sealed record Settings(string? CompatibilityLevel, string? Mode, string? Alias);
 
-    private sealed record StoredVersion(
+    internal sealed record StoredVersion(
         string Subject, int Version, int Id, string? Guid, string? SchemaType, string Schema, Reference[]? References,
         JsonElement? Metadata, JsonElement? RuleSet);
 
-    private sealed record Referrer(string Subject, int Version);
+    internal sealed record Referrer(string Subject, int Version);
 
-    private sealed record Registered(int Id);
+    internal sealed record Registered(int Id);
 
-    private sealed record Verdict([property: JsonPropertyName("is_compatible")] bool IsCompatible, string[]? Messages);
+    internal sealed record Verdict([property: JsonPropertyName("is_compatible")] bool IsCompatible, string[]? Messages);
 }

@@ -37,7 +37,7 @@ internal sealed class UserRegistry(ApiCall call)
     }
 
     private static T Parse<T>(RegistryResponse response) =>
-        JsonSerializer.Deserialize<T>(response.Body.Span, JsonSerializerOptions.Web) ?? throw new JsonException();
+        JsonSerializer.Deserialize(response.Body.Span, ApiJson.Of<T>(ApiJson.Lenient)) ?? throw new JsonException();
 
     /// <summary>Never 401, on which the page would end the user's session with the console.</summary>
     private static HttpStatusCode StatusOf(int status) => status switch
@@ -49,7 +49,9 @@ internal sealed class UserRegistry(ApiCall call)
     };
 
     private Task<RegistryResponse> CallAsync(string method, string target, object? body) =>
-        _registry(new(method, target, body is null ? default : JsonSerializer.SerializeToUtf8Bytes(body, JsonSerializerOptions.Web)), call.Aborted);
+        _registry(new(method, target, body is null ? default : ToJson(body)), call.Aborted);
 
-    private sealed record Error(string? Message);
+    private static byte[] ToJson(object body) => JsonSerializer.SerializeToUtf8Bytes(body, ApiJson.Of<object>(ApiJson.Lenient));
+
+    internal sealed record Error(string? Message);
 }

@@ -31,18 +31,24 @@ internal static class TopicApi
         var tiers = storage?.IsTiered == true ? await PartitionTiers.OfAsync(call.Session.Brokers, topic.Partitions) : null;
         var held = await new LogBoundsLookup(call.Admin, LogBoundsLookup.ShortTimeout, call.Aborted)
             .HeldAsync(await call.Session.Brokers.LogsAsync(topic.Partitions), time.GetUtcNow().ToUnixTimeMilliseconds());
-        return new
+        return new Fields
         {
-            gaps = error is null ? survey.Gaps : [.. survey.Gaps, $"Whether the topic is compacted is unknown. {error}"],
-            summary = topic,
-            cleanupPolicy = storage?.CleanupPolicy,
-            topic.Partitions,
-            tiers,
-            transactions =
+            ["gaps"] = error is null ? survey.Gaps : [.. survey.Gaps, $"Whether the topic is compacted is unknown. {error}"],
+            ["summary"] = topic,
+            ["cleanupPolicy"] = storage?.CleanupPolicy,
+            ["partitions"] = topic.Partitions,
+            ["tiers"] = tiers,
+            ["transactions"] =
                 from log in held
                 orderby log.Key.Partition
-                select new { log.Key.Partition, log.Value.Stable, ageMs = log.Value.Transaction?.Age?.TotalMilliseconds, reason = log.Value.Hold },
-            groups =
+                select new Fields
+                {
+                    ["partition"] = log.Key.Partition,
+                    ["stable"] = log.Value.Stable,
+                    ["ageMs"] = log.Value.Transaction?.Age?.TotalMilliseconds,
+                    ["reason"] = log.Value.Hold,
+                },
+            ["groups"] =
                 from reader in survey.Groups.All
                 from read in reader.Lags ?? []
                 where read.Topic == topic.Name
@@ -112,5 +118,5 @@ internal static class TopicApi
     /// <summary>How a topic keeps its records.</summary>
     private sealed record TopicStorage(string[] CleanupPolicy, bool IsTiered);
 
-    private sealed record Creation(int? Partitions = null, short? Replicas = null, Dictionary<string, string>? Config = null);
+    internal sealed record Creation(int? Partitions = null, short? Replicas = null, Dictionary<string, string>? Config = null);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Clusters;
 using Barnabas.Metadata;
@@ -64,19 +65,20 @@ internal static class ReassignmentJson
             : throw new ToolException("Replica election data is missing \"partitions\" field"));
 
     /// <summary>An assignment as <see cref="LoadPlan"/> reads it. The broker chooses the directories that are not given.</summary>
-    public static string Text(IEnumerable<KeyValuePair<TopicPartition, ImmutableArray<int>>> partitions, IReadOnlyDictionary<TopicPartitionReplica, string>? directories = null) => JsonSerializer.Serialize(
-        new
-        {
-            version = 1,
-            partitions = partitions.OrderBy(static pair => pair.Key.Topic, StringComparer.Ordinal).ThenBy(static pair => pair.Key.Partition).Select(pair => new
+    public static string Text(IEnumerable<KeyValuePair<TopicPartition, ImmutableArray<int>>> partitions, IReadOnlyDictionary<TopicPartitionReplica, string>? directories = null)
+    {
+        var entries =
+            from pair in partitions.OrderBy(static pair => pair.Key.Topic, StringComparer.Ordinal).ThenBy(static pair => pair.Key.Partition)
+            let paths = pair.Value.Select(replica => directories?.GetValueOrDefault(new(pair.Key, replica)) ?? AnyDirectory)
+            select new JsonObject
             {
-                topic = pair.Key.Topic,
-                partition = pair.Key.Partition,
-                replicas = pair.Value,
-                log_dirs = pair.Value.Select(replica => directories?.GetValueOrDefault(new(pair.Key, replica)) ?? AnyDirectory),
-            }),
-        },
-        Plain);
+                ["topic"] = pair.Key.Topic,
+                ["partition"] = pair.Key.Partition,
+                ["replicas"] = new JsonArray([.. pair.Value]),
+                ["log_dirs"] = new JsonArray([.. paths]),
+            };
+        return new JsonObject { ["version"] = 1, ["partitions"] = new JsonArray([.. entries]) }.ToJsonString(Plain);
+    }
 
     private static JsonInput[] Items(JsonInput root, string name) => root.Find(name)?.Items() ?? [];
 

@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -13,8 +15,8 @@ internal static class SchemaText
 {
     private static readonly JsonDocumentOptions Lenient = new() { CommentHandling = JsonCommentHandling.Skip, MaxDepth = 1000 };
 
-    private static readonly JsonSerializerOptions Indented =
-        new() { WriteIndented = true, NewLine = "\n", MaxDepth = 1000, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonWriterOptions Indented =
+        new() { Indented = true, NewLine = "\n", MaxDepth = 1000, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Reads a file in any encoding that an editor saves, with the line ends that give the same schema on every system.</summary>
     /// <exception cref="UsageException">The file cannot be read.</exception>
@@ -44,7 +46,7 @@ internal static class SchemaText
 
     /// <summary>Indents the JSON that a registry keeps in one line.</summary>
     public static string Readable(SchemaSource source) =>
-        source.Type != SchemaType.Protobuf && TryParse(source.Text) is { } json ? JsonSerializer.Serialize(json, Indented) : source.Text.TrimEnd();
+        source.Type != SchemaType.Protobuf && TryParse(source.Text) is { } json ? Indent(json) : source.Text.TrimEnd();
 
     /// <summary>Reads references as Confluent's tools take them: a JSON array of objects with a name, a subject and a version.</summary>
     public static SchemaSource.Reference[] References(string flag, string json)
@@ -57,6 +59,15 @@ internal static class SchemaText
         {
             throw new UsageException($$"""{{flag}} is not like [{"name":"shop.Address","subject":"address","version":1}]: {{e.Message}}""");
         }
+    }
+
+    private static string Indent(JsonElement json)
+    {
+        var text = new ArrayBufferWriter<byte>();
+        using var writer = new Utf8JsonWriter(text, Indented);
+        json.WriteTo(writer);
+        writer.Flush();
+        return Encoding.UTF8.GetString(text.WrittenSpan);
     }
 
     private static SchemaType Guess(string text)

@@ -77,7 +77,15 @@ public sealed class SurveyTests
             var survey = new Survey(calls);
             await survey.UpdateAsync(TimeSpan.Zero);
             var topic = survey.Find("orders")!;
-            return JsonSerializer.Serialize(new { survey.Gaps, topic, topic.Partitions, groups = survey.Groups.All.OrderBy(group => group.Name) }, ApiCall.Json);
+            return JsonSerializer.Serialize(
+                new Fields
+                {
+                    ["gaps"] = survey.Gaps,
+                    ["topic"] = topic,
+                    ["partitions"] = topic.Partitions,
+                    ["groups"] = survey.Groups.All.OrderBy(group => group.Name),
+                },
+                ApiJson.Strict);
         }
     }
 }
