@@ -22,6 +22,40 @@ public sealed class ReadTests
         Assert.False(records.Handle!.IsInvalid);
     }
 
+    [Fact]
+    public void Readers_that_keep_up_find_their_batch_without_reading_the_file()
+    {
+        var disk = new FaultyDisk();
+        using var fixture = new LogFixture(disk: disk);
+        int size = Batch.Of(3).Length;
+        fixture.Add(3);
+        LogFixture.ReadAll(fixture.Log);
+        fixture.Add(3);
+        fixture.Add(3);
+        int reads = 0;
+        disk.HasRead = _ => reads++;
+
+        using FileRecords records = fixture.Log.Read(4, 1 << 20, true, 6).Records!;
+
+        Assert.Equal((size, size, 0), ((int)records.Position, records.Length, reads));
+    }
+
+    [Fact]
+    public void Readers_that_keep_up_get_the_batches_that_replaced_truncated_ones()
+    {
+        using var fixture = new LogFixture();
+        fixture.Add();
+        LogFixture.ReadAll(fixture.Log);
+        fixture.Add();
+        fixture.Add();
+        fixture.Log.TruncateTo(1);
+        fixture.Add(3, valueSize: 100);
+
+        using FileRecords records = fixture.Log.Read(2, 1 << 20, true, long.MaxValue).Records!;
+
+        Assert.Equal(Batch.Of(1).Length, records.Position);
+    }
+
     [Theory]
     [InlineData(-1, ErrorCode.OffsetOutOfRange)]
     [InlineData(7, ErrorCode.None)]

@@ -19,7 +19,7 @@ public sealed class KafkaConnection : IAsyncDisposable
 {
     /// <summary>The correlation id follows the frame length, the API key and the API version.</summary>
     private const int CorrelationIdPosition = 8;
-    private const int StageBytes = 1024;
+    private const int StageBytes = 8 * 1024;
 
     private readonly Transport _transport;
     private readonly KafkaConnectionOptions _options;

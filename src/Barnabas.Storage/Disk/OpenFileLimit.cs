@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Barnabas.Storage.Disk;
 
 /// <summary>
-/// How many files and connections this process may have open at the same time. The .NET runtime raises the soft limit to the hard limit when it starts, so this
+/// How many files and connections this process may have open at the same time. The soft limit is raised to the hard limit at the start, so this
 /// is what <c>ulimit -Hn</c>, <c>LimitNOFILE</c> of systemd, or <c>--ulimit nofile</c> of a container allows.
 /// </summary>
 public static partial class OpenFileLimit

@@ -77,8 +77,13 @@ internal static class LogReader
             try
             {
                 int end = End(log, segments, i, maxOffset, file);
-                if (segment.TryFind(offset, file, end, out SegmentPosition found))
+                if (TryFind(segment, offset, file, end, out SegmentPosition found))
                 {
+                    if (found.LastOffset + 1 == log.LogEndOffset)
+                    {
+                        segment.Recent ??= new();
+                    }
+
                     int limit = minOneMessage ? Math.Max(maxBytes, found.Size) : maxBytes;
                     int length = Math.Min(end - found.Position, limit);
                     keep = length > 0;
@@ -176,8 +181,11 @@ internal static class LogReader
         // Read the size before the end offset. The writer publishes them in the opposite order, so all bytes below this size are below that offset.
         int size = segment.Size;
         bool whole = index + 1 < segments.Count ? segments[index + 1].BaseOffset <= maxOffset : log.LogEndOffset <= maxOffset;
-        return whole || !segment.TryFind(maxOffset, file, size, out SegmentPosition bound) ? size : bound.Position;
+        return whole || !TryFind(segment, maxOffset, file, size, out SegmentPosition bound) ? size : bound.Position;
     }
+
+    private static bool TryFind(LogSegment segment, long offset, IDiskFile file, int end, out SegmentPosition found) =>
+        (segment.Recent is { } recent && recent.TryFind(offset, end, out found)) || segment.TryFind(offset, file, end, out found);
 
     /// <summary>An offset at or above every offset in the range, taken from the index.</summary>
     private static long UpperBound(SegmentSet segments, int index, long end, long logEndOffset) =>

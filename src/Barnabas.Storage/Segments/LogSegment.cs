@@ -55,6 +55,9 @@ internal sealed class LogSegment
     /// <summary>See <see cref="KeepIndexesInMemory"/>.</summary>
     public bool HasUnsavedIndexes { get; private set; }
 
+    /// <summary>Null until a reader has caught up with the appends.</summary>
+    public RecentBatches? Recent { get; set; }
+
     /// <summary>Bytes of the record file that hold whole batches.</summary>
     public int Size => _size;
 
@@ -153,6 +156,7 @@ internal sealed class LogSegment
                 _bytesSinceIndexEntry = 0;
             }
 
+            Recent?.Add(frame, position);
             int size = (int)frame.Size;
             _bytesSinceIndexEntry += size;
             position += size;
@@ -254,6 +258,7 @@ internal sealed class LogSegment
     /// <summary>Hides the batches beyond a size from readers. Changes no file: <see cref="TrimTo"/> has to follow before the next append.</summary>
     public void EndAt(int size, long now)
     {
+        Recent = null;
         _size = size;
         _writtenBehind = Math.Min(_writtenBehind, size);
         _bytesSinceIndexEntry = 0;
@@ -287,6 +292,7 @@ internal sealed class LogSegment
     /// <summary>Writes the index entries that are only in memory, and frees their memory. Called under the append lock, when the segment takes no more appends.</summary>
     public void SealIndexes()
     {
+        Recent = null;
         TimeIndex.Seal();
         TransactionIndex.WriteOut();
         if (!HasUnsavedIndexes)
@@ -385,6 +391,7 @@ internal sealed class LogSegment
     /// <summary>Clears the index entries and timestamps before recovery rebuilds them.</summary>
     public void BeginRebuild()
     {
+        Recent = null;
         OffsetIndex.Reset();
         TimeIndex.Reset();
         TransactionIndex.Reset();

@@ -35,7 +35,7 @@ internal static class PartitionReading
             return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);
         }
 
-        if (!Enum.IsDefined(limits.Isolation) || asked.MaxBytes < 0 || limits.MaxBytes < 0)
+        if (limits.Isolation is not (IsolationLevel.ReadUncommitted or IsolationLevel.ReadCommitted) || asked.MaxBytes < 0 || limits.MaxBytes < 0)
         {
             return FetchPartitionResult.Failed(ErrorCode.InvalidRequest);
         }

@@ -120,19 +120,18 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         }
 
         bool isFull = _sessionEpoch == FirstEpoch;
-        // The leader serves partitions in this order until the response is full. In a session the leader itself makes sure that none of them starves.
-        var named = _changed.Where(partition => partition.IsChanged && IsFollowed(partition))
-            .Distinct()
-            .OrderBy(partition => isFull ? partition.LastMove : 0)
-            .ToArray();
-        if (_inSession == 0 && named.Length == 0)
+        var named = TakeChanged();
+        if (_inSession == 0 && named.Count == 0)
         {
-            _changed.Clear();
             return null;
         }
 
-        // A partition that was replaced is listed both as forgotten and as requested.
-        HashSet<(Guid, int)> kept = _forgotten.Count == 0 ? [] : [.. named.Select(static partition => (partition.TopicId, partition.Index))];
+        // The leader serves partitions in this order until the response is full. In a session the leader itself makes sure that none of them starves.
+        if (isFull)
+        {
+            named = [.. named.OrderBy(static partition => partition.LastMove)];
+        }
+
         var request = new FetchRequest
         {
             ReplicaState = new() { ReplicaId = options.BrokerId, ReplicaEpoch = options.BrokerEpoch() },
@@ -142,22 +141,15 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             SessionId = _sessionId,
             SessionEpoch = _sessionEpoch,
             Topics = AskInOrder(named),
-            ForgottenTopicsData = isFull ? [] :
-            [
-                .. _forgotten.Where(partition => !kept.Contains((partition.TopicId, partition.Index)))
-                    .GroupBy(static partition => partition.TopicId)
-                    .Select(static topic => new FetchRequest.ForgottenTopic { TopicId = topic.Key, Partitions = [.. topic.Select(static partition => partition.Index)] }),
-            ],
+            ForgottenTopicsData = isFull || _forgotten.Count == 0 ? [] : ForgottenBesides(named),
         };
         foreach (var partition in named)
         {
-            partition.IsChanged = false;
             partition.FlushingSinceMs = null;
             _inSession += partition.IsInSession ? 0 : 1;
             partition.IsInSession = partition.WasAsked = true;
         }
 
-        _changed.Clear();
         _forgotten.Clear();
         return request;
     }
@@ -237,8 +229,37 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         }
     }
 
+    private List<FollowedPartition> TakeChanged()
+    {
+        var changed = new List<FollowedPartition>(_changed.Count);
+        foreach (var partition in _changed)
+        {
+            if (partition.IsChanged && IsFollowed(partition))
+            {
+                partition.IsChanged = false;
+                changed.Add(partition);
+            }
+        }
+
+        _changed.Clear();
+        return changed;
+    }
+
+    /// <summary>A partition that was replaced is both forgotten and named, and has to stay.</summary>
+    private List<FetchRequest.ForgottenTopic> ForgottenBesides(List<FollowedPartition> named)
+    {
+        HashSet<(Guid, int)> kept = [.. named.Select(static partition => (partition.TopicId, partition.Index))];
+        return
+        [
+            .. from partition in _forgotten
+               where !kept.Contains((partition.TopicId, partition.Index))
+               group partition.Index by partition.TopicId into topic
+               select new FetchRequest.ForgottenTopic { TopicId = topic.Key, Partitions = [.. topic] },
+        ];
+    }
+
     /// <summary>Keeps the order: a topic appears again if partitions of others come between its own.</summary>
-    private List<FetchRequest.FetchTopic> AskInOrder(FollowedPartition[] named)
+    private List<FetchRequest.FetchTopic> AskInOrder(List<FollowedPartition> named)
     {
         var topics = new List<FetchRequest.FetchTopic>();
         foreach (var partition in named)

@@ -20,6 +20,7 @@ public sealed class BrokerConfiguration
     private BrokerConfiguration(ConfigLayers layers)
     {
         _layers = layers;
+        IsBroker = ProcessRoles.Count == 0 || ProcessRoles.Contains("broker");
         ListenerConfiguration listeners = new(layers);
         Listeners = listeners.Listeners;
         AdvertisedListeners = listeners.AdvertisedListeners;
@@ -61,7 +62,7 @@ public sealed class BrokerConfiguration
 
     // Server
     public IReadOnlyList<string> ProcessRoles => Get(ServerConfigs.ProcessRoles) ?? [];
-    public bool IsBroker => ProcessRoles.Count == 0 || ProcessRoles.Contains("broker");
+    public bool IsBroker { get; }
     public bool IsController => (ProcessRoles.Count == 0 && !ZooKeeper.IsMode) || ProcessRoles.Contains("controller");
     internal ZooKeeperSettings ZooKeeper => new(_layers);
     public int NodeId => Get(ServerConfigs.NodeId) ?? Get(ServerConfigs.BrokerId);
