@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Builds the release that version.txt names into artifacts/release: NuGet packages with the tool, archives with checksums,
-# a chart, and an image for amd64 and arm64. It publishes nothing; push.sh does. Needs Linux, the SDK, zip, Helm and buildah.
+# a chart, and an image for amd64 and arm64. It publishes nothing; push.sh does. Needs Linux, the SDK, gcc, zip, Helm and buildah.
+# Of the native archives it builds this machine's, and adds those that other systems have put into artifacts/native.
 #
 # Usage: packaging/release.sh [--base IMAGE] [REGISTRY]
 #
@@ -30,7 +31,7 @@ version=$(<version.txt)
 if [[ ${GITHUB_REF_TYPE:-} == tag && $GITHUB_REF_NAME != "v$version" ]]; then
     fail "The tag is $GITHUB_REF_NAME, but version.txt has $version. Correct one of them."
 fi
-for program in dotnet zip helm buildah; do
+for program in dotnet gcc zip helm buildah; do
     command -v $program >/dev/null || fail "A release needs the program $program."
 done
 
@@ -43,6 +44,8 @@ rm -rf "$output"
 export IsBarnabasRelease=true ContinuousIntegrationBuild=true
 echo "Building the packages of $version..." >&2
 dotnet pack Packages.slnf --configuration Release --output "$output/packages" --nologo --verbosity quiet
+packaging/archive.sh --no-build --output "$output/archives" --native "linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')"
+if [ -d artifacts/native ]; then cp artifacts/native/barnabas-"$version"-* "$output/archives"; fi
 packaging/archive.sh --no-build --output "$output/archives"
 (cd "$output/archives" && sha256sum barnabas-* >SHA256SUMS)
 

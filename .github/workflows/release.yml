@@ -16,9 +16,44 @@ env:
   DOTNET_NOLOGO: 1
 
 jobs:
+  # Native code is compiled on the system that it is for.
+  native:
+    strategy:
+      matrix:
+        include:
+          - { os: windows-2025, rid: win-x64, unpack: unzip -q }
+          - { os: macos-15, rid: osx-arm64, unpack: tar -xzf }
+          - { os: ubuntu-24.04-arm, rid: linux-arm64, unpack: tar -xzf }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    defaults:
+      run:
+        shell: bash
+    env:
+      IsBarnabasRelease: true
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - if: runner.os == 'Windows'
+        run: choco install zip --yes
+      - run: packaging/archive.sh --native ${{ matrix.rid }}
+      - run: |
+          ${{ matrix.unpack }} artifacts/archives/*
+          tests/move-a-record.sh --start ./barnabas-*-native/libs/barnabas*
+      - uses: actions/upload-artifact@v4
+        with:
+          name: native-${{ matrix.rid }}
+          path: artifacts/archives
+          if-no-files-found: error
+
   build:
+    needs: native
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v4
         with:
@@ -31,6 +66,11 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install --yes --no-install-recommends wine wine64 zip qemu-user-static libstdc++6-arm64-cross
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: native-*
+          merge-multiple: true
+          path: artifacts/native
       - run: packaging/release.sh "ghcr.io/$GITHUB_REPOSITORY_OWNER"
       - name: Test
         run: |
@@ -42,8 +82,13 @@ jobs:
           path: artifacts/release
           if-no-files-found: error
 
+  native-tests:
+    uses: ./.github/workflows/tests.yml
+    with:
+      tier: native
+
   publish:
-    needs: build
+    needs: [build, native-tests]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-24.04
     timeout-minutes: 15

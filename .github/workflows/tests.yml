@@ -12,15 +12,20 @@ on:
       tier:
         description: What to run
         type: choice
-        options: [quick, all, storm]
+        options: [quick, all, storm, native]
         default: storm
+  workflow_call:
+    inputs:
+      tier:
+        type: string
+        required: true
 
 permissions:
   contents: read
 
 # A push replaces the run of the previous one, but not a storm.
 concurrency:
-  group: tests-${{ github.event_name }}-${{ github.ref }}
+  group: tests-${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.ref != 'refs/heads/main' }}
 
 jobs:
@@ -82,6 +87,7 @@ jobs:
             quick) ./test.sh ;;
             all) .ci/run ;;
             storm) .ci/run --storm ;;
+            native) apt-get install --yes gcc && tests/native.sh --install ;;
           esac
       # Also after a success, because the logs are the only record of a flaky test.
       - uses: actions/upload-artifact@v4

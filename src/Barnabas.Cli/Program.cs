@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Runtime.CompilerServices;
 using Barnabas.Cli;
 using Barnabas.Cli.Processes;
 using Barnabas.Cli.ZooKeeper;
@@ -12,6 +13,11 @@ bool mayServe = args is ["server" or "zookeeper" or "run-class", ..];
 if (Environment.GetEnvironmentVariable(InlineCompletions) is null && (OperatingSystem.IsLinux() || !mayServe))
 {
     Environment.SetEnvironmentVariable(InlineCompletions, "1");
+}
+
+if (!RuntimeFeature.IsDynamicCodeSupported && !OperatingSystem.IsWindows())
+{
+    Posix.RaiseOpenFileLimit();
 }
 
 if (Environment.GetEnvironmentVariable(Daemon.LogVariable) is { Length: > 0 } log)

@@ -7,6 +7,9 @@ namespace Barnabas.Cli.Processes;
 internal static partial class Posix
 {
     private const int SigTerm = 15;
+    private const int OpenFilesOnLinux = 7;
+    private const int OpenFilesOnMac = 8;
+    private const nuint MostOpenFilesOnMac = 10_240;
 
     /// <summary>.NET cannot redirect a child's output to a file. The shell becomes the command, which keeps its process id.</summary>
     private const string Redirect = """trap '' HUP; log=$1; shift; exec "$@" </dev/null >>"$log" 2>&1""";
@@ -21,9 +24,30 @@ internal static partial class Posix
     /// <summary>Sends SIGTERM. Returns the reason if that fails.</summary>
     public static string? Terminate(int id) => Kill(id, SigTerm) == 0 ? null : Marshal.GetLastPInvokeErrorMessage();
 
+    /// <summary>Raises the soft limit to the hard one, as the runtime does by itself unless the executable is native.</summary>
+    public static void RaiseOpenFileLimit()
+    {
+        int resource = OperatingSystem.IsMacOS() ? OpenFilesOnMac : OpenFilesOnLinux;
+        if (GetLimit(resource, out Limit limit) == 0)
+        {
+            nuint wanted = OperatingSystem.IsMacOS() ? Math.Min(limit.Hard, MostOpenFilesOnMac) : limit.Hard;
+
+            // After a failure the old limit applies, and a node warns if that is low.
+            _ = SetLimit(resource, limit with { Soft = Math.Max(limit.Soft, wanted) });
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "getrlimit")]
+    private static partial int GetLimit(int resource, out Limit limit);
+
+    [LibraryImport("libc", EntryPoint = "setrlimit")]
+    private static partial int SetLimit(int resource, in Limit limit);
+
     [LibraryImport("libc", EntryPoint = "setsid")]
     private static partial int SetSid();
 
     [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
     private static partial int Kill(int id, int signal);
+
+    private readonly record struct Limit(nuint Soft, nuint Hard);
 }

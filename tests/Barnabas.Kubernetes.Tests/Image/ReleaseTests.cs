@@ -38,7 +38,7 @@ public sealed class ReleaseTests : IDisposable
             done
             buildah manifest push --all --tls-verify=false base docker://{_registry}/base
             "$ROOT/packaging/release.sh" --base {_registry}/base {_registry}/Owner
-            mkdir feed archive
+            mkdir feed archive native
             for attempt in first repeated; do "$ROOT/packaging/push.sh" "$PWD/feed"; done
             """);
 
@@ -58,10 +58,13 @@ public sealed class ReleaseTests : IDisposable
         await ShellAsync($"""
             dotnet tool install barnabas --version {Version} --source feed --tool-path tool
             tar -xzf "$ROOT/artifacts/release/archives/barnabas-{Version}-linux-x64.tar.gz" --strip-components 1 -C archive
+            tar -xzf "$ROOT/artifacts/release/archives/barnabas-{Version}-linux-x64-native.tar.gz" --strip-components 1 -C native
             """);
         string move = string.Join(' ', network.Enter("\"$ROOT/tests/move-a-record.sh\" --start"));
         Assert.Contains($"Starting Barnabas {Version} ", await ShellAsync($"cd tool; HOME=$PWD {move} ./barnabas 2>&1"));
         Assert.Contains($"Starting Barnabas {Version} ", await ShellAsync($"cd archive; HOME=$PWD {move} bin/barnabas 2>&1"));
+        Assert.Contains("The console is at", await ShellAsync($"cd native; HOME=$PWD {move} libs/barnabas 2>&1"));
+        Assert.Single(Directory.GetFileSystemEntries($"{_work}/native/libs"));
     }
 
     private async Task<string> ShellAsync(string script)

@@ -18,7 +18,7 @@ internal static class Programs
     }
 
     public static Task<ToolResult> RunAsync(params string[] command) =>
-        Tool.RunAsync(command[0], command[1..], bound: TimeSpan.FromMinutes(30));
+        Tool.RunAsync(command[0], command[1..], bound: TimeSpan.FromMinutes(90));
 
     /// <summary>An empty directory for logs, which outlives the test.</summary>
     public static string NewLogDirectory(string name)

@@ -9,7 +9,7 @@ public abstract class ProcessLab : Lab
 
     internal const string ApacheVersion = "3.9";
 
-    internal static string Executable => Environment.GetEnvironmentVariable("BARNABAS_EXECUTABLE") ?? BrokerProcess.Executable();
+    internal static string Executable => BrokerProcess.Executable();
 
     internal ChildProcess Spawn(ServerFiles server) => Own(new ChildProcess(Executable, ["zookeeper", "start", server.Configuration]));
 

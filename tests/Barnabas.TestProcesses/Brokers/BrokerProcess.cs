@@ -281,10 +281,14 @@ public sealed class BrokerProcess : IAsyncDisposable
         return path;
     }
 
+    /// <summary>An executable to test in place of this build's, such as the native one.</summary>
+    public static string? OtherExecutable { get; } =
+        Environment.GetEnvironmentVariable("BARNABAS_EXECUTABLE") is { Length: > 0 } path ? Path.GetFullPath(path, Repository.Root) : null;
+
     public static string Executable()
     {
         string flavour = new DirectoryInfo(AppContext.BaseDirectory).Name;
-        string executable = Path.Combine(Repository.Root, "artifacts", "bin", "Barnabas.Cli", flavour, "barnabas");
+        string executable = OtherExecutable ?? Path.Combine(Repository.Root, "artifacts", "bin", "Barnabas.Cli", flavour, "barnabas");
         if (!File.Exists(executable))
         {
             throw new InvalidOperationException($"{executable} is not built.");

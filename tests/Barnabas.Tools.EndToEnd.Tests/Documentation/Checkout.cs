@@ -16,7 +16,7 @@ internal sealed class Checkout : IDisposable
             File.Copy(script, Path.Combine(bin, Path.GetFileName(script)));
         }
 
-        File.WriteAllText(Path.Combine(bin, "build-if-stale.sh"), $"root='{Root}' built='{AppContext.BaseDirectory.TrimEnd('/')}'\n");
+        File.WriteAllText(Path.Combine(bin, "build-if-stale.sh"), $"root='{Root}' built='{RealTool.Folder}'\n");
         Directory.CreateDirectory(Path.Combine(Root, "config", "cluster"));
         foreach (string file in Directory.EnumerateFiles(Path.Combine(Repository.Root, "config"), "*", SearchOption.AllDirectories))
         {

@@ -27,7 +27,11 @@ internal sealed class RealTool : IAsyncDisposable
     }
 
     /// <summary>Of the build that the tests belong to.</summary>
-    public static string Executable { get; } = Path.Combine(AppContext.BaseDirectory, "barnabas");
+    public static string Executable { get; } = BrokerProcess.OtherExecutable ?? OfThisBuild;
+
+    public static string OfThisBuild => Path.Combine(AppContext.BaseDirectory, "barnabas");
+
+    public static string Folder => Path.GetDirectoryName(Executable)!;
 
     public int Id => _process.Id;
 

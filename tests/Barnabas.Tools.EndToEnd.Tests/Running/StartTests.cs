@@ -23,7 +23,7 @@ public sealed class StartTests(ToolsCluster cluster)
         {
             await using var tool = RealTool.StartCommand("env",
             [
-                $"DOTNET_STARTUP_HOOKS={typeof(StartupHook).Assembly.Location}", $"{StartupHook.File}={file}", RealTool.Executable,
+                $"DOTNET_STARTUP_HOOKS={typeof(StartupHook).Assembly.Location}", $"{StartupHook.File}={file}", RealTool.OfThisBuild,
                 "topics", "--bootstrap-server", cluster.BootstrapServers, "--list",
             ]);
             tool.EndInput();

@@ -40,7 +40,7 @@ public sealed partial class ServerStartTests : IDisposable
             "KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER", $"KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:{Ports.Next()}", "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1",
             "KAFKA_HEAP_OPTS=-Xmx1g", $"KAFKA_LOG_DIRS={_home}/data", $"KAFKA_HOME={_home}",
         ];
-        Directory.CreateSymbolicLink(Path.Combine(_home, "libs"), AppContext.BaseDirectory);
+        Directory.CreateSymbolicLink(Path.Combine(_home, "libs"), RealTool.Folder);
         string run = Path.Combine(Repository.Root, "packaging", "container-run.sh");
         await using var broker = Start([.. variables, run]);
         string output = await broker.SeeAsync("Transitioning from RECOVERY to RUNNING");

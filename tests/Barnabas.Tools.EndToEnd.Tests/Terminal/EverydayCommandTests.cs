@@ -128,7 +128,7 @@ public sealed partial class EverydayCommandTests
     {
         string script = $"""
             set -o pipefail; cd '{_home}'; unset BARNABAS_BOOTSTRAP_SERVER BARNABAS_PROFILE
-            export XDG_CONFIG_HOME=$PWD PATH='{AppContext.BaseDirectory}':$PATH
+            export XDG_CONFIG_HOME=$PWD PATH='{RealTool.Folder}':$PATH
             {command}
             """;
         return _isTerminal ? TerminalRun.StartCommand("/bin/bash", ["-c", script], Columns) : RealTool.StartCommand("/bin/bash", ["-c", script]);
