@@ -11,7 +11,6 @@ using Barnabas.Storage.Loading;
 using Barnabas.Storage.Logs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
-using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage;
 
@@ -26,7 +25,6 @@ public sealed class PartitionLog
     private readonly LogState _state;
     private readonly LogWriter _writer;
     private readonly LogAppends _appends;
-    private readonly LogFlusher _flusher;
     private readonly LogTruncation _truncation;
     private readonly LogCompaction _compaction;
     private readonly LogClosing _closing;
@@ -36,15 +34,17 @@ public sealed class PartitionLog
     private PartitionLog(PartitionLogOptions options, LoadedLog loaded)
     {
         _state = new LogState(options, loaded);
-        _flusher = new LogFlusher(_state, loaded.IsAsClosed);
-        _writer = new LogWriter(_state, _flusher);
-        _truncation = new LogTruncation(_state, _flusher);
-        _history = new RemoteHistory(_state, _flusher);
-        _retention = new LogRetention(_state, _writer, _flusher, _truncation, _history);
-        _appends = new LogAppends(_state, _writer, _flusher, _truncation);
-        _compaction = new LogCompaction(_state, _flusher, _history);
-        _closing = new LogClosing(_state, _flusher, _compaction);
+        Flusher = new LogFlusher(_state, loaded.IsAsClosed);
+        _writer = new LogWriter(_state, Flusher);
+        _truncation = new LogTruncation(_state, Flusher);
+        _history = new RemoteHistory(_state, Flusher);
+        _retention = new LogRetention(_state, _writer, Flusher, _truncation, _history);
+        _appends = new LogAppends(_state, _writer, Flusher, _truncation);
+        _compaction = new LogCompaction(_state, Flusher, _history);
+        _closing = new LogClosing(_state, Flusher, _compaction);
         Relocation = new LogRelocation(_state, _writer, _retention, _compaction);
+        Tiering = new LogTiering(_state, _history, _retention, _truncation);
+        Producers = new LogProducers(_state, _appends);
         Salvage = new LogSalvage(_state);
         Damage = new LogDamage(_state);
         Recovery = loaded.Recovery;
@@ -67,19 +67,6 @@ public sealed class PartitionLog
     /// <summary>The first offset on this disk. Above <see cref="LogStartOffset"/> only if the log is tiered, or its settings are not known yet.</summary>
     internal long LocalLogStartOffset => _state.LocalStart;
 
-    /// <summary>The leader epochs from the log start on, which tell which remote segments belong to this replica.</summary>
-    internal EpochHistory History
-    {
-        get
-        {
-            _history.Regain();
-            return _history.Known;
-        }
-    }
-
-    /// <summary>The remote segments of the partition. Null if the log is not tiered, or they are not known.</summary>
-    internal RemoteLog? Remote => _history.Remote;
-
     /// <inheritdoc cref="NoteKind.Lost"/>
     internal bool IsLost => _state.Notes.IsLost;
 
@@ -88,9 +75,6 @@ public sealed class PartitionLog
 
     /// <summary>Every record below this offset is known to be on the disk.</summary>
     public long RecoveryPoint => _state.RecoveryPoint;
-
-    /// <summary>Where recovery begins at the next start: at <see cref="RecoveryPoint"/> or just before it.</summary>
-    internal long RecoveryStart => _flusher.RecoveryStart;
 
     /// <inheritdoc cref="LogNotes.VoidAbove"/>
     internal long? VoidAbove => _state.Notes.VoidAbove;
@@ -152,20 +136,13 @@ public sealed class PartitionLog
     /// <summary>Tells whether the disk of the log hangs.</summary>
     internal DiskActivity Activity => _appends.Activity;
 
-    /// <summary>For metrics, which must not wait for a disk: empty while writes hang.</summary>
-    internal IReadOnlyList<ActiveProducer> ActiveProducersUnlessStalled() => _appends.UnlessStalled(ActiveProducers) ?? [];
+    internal bool HasTimedWork => Config.FlushMs != long.MaxValue || !_state.Deletions.IsEmpty || Flusher.HasWork || VoidAbove is not null;
 
-    /// <summary>Whether a flush has to come next, to finish a cut or because <c>flush.messages</c> requires it.</summary>
-    internal bool IsFlushDue => _state.Notes.BlockAppends || LogEndOffset - RecoveryPoint >= Math.Max(Config.FlushMessages, 1);
+    internal LogFlusher Flusher { get; }
 
-    internal bool HasTimedWork => Config.FlushMs != long.MaxValue || !_state.Deletions.IsEmpty || _flusher.HasWork || VoidAbove is not null;
+    internal LogTiering Tiering { get; }
 
-    /// <inheritdoc cref="LogFlusher.OnCaughtUp"/>
-    internal Action? OnFlushRepeated
-    {
-        get => _flusher.OnCaughtUp;
-        set => _flusher.OnCaughtUp = value;
-    }
+    internal LogProducers Producers { get; }
 
     internal LogSalvage Salvage { get; }
 
@@ -295,33 +272,6 @@ public sealed class PartitionLog
         return OffsetSearch.Answer(_state, _history, timestamp);
     }
 
-    /// <summary>Continues a search by time that has covered the remote records below an offset. Returns OffsetMovedToTieredStorage if that leaves a gap.</summary>
-    internal TimestampOffset FindLocalTimestamp(long timestamp, long searchedUpTo)
-    {
-        TimestampOffset found = FetchOffsetByTimestamp(timestamp);
-        bool hasGap = LocalLogStartOffset > Math.Max(searchedUpTo, LogStartOffset);
-        return hasGap ? TimestampOffset.None with { ErrorCode = ErrorCode.OffsetMovedToTieredStorage } : found;
-    }
-
-    /// <summary>
-    /// Continues a search for the aborted transactions that affect [fetchOffset, upperBound), which has covered the remote markers below
-    /// <paramref name="searchedUpTo"/>. Returns OffsetMovedToTieredStorage if the local segments begin after that.
-    /// </summary>
-    internal ErrorCode CollectAbortedTransactions(long fetchOffset, long upperBound, long searchedUpTo, List<AbortedTransaction> aborted) =>
-        LogReader.CollectAborted(_state, fetchOffset, upperBound, searchedUpTo, aborted);
-
-    /// <summary>Lists the segments on this disk. The last one is the active segment. May wait for the disk.</summary>
-    /// <exception cref="IOException">The disk failed.</exception>
-    internal IReadOnlyList<LocalSegment> LocalSegments() => SegmentLeases.List(_state);
-
-    /// <summary>Prepares the upload of a closed segment, on the disk's threads. Returns null if no closed segment begins at the offset.</summary>
-    /// <exception cref="IOException">The disk failed.</exception>
-    internal Task<SegmentLease?> LeaseAsync(long baseOffset) => _state.Context.Threads.Run(() =>
-    {
-        _history.Regain();
-        return SegmentLeases.Take(_state, baseOffset);
-    });
-
     /// <summary>
     /// Serves ListOffsets v0: up to <paramref name="max"/> base offsets of segments that were last written at or before a timestamp, newest first.
     /// </summary>
@@ -395,18 +345,6 @@ public sealed class PartitionLog
     /// <summary>Applies new settings. If they say that the log is not tiered, its start rises to the local start.</summary>
     public void UpdateConfig(LogConfig config) => _retention.Configure(config);
 
-    /// <summary>Makes provisional settings final, without tiering, unless others have replaced them.</summary>
-    internal void EndTiering(LogConfig provisional) => _retention.EndTiering(provisional);
-
-    /// <inheritdoc cref="LogFlusher.OnCheckpointsLowered"/>
-    internal void OnCheckpointsLowered(TimeSpan timeout) => _flusher.OnCheckpointsLowered(timeout);
-
-    /// <inheritdoc cref="LogFlusher.PostIfNeeded"/>
-    internal void CatchUp() => _flusher.PostIfNeeded();
-
-    /// <inheritdoc cref="LogFlusher.NoteFlushed"/>
-    internal void NoteFlushed() => _flusher.NoteFlushed();
-
     /// <summary>Writes <c>partition.metadata</c> if the topic id is not known yet.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public void AssignTopicId(Guid topicId)
@@ -423,7 +361,7 @@ public sealed class PartitionLog
         }
         finally
         {
-            _flusher.Post();
+            Flusher.Post();
         }
     }
 
@@ -454,21 +392,10 @@ public sealed class PartitionLog
     /// <summary>Like <see cref="TruncateFullyAndStartAt(long)"/>, but only while the log follows the leader of that epoch. Waits for no sync.</summary>
     internal ErrorCode TruncateFullyAndStartAt(long offset, int leaderEpoch) => _truncation.Reset(offset, leaderEpoch);
 
-    /// <summary>
-    /// Drops all records, and continues after a remote segment, with the epochs and producers at its end. With a leader epoch, only while the log follows that
-    /// leader, and without waiting for a sync.
-    /// </summary>
-    /// <exception cref="InvalidDataException">The end state is damaged. Nothing has changed.</exception>
-    internal ErrorCode RestartAfter(RemoteSegment segment, SegmentEndState endState, long logStart, int? leaderEpoch) =>
-        _truncation.Restart(RestartPoint.After(segment, endState, logStart), leaderEpoch);
-
-    /// <summary>Like <see cref="RestartAfter"/>, for the copy of a log that is moved.</summary>
-    internal ErrorCode Restart(RestartPoint point) => _truncation.Restart(point, leaderEpoch: null);
-
     /// <summary>Closes the active segment and starts a new one at the log end offset. Does nothing if the active segment is empty.</summary>
     public ErrorCode Roll()
     {
-        ErrorCode error = _state.Phase == LogPhase.Changing ? _flusher.FlushUpTo(0) : ErrorCode.None;
+        ErrorCode error = _state.Phase == LogPhase.Changing ? Flusher.FlushUpTo(0) : ErrorCode.None;
         lock (_state.AppendLock)
         {
             if (error != ErrorCode.None || _state.Phase == LogPhase.Changing)
@@ -484,16 +411,10 @@ public sealed class PartitionLog
     }
 
     /// <summary>Flushes everything that has been appended, so that it survives a power loss.</summary>
-    public ErrorCode Flush() => _flusher.Flush(LogEndOffset);
-
-    /// <summary>Like <see cref="Flush"/>, on a thread that may wait for the disk.</summary>
-    internal Task<ErrorCode> FlushAsync() => _flusher.FlushAsync();
+    public ErrorCode Flush() => Flusher.Flush(LogEndOffset);
 
     /// <summary>Flushes if <c>flush.ms</c> has passed since the last flush.</summary>
-    public ErrorCode FlushIfDue(long now) => FlushIfDueAt(_state.Context.UptimeAt(now));
-
-    internal ErrorCode FlushIfDueAt(long uptime) =>
-        uptime - _flusher.LastFlush >= _state.Config.FlushMs && RecoveryPoint < LogEndOffset ? Flush() : ErrorCode.None;
+    public ErrorCode FlushIfDue(long now) => Flusher.FlushIfDueAt(_state.Context.UptimeAt(now));
 
     /// <summary>
     /// Removes segments that exceed the retention limits and returns how many. Their files are deleted after <c>file.delete.delay.ms</c>.
@@ -514,49 +435,7 @@ public sealed class PartitionLog
     /// <summary>Logs an unexpected exception of periodic work on this log.</summary>
     internal void ReportFailure(string task, Exception failure) => _state.Report(task, failure);
 
-    public IReadOnlyList<ActiveProducer> ActiveProducers()
-    {
-        lock (_state.AppendLock)
-        {
-            return [.. _state.Producers.Producers.Values.Select(entry => new ActiveProducer(
-                entry.ProducerId, entry.Epoch, entry.LastSequence, entry.LastTimestamp, entry.CoordinatorEpoch, entry.CurrentTransactionFirstOffset))];
-        }
-    }
-
-    /// <summary>
-    /// Returns null if a producer has a transaction open here; its next records need no further check. Otherwise the transaction must be verified with its
-    /// coordinator, and the returned ticket passed to <see cref="AdmitTransaction"/>.
-    /// </summary>
-    internal long? AskForTransaction(long producerId, short epoch, int firstSequence)
-    {
-        lock (_state.AppendLock)
-        {
-            return _state.Producers.AskForTransaction(producerId, epoch, firstSequence, _state.Context.Now);
-        }
-    }
-
-    /// <summary>
-    /// Admits the first records of a verified transaction. Returns false if a transaction has ended in the meantime, so that it must be verified again.
-    /// </summary>
-    internal bool AdmitTransaction(long producerId, long ticket)
-    {
-        lock (_state.AppendLock)
-        {
-            return _state.Producers.Admissions.Admit(producerId, ticket);
-        }
-    }
-
-    /// <summary>How many producers the log remembers. Read without the lock, so it may be slightly out of date.</summary>
-    internal int ProducerCount => _state.Producers.Count;
-
-    /// <inheritdoc cref="LogAppends.KnowsProducer"/>
-    internal bool KnowsProducer(long producerId) => _appends.KnowsProducer(producerId);
-
-    /// <inheritdoc cref="ProducerStateManager.IdleTimes"/>
-    internal long[] ProducerIdleTimes() => _appends.UnlessStalled(() => _state.Producers.IdleTimes(_state.Context.Now)) ?? [];
-
-    /// <inheritdoc cref="ProducerStateManager.Evict"/>
-    internal void EvictProducers(int count) => _appends.EvictProducers(count);
+    public IReadOnlyList<ActiveProducer> ActiveProducers() => Producers.Active();
 
     /// <summary>Forgets producers that have been idle for <c>producer.id.expiration.ms</c>.</summary>
     public void ExpireProducers(long now)

@@ -54,7 +54,7 @@ internal sealed class BrokerLogs(SimulatedBroker broker, SimulatedCluster cluste
         {
             // The checkpoint stands until the partition is opened.
             long highWatermark = partitions.GetValueOrDefault(index)?.HighWatermark ?? Disk.Checkpoints.GetValueOrDefault(index).HighWatermark;
-            Disk.Checkpoints[index] = new(log.RecoveryStart, log.LogStartOffset, highWatermark);
+            Disk.Checkpoints[index] = new(log.Flusher.RecoveryStart, log.LogStartOffset, highWatermark);
         }
     }
 

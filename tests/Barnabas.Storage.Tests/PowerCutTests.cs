@@ -57,9 +57,9 @@ public sealed class PowerCutTests
             Assert.Equal((ErrorCode.None, ErrorCode.None), (log.Flush(), log.Roll()));
         }
 
-        Assert.Equal((4, 3), (log.RecoveryPoint, log.RecoveryStart));
+        Assert.Equal((4, 3), (log.RecoveryPoint, log.Flusher.RecoveryStart));
         background.Dequeue()();
-        Assert.Equal((4, 4), (log.RecoveryPoint, log.RecoveryStart));
+        Assert.Equal((4, 4), (log.RecoveryPoint, log.Flusher.RecoveryStart));
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class PowerCutTests
             log.AppendAsLeader(Batch.Of(2), 0);
             log.AppendAsLeader(Batch.Of(8), 0);
             Assert.Equal(ErrorCode.None, log.Flush());
-            long checkpoint = log.RecoveryStart;
+            long checkpoint = log.Flusher.RecoveryStart;
             Assert.Equal(ErrorCode.None, log.TruncateTo(2));
             log.AppendAsLeader(Batch.Of(3), 1);
             Assert.Equal(ErrorCode.None, log.Roll());

@@ -257,19 +257,19 @@ public sealed class ProducerStateTests
     public void A_transaction_begins_only_with_a_consent_that_still_holds()
     {
         using var fixture = new LogFixture();
-        long early = fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0)!.Value;
+        long early = fixture.Log.Producers.AskForTransaction(Producer, 0, firstSequence: 0)!.Value;
         Assert.Equal(ErrorCode.InvalidTxnState, Transactional(fixture, Producer, sequence: 0, records: 1).ErrorCode);
 
         // The transaction ends while the consent is on its way.
         fixture.Append(Batch.Marker(false, Producer, 0), origin: AppendOrigin.Coordinator);
-        Assert.False(fixture.Log.AdmitTransaction(Producer, early));
+        Assert.False(fixture.Log.Producers.AdmitTransaction(Producer, early));
         Assert.Equal(ErrorCode.InvalidTxnState, Transactional(fixture, Producer, sequence: 0, records: 1).ErrorCode);
 
-        long next = fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0)!.Value;
-        Assert.Equal(next, fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0));
-        fixture.Log.AdmitTransaction(Producer, next);
+        long next = fixture.Log.Producers.AskForTransaction(Producer, 0, firstSequence: 0)!.Value;
+        Assert.Equal(next, fixture.Log.Producers.AskForTransaction(Producer, 0, firstSequence: 0));
+        fixture.Log.Producers.AdmitTransaction(Producer, next);
         Assert.Equal(ErrorCode.None, Transactional(fixture, Producer, sequence: 0, records: 1).ErrorCode);
-        Assert.Null(fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0));
+        Assert.Null(fixture.Log.Producers.AskForTransaction(Producer, 0, firstSequence: 0));
     }
 
     [Fact]
@@ -277,7 +277,7 @@ public sealed class ProducerStateTests
     {
         using var fixture = new LogFixture();
         Transactional(fixture, Producer, sequence: 0, records: 1);
-        Assert.Null(fixture.Log.AskForTransaction(Producer, 0, firstSequence: 1));
+        Assert.Null(fixture.Log.Producers.AskForTransaction(Producer, 0, firstSequence: 1));
         fixture.Append(Batch.Marker(false, Producer, 0), origin: AppendOrigin.Coordinator);
         Assert.Equal(ErrorCode.InvalidTxnState, Transactional(fixture, Producer, sequence: 1, records: 1).ErrorCode);
     }
@@ -286,8 +286,8 @@ public sealed class ProducerStateTests
     public void A_request_of_another_epoch_does_not_void_a_consent()
     {
         using var fixture = new LogFixture();
-        fixture.Log.AdmitTransaction(Producer, fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0)!.Value);
-        fixture.Log.AskForTransaction(Producer, 7, firstSequence: 0);
+        fixture.Log.Producers.AdmitTransaction(Producer, fixture.Log.Producers.AskForTransaction(Producer, 0, firstSequence: 0)!.Value);
+        fixture.Log.Producers.AskForTransaction(Producer, 7, firstSequence: 0);
         Assert.Equal(ErrorCode.None, Transactional(fixture, Producer, sequence: 0, records: 1).ErrorCode);
     }
 
@@ -295,7 +295,7 @@ public sealed class ProducerStateTests
     public void The_first_records_of_a_new_producer_have_the_first_sequence_numbers()
     {
         using var fixture = new LogFixture();
-        fixture.Log.AdmitTransaction(Producer, fixture.Log.AskForTransaction(Producer, 0, firstSequence: 0)!.Value);
+        fixture.Log.Producers.AdmitTransaction(Producer, fixture.Log.Producers.AskForTransaction(Producer, 0, firstSequence: 0)!.Value);
         Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Transactional(fixture, Producer, sequence: 5, records: 1).ErrorCode);
         Assert.Equal(ErrorCode.None, Transactional(fixture, Producer, sequence: 0, records: 1).ErrorCode);
     }
@@ -353,13 +353,13 @@ public sealed class ProducerStateTests
     {
         using var fixture = new LogFixture();
         Transactional(fixture, Producer, sequence: 0, records: 1);
-        long? early = fixture.Log.AskForTransaction(Producer, 1, firstSequence: 0);
+        long? early = fixture.Log.Producers.AskForTransaction(Producer, 1, firstSequence: 0);
         Assert.NotNull(early);
 
         fixture.Append(Batch.Marker(true, Producer, 1), origin: AppendOrigin.EpochEnd);
 
-        Assert.False(fixture.Log.AdmitTransaction(Producer, early.Value));
-        Assert.True(fixture.Log.AdmitTransaction(Producer, fixture.Log.AskForTransaction(Producer, 1, firstSequence: 0)!.Value));
+        Assert.False(fixture.Log.Producers.AdmitTransaction(Producer, early.Value));
+        Assert.True(fixture.Log.Producers.AdmitTransaction(Producer, fixture.Log.Producers.AskForTransaction(Producer, 1, firstSequence: 0)!.Value));
         Assert.Equal(ErrorCode.None, Transactional(fixture, Producer, sequence: 0, records: 1, epoch: 1).ErrorCode);
     }
 

@@ -141,7 +141,7 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
                 MaxTimestampMs = -1,
             };
             var state = new SegmentEndState(last.ProducerSnapshot, last.LeaderEpochs);
-            Require(log.RestartAfter(segment, state, planned.Start, leaderEpoch: null), log);
+            Require(log.Tiering.RestartAfter(segment, state, planned.Start, leaderEpoch: null), log);
         }
         else if (planned.LocalStart > 0)
         {

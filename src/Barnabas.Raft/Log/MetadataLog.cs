@@ -284,14 +284,14 @@ public sealed class MetadataLog : IDisposable
             Check(_log.DeleteRecords(_snapshots.Min.Offset));
         }
 
-        _log.NoteFlushed();
+        _log.Flusher.NoteFlushed();
         _log.DeleteOldSegments(now);
         Check(_log.DeleteDueFiles(now));
     }
 
     public void Dispose()
     {
-        _log.NoteFlushed();
+        _log.Flusher.NoteFlushed();
         _log.Close();
     }
 

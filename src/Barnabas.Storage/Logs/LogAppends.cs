@@ -16,7 +16,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// How long an append that must not wait for the disk waits for the append lock. Other appends hold the lock for less time, so a longer wait
     /// means that its owner is waiting for the disk.
     /// </summary>
-    private const int LockTimeoutMs = 5;
+    public const int LockTimeoutMs = 5;
 
     /// <summary>How often a shared thread that waits for the append lock checks whether its owner hangs.</summary>
     private const int StallCheckMs = 100;
@@ -103,54 +103,18 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
         ? AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log of {state.TopicPartition} could not be flushed.")
         : result;
 
-    /// <summary>Reads something under the append lock. Returns null instead of waiting for a write that hangs.</summary>
-    public T? UnlessStalled<T>(Func<T> read)
-        where T : class
+    /// <summary>Takes the append lock. Returns false instead of waiting for a write that hangs.</summary>
+    public bool TryLockUnlessStalled()
     {
-        if (!TryLockUnlessStalled())
+        while (!Activity.WritesHang)
         {
-            return null;
+            if (state.AppendLock.TryEnter(StallCheckMs))
+            {
+                return true;
+            }
         }
 
-        try
-        {
-            return read();
-        }
-        finally
-        {
-            state.AppendLock.Exit();
-        }
-    }
-
-    /// <summary>Whether the log checks this producer's sequence. Also false if finding out would mean waiting for the disk.</summary>
-    public bool KnowsProducer(long producerId)
-    {
-        if (Activity.WritesHang || !state.AppendLock.TryEnter(LockTimeoutMs))
-        {
-            return false;
-        }
-
-        bool isKnown = state.Producers.Producers.ContainsKey(producerId);
-        state.AppendLock.Exit();
-        return isKnown;
-    }
-
-    /// <summary>Does nothing while a write hangs.</summary>
-    public void EvictProducers(int count)
-    {
-        if (!TryLockUnlessStalled())
-        {
-            return;
-        }
-
-        try
-        {
-            state.Producers.Evict(count);
-        }
-        finally
-        {
-            state.AppendLock.Exit();
-        }
+        return false;
     }
 
     private bool TryAppend(Memory<byte> batches, int leaderEpoch, AppendOrigin origin, bool mayWait, long? expectedEnd, out AppendResult result)
@@ -279,19 +243,6 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
                 {
                     state.SyncLock.Exit();
                 }
-            }
-        }
-
-        return false;
-    }
-
-    private bool TryLockUnlessStalled()
-    {
-        while (!Activity.WritesHang)
-        {
-            if (state.AppendLock.TryEnter(StallCheckMs))
-            {
-                return true;
             }
         }
 

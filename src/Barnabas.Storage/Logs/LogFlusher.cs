@@ -35,8 +35,8 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// <summary>The log end offset while the files are as a clean shutdown leaves them, or while the log has never had a record. Otherwise below it.</summary>
     private long _closedEnd = isAsClosed || state.LogEndOffset == 0 ? state.LogEndOffset : Nothing;
 
-    /// <summary>As <see cref="StorageContext.Uptime"/>.</summary>
-    public long LastFlush => Volatile.Read(ref _lastFlush);
+    /// <summary>Whether a flush has to come next, to finish a cut or because <c>flush.messages</c> requires it.</summary>
+    public bool IsDue => state.Notes.BlockAppends || state.LogEndOffset - state.RecoveryPoint >= Math.Max(state.Config.FlushMessages, 1);
 
     /// <summary>Whether some work has failed, or was left by the load. <see cref="Post"/> makes up for it.</summary>
     public bool IsBehind => Volatile.Read(ref _owed) != Nothing;
@@ -129,6 +129,12 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
             return FlushUpTo(upTo <= state.RecoveryPoint ? upTo : state.LogEndOffset);
         }
     }
+
+    /// <summary>Flushes if <c>flush.ms</c> has passed since the last flush.</summary>
+    public ErrorCode FlushIfDueAt(long uptime) =>
+        uptime - Volatile.Read(ref _lastFlush) >= state.Config.FlushMs && state.RecoveryPoint < state.LogEndOffset
+            ? Flush(state.LogEndOffset)
+            : ErrorCode.None;
 
     /// <summary>Flushes everything appended so far on a thread that may wait for the disk. All callers share one flush until it begins.</summary>
     public Task<ErrorCode> FlushAsync()

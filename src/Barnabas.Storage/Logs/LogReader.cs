@@ -136,7 +136,7 @@ internal static class LogReader
         return aborted;
     }
 
-    /// <inheritdoc cref="PartitionLog.CollectAbortedTransactions"/>
+    /// <inheritdoc cref="LogTiering.CollectAbortedTransactions"/>
     public static ErrorCode CollectAborted(LogState log, long fetchOffset, long upperBound, long searchedUpTo, List<AbortedTransaction> aborted)
     {
         var found = new List<AbortedTransaction>();

@@ -28,18 +28,6 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         }
     }
 
-    /// <inheritdoc cref="PartitionLog.EndTiering"/>
-    public void EndTiering(LogConfig provisional)
-    {
-        lock (state.AppendLock)
-        {
-            if (ReferenceEquals(state.Config, provisional))
-            {
-                Configure(provisional with { Tiering = null, IsProvisional = false });
-            }
-        }
-    }
-
     /// <summary>Called under the append lock.</summary>
     public void AdvanceLogStart(long offset)
     {

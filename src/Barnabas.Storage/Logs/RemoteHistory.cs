@@ -13,7 +13,7 @@ internal sealed class RemoteHistory(LogState state, LogFlusher flusher)
     /// <summary>The last search for lost epochs, which is not repeated before the catalog or the log has changed. Guarded by the append lock.</summary>
     private volatile Tuple<RemoteLog, long>? _searched;
 
-    /// <inheritdoc cref="PartitionLog.Remote"/>
+    /// <inheritdoc cref="LogTiering.Remote"/>
     public RemoteLog? Remote => state.Config.Tiering is not null && state.Identity.TopicId is var topicId && topicId != Guid.Empty
         ? state.Context.RemoteCatalog?.Find(topicId, state.TopicPartition.Partition)
         : null;

@@ -11,7 +11,7 @@ namespace Barnabas.Storage.Logs;
 /// <summary>Describes the segments of a log for uploads and moves. Stateless; for threads that may wait for the disk.</summary>
 internal static class SegmentLeases
 {
-    /// <inheritdoc cref="PartitionLog.LocalSegments"/>
+    /// <inheritdoc cref="LogTiering.LocalSegments"/>
     public static LocalSegment[] List(LogState state) => Guarded(state, () =>
     {
         SegmentSet segments = state.Segments;
@@ -26,7 +26,7 @@ internal static class SegmentLeases
         return listed;
     });
 
-    /// <inheritdoc cref="PartitionLog.LeaseAsync"/>
+    /// <inheritdoc cref="LogTiering.LeaseAsync"/>
     public static SegmentLease? Take(LogState state, long baseOffset) => Guarded(state, () =>
     {
         SegmentSet segments;

@@ -46,13 +46,13 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
             // In a fixed order, for the simulations.
             voided.Sort(static (one, other) => string.CompareOrdinal(one.Log.DirectoryPath, other.Log.DirectoryPath));
             directory.Checkpoints.Lower(voided.ToDictionary(static entry => entry.Log.TopicPartition, static entry => entry.Limit));
-            voided.ForEach(entry => entry.Log.OnCheckpointsLowered(timeout));
+            voided.ForEach(entry => entry.Log.Flusher.OnCheckpointsLowered(timeout));
         }
     }
 
     private static long? OffsetOf(PartitionLog log, string name) => name switch
     {
-        LogDirectory.RecoveryPointFile => log.RecoveryStart,
+        LogDirectory.RecoveryPointFile => log.Flusher.RecoveryStart,
         LogDirectory.HighWatermarkFile => log.HighWatermark,
         LogDirectory.CleanerOffsetFile => log.CleanedUpTo > 0 ? log.CleanedUpTo : null,
         LogDirectory.CheckedEpochsFile => log.Epochs.Fingerprint(log.LogEndOffset),

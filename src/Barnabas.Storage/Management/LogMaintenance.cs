@@ -75,8 +75,8 @@ internal sealed class LogMaintenance(
             {
                 OnTimedWork();
                 hasVoids |= log.VoidAbove is not null;
-                Try("A failed flush", log, uptime, static (log, _) => log.CatchUp());
-                Try("A flush", log, uptime, static (log, uptime) => log.FlushIfDueAt(uptime));
+                Try("A failed flush", log, uptime, static (log, _) => log.Flusher.PostIfNeeded());
+                Try("A flush", log, uptime, static (log, uptime) => log.Flusher.FlushIfDueAt(uptime));
                 Try("The deletion of files", log, uptime, static (log, uptime) => log.DeleteFilesDueAt(uptime));
             }
         }

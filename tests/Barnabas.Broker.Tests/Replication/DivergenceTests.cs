@@ -68,7 +68,7 @@ public sealed class DivergenceTests : IDisposable
     public void Returning_follower_keeps_neither_records_nor_producers_whatever_its_high_watermark(long highWatermark)
     {
         byte[] batches = [.. Enumerable.Range(0, 8).SelectMany(static offset => Batch(offset, 1, OldEpoch, producerId: 100 + offset))];
-        Assert.Equal(ErrorCode.None, _follower.AppendAsFollower(batches, FirstEpoch, highWatermark, logStart: 0));
+        Assert.Equal(ErrorCode.None, _follower.AsFollower.Append(batches, FirstEpoch, highWatermark, logStart: 0));
         _follower.Follow(State(leader: 1, Epoch));
         LeadCompactedLog(start: 5);
         var followed = FollowerLog.Begin(_follower, Epoch);
@@ -112,13 +112,13 @@ public sealed class DivergenceTests : IDisposable
     }
 
     private static void Copy(Partition partition, byte[] batches) =>
-        Assert.Equal(ErrorCode.None, partition.AppendAsFollower(batches, FirstEpoch, highWatermark: 0, logStart: 0));
+        Assert.Equal(ErrorCode.None, partition.AsFollower.Append(batches, FirstEpoch, highWatermark: 0, logStart: 0));
 
     private void LeadCompactedLog(long start)
     {
         if (start > 0)
         {
-            Assert.Equal(ErrorCode.None, _leader.StartOverAsFollower(start, FirstEpoch));
+            Assert.Equal(ErrorCode.None, _leader.AsFollower.StartOver(start, FirstEpoch));
         }
 
         Copy(_leader, Batch(FirstOffset, 3, FirstEpoch));

@@ -68,7 +68,7 @@ public sealed class FollowerLogTests : IDisposable
     public void Follower_that_is_truncated_within_a_compressed_message_of_an_old_format_ends_before_it(sbyte magic)
     {
         byte[] compressed = LegacyConverter.DownConvert(Batch(3, 4, CompressionCodec.Gzip), magic, fetchOffset: 0, maxBytes: 1000);
-        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower((byte[])[.. Old(0, 3), .. compressed], Epoch, highWatermark: 0, logStart: 0));
+        Assert.Equal(ErrorCode.None, _partition.AsFollower.Append((byte[])[.. Old(0, 3), .. compressed], Epoch, highWatermark: 0, logStart: 0));
 
         Assert.Equal(ErrorCode.None, FollowerLog.AlignEnd(_partition, FollowerLog.Begin(_partition, Epoch), leaderEnd: 5));
 
@@ -99,7 +99,7 @@ public sealed class FollowerLogTests : IDisposable
     [InlineData(Epoch, 0, 1)]
     public void Follower_forgets_an_open_transaction_only_if_its_deleted_records_may_be_uncommitted(int recordEpoch, long highWatermark, long lastStableOffset)
     {
-        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(Transactional(0, recordEpoch), Epoch, highWatermark, logStart: 0));
+        Assert.Equal(ErrorCode.None, _partition.AsFollower.Append(Transactional(0, recordEpoch), Epoch, highWatermark, logStart: 0));
 
         var error = FollowerLog.Take(_partition, FollowerLog.Begin(_partition, Epoch), new() { HighWatermark = 5, LogStartOffset = 1, Records = new(Batch(1, 4)) });
 
@@ -112,7 +112,7 @@ public sealed class FollowerLogTests : IDisposable
     [InlineData(1, 1)]
     public void Follower_that_diverges_at_the_leaders_start_keeps_its_transactions_only_if_that_is_its_high_watermark(long highWatermark, long lastStableOffset)
     {
-        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower((byte[])[.. Transactional(0, Epoch - 1), .. Transactional(1, Epoch - 1)], Epoch, highWatermark, logStart: 0));
+        Assert.Equal(ErrorCode.None, _partition.AsFollower.Append((byte[])[.. Transactional(0, Epoch - 1), .. Transactional(1, Epoch - 1)], Epoch, highWatermark, logStart: 0));
         FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
 
         FollowerLog.Take(_partition, followed, new() { HighWatermark = 5, LogStartOffset = 1, DivergingEpoch = new() { Epoch = Epoch - 1, EndOffset = 1 } });
@@ -141,7 +141,7 @@ public sealed class FollowerLogTests : IDisposable
         _partition.Lead(Epoch + 1, inSyncReplicas: 1);
         AppendResult lost = _partition.Append(Batch(0, 1));
         _partition.Follow(new() { Replicas = [1, 2], Directories = [Guid.Empty, Guid.Empty], Isr = [1], Leader = 1, LeaderEpoch = Epoch + 2, PartitionEpoch = 2 });
-        _partition.TruncateAsFollower(0, Epoch + 2);
+        _partition.AsFollower.Truncate(0, Epoch + 2);
         _partition.Lead(Epoch + 3, inSyncReplicas: 1);
         AppendResult kept = _partition.Append(Batch(0, 1));
         _partition.Lead(Epoch + 4, inSyncReplicas: 1);
@@ -176,7 +176,7 @@ public sealed class FollowerLogTests : IDisposable
         Take(followed, highWatermark: 0, Batch(0, 3));
         Assert.Null(NextFetchOffset(nowMs: 0));
         await followed.Flush;
-        Assert.True(_partition.HasRefusedRecords);
+        Assert.True(_partition.AsFollower.HasRefusedRecords);
 
         _disk.MakeRoom();
         Assert.Null(NextFetchOffset(nowMs: 1000));
@@ -270,7 +270,7 @@ public sealed class FollowerLogTests : IDisposable
         Take(followed, highWatermark: 0, [.. Batch(0, 3), .. Batch(3, 2)]);
 
         // After an error, the fetch offset stays where it was.
-        Assert.Equal(ErrorCode.None, _partition.TruncateAsFollower(3, Epoch));
+        Assert.Equal(ErrorCode.None, _partition.AsFollower.Truncate(3, Epoch));
         Take(followed, highWatermark: 0, Batch(5, 1));
 
         Assert.Equal((3, 3), (_partition.Log.LogEndOffset, followed.Offset));
@@ -340,14 +340,14 @@ public sealed class FollowerLogTests : IDisposable
     /// <summary>The log has five messages, of which two are known to be committed.</summary>
     private FollowedPartition BeginWithOldMessages()
     {
-        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(Old(0, 5), Epoch, highWatermark: 2, logStart: 0));
+        Assert.Equal(ErrorCode.None, _partition.AsFollower.Append(Old(0, 5), Epoch, highWatermark: 2, logStart: 0));
         return FollowerLog.Begin(_partition, Epoch);
     }
 
     /// <summary>Leaves the log as a failed flush does.</summary>
     private void AppendWithoutDueFlush()
     {
-        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(Batch(0, 3, epoch: 1), Epoch, highWatermark: 0, logStart: 0));
+        Assert.Equal(ErrorCode.None, _partition.AsFollower.Append(Batch(0, 3, epoch: 1), Epoch, highWatermark: 0, logStart: 0));
         _partition.Configure(new() { FlushMessages = 1 }, minInSyncReplicas: 1);
     }
 

@@ -215,7 +215,7 @@ public sealed class LostDiskTests
 
         // A new log is synced in the background. If that missed the folder first, the write would go to the next leader.
         var log = kafka.Node(Unlucky).Broker.Partitions.FindTopic(Topic, Guid.Empty)!.Find(partition)!.Log;
-        Assert.Equal(ErrorCode.None, await log.FlushAsync());
+        Assert.Equal(ErrorCode.None, await log.Flusher.FlushAsync());
         kafka.Node(Unlucky).Disk.DeleteDirectory($"{Disk}/{Topic}-{partition}");
         await using var once = kafka.CreateProducer<int, string>(new() { Acks = Acks.Leader, EnableIdempotence = false, Retries = 0 });
         Assert.Equal(ErrorCode.KafkaStorageError, (await Assert.ThrowsAnyAsync<KafkaException>(() => once.SendAsync(record))).Code);

@@ -40,7 +40,7 @@ public sealed class NewLeaderTests : IDisposable
             batch.Append(1, null, new byte[5]);
         }
 
-        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(batch.ToArray(), Epoch - 1, highWatermark: 5, logStart: 0));
+        Assert.Equal(ErrorCode.None, _partition.AsFollower.Append(batch.ToArray(), Epoch - 1, highWatermark: 5, logStart: 0));
         _partition.Lead(State(leader: 1, Epoch, [1, 2]));
     }
 

@@ -32,7 +32,7 @@ public sealed class SalvageTests : IDisposable
         _logs = Open();
         _replica = Host(highWatermark: 0);
         Assign(State(leader: 3, epoch: 1, isr: [1, 2, 3]));
-        Assert.Equal(ErrorCode.None, _replica.AppendAsFollower(Batches(0, 10), leaderEpoch: 1, highWatermark: 6, logStart: 0));
+        Assert.Equal(ErrorCode.None, _replica.AsFollower.Append(Batches(0, 10), leaderEpoch: 1, highWatermark: 6, logStart: 0));
         RunBackground();
     }
 
@@ -138,7 +138,7 @@ public sealed class SalvageTests : IDisposable
         Diverge(3);
         RunBackground();
 
-        _replica.AppendAsFollower(Batches(10, 11), Epoch, highWatermark: 11, logStart: 0);
+        _replica.AsFollower.Append(Batches(10, 11), Epoch, highWatermark: 11, logStart: 0);
 
         Assert.Equal(ErrorCode.ReplicaNotAvailable, Diverge(3));
     }
@@ -233,9 +233,9 @@ public sealed class SalvageTests : IDisposable
         Assert.True(_replica.Repair.MustNotLead);
         Assert.True(_replica.Repair.MustWithdraw);
         Assign(withdrawn with { LeaderEpoch = Epoch + 2 });
-        _replica.AppendAsFollower(Batches(4, 5), Epoch + 2, highWatermark: 5, logStart: 0);
+        _replica.AsFollower.Append(Batches(4, 5), Epoch + 2, highWatermark: 5, logStart: 0);
         Assert.True(_replica.Repair.MustWithdraw);
-        _replica.AppendAsFollower(Batches(5, 6), Epoch + 2, highWatermark: 5, logStart: 0);
+        _replica.AsFollower.Append(Batches(5, 6), Epoch + 2, highWatermark: 5, logStart: 0);
         Assert.False(_replica.Repair.MustWithdraw);
     }
 

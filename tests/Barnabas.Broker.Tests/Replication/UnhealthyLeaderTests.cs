@@ -82,7 +82,7 @@ public sealed class UnhealthyLeaderTests
         await CreateAndWriteAsync(slow);
 
         disk.HoldSyncs();
-        var flush = slow.Partitions.FindTopic(Topic, Guid.Empty)!.Find(0)!.Log.FlushAsync();
+        var flush = slow.Partitions.FindTopic(Topic, Guid.Empty)!.Find(0)!.Log.Flusher.FlushAsync();
         try
         {
             await QuorumSite.UntilAsync(() => site.PartitionOf("spare").Leader != 1);

@@ -28,7 +28,7 @@ public sealed class DamagedTieringTests
         Assert.Equal(0, site.LogOf(Topic, 2)!.LocalLogStartOffset);
         await site.StopBrokerAsync(1);
         await site.UntilLocalStartAsync(Topic, 3, id: 2);
-        Assert.Equal(2, site.LogOf(Topic, 2)!.Remote!.Finished.Min!.BrokerId);
+        Assert.Equal(2, site.LogOf(Topic, 2)!.Tiering.Remote!.Finished.Min!.BrokerId);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class DamagedTieringTests
         await site.StartBrokerAsync(1);
 
         await site.UntilLoggedAsync("offsets 6 to 8 are neither on this broker nor");
-        Assert.Equal([0, 3], site.LogOf(Topic)!.Remote!.Finished.Select(static segment => segment.StartOffset));
+        Assert.Equal([0, 3], site.LogOf(Topic)!.Tiering.Remote!.Finished.Select(static segment => segment.StartOffset));
     }
 
     /// <summary>The record could still be decoded, with a wrong end of the segment or at a wrong offset.</summary>
@@ -60,7 +60,7 @@ public sealed class DamagedTieringTests
         await site.StartBrokerAsync(1);
 
         await site.UntilLoggedAsync("found 1 segments in the store");
-        Assert.Equal([2, 5, 8], site.LogOf(Topic)!.Remote!.Finished.Select(static segment => segment.EndOffset));
+        Assert.Equal([2, 5, 8], site.LogOf(Topic)!.Tiering.Remote!.Finished.Select(static segment => segment.EndOffset));
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class DamagedTieringTests
         await CreateTopicAsync(site.Broker, "other", 2);
         await UntilAsync(() => site.LogOf("other", 2) is not null);
         var tier = site[2].Partitions.FindTopic("other", Guid.Empty)!.Find(0)!.Tier!;
-        RemotePartition partition = site.LogOf(Topic)!.Remote!.Finished.Min!.Partition;
+        RemotePartition partition = site.LogOf(Topic)!.Tiering.Remote!.Finished.Min!.Partition;
         await tier.RefreshAsync(partition, CancellationToken.None);
 
         site.LogOf(Metadata)!.TruncateTo(4);
@@ -98,7 +98,7 @@ public sealed class DamagedTieringTests
 
         await site.StartBrokerAsync(1);
 
-        await UntilAsync(() => site.LogOf(Topic, 1)?.Remote?.Finished.Count == 2);
+        await UntilAsync(() => site.LogOf(Topic, 1)?.Tiering.Remote?.Finished.Count == 2);
         site.Store.Heal();
         await site.UntilLoggedAsync("found 1 segments in the store");
     }

@@ -35,7 +35,7 @@ public sealed class StoreCatchUpTests
         await site.ProduceAsync(Topic, 1);
         await site.StartBrokerAsync(1);
         await UntilAsync(() => site.Quorum.PartitionOf(Topic).Isr.Contains(1));
-        Assert.Equal(site.LogOf(Topic, 2)!.History.Epochs, site.LogOf(Topic, 1)!.History.Epochs);
+        Assert.Equal(site.LogOf(Topic, 2)!.Tiering.History.Epochs, site.LogOf(Topic, 1)!.Tiering.History.Epochs);
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class StoreCatchUpTests
         await using var site = await StartAsync();
         await site.ProduceAsync(Topic, 4);
         await UntilUploadedAsync(site, segments: 1);
-        RemoteSegment recorded = site.LogOf(Topic)!.Remote!.Finished[0];
+        RemoteSegment recorded = site.LogOf(Topic)!.Tiering.Remote!.Finished[0];
         await UploadAsync(0, 1, recorded.EventTimestampMs - 2);
         await UploadAsync(2, 8, recorded.EventTimestampMs - 1);
         await UploadAsync(3, 5, recorded.EventTimestampMs + 1);
@@ -149,7 +149,7 @@ public sealed class StoreCatchUpTests
 
         await new SegmentRecovery(partition!.Tier!, recorded.Partition, CancellationToken.None).RunAsync(0, long.MaxValue);
 
-        Assert.Equal([2, 5], site.LogOf(Topic)!.Remote!.Finished.Select(static segment => segment.EndOffset));
+        Assert.Equal([2, 5], site.LogOf(Topic)!.Tiering.Remote!.Finished.Select(static segment => segment.EndOffset));
 
         Task UploadAsync(long start, long end, long time) => new RemoteSegments(site.Store).UploadAsync(
             recorded with { Id = Guid.NewGuid(), StartOffset = start, EndOffset = end, Epochs = [new(0, start)], EventTimestampMs = time },
@@ -219,7 +219,7 @@ public sealed class StoreCatchUpTests
     }
 
     private static Task UntilUploadedAsync(TieredSite site, int segments) =>
-        UntilAsync(() => site.LogOf(Topic)!.Remote?.Finished.Count == segments);
+        UntilAsync(() => site.LogOf(Topic)!.Tiering.Remote?.Finished.Count == segments);
 
     private static async Task<PartitionLog> UntilLedAsync(TieredSite site)
     {

@@ -18,7 +18,7 @@ public sealed class TieredFollowerTests
         PartitionLog follower = await UntilInSyncAsync(site);
         Assert.Equal(0, follower.LogStartOffset);
         Assert.InRange(follower.LocalLogStartOffset, 6, 12);
-        Assert.Equal(site.LogOf(Topic, 1)!.History.Epochs, follower.History.Epochs);
+        Assert.Equal(site.LogOf(Topic, 1)!.Tiering.History.Epochs, follower.Tiering.History.Epochs);
     }
 
     [Fact]

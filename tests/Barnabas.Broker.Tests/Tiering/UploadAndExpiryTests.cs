@@ -42,7 +42,7 @@ public sealed class UploadAndExpiryTests
         await site.UntilLocalStartAsync(Topic, 12);
         await site.StartBrokerAsync(1);
 
-        await UntilAsync(() => site.LogOf(Topic, 1)?.Remote?.Finished.Count == 4);
+        await UntilAsync(() => site.LogOf(Topic, 1)?.Tiering.Remote?.Finished.Count == 4);
         Assert.Equal([0, 3, 6, 9], StartsIn(site));
         Assert.Equal(0, site.LogOf(Topic, 1)!.LogStartOffset);
     }
@@ -151,7 +151,7 @@ public sealed class UploadAndExpiryTests
             call == StoreCall.Put && key.EndsWith(".log", StringComparison.Ordinal) && ++puts == 1 ? StoreOutcome.ApplyLate : StoreOutcome.Succeed;
         await site.ProduceAsync(Topic, 6);
         await site.UntilLocalStartAsync(Topic, 3);
-        await UntilAsync(() => site.LogOf(Topic)!.Remote!.Unfinished.IsEmpty);
+        await UntilAsync(() => site.LogOf(Topic)!.Tiering.Remote!.Unfinished.IsEmpty);
 
         site.Store.ApplyLateWrites();
 
@@ -198,7 +198,7 @@ public sealed class UploadAndExpiryTests
         await site.CreateTopicAsync(Topic, "local.retention.bytes=-1");
         await site.ProduceAsync(Topic, 7);
         PartitionLog log = site.LogOf(Topic)!;
-        await UntilAsync(() => log.Remote?.Finished.Count == 2);
+        await UntilAsync(() => log.Tiering.Remote?.Finished.Count == 2);
         IReadOnlyList<string> copies = site.SegmentKeys;
 
         // Compaction removes records without keys.
@@ -207,7 +207,7 @@ public sealed class UploadAndExpiryTests
         Assert.Null(await site.AlterAsync(Topic, "remote.storage.enable=true", "cleanup.policy=delete", "local.retention.bytes=1"));
 
         await site.UntilLocalStartAsync(Topic, 6);
-        Assert.InRange(log.Remote!.From(0, log.History).Sum(static range => range.Segment.SizeInBytes), 0, 200);
+        Assert.InRange(log.Tiering.Remote!.From(0, log.Tiering.History).Sum(static range => range.Segment.SizeInBytes), 0, 200);
         await UntilAsync(() => !site.SegmentKeys.Intersect(copies).Any());
         Assert.Equal(0, log.LogStartOffset);
     }

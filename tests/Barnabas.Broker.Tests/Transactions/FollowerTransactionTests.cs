@@ -30,7 +30,7 @@ public sealed class FollowerTransactionTests : IDisposable
         _partition.Follow(new() { Replicas = [1, 2], Directories = [Guid.Empty, Guid.Empty], Isr = [1], Leader = 1, LeaderEpoch = 1, PartitionEpoch = 1 });
         using var batch = new RecordBatchBuilder(new() { PartitionLeaderEpoch = 1, ProducerId = Producer, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true });
         batch.Append(0, default(ReadOnlyMemory<byte>?), new byte[1]);
-        Assert.Equal(ErrorCode.None, _partition.AppendAsFollower(batch.ToArray(), leaderEpoch: 1, highWatermark: 1, logStart: 0));
+        Assert.Equal(ErrorCode.None, _partition.AsFollower.Append(batch.ToArray(), leaderEpoch: 1, highWatermark: 1, logStart: 0));
     }
 
     public void Dispose() => _partition.Log.Close();

@@ -17,7 +17,7 @@ internal sealed class UploadedRecordsCheck(Partition partition, WallClock clock)
         PartitionRole role = partition.Role;
         if (role is { IsLeader: false, AwaitsStore: false })
         {
-            _known = log.Remote?.Finished.Max;
+            _known = log.Tiering.Remote?.Finished.Max;
             _knownAtMs = clock.LatestMs;
         }
 
@@ -28,7 +28,7 @@ internal sealed class UploadedRecordsCheck(Partition partition, WallClock clock)
 
         _known = null;
         bool isBehind = segment.EndOffset >= role.EpochStart && log.Epochs.EpochOf(role.EpochStart - 1) == segment.LastEpoch;
-        return isBehind && log.Remote?.Finished.Contains(segment) == true && clock.LatestMs - _knownAtMs < MaxWaitMs
+        return isBehind && log.Tiering.Remote?.Finished.Contains(segment) == true && clock.LatestMs - _knownAtMs < MaxWaitMs
             ? $"leads from offset {role.EpochStart}, but the store continues its log up to {segment.EndOffset}"
             : null;
     }

@@ -117,7 +117,7 @@ public sealed class CompactionLivesTests
             }
 
             PowerCutDisk after = disk.AfterPowerCut(_random);
-            PartitionLog next = KeyedLog.Open(after, _clock, _config, _random.Next(2) == 0 ? log.RecoveryStart : 0, cleanedUpTo);
+            PartitionLog next = KeyedLog.Open(after, _clock, _config, _random.Next(2) == 0 ? log.Flusher.RecoveryStart : 0, cleanedUpTo);
             next.UpdateHighWatermark(next.LogEndOffset);
             foreach (long offset in _written.Keys.Where(offset => offset >= next.LogEndOffset).ToArray())
             {

@@ -102,7 +102,7 @@ internal sealed class StorageProcess
         Array.ForEach(remote, batch => producers.Apply(batch.ToBytes(), out _));
         EpochEntry[] epochs = [.. remote.DistinctBy(static batch => batch.Epoch).Select(static batch => new EpochEntry(batch.Epoch, batch.First))];
         RemoteSegment segment = FakeUploads.Add(new RemoteCatalog(), Log!.TopicId, remote[0].First, remote[^1].Last + 1, epochs);
-        return Log.RestartAfter(segment, new SegmentEndState(producers.Snapshot(), CheckpointFile.FormatEpochs(epochs)), remote[0].First, leaderEpoch);
+        return Log.Tiering.RestartAfter(segment, new SegmentEndState(producers.Snapshot(), CheckpointFile.FormatEpochs(epochs)), remote[0].First, leaderEpoch);
     }
 
     public void RestoreHighWatermark() => Manager.RestoreHighWatermark(Log!);

@@ -126,7 +126,7 @@ public sealed class FaultyDirectoryTests : IDisposable
         using LogManager manager = Open();
         PartitionLog log = Create(manager, new LogConfig { FlushMessages = 1 }, records: 0);
         long flushed = 0;
-        log.OnFlushRepeated = () => flushed = log.RecoveryPoint;
+        log.Flusher.OnCaughtUp = () => flushed = log.RecoveryPoint;
         _disk.Free = Batch.Of().Length;
         Assert.Equal(ErrorCode.KafkaStorageError, log.AppendAsLeader(Batch.Of(), 0).ErrorCode);
         _background.Dequeue()();

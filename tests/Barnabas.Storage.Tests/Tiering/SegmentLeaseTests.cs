@@ -20,7 +20,7 @@ public sealed class SegmentLeaseTests
         byte[] snapshot = FileOf(fixture, 6, LogFileNames.Snapshot);
         Array.ForEach(losesSnapshots ? Directory.GetFiles(fixture.Path, "*.snapshot") : [], File.Delete);
 
-        using SegmentLease lease = (await fixture.Log.LeaseAsync(2))!;
+        using SegmentLease lease = (await fixture.Log.Tiering.LeaseAsync(2))!;
 
         Assert.Equal((2, 5), (lease.StartOffset, lease.EndOffset));
         Assert.Equal([new(1, 2), new EpochEntry(2, 4)], lease.Epochs);
@@ -39,14 +39,14 @@ public sealed class SegmentLeaseTests
     {
         using LogFixture fixture = TieredLogSteps.WithThreeSegments();
 
-        Assert.Null(await fixture.Log.LeaseAsync(offset));
+        Assert.Null(await fixture.Log.Tiering.LeaseAsync(offset));
     }
 
     [Fact]
     public async Task Lease_outlasts_the_deletion_of_its_segment_but_not_a_truncation()
     {
         using LogFixture fixture = TieredLogSteps.WithThreeSegments();
-        using SegmentLease lease = (await fixture.Log.LeaseAsync(0))!;
+        using SegmentLease lease = (await fixture.Log.Tiering.LeaseAsync(0))!;
         byte[] before = await ReadAsync(lease);
 
         fixture.Log.DeleteRecords(10);
@@ -63,17 +63,17 @@ public sealed class SegmentLeaseTests
     {
         using LogFixture leader = WithTransactions();
         using LogFixture follower = TieredLogSteps.Empty();
-        using SegmentLease lease = (await leader.Log.LeaseAsync(2))!;
+        using SegmentLease lease = (await leader.Log.Tiering.LeaseAsync(2))!;
         follower.Add();
 
-        Assert.Equal(ErrorCode.None, follower.Log.RestartAfter(leader.Upload(2, 6, [.. lease.Epochs]), lease.Files.EndState, logStart: 1, leaderEpoch: null));
+        Assert.Equal(ErrorCode.None, follower.Log.Tiering.RestartAfter(leader.Upload(2, 6, [.. lease.Epochs]), lease.Files.EndState, logStart: 1, leaderEpoch: null));
 
         PartitionLog killed = follower.OpenAfterKill();
         foreach (PartitionLog log in new[] { follower.Log, killed })
         {
             Assert.Equal((1, 6), log.Starts());
             Assert.Equal((6, 6), (log.HighWatermark, log.LogEndOffset));
-            Assert.Equal([new(1, 1), new EpochEntry(2, 4)], log.History.Epochs);
+            Assert.Equal([new(1, 1), new EpochEntry(2, 4)], log.Tiering.History.Epochs);
             Assert.Equal(leader.Log.ActiveProducers(), log.ActiveProducers());
 
             // Its marker has not arrived, so nobody may take its remote records for committed.
@@ -90,10 +90,10 @@ public sealed class SegmentLeaseTests
     public async Task Damaged_end_state_changes_nothing(bool cutsSnapshot, string epochs)
     {
         using LogFixture fixture = WithTransactions();
-        using SegmentLease lease = (await fixture.Log.LeaseAsync(2))!;
+        using SegmentLease lease = (await fixture.Log.Tiering.LeaseAsync(2))!;
         var damaged = new SegmentEndState(lease.Files.EndState.ProducerSnapshot[(cutsSnapshot ? 1 : 0)..], System.Text.Encoding.ASCII.GetBytes(epochs));
 
-        Assert.Throws<InvalidDataException>(() => fixture.Log.RestartAfter(fixture.Upload(2, 6), damaged, logStart: 0, leaderEpoch: null));
+        Assert.Throws<InvalidDataException>(() => fixture.Log.Tiering.RestartAfter(fixture.Upload(2, 6), damaged, logStart: 0, leaderEpoch: null));
 
         Assert.Equal((0, 0), fixture.Log.Starts());
     }

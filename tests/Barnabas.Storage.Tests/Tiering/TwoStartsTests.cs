@@ -19,8 +19,8 @@ public sealed class TwoStartsTests
         using LogFixture fixture = TieredLogSteps.WithTwoRemoteSegments();
 
         Assert.Equal((0, 20), fixture.Log.Starts());
-        Assert.Equal(AllEpochs, fixture.Log.History.Epochs);
-        Assert.Equal([(20, 30), (30, 30)], fixture.Log.LocalSegments().Select(static segment => (segment.BaseOffset, segment.NextOffset)));
+        Assert.Equal(AllEpochs, fixture.Log.Tiering.History.Epochs);
+        Assert.Equal([(20, 30), (30, 30)], fixture.Log.Tiering.LocalSegments().Select(static segment => (segment.BaseOffset, segment.NextOffset)));
         Assert.Equal(ErrorCode.OffsetMovedToTieredStorage, fixture.Log.Read(19, 1000, minOneMessage: true, 30).ErrorCode);
         Assert.Equal(10, LogFixture.ReadAll(fixture.Log, from: 20).Count);
     }
@@ -85,7 +85,7 @@ public sealed class TwoStartsTests
 
         Assert.Equal(0, fixture.Expire());
 
-        Assert.Equal([0, 3], fixture.Log.LocalSegments().Select(static segment => segment.BaseOffset));
+        Assert.Equal([0, 3], fixture.Log.Tiering.LocalSegments().Select(static segment => segment.BaseOffset));
     }
 
     [Theory]
@@ -107,7 +107,7 @@ public sealed class TwoStartsTests
         int SegmentsAfter(long milliseconds)
         {
             fixture.Log.DeleteOldSegments(fixture.Now + milliseconds);
-            return fixture.Log.LocalSegments().Count();
+            return fixture.Log.Tiering.LocalSegments().Count();
         }
     }
 
@@ -193,11 +193,11 @@ public sealed class TwoStartsTests
         fixture.Expire();
         List<AbortedTransaction> aborted = [];
 
-        Assert.Equal(ErrorCode.OffsetMovedToTieredStorage, fixture.Log.CollectAbortedTransactions(0, 1, searchedUpTo: 0, aborted));
-        Assert.Equal(ErrorCode.None, fixture.Log.CollectAbortedTransactions(0, 1, searchedUpTo: 1, aborted));
+        Assert.Equal(ErrorCode.OffsetMovedToTieredStorage, fixture.Log.Tiering.CollectAbortedTransactions(0, 1, searchedUpTo: 0, aborted));
+        Assert.Equal(ErrorCode.None, fixture.Log.Tiering.CollectAbortedTransactions(0, 1, searchedUpTo: 1, aborted));
         Assert.Equal([new AbortedTransaction(7, 0, 1, 2)], aborted);
-        Assert.Equal(ErrorCode.OffsetMovedToTieredStorage, fixture.Log.FindLocalTimestamp(Batch.Time, searchedUpTo: 0).ErrorCode);
-        Assert.Equal(1, fixture.Log.FindLocalTimestamp(Batch.Time, searchedUpTo: 1).Offset);
+        Assert.Equal(ErrorCode.OffsetMovedToTieredStorage, fixture.Log.Tiering.FindLocalTimestamp(Batch.Time, searchedUpTo: 0).ErrorCode);
+        Assert.Equal(1, fixture.Log.Tiering.FindLocalTimestamp(Batch.Time, searchedUpTo: 1).Offset);
     }
 
     [Fact]
@@ -208,7 +208,7 @@ public sealed class TwoStartsTests
         fixture.Log.UpdateConfig(LogConfig.Default);
 
         Assert.Equal((20, 20), fixture.Log.Starts());
-        Assert.Equal([new EpochEntry(3, 20)], fixture.Log.History.Epochs);
+        Assert.Equal([new EpochEntry(3, 20)], fixture.Log.Tiering.History.Epochs);
         fixture.Log.CloseHandles();
         PartitionLog tieredAgain = fixture.Open(clean: false, logStartOffset: 0);
         Assert.Equal((20, 20), tieredAgain.Starts());
@@ -227,7 +227,7 @@ public sealed class TwoStartsTests
         Assert.Equal(0, fixture.Expire());
         fixture.Log.UpdateConfig(hasReturned ? TieredLogSteps.Config : provisional);
 
-        fixture.Log.EndTiering(provisional);
+        fixture.Log.Tiering.End(provisional);
 
         Assert.Equal((start, 20), fixture.Log.Starts());
     }
@@ -267,7 +267,7 @@ public sealed class TwoStartsTests
 
         PartitionLog log = fixture.Open(clean: true);
 
-        Assert.Equal(AllEpochs, log.History.Epochs);
+        Assert.Equal(AllEpochs, log.Tiering.History.Epochs);
         Assert.Equal("0\n3\n1 0\n2 10\n3 20\n", File.ReadAllText(file));
         log.CloseHandles();
     }
@@ -292,7 +292,7 @@ public sealed class TwoStartsTests
         fixture.Log.TruncateTo(20);
 
         Assert.Equal((0, 20), fixture.Log.Starts());
-        Assert.Equal(AllEpochs[..2], fixture.Log.History.Epochs);
+        Assert.Equal(AllEpochs[..2], fixture.Log.Tiering.History.Epochs);
     }
 
     [Fact]
@@ -300,7 +300,7 @@ public sealed class TwoStartsTests
     {
         using LogFixture original = TieredLogSteps.WithThreeSegments();
         using LogFixture copy = TieredLogSteps.Empty();
-        Assert.Equal(ErrorCode.None, copy.Log.Restart(new RestartPoint(LogStart: 0, Offset: 7, AllEpochs[..1], [])));
+        Assert.Equal(ErrorCode.None, copy.Log.Tiering.Restart(new RestartPoint(LogStart: 0, Offset: 7, AllEpochs[..1], [])));
 
         Assert.Equal(ErrorCode.None, LogCopy.Next(original.Log, copy.Log, maxBytes: 4096).Error);
 

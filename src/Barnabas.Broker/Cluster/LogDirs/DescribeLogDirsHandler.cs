@@ -99,5 +99,5 @@ public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfigura
 
     /// <summary>Null while the remote segments are still being loaded.</summary>
     private static long? RemoteOnlyBytes(PartitionLog log) =>
-        log.LocalLogStartOffset <= log.LogStartOffset ? 0 : log.Remote?.SizeBelow(log.LocalLogStartOffset);
+        log.LocalLogStartOffset <= log.LogStartOffset ? 0 : log.Tiering.Remote?.SizeBelow(log.LocalLogStartOffset);
 }

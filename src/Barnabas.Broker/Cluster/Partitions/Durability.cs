@@ -22,7 +22,7 @@ internal static class Durability
     {
         try
         {
-            if (await log.FlushAsync().ConfigureAwait(false) == ErrorCode.None)
+            if (await log.Flusher.FlushAsync().ConfigureAwait(false) == ErrorCode.None)
             {
                 then();
             }

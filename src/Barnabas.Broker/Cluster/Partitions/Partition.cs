@@ -9,7 +9,6 @@ using Barnabas.Storage;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Producers;
-using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Broker.Partitions;
 
@@ -27,14 +26,7 @@ public sealed partial class Partition
     private readonly PartitionWatchers _consumers = new();
     private readonly PartitionWatchers _followers = new();
     private volatile PartitionLog _log;
-    private volatile bool _hasRefusedRecords;
     private int _replicas;
-
-    /// <summary>Whether this process has committed or fetched anything. Before that, the ISR may predate a power failure.</summary>
-    private volatile bool _hasReplicated;
-
-    /// <summary>Whether the replica was running and in sync when its leader was elected, which proves a clean election.</summary>
-    private volatile bool _hasSeenCleanElection;
 
     internal Partition(TopicPartition id, Guid topicId, PartitionLog log, long highWatermark, ReplicationContext context)
     {
@@ -42,10 +34,11 @@ public sealed partial class Partition
         TopicId = topicId;
         _log = log;
         log.OnStartMovedOrFailed = MakeDue;
-        log.OnFlushRepeated = CommitFlushed;
+        log.Flusher.OnCaughtUp = CommitFlushed;
         _context = context;
         Repair = new(this, context);
         _leadership = new(this, context);
+        AsFollower = new(this, _leadership, context);
         _leadership.Begin(Math.Clamp(highWatermark, log.LocalLogStartOffset, log.LogEndOffset));
     }
 
@@ -80,8 +73,7 @@ public sealed partial class Partition
 
     internal ReplicaRepair Repair { get; }
 
-    /// <summary>Whether the disk failed to take the latest records from the current leader.</summary>
-    internal bool HasRefusedRecords => _hasRefusedRecords;
+    internal FollowingReplica AsFollower { get; }
 
     /// <inheritdoc cref="ReplicationContext.RemoteReads"/>
     internal RemoteReads? RemoteReads => _context.RemoteReads;
@@ -228,7 +220,7 @@ public sealed partial class Partition
         }
 
         copy.OnStartMovedOrFailed = MakeDue;
-        copy.OnFlushRepeated = CommitFlushed;
+        copy.Flusher.OnCaughtUp = CommitFlushed;
         var result = moving.TryFinish(original, copy, () => _log = copy);
         if (result.IsDone)
         {
@@ -284,105 +276,6 @@ public sealed partial class Partition
     internal bool OnIsrAnswer(IsrChange change, ErrorCode error, ImmutableArray<int> isr, int partitionEpoch) =>
         _leadership.OnIsrAnswer(change, error, isr, partitionEpoch);
 
-    /// <summary>Appends the records from the leader of an epoch, and adopts its high watermark and log start offset.</summary>
-    internal ErrorCode AppendAsFollower(ReadOnlyMemory<byte> batches, int leaderEpoch, long highWatermark, long logStart)
-    {
-        if (!batches.IsEmpty)
-        {
-            var result = Log.AppendAsFollower(batches, leaderEpoch);
-            _hasRefusedRecords = result.ErrorCode == ErrorCode.KafkaStorageError;
-            if (_hasRefusedRecords)
-            {
-                _context.OnRefused(Log);
-
-                // Deleting records is how an operator makes room.
-                FollowLogStart(logStart);
-            }
-
-            if (result.ErrorCode != ErrorCode.None)
-            {
-                return result.ErrorCode;
-            }
-
-            _context.Traffic.OnCopied(result.SizeInBytes);
-        }
-
-        if (!_leadership.TryTakeFromLeader(leaderEpoch, highWatermark, out bool moved))
-        {
-            return ErrorCode.NotLeaderOrFollower;
-        }
-
-        _hasReplicated = true;
-        Repair.OnCopied(highWatermark);
-        FollowLogStart(logStart);
-        if (moved)
-        {
-            // The newly committed records came with earlier responses, so their size is not known here.
-            HighWatermarkMoved?.Invoke();
-            _consumers.OnChanged();
-        }
-
-        return ErrorCode.None;
-    }
-
-    /// <summary>Flushes in the background. A failure counts as a refusal of records; the task itself never fails.</summary>
-    internal Task FlushAsFollowerAsync() => _context.Tasks.RunAsync("flushing a follower's log", async () =>
-    {
-        if (await Log.FlushAsync().ConfigureAwait(false) != ErrorCode.None)
-        {
-            _hasRefusedRecords = true;
-            _context.OnRefused(Log);
-        }
-    });
-
-    /// <summary>
-    /// Returns None if the records from an offset on may be dropped: they were never committed, or have been set aside.
-    /// The high watermark lags, so it proves the former only after a clean election.
-    /// </summary>
-    internal ErrorCode PrepareToDrop(long offset, int leaderEpoch)
-    {
-        if (Math.Max(offset, Log.LocalLogStartOffset) < HighWatermark)
-        {
-            return Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Committed);
-        }
-
-        return _hasSeenCleanElection ? ErrorCode.None : Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Unconfirmed);
-    }
-
-    /// <summary>Drops records that the leader of an epoch does not have. Fails until <see cref="PrepareToDrop"/> succeeds.</summary>
-    internal ErrorCode TruncateAsFollower(long offset, int leaderEpoch)
-    {
-        var error = PrepareToDrop(offset, leaderEpoch);
-        if (error != ErrorCode.None)
-        {
-            return error;
-        }
-
-        error = Log.TruncateTo(offset, leaderEpoch);
-        _leadership.OnTruncated();
-        MakeDue();
-        return error;
-    }
-
-    /// <summary>Drops all records, because the log of the epoch's leader starts after them.</summary>
-    internal ErrorCode StartOverAsFollower(long offset, int leaderEpoch)
-    {
-        var error = Log.TruncateFullyAndStartAt(offset, leaderEpoch);
-        _leadership.OnTruncated();
-        MakeDue();
-        return error;
-    }
-
-    /// <summary>Drops all records, and continues after a remote segment of the epoch's leader.</summary>
-    /// <exception cref="InvalidDataException">The end state is damaged.</exception>
-    internal ErrorCode RestartAsFollower(RemoteSegment segment, SegmentEndState endState, long logStart, int leaderEpoch)
-    {
-        var error = Log.RestartAfter(segment, endState, logStart, leaderEpoch);
-        _leadership.OnTruncated();
-        MakeDue();
-        return error;
-    }
-
     /// <summary>Serves ListOffsets. The latest offset depends on the isolation level: it is the offset up to which this client may read.</summary>
     public TimestampOffset OffsetFor(long timestamp, IsolationLevel isolation) => PartitionOffsets.Find(this, timestamp, isolation);
 
@@ -416,7 +309,7 @@ public sealed partial class Partition
     /// <summary>Ends the long polls of consumers that now have enough. Called by the <see cref="Leadership"/>, with no lock held.</summary>
     internal void OnCommitted(long bytes)
     {
-        _hasReplicated = true;
+        AsFollower.OnCommittedAsLeader();
         HighWatermarkMoved?.Invoke();
 
         // The size of records from before this leader epoch is not known.
@@ -430,6 +323,20 @@ public sealed partial class Partition
             // The new high watermark goes along with the next records.
             _followers.MakeDue();
         }
+    }
+
+    /// <summary>The newly committed records came with earlier responses, so their size is not known here.</summary>
+    internal void OnCommittedByLeader()
+    {
+        HighWatermarkMoved?.Invoke();
+        _consumers.OnChanged();
+    }
+
+    internal void MakeDue()
+    {
+        _consumers.MakeDue();
+        _followers.MakeDue();
+        RoleOrStartChanged?.Invoke();
     }
 
     internal void OnRemoteReadEnded()
@@ -446,8 +353,7 @@ public sealed partial class Partition
             return false;
         }
 
-        _hasRefusedRecords = false;
-        _hasSeenCleanElection = _hasReplicated && partition.Leader != _context.BrokerId && partition.Isr.Contains(_context.BrokerId);
+        AsFollower.OnNewLeader(partition);
         ChangeLog(log => log.Follow(partition.LeaderEpoch));
         _leadership.Leave(role, ErrorCode.NotLeaderOrFollower);
         EndPolls();
@@ -486,7 +392,7 @@ public sealed partial class Partition
         appended.IsFlushDue ? new(ConcludeFlushedAsync(appended)) : new(Conclude(appended, batches));
 
     private async Task<AppendResult> ConcludeFlushedAsync(AppendResult appended) =>
-        ConcludeFlushed(appended, await Log.FlushAsync().ConfigureAwait(false));
+        ConcludeFlushed(appended, await Log.Flusher.FlushAsync().ConfigureAwait(false));
 
     private AppendResult ConcludeFlushed(in AppendResult appended, ErrorCode flush) => Conclude(
         flush == ErrorCode.None ? appended : AppendResult.Failed(ErrorCode.KafkaStorageError, $"The log of {Id} could not be flushed."), []);
@@ -521,21 +427,6 @@ public sealed partial class Partition
     {
         int leaderEpoch = LeaderEpoch;
         _leadership.OnAppended(Log.RecoveryPoint, bytes: 0, leaderEpoch);
-    }
-
-    private void FollowLogStart(long logStart)
-    {
-        if (logStart > Log.LogStartOffset)
-        {
-            Log.DeleteRecords(Math.Min(logStart, HighWatermark));
-        }
-    }
-
-    private void MakeDue()
-    {
-        _consumers.MakeDue();
-        _followers.MakeDue();
-        RoleOrStartChanged?.Invoke();
     }
 
     private void EndPolls()

@@ -21,8 +21,8 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
     /// <summary>Returns null unless everything is cached.</summary>
     public RemoteBatches? TryRead(Partition partition, in ReadBounds bounds)
     {
-        var history = partition.Log.History;
-        if (partition.Log.Remote is not { } remote
+        var history = partition.Log.Tiering.History;
+        if (partition.Log.Tiering.Remote is not { } remote
             || !tier.Reader.TryRead(remote, history, ReadOf(bounds), out var read)
             || IsMissing(read, bounds))
         {
@@ -73,7 +73,7 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
             var log = partition.Log;
             long from = Math.Max(searched, log.LogStartOffset);
             long to = log.LocalLogStartOffset;
-            Task<TimestampOffset> FindLocalAsync() => disk.Run(() => log.FindLocalTimestamp(timestamp, to));
+            Task<TimestampOffset> FindLocalAsync() => disk.Run(() => log.Tiering.FindLocalTimestamp(timestamp, to));
 
             // The largest local timestamp usually rules out every remote segment, so it comes first.
             bool wantsLargest = timestamp == ListOffsetsTimestamp.MaxTimestamp;
@@ -140,13 +140,13 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
     {
         for (bool isFresh = false; ; isFresh = true)
         {
-            var remote = partition.Log.Remote;
+            var remote = partition.Log.Tiering.Remote;
             if (remote is not null && await lookup(remote).ConfigureAwait(false) is { } found)
             {
                 return found;
             }
 
-            if (isFresh && ReferenceEquals(remote, partition.Log.Remote))
+            if (isFresh && ReferenceEquals(remote, partition.Log.Tiering.Remote))
             {
                 throw Unavailable(
                     $"__remote_log_metadata lacks a segment between offset {from} and the local start, {partition.Log.LocalLogStartOffset}. "
@@ -174,7 +174,7 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
 
     private async Task<RemoteBatches?> ReadAsync(PartitionLog log, RemoteLog remote, ReadBounds bounds)
     {
-        var history = log.History;
+        var history = log.Tiering.History;
         var read = await tier.Reader.ReadAsync(remote, history, ReadOf(bounds), tasks.Stopping).ConfigureAwait(false);
         if (!NeedsAborted(read, bounds))
         {
@@ -202,7 +202,7 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
 
     private async Task<TimestampOffset?> FindAsync(PartitionLog log, RemoteLog remote, Search search, CancellationToken cancellation)
     {
-        var history = log.History;
+        var history = log.Tiering.History;
         try
         {
             var finding = search.WantsLargest
@@ -220,7 +220,7 @@ internal sealed class RemoteLookups(RemoteTier tier, NodeTasks tasks)
     private void Report(Partition partition, long from, Exception failure)
     {
         var log = partition.Log;
-        if (from >= Math.Max(log.LogStartOffset, log.Remote?.DeletedEnd(log.History) ?? 0))
+        if (from >= Math.Max(log.LogStartOffset, log.Tiering.Remote?.DeletedEnd(log.Tiering.History) ?? 0))
         {
             tier.ReportReadFailure(NameOf(partition), failure);
         }

@@ -98,7 +98,7 @@ internal sealed class RemoteReads(RemoteTier tier, CurrentConfiguration configur
         try
         {
             var error = batches.Aborted is { IsComplete: false } aborted
-                ? partition.Log.CollectAbortedTransactions(bounds.From, batches.Read.NextOffset, aborted.SearchedEnd, aborted.Transactions)
+                ? partition.Log.Tiering.CollectAbortedTransactions(bounds.From, batches.Read.NextOffset, aborted.SearchedEnd, aborted.Transactions)
                 : ErrorCode.None;
             if (error != ErrorCode.None)
             {

@@ -163,7 +163,7 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
 
         // The note makes the next start unclean, so a restart ends the eligibility instead of the withdrawal.
         error = log.NoteLost(true);
-        error = error != ErrorCode.None ? error : partition.TruncateAsFollower(from, leaderEpoch);
+        error = error != ErrorCode.None ? error : partition.AsFollower.Truncate(from, leaderEpoch);
         if (error == ErrorCode.None)
         {
             log.Damage.Forget();

@@ -53,7 +53,7 @@ internal static class FollowerLog
         if (followed.Offset > partition.Log.LogEndOffset)
         {
             // A truncation failed after it had dropped records, so the fetch offset has not moved. Appending this response would leave a hole.
-            return partition.TruncateAsFollower(partition.Log.LogEndOffset, followed.LeaderEpoch);
+            return partition.AsFollower.Truncate(partition.Log.LogEndOffset, followed.LeaderEpoch);
         }
 
         var records = data.Records.IsNull ? default : data.Records.Memory;
@@ -122,10 +122,10 @@ internal static class FollowerLog
     /// <summary>Starts a flush in the background if one is due and none is running. Returns whether one is due.</summary>
     public static bool FlushIfDue(Partition partition, FollowedPartition followed)
     {
-        bool isDue = partition.Log.IsFlushDue;
+        bool isDue = partition.Log.Flusher.IsDue;
         if (isDue && followed.Flush.IsCompleted)
         {
-            followed.Flush = partition.FlushAsFollowerAsync();
+            followed.Flush = partition.AsFollower.FlushAsync();
         }
 
         return isDue;
@@ -133,7 +133,7 @@ internal static class FollowerLog
 
     private static ErrorCode Align(Partition partition, in Alignment.Other leader) => Alignment.Decide(OwnOf(partition), leader) switch
     {
-        (Alignment.Steps.Cut, long offset) => partition.TruncateAsFollower(offset, leader.Epoch),
+        (Alignment.Steps.Cut, long offset) => partition.AsFollower.Truncate(offset, leader.Epoch),
         (Alignment.Steps.Reset, long offset) => StartOver(partition, offset, leader),
         _ => ErrorCode.None,
     };
@@ -141,8 +141,8 @@ internal static class FollowerLog
     /// <summary>Records below the leader's log start offset need no copy, unless they are known to differ from what it has deleted.</summary>
     private static ErrorCode StartOver(Partition partition, long offset, in Alignment.Other leader)
     {
-        var error = leader.Divergence is null ? ErrorCode.None : partition.PrepareToDrop(offset, leader.Epoch);
-        return error != ErrorCode.None ? error : partition.StartOverAsFollower(offset, leader.Epoch);
+        var error = leader.Divergence is null ? ErrorCode.None : partition.AsFollower.PrepareToDrop(offset, leader.Epoch);
+        return error != ErrorCode.None ? error : partition.AsFollower.StartOver(offset, leader.Epoch);
     }
 
     private static ErrorCode Append(Partition partition, FollowedPartition followed, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data)
@@ -158,14 +158,14 @@ internal static class FollowerLog
 
         return HolesField.Read(data.UnknownTaggedFields) is { } holes
             ? AppendAcross(holes, partition, followed.LeaderEpoch, records, data)
-            : partition.AppendAsFollower(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
+            : partition.AsFollower.Append(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
     }
 
     /// <summary>A method of its own, so that other appends allocate no closure.</summary>
     private static ErrorCode AppendAcross(
         List<(long From, long End)> holes, Partition partition, int leaderEpoch, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data) =>
         partition.Log.Damage.AppendAcross(
-            holes, records.Span, () => partition.AppendAsFollower(records, leaderEpoch, data.HighWatermark, data.LogStartOffset));
+            holes, records.Span, () => partition.AsFollower.Append(records, leaderEpoch, data.HighWatermark, data.LogStartOffset));
 
     /// <summary>
     /// Messages of formats v0 and v1 have no epoch that would let the leader detect that the logs have diverged. Returns the first of them that is not known to
@@ -192,7 +192,7 @@ internal static class FollowerLog
         // A response may also be empty because of a size limit or a throttle.
         if (FetchedBatches.HasBatch(records.Span[shared..]) || (records.IsEmpty && data.HighWatermark <= from))
         {
-            error = partition.TruncateAsFollower(end, followed.LeaderEpoch);
+            error = partition.AsFollower.Truncate(end, followed.LeaderEpoch);
 
             // A log that was really cut refuses these until the cut is durable.
             error = error != ErrorCode.None ? error : Append(partition, followed, records[shared..], data);
@@ -200,7 +200,7 @@ internal static class FollowerLog
         }
         else
         {
-            error = partition.AppendAsFollower(default, followed.LeaderEpoch, Math.Min(data.HighWatermark, end), data.LogStartOffset);
+            error = partition.AsFollower.Append(default, followed.LeaderEpoch, Math.Min(data.HighWatermark, end), data.LogStartOffset);
         }
 
         // After an error, the same offset is fetched again.

@@ -115,7 +115,7 @@ internal sealed class RemoteRestarts(LeaderOffsets leader, Func<bool> skipsUploa
     /// <summary>Begins to get the log to an offset. Returns null if no known segment has the leader's record before it.</summary>
     private async Task<ErrorCode?> LookUpAsync(RemoteTier tier, Partition partition, FollowedPartition followed, long offset)
     {
-        RemoteLog remote = partition.Log.Remote ?? RemoteLog.Empty;
+        RemoteLog remote = partition.Log.Tiering.Remote ?? RemoteLog.Empty;
         RemoteSegment? partial = null;
         foreach (RemoteSegment segment in remote.Containing(offset - 1).OrderBy(static segment => segment.IsOutdated))
         {
@@ -198,7 +198,7 @@ internal sealed class RemoteRestarts(LeaderOffsets leader, Func<bool> skipsUploa
         try
         {
             followed.UnconfirmedFrom = null;
-            return partition.RestartAsFollower(segment, endState, start.Offset, followed.LeaderEpoch);
+            return partition.AsFollower.Restart(segment, endState, start.Offset, followed.LeaderEpoch);
         }
         catch (InvalidDataException damage)
         {

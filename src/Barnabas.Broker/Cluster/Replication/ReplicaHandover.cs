@@ -124,7 +124,7 @@ internal sealed partial class ReplicaHandover(
         : from topic in table.Topics
           from partition in topic.Hosted
           where full.Contains(FullDisks.DirectoryOf(partition.Log))
-              && (withdrawn.Unwritable.Contains(partition.Id) || (partition.Role.IsLeader ? partition.HasSuccessor : partition.HasRefusedRecords))
+              && (withdrawn.Unwritable.Contains(partition.Id) || (partition.Role.IsLeader ? partition.HasSuccessor : partition.AsFollower.HasRefusedRecords))
           select partition.Id;
 
     [LoggerMessage(

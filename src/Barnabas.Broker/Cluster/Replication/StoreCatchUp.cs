@@ -105,8 +105,8 @@ internal sealed class StoreCatchUp(Partition replica, bool hasLostLog, DiskThrea
         }
 
         PartitionLog log = replica.Log;
-        EpochHistory own = log.History;
-        RemoteLog remote = log.Remote
+        EpochHistory own = log.Tiering.History;
+        RemoteLog remote = log.Tiering.Remote
             ?? throw new ObjectStoreException(StoreFault.Unavailable, $"The segments of {_id} are not known yet.");
         Exception? damage = null;
         foreach (RemoteSegment segment in CatchUpPlan.Candidates(remote, own, log.LogStartOffset, LeaderEpoch))
@@ -143,7 +143,7 @@ internal sealed class StoreCatchUp(Partition replica, bool hasLostLog, DiskThrea
         var stored = new EpochHistory([.. point.Epochs.Where(entry => entry.StartOffset < point.Offset)], point.Offset);
         PartitionLog log = replica.Log;
         long? start = CatchUpPlan.LogStart(remote, stored, log.LogStartOffset, log.LocalLogStartOffset, log.LogEndOffset, firstListed);
-        return start is null ? null : new Target(segment, endState, start.Value) { Divergence = log.History.DivergenceFrom(stored) };
+        return start is null ? null : new Target(segment, endState, start.Value) { Divergence = log.Tiering.History.DivergenceFrom(stored) };
     }
 
     private async Task ContinueAtAsync(Target target)
@@ -153,19 +153,19 @@ internal sealed class StoreCatchUp(Partition replica, bool hasLostLog, DiskThrea
             await SetAsideAsync(target.Divergence).ConfigureAwait(false);
             _mustFinish = true;
             long end = replica.Log.LogEndOffset;
-            await ChangeAsync(() => replica.RestartAsFollower(target.Segment, endState, target.LogStart, LeaderEpoch))
+            await ChangeAsync(() => replica.AsFollower.Restart(target.Segment, endState, target.LogStart, LeaderEpoch))
                 .ConfigureAwait(false);
             replica.Report(new ReplicationEvent.CaughtUpWithStore(replica.Id, end, target.Segment.EndOffset + 1));
         }
 
         // The log takes no records until its restart is durable.
-        Require(await tasks.UntilStopping(replica.Log.FlushAsync()).ConfigureAwait(false));
+        Require(await tasks.UntilStopping(replica.Log.Flusher.FlushAsync()).ConfigureAwait(false));
         await ChangeAsync(AbortOpenTransactions).ConfigureAwait(false);
     }
 
     private async Task SetAsideAsync(long offset)
     {
-        Func<ErrorCode> prepare = () => replica.PrepareToDrop(offset, LeaderEpoch);
+        Func<ErrorCode> prepare = () => replica.AsFollower.PrepareToDrop(offset, LeaderEpoch);
         ErrorCode error;
         while ((error = await tasks.UntilStopping(disk.Run(prepare)).ConfigureAwait(false)) == ErrorCode.ReplicaNotAvailable && IsWanted)
         {
@@ -184,7 +184,7 @@ internal sealed class StoreCatchUp(Partition replica, bool hasLostLog, DiskThrea
         ActiveProducer[] open = [.. replica.ActiveProducers().Where(static producer => producer.CurrentTransactionStartOffset >= 0)];
         long end = replica.Log.LogEndOffset;
         byte[] markers = [.. open.SelectMany((producer, index) => AbortMarker(producer, end + index))];
-        ErrorCode error = replica.AppendAsFollower(markers, LeaderEpoch, highWatermark: end, logStart: 0);
+        ErrorCode error = replica.AsFollower.Append(markers, LeaderEpoch, highWatermark: end, logStart: 0);
         foreach (ActiveProducer producer in error == ErrorCode.None ? open : [])
         {
             replica.Report(new ReplicationEvent.MarkerLost(replica.Id, producer.ProducerId, producer.CurrentTransactionStartOffset));

@@ -44,7 +44,7 @@ internal sealed class SegmentTransfers(NodeContext node, RemoteTier tier, NodeTa
     {
         RequireLeader(replica);
         await tier.Claim.RequireAsync(tasks.Stopping).ConfigureAwait(false);
-        using SegmentLease? lease = await tasks.UntilStopping(replica.Log.LeaseAsync(baseOffset)).ConfigureAwait(false);
+        using SegmentLease? lease = await tasks.UntilStopping(replica.Log.Tiering.LeaseAsync(baseOffset)).ConfigureAwait(false);
 
         // The log may have been truncated and written again while the upload waited.
         if (lease is null || lease.EndOffset >= replica.Log.LastStableOffset)

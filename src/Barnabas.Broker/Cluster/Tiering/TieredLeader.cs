@@ -69,8 +69,8 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
         {
             Config = log.Config,
             Remote = remote,
-            History = log.History,
-            Local = log.LocalSegments(),
+            History = log.Tiering.History,
+            Local = log.Tiering.LocalSegments(),
             LogStart = log.LogStartOffset,
             LocalStart = log.LocalLogStartOffset,
             StableEnd = Math.Min(log.LastStableOffset, highWatermark),

@@ -197,7 +197,7 @@ internal sealed class TieringPart : BackgroundPart
         {
             await _context.Disk.Run(() =>
             {
-                replica.ChangeLog(log => log.EndTiering(config));
+                replica.ChangeLog(log => log.Tiering.End(config));
                 return true;
             }).ConfigureAwait(false);
         }

@@ -113,7 +113,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
         }
 
         // Otherwise a power failure could keep the deletion, and lose the snapshots that replace the deleted records.
-        var flushed = await partition.Log.FlushAsync().ConfigureAwait(false);
+        var flushed = await partition.Log.Flusher.FlushAsync().ConfigureAwait(false);
         var pruned = new Completion(_tasks.Threads);
         _offload(() =>
         {

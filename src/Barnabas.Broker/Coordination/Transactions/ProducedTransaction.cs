@@ -58,7 +58,7 @@ internal sealed class ProducedTransaction(string transactionalId, bool adds)
                 {
                     _errors[partition] = error;
                 }
-                else if (partition.Log.Activity.WritesHang || !partition.Log.AdmitTransaction(_producer.Id, ticket))
+                else if (partition.Log.Activity.WritesHang || !partition.Log.Producers.AdmitTransaction(_producer.Id, ticket))
                 {
                     TakeTicket(partition, firstSequence);
                 }
@@ -80,7 +80,7 @@ internal sealed class ProducedTransaction(string transactionalId, bool adds)
             // The append lock may be held by a write that hangs. The producer retries, and its sequence numbers keep the order.
             _errors[partition] = ErrorCode.KafkaStorageError;
         }
-        else if (partition.Log.AskForTransaction(_producer.Id, _producer.Epoch, firstSequence) is { } ticket)
+        else if (partition.Log.Producers.AskForTransaction(_producer.Id, _producer.Epoch, firstSequence) is { } ticket)
         {
             _asked.Add((partition, firstSequence, ticket));
         }

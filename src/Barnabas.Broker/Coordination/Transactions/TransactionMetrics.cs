@@ -35,12 +35,12 @@ internal sealed class TransactionMetrics : IDisposable
             "LogAppendRetryQueueSize", () => _retried.Values.Count(static pending => pending.IsWritten), "{transaction}", "Transactions whose completion could not be recorded yet.");
         _meter.CreateObservableGauge(
             "ProducerIdCount",
-            () => Hosted().Sum(static partition => partition.Log.ActiveProducersUnlessStalled().Count),
+            () => Hosted().Sum(static partition => partition.Log.Producers.ActiveUnlessStalled().Count),
             "{producer}",
             "Producer ids that the replicas remember.");
         _meter.CreateObservableGauge(
             "PartitionsWithLateTransactionsCount",
-            () => Hosted().Count(partition => partition.Role.IsLeader && partition.Log.ActiveProducersUnlessStalled().Any(IsLate)),
+            () => Hosted().Count(partition => partition.Role.IsLeader && partition.Log.Producers.ActiveUnlessStalled().Any(IsLate)),
             "{partition}",
             "Led partitions with an open transaction whose last record is older than transaction.max.timeout.ms plus five minutes.");
 

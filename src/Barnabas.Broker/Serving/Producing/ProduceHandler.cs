@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Partitions;
@@ -100,17 +101,17 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
 
     private ValueTask<ProduceResponse?> ProduceAsync(RequestContext context, ProduceRequest request)
     {
-        bool takesLong = TakesLong(context.ApiVersion, request, out var validated);
-        var validating = validated is null ? null : _validate(context, validated, request.TimeoutMs);
-        var beginning = request.TransactionalId is null ? null : BeginsTransaction(context.ApiVersion, request);
-        if (takesLong || validating is not null || beginning is { NeedsVerification: true })
+        var found = new InlineArray16<Partition?>();
+        var admission = Inspect(context.ApiVersion, request, found);
+        var validating = admission.Validated is { } validated ? _validate(context, validated, request.TimeoutMs) : null;
+        if (admission.TakesLong || validating is not null || admission.Beginning is { NeedsVerification: true })
         {
-            var appending = AppendAfterAsync(context, request, validating, new(beginning, validated));
+            var appending = AppendAfterAsync(context, request, validating, admission);
             context.HoldNextUntil(appending);
             return AnswerAfterAsync(context, request, appending);
         }
 
-        var appended = Append(context, request, mayWait: false, new Admission(beginning, validated));
+        var appended = AppendAll(context, request, mayWait: false, admission, found);
         return appended.IsComplete ? new(Answer(context, request, appended.Response)) : AnswerAfterAsync(context, request, Task.FromResult(appended));
     }
 
@@ -147,53 +148,48 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             await beginning.AskAsync(_askCoordinator).ConfigureAwait(false);
         }
 
-        var appended = await context.RunUnordered(() => Append(context, request, mayWait: true, admission)).ConfigureAwait(false);
+        // Leaders may change during a wait, so the partitions are looked up again.
+        var appended = await context.RunUnordered(() => AppendAll(context, request, mayWait: true, admission, found: [])).ConfigureAwait(false);
         await appended.WrittenAsync().ConfigureAwait(false);
         return appended;
     }
 
-    /// <summary>Finds the partitions in which a transaction is not open yet.</summary>
-    private ProducedTransaction BeginsTransaction(short version, ProduceRequest request)
+    /// <summary>Finds out what the appends have to wait for. Leaves as many partitions in <paramref name="found"/> as fit.</summary>
+    private Admission Inspect(short version, ProduceRequest request, Span<Partition?> found)
     {
-        var beginning = new ProducedTransaction(request.TransactionalId!, TransactionalProduce.Adds(version));
-        foreach (var topic in request.TopicData)
-        {
-            foreach (var data in topic.PartitionData)
-            {
-                if (TransactionalBatch(data) is { } batch && Find(version, topic, data, out var partition) == ErrorCode.None)
-                {
-                    beginning.Add(partition!, batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence);
-                }
-            }
-        }
-
-        return beginning;
-    }
-
-    /// <summary>
-    /// Whether the appends decompress or compress too much for a network thread. The same pass collects the batches whose topics validate
-    /// schemas, so that other topics pay nothing for that.
-    /// </summary>
-    private bool TakesLong(short version, ProduceRequest request, out ValidatedBatches? validated)
-    {
+        var beginning = request.TransactionalId is { } id ? new ProducedTransaction(id, TransactionalProduce.Adds(version)) : null;
+        ValidatedBatches? validated = null;
         long work = 0;
-        validated = null;
+        int position = 0;
         foreach (var topic in request.TopicData)
         {
             foreach (var data in topic.PartitionData)
             {
-                if (!data.Records.IsNull && Find(version, topic, data, out var partition) == ErrorCode.None)
+                Find(version, topic, data, out var partition);
+                if (position < found.Length)
                 {
-                    work += ProducedRecords.WorkOf(version, data.Records, partition!.Log);
-                    if (partition!.SchemaRules is { } rules)
-                    {
-                        (validated ??= new(version)).Add(data, partition, rules);
-                    }
+                    found[position++] = partition;
+                }
+
+                if (partition is null || data.Records.IsNull)
+                {
+                    continue;
+                }
+
+                work += ProducedRecords.WorkOf(version, data.Records, partition.Log);
+                if (partition.SchemaRules is { } rules)
+                {
+                    (validated ??= new(version)).Add(data, partition, rules);
+                }
+
+                if (beginning is not null && TransactionalBatch(data) is { } batch)
+                {
+                    beginning.Add(partition, batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence);
                 }
             }
         }
 
-        return work > ProducedRecords.MaxQuickBytes;
+        return new Admission(beginning, validated, TakesLong: work > ProducedRecords.MaxQuickBytes);
     }
 
     private ErrorCode Find(short version, ProduceRequest.TopicProduceData topic, ProduceRequest.PartitionProduceData data, out Partition? partition) =>
@@ -203,18 +199,21 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     /// Appends to each partition in turn. If an append has to wait for the disk and this thread must not, the partition's result is filled in when its task
     /// completes.
     /// </summary>
-    private ProducedBatches Append(RequestContext context, ProduceRequest request, bool mayWait, Admission admission)
+    private ProducedBatches AppendAll(
+        RequestContext context, ProduceRequest request, bool mayWait, Admission admission, ReadOnlySpan<Partition?> found)
     {
         var produced = new ProducedBatches();
+        var pass = new Pass(context, request, admission, mayWait, produced);
         var transaction = CheckTransaction(request);
+        int position = 0;
         foreach (var topic in request.TopicData)
         {
             var topicResponse = new ProduceResponse.TopicProduceResponse { Name = topic.Name, TopicId = topic.TopicId };
             foreach (var data in topic.PartitionData)
             {
-                var answer = transaction == ErrorCode.None
-                    ? Append(context, request, topic, data, mayWait, produced, admission)
-                    : Refused(data.Index, transaction);
+                var partition = position < found.Length ? found[position++] : null;
+                var error = transaction == ErrorCode.None && partition is null ? Find(context.ApiVersion, topic, data, out partition) : transaction;
+                var answer = error == ErrorCode.None ? AppendOrRefuse(pass, topic, data, partition!) : Refused(data.Index, error);
                 topicResponse.PartitionResponses.Add(answer);
 
                 // The verification of a transaction keeps the order by itself, once it has found the partition.
@@ -271,22 +270,11 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         return batch.Magic == RecordBatchHeader.CurrentMagic && batch.Attributes.IsTransactional ? (batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence) : null;
     }
 
-    private ProduceResponse.PartitionProduceResponse Append(
-        RequestContext context,
-        ProduceRequest request,
-        ProduceRequest.TopicProduceData topic,
-        ProduceRequest.PartitionProduceData data,
-        bool mayWait,
-        ProducedBatches produced,
-        Admission admission)
+    private ProduceResponse.PartitionProduceResponse AppendOrRefuse(
+        in Pass pass, ProduceRequest.TopicProduceData topic, ProduceRequest.PartitionProduceData data, Partition partition)
     {
+        var (context, request, admission, _, produced) = pass;
         short version = context.ApiVersion;
-        var error = Find(version, topic, data, out var partition);
-        if (partition is null)
-        {
-            return Refused(data.Index, error);
-        }
-
         if (request.Acks is not (AcksNone or AcksLeader or AcksAll))
         {
             return Refused(data.Index, ErrorCode.InvalidRequiredAcks);
@@ -334,7 +322,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             return Refused(data.Index, ErrorCode.NotEnoughReplicas, reason);
         }
 
-        var appended = Append(context, partition, batches, batch, mayWait, request.TimeoutMs, produced);
+        var appended = WriteAsync(pass, partition, batches, batch);
         produced.Add(answer, partition, appended, mustBeCommitted: request.Acks == AcksAll && partition.IsReplicated);
         return answer;
     }
@@ -351,16 +339,10 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             : $"The node's memory budget has no room for a new producer of {partition.Id} until idle ones are evicted or transactions end.";
     }
 
-    /// <summary>With <paramref name="mayWait"/>, the next request of the connection is held back already.</summary>
-    private ValueTask<AppendResult> Append(
-        RequestContext context,
-        Partition partition,
-        Memory<byte> batches,
-        RefusedSequences.Batch? batch,
-        bool mayWait,
-        int timeoutMs,
-        ProducedBatches produced)
+    private ValueTask<AppendResult> WriteAsync(in Pass pass, Partition partition, Memory<byte> batches, RefusedSequences.Batch? batch)
     {
+        var (context, request, _, mayWait, produced) = pass;
+        int timeoutMs = request.TimeoutMs;
         if (_stalled.IsCrowded(context, partition, batches.Length))
         {
             return new(StalledAppends.Refusal(partition));
@@ -416,6 +398,9 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             static topic => topic.PartitionResponses.Where(static partition => partition.ErrorCode != ErrorCode.None),
             static (topic, partition) => $"{topic.Name}-{partition.Index}: {partition.ErrorCode}"));
 
-    /// <summary>What was checked before the appends; null for a check that the request does not need.</summary>
-    private readonly record struct Admission(ProducedTransaction? Beginning, ValidatedBatches? Validated);
+    /// <summary>The checks before the appends, null if not needed, and whether the codecs have too much work for a network thread.</summary>
+    private readonly record struct Admission(ProducedTransaction? Beginning, ValidatedBatches? Validated, bool TakesLong);
+
+    /// <summary>The appends of one request. If they may wait, the next request of the connection is held back already.</summary>
+    private readonly record struct Pass(RequestContext Context, ProduceRequest Request, Admission Admission, bool MayWait, ProducedBatches Produced);
 }

@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Producing;
 /// </summary>
 internal static class ProducerEviction
 {
-    public static long CountOf(PartitionLog[] logs) => logs.Sum(static log => (long)log.ProducerCount);
+    public static long CountOf(PartitionLog[] logs) => logs.Sum(static log => (long)log.Producers.Count);
 
     /// <summary>The most that a topic may keep, if all together may keep <paramref name="total"/>.</summary>
     public static long ShareOf(IReadOnlyCollection<PartitionLog[]> topics, long total)
@@ -51,7 +51,7 @@ internal static class ProducerEviction
         var oldest = new PriorityQueue<PartitionLog, long>();
         foreach (PartitionLog log in logs)
         {
-            foreach (long since in log.ProducerIdleTimes().Where(since => since < idleBefore))
+            foreach (long since in log.Producers.IdleTimes().Where(since => since < idleBefore))
             {
                 if (oldest.Count < excess)
                 {
@@ -66,7 +66,7 @@ internal static class ProducerEviction
 
         foreach ((PartitionLog log, int count) in oldest.UnorderedItems.CountBy(static idle => idle.Element))
         {
-            log.EvictProducers(count);
+            log.Producers.Evict(count);
         }
     }
 }

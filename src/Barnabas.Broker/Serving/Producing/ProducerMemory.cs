@@ -47,7 +47,7 @@ internal sealed partial class ProducerMemory(NodeContext node, PartitionTable pa
         _crowding is not { } crowding
         || _counts.Total < crowding.Limit + (crowding.Limit / 4)
         || !crowding.Topics.Contains(partition.Id.Topic)
-        || partition.Log.KnowsProducer(producerId);
+        || partition.Log.Producers.Knows(producerId);
 
     public Task RefreshAsync()
     {
@@ -97,7 +97,7 @@ internal sealed partial class ProducerMemory(NodeContext node, PartitionTable pa
 
     private Dictionary<string, PartitionLog[]> LogsByTopic() => partitions.Topics
         .SelectMany(static topic => topic.Hosted)
-        .Where(static partition => partition.Log.ProducerCount > 0)
+        .Where(static partition => partition.Log.Producers.Count > 0)
         .GroupBy(static partition => partition.Id.Topic, static partition => partition.Log)
         .ToDictionary(static topic => topic.Key, static topic => topic.ToArray());
 

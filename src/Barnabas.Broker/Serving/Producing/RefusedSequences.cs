@@ -68,14 +68,14 @@ internal sealed class RefusedSequences(MemoryBudget memory)
         {
             if (notes.Latest.Count == 0 || !notes.Latest.Remove(batch.Key, out var refused))
             {
-                bool mayOvertake = notes.AreIncomplete && batch.Sequence != 0 && !log.KnowsProducer(batch.ProducerId);
+                bool mayOvertake = notes.AreIncomplete && batch.Sequence != 0 && !log.Producers.Knows(batch.ProducerId);
                 notes.NeedsNewConnection |= mayOvertake;
                 return mayOvertake;
             }
 
             // Sequences wrap around.
             int ahead = (batch.Sequence - refused.Sequence) & int.MaxValue;
-            return batch.Epoch == refused.Epoch && ahead is > 0 and < int.MaxValue / 2 && !log.KnowsProducer(batch.ProducerId);
+            return batch.Epoch == refused.Epoch && ahead is > 0 and < int.MaxValue / 2 && !log.Producers.Knows(batch.ProducerId);
         }
     }
 

@@ -42,7 +42,7 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
     /// <summary>Whether an append would wait behind a flush that hangs, and too many requests wait already.</summary>
     public bool IsCrowded(RequestContext context, Partition partition, int bytes)
     {
-        if (partition.Log is not { Activity.IsOverdue: true, IsFlushDue: true })
+        if (partition.Log is not { Activity.IsOverdue: true, Flusher.IsDue: true })
         {
             return false;
         }

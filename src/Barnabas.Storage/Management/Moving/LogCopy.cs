@@ -61,10 +61,10 @@ internal static class LogCopy
         if (from.Relocation.StateAtLocalStart() is not { } point)
         {
             // A cut or a restart of the original has to be finished first.
-            return from.IsFlushDue ? from.Flush() : ErrorCode.None;
+            return from.Flusher.IsDue ? from.Flush() : ErrorCode.None;
         }
 
-        return to.Restart(point);
+        return to.Tiering.Restart(point);
     }
 
     /// <summary>Takes one step. The original may have been truncated and grown again: its newer records then have a later epoch (KIP-101).</summary>

@@ -166,7 +166,7 @@ public sealed class RemoteReadModelTests
     private static void CheckAborted(ReaderBench bench, PartitionLog log, long from, long to)
     {
         List<AbortedTransaction> expected = [];
-        Assert.Equal(ErrorCode.None, log.CollectAbortedTransactions(from, to, 0, expected));
+        Assert.Equal(ErrorCode.None, log.Tiering.CollectAbortedTransactions(from, to, 0, expected));
         RemoteAborted found = bench.Aborted(from, to);
         Assert.Equal(expected, found.Transactions);
         Assert.True(found.IsComplete || found.SearchedEnd == log.LogEndOffset);
@@ -222,7 +222,7 @@ public sealed class RemoteReadModelTests
             }
         }
 
-        bench.History = leader.Log.History;
+        bench.History = leader.Log.Tiering.History;
         UploadSegments(bench, diverged, static (_, _) => true);
 
         // Just below the fork, only a part of a segment of the other history may have the records.
@@ -265,9 +265,9 @@ public sealed class RemoteReadModelTests
     private static void UploadSegments(ReaderBench bench, LogFixture replica, Func<long, long, bool> isUploaded)
     {
         replica.Log.Roll();
-        foreach (LocalSegment segment in replica.Log.LocalSegments().SkipLast(1))
+        foreach (LocalSegment segment in replica.Log.Tiering.LocalSegments().SkipLast(1))
         {
-            using var lease = replica.Log.LeaseAsync(segment.BaseOffset).GetAwaiter().GetResult()!;
+            using var lease = replica.Log.Tiering.LeaseAsync(segment.BaseOffset).GetAwaiter().GetResult()!;
             if (isUploaded(lease.StartOffset, lease.EndOffset))
             {
                 // The lease reads on the log's own threads, which the bench does not control.

@@ -1,0 +1,126 @@
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Tiering.Catalog;
+
+namespace Barnabas.Broker.Partitions;
+
+/// <summary>Changes the log of a partition to match its leader's. Thread-safe.</summary>
+internal sealed class FollowingReplica(Partition partition, Leadership leadership, ReplicationContext context)
+{
+    private volatile bool _hasRefusedRecords;
+
+    /// <summary>Whether this process has committed or fetched anything. Before that, the ISR may predate a power failure.</summary>
+    private volatile bool _hasReplicated;
+
+    /// <summary>Whether the replica was running and in sync when its leader was elected, which proves a clean election.</summary>
+    private volatile bool _hasSeenCleanElection;
+
+    /// <summary>Whether the disk failed to take the latest records from the current leader.</summary>
+    public bool HasRefusedRecords => _hasRefusedRecords;
+
+    private PartitionLog Log => partition.Log;
+
+    public void OnCommittedAsLeader() => _hasReplicated = true;
+
+    public void OnNewLeader(PartitionRegistration elected)
+    {
+        _hasRefusedRecords = false;
+        _hasSeenCleanElection = _hasReplicated && elected.Leader != context.BrokerId && elected.Isr.Contains(context.BrokerId);
+    }
+
+    /// <summary>Appends the records from the leader of an epoch, and adopts its high watermark and log start offset.</summary>
+    public ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch, long highWatermark, long logStart)
+    {
+        if (!batches.IsEmpty)
+        {
+            var result = Log.AppendAsFollower(batches, leaderEpoch);
+            _hasRefusedRecords = result.ErrorCode == ErrorCode.KafkaStorageError;
+            if (_hasRefusedRecords)
+            {
+                context.OnRefused(Log);
+
+                // Deleting records is how an operator makes room.
+                FollowLogStart(logStart);
+            }
+
+            if (result.ErrorCode != ErrorCode.None)
+            {
+                return result.ErrorCode;
+            }
+
+            context.Traffic.OnCopied(result.SizeInBytes);
+        }
+
+        if (!leadership.TryTakeFromLeader(leaderEpoch, highWatermark, out bool moved))
+        {
+            return ErrorCode.NotLeaderOrFollower;
+        }
+
+        _hasReplicated = true;
+        partition.Repair.OnCopied(highWatermark);
+        FollowLogStart(logStart);
+        if (moved)
+        {
+            partition.OnCommittedByLeader();
+        }
+
+        return ErrorCode.None;
+    }
+
+    /// <summary>Flushes in the background. A failure counts as a refusal of records; the task itself never fails.</summary>
+    public Task FlushAsync() => context.Tasks.RunAsync("flushing a follower's log", async () =>
+    {
+        if (await Log.Flusher.FlushAsync().ConfigureAwait(false) != ErrorCode.None)
+        {
+            _hasRefusedRecords = true;
+            context.OnRefused(Log);
+        }
+    });
+
+    /// <summary>
+    /// Returns None if the records from an offset on may be dropped: they were never committed, or have been set aside.
+    /// The high watermark lags, so it proves the former only after a clean election.
+    /// </summary>
+    public ErrorCode PrepareToDrop(long offset, int leaderEpoch)
+    {
+        if (Math.Max(offset, Log.LocalLogStartOffset) < leadership.HighWatermark)
+        {
+            return Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Committed);
+        }
+
+        return _hasSeenCleanElection ? ErrorCode.None : Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Unconfirmed);
+    }
+
+    /// <summary>Drops records that the leader of an epoch does not have. Fails until <see cref="PrepareToDrop"/> succeeds.</summary>
+    public ErrorCode Truncate(long offset, int leaderEpoch)
+    {
+        var error = PrepareToDrop(offset, leaderEpoch);
+        return error != ErrorCode.None ? error : Truncated(Log.TruncateTo(offset, leaderEpoch));
+    }
+
+    /// <summary>Drops all records, because the log of the epoch's leader starts after them.</summary>
+    public ErrorCode StartOver(long offset, int leaderEpoch) =>
+        Truncated(Log.TruncateFullyAndStartAt(offset, leaderEpoch));
+
+    /// <summary>Drops all records, and continues after a remote segment of the epoch's leader.</summary>
+    /// <exception cref="InvalidDataException">The end state is damaged.</exception>
+    public ErrorCode Restart(RemoteSegment segment, SegmentEndState endState, long logStart, int leaderEpoch) =>
+        Truncated(Log.Tiering.RestartAfter(segment, endState, logStart, leaderEpoch));
+
+    private void FollowLogStart(long logStart)
+    {
+        if (logStart > Log.LogStartOffset)
+        {
+            Log.DeleteRecords(Math.Min(logStart, leadership.HighWatermark));
+        }
+    }
+
+    private ErrorCode Truncated(ErrorCode outcome)
+    {
+        leadership.OnTruncated();
+        partition.MakeDue();
+        return outcome;
+    }
+}
