@@ -29,34 +29,24 @@ internal sealed class ConsumerLoop(
     Func<MemberIdentity> member,
     ConsumerMetrics metrics,
     LoopSignal poll,
-    ILogger logger) : IAsyncDisposable
+    ILogger logger) : BackgroundLoop(options.Time, "Kafka consumer")
 {
     /// <summary>Later versions identify topics by id only.</summary>
     private const short LastFetchVersionWithNames = 12;
 
-    private readonly CancellationTokenSource _closing = new();
-    private readonly LoopSignal _wake = new(options.Time, "Kafka consumer");
     private readonly HashSet<Task> _underWay = [];
     private readonly Lock _underWayGate = new();
-    private Task? _loop;
     private volatile Exception? _failure;
     private string[] _topics = [];
 
     /// <summary>The <see cref="Assignment.Generation"/> that the topics are from.</summary>
     private int _generation;
 
-    private long Now => options.Time.MonotonicMs;
-
     /// <summary>Call after a change to the partitions, their positions or the room in the buffer. The first call starts the loop.</summary>
     public void Wake()
     {
-        if (_loop is null)
-        {
-            cluster.Updated += _wake.Signal;
-            _loop = Task.Run(RunAsync);
-        }
-
-        _wake.Signal();
+        Start(cluster);
+        Wakeup.Signal();
     }
 
     /// <exception cref="KafkaException">The loop has stopped because of a bug in this client, and nothing more will be fetched.</exception>
@@ -68,16 +58,9 @@ internal sealed class ConsumerLoop(
         }
     }
 
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
-        await _closing.CancelAsync().ConfigureAwait(false);
-        cluster.Updated -= _wake.Signal;
-        _wake.Signal();
-        if (_loop is not null)
-        {
-            await _loop.ConfigureAwait(false);
-        }
-
+        await StopAsync().ConfigureAwait(false);
         Task[] left;
         lock (_underWayGate)
         {
@@ -91,29 +74,21 @@ internal sealed class ConsumerLoop(
             fetches.Clear();
         }
 
-        _wake.Dispose();
-        _closing.Dispose();
+        await base.DisposeAsync().ConfigureAwait(false);
     }
 
-    private async Task RunAsync()
+    protected override async Task RunAsync()
     {
-        try
+        while (!IsStopping)
         {
-            while (!_closing.IsCancellationRequested)
-            {
-                await _wake.WaitAsync(Step()).ConfigureAwait(false);
-            }
-        }
-        catch (Exception e)
-        {
-            Fail(e);
+            await Wakeup.WaitAsync(Step()).ConfigureAwait(false);
         }
     }
 
-    private void Fail(Exception failure)
+    protected override void Fail(Exception cause)
     {
-        ConsumerLog.LoopFailed(logger, failure);
-        _failure = failure;
+        ConsumerLog.LoopFailed(logger, cause);
+        _failure = cause;
         poll.Signal();
     }
 
@@ -158,7 +133,7 @@ internal sealed class ConsumerLoop(
             Track(FetchAsync(fetch));
         }
 
-        if (cluster.CheckFencingIfDue(_closing.Token) is { } check)
+        if (cluster.CheckFencingIfDue(Stopping) is { } check)
         {
             Track(check);
         }
@@ -214,7 +189,7 @@ internal sealed class ConsumerLoop(
     private async Task UntrackAsync(Task task)
     {
         await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (task.IsFaulted && !_closing.IsCancellationRequested)
+        if (task.IsFaulted && !IsStopping)
         {
             // A bug in this client. The partitions of the request would stay in flight forever, so the consumer fails instead.
             Fail(task.Exception!.InnerException!);
@@ -233,7 +208,7 @@ internal sealed class ConsumerLoop(
         {
             long start = options.Time.GetTimestamp();
             var answer = await cluster.AskDirectlyAsync(
-                planned.Node, ApiKey.Fetch, version => planned.Request(options, version), planned.HasTopicIds ? short.MaxValue : LastFetchVersionWithNames, _closing.Token).ConfigureAwait(false);
+                planned.Node, ApiKey.Fetch, version => planned.Request(options, version), planned.HasTopicIds ? short.MaxValue : LastFetchVersionWithNames, Stopping).ConfigureAwait(false);
             metrics.OnFetched(planned.Node, answer.Response, options.Time.GetElapsedTime(start));
             Learn(answer.Response);
             LogRefusals(planned, answer.Response);
@@ -244,7 +219,7 @@ internal sealed class ConsumerLoop(
         }
         catch (Exception e) when (e is KafkaException or ProtocolException or OperationCanceledException)
         {
-            if (!_closing.IsCancellationRequested)
+            if (!IsStopping)
             {
                 ConsumerLog.FetchFailed(logger, planned.Node, e.Message);
             }
@@ -266,7 +241,7 @@ internal sealed class ConsumerLoop(
             poll.Signal();
         }
 
-        _wake.SignalHere();
+        Wakeup.SignalHere();
     }
 
     private void LogRefusals(PlannedFetch planned, FetchResponse response)
@@ -342,7 +317,7 @@ internal sealed class ConsumerLoop(
     private async Task AskAsync(List<(PartitionState State, int Version)> asked, Func<CancellationToken, Task> ask)
     {
         using var bound = new CancellationTokenSource(TimeSpan.FromMilliseconds(options.DefaultApiTimeoutMs), options.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(bound.Token, _closing.Token);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(bound.Token, Stopping);
         try
         {
             await ask(either.Token).ConfigureAwait(false);
@@ -357,7 +332,7 @@ internal sealed class ConsumerLoop(
         }
 
         poll.Signal();
-        _wake.Signal();
+        Wakeup.Signal();
 
         void Failed(KafkaException failure)
         {

@@ -53,7 +53,8 @@ internal sealed class ConsoleConsumerTool : PrintingTool
         var start = StartOf(run);
         var options = await Connection.ConsumerOptionsAsync(ConsumerProperties(run), run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
         return await PrintAsync(run, output, options.SchemaRegistry, formatter =>
-            new PrintingLoop(run.Context, formatter, MaxMessagesOf(run), IdleTimeoutOf(run), run.Has(SkipOnError)).RunAsync(options, start, run.Cancellation))
+            new PrintingLoop(new RecordPrinter(run.Context, formatter, MaxMessagesOf(run), IdleTimeoutOf(run)), run.Has(SkipOnError))
+                .RunAsync(options, start, run.Cancellation))
             .ConfigureAwait(false);
     }
 

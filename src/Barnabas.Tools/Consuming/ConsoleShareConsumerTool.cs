@@ -52,7 +52,7 @@ internal sealed class ConsoleShareConsumerTool : PrintingTool
             : run.Has(Reject) ? static delivery => delivery.Reject()
             : static delivery => delivery.Accept();
         return await PrintAsync(run, output, options.SchemaRegistry, formatter =>
-            new SharePrintingLoop(run.Context, formatter, settle, MaxMessagesOf(run), IdleTimeoutOf(run), run.Has(RejectOnError))
+            new SharePrintingLoop(new RecordPrinter(run.Context, formatter, MaxMessagesOf(run), IdleTimeoutOf(run)), settle, run.Has(RejectOnError))
                 .RunAsync(options, topic, run.Cancellation)).ConfigureAwait(false);
     }
 

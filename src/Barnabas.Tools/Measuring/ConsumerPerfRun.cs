@@ -9,47 +9,30 @@ namespace Barnabas.Tools.Measuring;
 /// <summary>
 /// One measurement. It reads until it has enough records, times out, or is stopped. Then it leaves the group and prints a summary. Owned by the tool.
 /// </summary>
-internal sealed class ConsumerPerfRun : IConsumerRebalanceListener
+internal sealed class ConsumerPerfRun(Invocation run, ConsumePlan plan) : IConsumerRebalanceListener
 {
     private const string Columns = "data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec, rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec";
     private static readonly TimeSpan MaxPoll = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan CloseBound = TimeSpan.FromSeconds(30);
 
-    private readonly Invocation _run;
-    private readonly ConsumePlan _plan;
-    private readonly TimeProvider _time;
-    private readonly DateTimeOffset _start;
-    private readonly long _began;
+    private readonly ConsumeReport _report = new(run, plan);
     private readonly ConsumeStatistics _statistics = new(startMs: 0);
-
-    public ConsumerPerfRun(Invocation run, ConsumePlan plan)
-    {
-        _run = run;
-        _plan = plan;
-        _time = run.Context.Time;
-        _start = _time.GetLocalNow();
-        _began = _time.GetTimestamp();
-    }
-
-    private long NowMs => (long)_time.GetElapsedTime(_began).TotalMilliseconds;
-
-    private bool IsText => _run.Results.Form != OutputForm.Json;
 
     public async Task<int> RunAsync(ConsumerOptions options, bool printMetrics)
     {
-        if (_plan.HasHeader && IsText)
+        if (plan.HasHeader)
         {
-            Tell((_plan.IsDetailed ? "time, threadId, " : "start.time, end.time, ") + Columns);
+            _report.Tell((plan.IsDetailed ? "time, threadId, " : "start.time, end.time, ") + Columns);
         }
 
-        using var metrics = printMetrics ? new MetricTable() : null;
+        using var metrics = printMetrics && _report.IsText ? new MetricTable() : null;
         var consumer = new KafkaConsumer<byte[]?, byte[]?>(options with { KeyDeserializer = Deserializers.Bytes, ValueDeserializer = Deserializers.Bytes });
         long endMs;
         try
         {
             Subscribe(consumer);
             await ReadAsync(consumer).ConfigureAwait(false);
-            endMs = NowMs;
+            endMs = _report.NowMs;
         }
         finally
         {
@@ -57,62 +40,54 @@ internal sealed class ConsumerPerfRun : IConsumerRebalanceListener
         }
 
         Show(endMs);
-        if (metrics is not null && IsText)
-        {
-            metrics.Print(_run.Out);
-        }
-
+        metrics?.Print(run.Out);
         return 0;
     }
 
     public Task OnPartitionsAssignedAsync(IReadOnlyCollection<TopicPartition> partitions)
     {
-        _statistics.OnAssigned(NowMs);
+        _statistics.OnAssigned(_report.NowMs);
         return Task.CompletedTask;
     }
 
     public Task OnPartitionsRevokedAsync(IReadOnlyCollection<TopicPartition> partitions)
     {
-        _statistics.OnRevoked(NowMs);
+        _statistics.OnRevoked(_report.NowMs);
         return Task.CompletedTask;
     }
 
     private void Subscribe(KafkaConsumer<byte[]?, byte[]?> consumer)
     {
-        if (_plan.Pattern is { } pattern)
+        if (plan.Pattern is { } pattern)
         {
             consumer.Subscribe(pattern, this);
         }
         else
         {
-            consumer.Subscribe([_plan.Topic!], this);
+            consumer.Subscribe([plan.Topic!], this);
         }
     }
 
     private async Task ReadAsync(KafkaConsumer<byte[]?, byte[]?> consumer)
     {
-        long lastRecord = _time.GetTimestamp();
-        while (_statistics.Records < _plan.Records)
+        long lastRecord = run.Context.Time.GetTimestamp();
+        while (_statistics.Records < plan.Records)
         {
-            if (_time.GetElapsedTime(lastRecord) > _plan.IdleTimeout)
+            if (run.Context.Time.GetElapsedTime(lastRecord) > plan.IdleTimeout)
             {
-                Tell(_plan.TimeoutWarning, isWarning: true);
+                _report.WarnOfTimeout();
                 return;
             }
 
-            ConsumerRecords<byte[]?, byte[]?> records;
-            try
-            {
-                records = await consumer.PollAsync(MaxPoll, _run.Cancellation).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (_run.Cancellation.IsCancellationRequested)
+            var records = await consumer.PollAsync(MaxPoll, run.Cancellation).AsTask().UnlessStoppedAsync(run.Cancellation).ConfigureAwait(false);
+            if (records is null)
             {
                 return;
             }
 
             if (records.Count > 0)
             {
-                lastRecord = _time.GetTimestamp();
+                lastRecord = run.Context.Time.GetTimestamp();
                 Count(records);
             }
         }
@@ -125,32 +100,19 @@ internal sealed class ConsumerPerfRun : IConsumerRebalanceListener
             _statistics.OnRecord((record.Key?.Length ?? 0) + (record.Value?.Length ?? 0));
         }
 
-        long now = NowMs;
-        if (_plan.IsDetailed && _statistics.IsOver(now, _plan.IntervalMs) && IsText)
+        long now = _report.NowMs;
+        if (plan.IsDetailed && _statistics.IsOver(now, plan.IntervalMs) && _report.IsText)
         {
-            Tell($"{_plan.Dates.Text(_start.AddMilliseconds(now))}, {_statistics.EndInterval(now)}");
-        }
-    }
-
-    private void Tell(string line, bool isWarning = false)
-    {
-        if (IsText)
-        {
-            _run.Out.WriteLine(line);
-            _run.Out.Flush();
-        }
-        else if (isWarning)
-        {
-            _run.Context.Error.WriteLine(line);
+            _report.Tell($"{_report.Date(now)}, {_statistics.EndInterval(now)}");
         }
     }
 
     private void Show(long endMs)
     {
         var totals = _statistics.Totals(endMs);
-        string start = _plan.Dates.Text(_start);
-        string end = _plan.Dates.Text(_start.AddMilliseconds(endMs));
-        if (_plan.IsDetailed && IsText)
+        string start = _report.Date(0);
+        string end = _report.Date(endMs);
+        if (plan.IsDetailed && _report.IsText)
         {
             return;
         }
@@ -160,13 +122,13 @@ internal sealed class ConsumerPerfRun : IConsumerRebalanceListener
             .Add(
                 start, end, Math.Round(totals.Megabytes, 4), Math.Round(totals.MegabytesPerSecond, 4), totals.Records, Math.Round(totals.RecordsPerSecond, 1), totals.RebalanceMs, totals.FetchMs,
                 Math.Round(totals.FetchMegabytesPerSecond, 4), Math.Round(totals.FetchRecordsPerSecond, 1));
-        if (_run.Results.Form == OutputForm.Json)
+        if (!_report.IsText)
         {
-            _run.Results.Show(listing, static _ => { });
+            run.Results.Show(listing, static _ => { });
             return;
         }
 
         // The header has already been printed, and a table with a single row would add nothing.
-        _run.Out.WriteLine($"{start}, {end}, {totals}");
+        run.Out.WriteLine($"{start}, {end}, {totals}");
     }
 }

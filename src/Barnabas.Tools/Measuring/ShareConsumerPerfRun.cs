@@ -14,24 +14,18 @@ internal sealed class ShareConsumerPerfRun(Invocation run, ConsumePlan plan)
     private const double Megabyte = 1024 * 1024;
     private static readonly TimeSpan MaxPoll = TimeSpan.FromMilliseconds(100);
 
-    private readonly Lock _printing = new();
-    private readonly DateTimeOffset _start = run.Context.Time.GetLocalNow();
-    private readonly long _began = run.Context.Time.GetTimestamp();
+    private readonly ConsumeReport _report = new(run, plan);
     private long _records;
     private long _lastRecordMs;
-
-    private long NowMs => (long)run.Context.Time.GetElapsedTime(_began).TotalMilliseconds;
-
-    private bool IsText => run.Results.Form != OutputForm.Json;
 
     public async Task<int> RunAsync(ShareConsumerOptions options, int count, bool showsConsumers, bool printsMetrics)
     {
         if (plan.HasHeader)
         {
-            Tell("start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms");
+            _report.Tell("start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms");
         }
 
-        using var metrics = printsMetrics && IsText ? new MetricTable() : null;
+        using var metrics = printsMetrics && _report.IsText ? new MetricTable() : null;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
         string[] clients = count == 1 ? [options.ClientId!] : [.. Enumerable.Range(1, count).Select(number => $"{options.ClientId}-{number}")];
         var results = await Task.WhenAll(clients.Select((client, at) => Task.Run(() => ConsumeAsync(options with { ClientId = client }, at + 1, stop))))
@@ -41,13 +35,13 @@ internal sealed class ShareConsumerPerfRun(Invocation run, ConsumePlan plan)
         {
             foreach (var (at, result) in results.Index())
             {
-                Tell($"Share consumer {at + 1} having client id {clients[at]} consumption metrics- {Line(default, result with { AtMs = endMs })}");
+                _report.Tell($"Share consumer {at + 1} having client id {clients[at]} consumption metrics- {Line(default, result with { AtMs = endMs })}");
             }
         }
 
         if (_records < plan.Records && !run.Cancellation.IsCancellationRequested)
         {
-            (IsText ? run.Out : run.Context.Error).WriteLine(plan.TimeoutWarning);
+            _report.WarnOfTimeout();
         }
 
         Show(new(endMs, _records, results.Sum(static result => result.Bytes)));
@@ -77,14 +71,10 @@ internal sealed class ShareConsumerPerfRun(Invocation run, ConsumePlan plan)
     private async Task<Progress> ReadAsync(KafkaShareConsumer<byte[]?, byte[]?> consumer, int number, CancellationToken stop)
     {
         Progress now = default, reported = default;
-        while (Volatile.Read(ref _records) < plan.Records && NowMs - Volatile.Read(ref _lastRecordMs) <= plan.IdleTimeout.TotalMilliseconds)
+        while (Volatile.Read(ref _records) < plan.Records && _report.NowMs - Volatile.Read(ref _lastRecordMs) <= plan.IdleTimeout.TotalMilliseconds)
         {
-            IReadOnlyList<Delivery<byte[]?, byte[]?>> deliveries;
-            try
-            {
-                deliveries = await consumer.PollAsync(MaxPoll, stop).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            var deliveries = await consumer.PollAsync(MaxPoll, stop).UnlessStoppedAsync(stop).ConfigureAwait(false);
+            if (deliveries is null)
             {
                 break;
             }
@@ -101,17 +91,17 @@ internal sealed class ShareConsumerPerfRun(Invocation run, ConsumePlan plan)
                 delivery.Accept();
             }
 
-            now = new(NowMs, now.Records + deliveries.Count, now.Bytes + bytes);
+            now = new(_report.NowMs, now.Records + deliveries.Count, now.Bytes + bytes);
             Interlocked.Add(ref _records, deliveries.Count);
             Volatile.Write(ref _lastRecordMs, now.AtMs);
             if (plan.IsDetailed && now.AtMs - reported.AtMs >= plan.IntervalMs)
             {
-                Tell($"{Line(reported, now)} for share consumer {number}");
+                _report.Tell($"{Line(reported, now)} for share consumer {number}");
                 reported = now;
             }
         }
 
-        return now with { AtMs = NowMs };
+        return now with { AtMs = _report.NowMs };
     }
 
     /// <summary>Kafka's columns: the amounts are totals, and the rates are those of the interval.</summary>
@@ -129,13 +119,13 @@ internal sealed class ShareConsumerPerfRun(Invocation run, ConsumePlan plan)
         return ((to.Bytes - from.Bytes) / Megabyte / seconds, (to.Records - from.Records) / seconds);
     }
 
-    private string Date(Progress progress) => plan.Dates.Text(_start.AddMilliseconds(progress.AtMs));
+    private string Date(Progress progress) => _report.Date(progress.AtMs);
 
     private void Show(Progress total)
     {
-        if (IsText)
+        if (_report.IsText)
         {
-            Tell(Line(default, total));
+            _report.Tell(Line(default, total));
             return;
         }
 
@@ -144,20 +134,6 @@ internal sealed class ShareConsumerPerfRun(Invocation run, ConsumePlan plan)
         listing.Add(
             Date(default), Date(total), Math.Round(total.Bytes / Megabyte, 4), Math.Round(megabytes, 4), total.Records, Math.Round(records, 1), total.AtMs);
         run.Results.Show(listing, static _ => { });
-    }
-
-    private void Tell(string line)
-    {
-        if (!IsText)
-        {
-            return;
-        }
-
-        lock (_printing)
-        {
-            run.Out.WriteLine(line);
-            run.Out.Flush();
-        }
     }
 
     /// <summary>What has been read up to a time, which counts from the start of the run.</summary>

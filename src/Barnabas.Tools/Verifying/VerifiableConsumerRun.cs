@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
@@ -59,12 +58,8 @@ internal sealed class VerifiableConsumerRun(Invocation run, string topic, long m
     {
         while (!HasEnough)
         {
-            ConsumerRecords<string?, string?> records;
-            try
-            {
-                records = await consumer.PollAsync(MaxPoll, run.Cancellation).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (run.Cancellation.IsCancellationRequested)
+            var records = await consumer.PollAsync(MaxPoll, run.Cancellation).AsTask().UnlessStoppedAsync(run.Cancellation).ConfigureAwait(false);
+            if (records is null)
             {
                 return true;
             }
@@ -100,41 +95,21 @@ internal sealed class VerifiableConsumerRun(Invocation run, string topic, long m
             parts.Add((part.Key, taken.Length, taken[0].Offset, taken[^1].Offset));
             if (isVerbose)
             {
-                TellEach(taken);
+                Array.ForEach(taken, _events.WriteRecord);
             }
         }
 
         _events.Write("records_consumed", json =>
         {
             json.WriteNumber("count", records.Count);
-            json.WriteStartArray("partitions");
-            foreach (var part in parts)
+            EventLines.WritePartitions(json, "partitions", parts, static part => part.Partition, part =>
             {
-                WriteStart(json, part.Partition);
                 json.WriteNumber("count", part.Count);
                 json.WriteNumber("minOffset", part.First);
                 json.WriteNumber("maxOffset", part.Last);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
+            });
         });
         return parts.ToDictionary(static part => part.Partition, static part => new OffsetAndMetadata(part.Last + 1));
-    }
-
-    private void TellEach(ConsumerRecord<string?, string?>[] records)
-    {
-        foreach (var record in records)
-        {
-            _events.Write("record_data", json =>
-            {
-                json.WriteString("key", record.Key);
-                json.WriteString("value", record.Value);
-                json.WriteString("topic", record.Topic);
-                json.WriteNumber("partition", record.Partition);
-                json.WriteNumber("offset", record.Offset);
-            });
-        }
     }
 
     /// <summary>Commits offsets. The end of the run does not cancel this, because whatever was printed must be committed.</summary>
@@ -152,15 +127,7 @@ internal sealed class VerifiableConsumerRun(Invocation run, string topic, long m
 
         _events.Write("offsets_committed", json =>
         {
-            json.WriteStartArray("offsets");
-            foreach (var (partition, offset) in offsets)
-            {
-                WriteStart(json, partition);
-                json.WriteNumber("offset", offset.Offset);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
+            EventLines.WritePartitions(json, "offsets", offsets, static pair => pair.Key, pair => json.WriteNumber("offset", pair.Value.Offset));
             if (error is not null)
             {
                 json.WriteString("error", error.Message);
@@ -172,24 +139,7 @@ internal sealed class VerifiableConsumerRun(Invocation run, string topic, long m
 
     private Task TellAsync(string name, IReadOnlyCollection<TopicPartition> partitions)
     {
-        _events.Write(name, json =>
-        {
-            json.WriteStartArray("partitions");
-            foreach (var partition in partitions)
-            {
-                WriteStart(json, partition);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-        });
+        _events.Write(name, json => EventLines.WritePartitions(json, "partitions", partitions, static partition => partition));
         return Task.CompletedTask;
-    }
-
-    private static void WriteStart(Utf8JsonWriter json, TopicPartition partition)
-    {
-        json.WriteStartObject();
-        json.WriteString("topic", partition.Topic);
-        json.WriteNumber("partition", partition.Partition);
     }
 }

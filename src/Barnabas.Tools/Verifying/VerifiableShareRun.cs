@@ -128,14 +128,7 @@ internal sealed class VerifiableShareRun(EventLines events, long max, Acknowledg
     {
         foreach (var record in isVerbose ? partitions.SelectMany(static steps => steps).Select(static step => step.Delivery.Record) : [])
         {
-            events.Write("record_data", json =>
-            {
-                json.WriteString("key", record.Key);
-                json.WriteString("value", record.Value);
-                json.WriteString("topic", record.Topic);
-                json.WriteNumber("partition", record.Partition);
-                json.WriteNumber("offset", record.Offset);
-            });
+            events.WriteRecord(record);
         }
 
         events.Write("records_consumed", json => WritePartitions(json, [.. partitions.Select(static steps => steps.ToArray())]));
@@ -164,20 +157,13 @@ internal sealed class VerifiableShareRun(EventLines events, long max, Acknowledg
     private static void WritePartitions(Utf8JsonWriter json, Step[][] partitions)
     {
         json.WriteNumber("count", partitions.Sum(static steps => steps.Length));
-        json.WriteStartArray("partitions");
-        foreach (var steps in partitions)
+        EventLines.WritePartitions(json, "partitions", partitions, static steps => steps[0].Delivery.Record.TopicPartition, steps =>
         {
-            json.WriteStartObject();
-            json.WriteString("topic", steps[0].Delivery.Record.Topic);
-            json.WriteNumber("partition", steps[0].Delivery.Record.Partition);
             json.WriteNumber("count", steps.Length);
             json.WriteStartArray("offsets");
             Array.ForEach(steps, step => json.WriteNumberValue(step.Offset));
             json.WriteEndArray();
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        });
     }
 
     /// <summary>A record, its position in the pattern, and the acknowledgement there.</summary>

@@ -28,34 +28,21 @@ public sealed partial class AlterConfigsHandler : ApiHandler<AlterConfigsRequest
 
     protected override async ValueTask<AlterConfigsResponse?> AnswerAsync(RequestContext context, AlterConfigsRequest request)
     {
-        var alterations = request.Resources.ConvertAll(static resource => new ConfigAlteration(
-            new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName),
-            resource.Configs.ConvertAll(static config => new ConfigChange(config.Name, ConfigOperation.Set, config.Value)),
-            Replaces: true));
-        var errors = await _alterer.AlterAsync(context, alterations, request.ValidateOnly, ForwardAsync).ConfigureAwait(false);
-        var response = new AlterConfigsResponse();
-        foreach (var (resource, error) in request.Resources.Zip(errors))
+        var outcomes = await _alterer.AlterAsync(context, request.Resources, AlterationOf, request.ValidateOnly, async resources =>
         {
-            response.Responses.Add(new()
-            {
-                ErrorCode = error.Code,
-                ErrorMessage = error.Message,
-                ResourceType = resource.ResourceType,
-                ResourceName = resource.ResourceName,
-            });
-        }
-
-        return response;
-
-        async Task<List<ApiError>> ForwardAsync(List<int> indexes)
-        {
-            var passed = new AlterConfigsRequest
-            {
-                Resources = indexes.ConvertAll(index => request.Resources[index]),
-                ValidateOnly = request.ValidateOnly,
-            };
+            var passed = new AlterConfigsRequest { Resources = resources, ValidateOnly = request.ValidateOnly };
             var answer = await _controller.For(context).AlterConfigsAsync(passed).ConfigureAwait(false);
             return answer.Responses.ConvertAll(static result => new ApiError(result.ErrorCode, result.ErrorMessage));
-        }
+        }).ConfigureAwait(false);
+        return new() { Responses = outcomes.ConvertAll(static outcome => ResultOf(outcome.Resource, outcome.Error)) };
     }
+
+    private static ConfigAlteration AlterationOf(AlterConfigsRequest.AlterConfigsResource resource) => new(
+        new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName),
+        resource.Configs.ConvertAll(static config => new ConfigChange(config.Name, ConfigOperation.Set, config.Value)),
+        Replaces: true);
+
+    private static AlterConfigsResponse.AlterConfigsResourceResponse ResultOf(
+        AlterConfigsRequest.AlterConfigsResource resource, ApiError error) =>
+        new() { ErrorCode = error.Code, ErrorMessage = error.Message, ResourceType = resource.ResourceType, ResourceName = resource.ResourceName };
 }

@@ -14,13 +14,14 @@ namespace Barnabas.Broker.DynamicConfigs;
 internal sealed class ConfigAlterer(
     AlterationCheck check, Func<BrokerConfiguration> configuration, LoggerConfigs loggers, TimeProvider time)
 {
-    /// <summary>Sends the resources with these indexes to the controller, and returns their errors in the same order.</summary>
-    public delegate Task<List<ApiError>> Forward(List<int> indexes);
+    /// <summary>Sends resources to the controller, and returns their errors in the same order.</summary>
+    public delegate Task<List<ApiError>> Forward<T>(List<T> resources);
 
-    /// <summary>Returns the outcome of each alteration.</summary>
-    public async Task<ApiError[]> AlterAsync(
-        RequestContext context, List<ConfigAlteration> alterations, bool validateOnly, Forward forward)
+    /// <summary>Returns each resource of a request with its outcome.</summary>
+    public async Task<List<(T Resource, ApiError Error)>> AlterAsync<T>(
+        RequestContext context, List<T> resources, Converter<T, ConfigAlteration> alterationOf, bool validateOnly, Forward<T> forward)
     {
+        var alterations = resources.ConvertAll(alterationOf);
         ApiError[] errors = check.Check(context, alterations);
         List<int> stored = [];
         foreach (var (index, alteration) in alterations.Index().Where(each => !errors[each.Index].IsFailure))
@@ -40,7 +41,7 @@ internal sealed class ConfigAlterer(
         if (stored.Count > 0)
         {
             var answer = await ControllerAnswer<List<ApiError>>
-                .AskAsync(() => forward(stored), configuration().RequestTimeoutMs, time)
+                .AskAsync(() => forward(stored.ConvertAll(index => resources[index])), configuration().RequestTimeoutMs, time)
                 .ConfigureAwait(false);
             foreach (var (position, index) in stored.Index())
             {
@@ -48,6 +49,6 @@ internal sealed class ConfigAlterer(
             }
         }
 
-        return errors;
+        return [.. resources.Zip(errors)];
     }
 }

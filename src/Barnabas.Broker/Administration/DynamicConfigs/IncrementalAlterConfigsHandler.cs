@@ -28,34 +28,21 @@ public sealed partial class IncrementalAlterConfigsHandler : ApiHandler<Incremen
 
     protected override async ValueTask<IncrementalAlterConfigsResponse?> AnswerAsync(RequestContext context, IncrementalAlterConfigsRequest request)
     {
-        var alterations = request.Resources.ConvertAll(static resource => new ConfigAlteration(
-            new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName),
-            resource.Configs.ConvertAll(static config => new ConfigChange(config.Name, (ConfigOperation)config.ConfigOperation, config.Value)),
-            Replaces: false));
-        var errors = await _alterer.AlterAsync(context, alterations, request.ValidateOnly, ForwardAsync).ConfigureAwait(false);
-        var response = new IncrementalAlterConfigsResponse();
-        foreach (var (resource, error) in request.Resources.Zip(errors))
+        var outcomes = await _alterer.AlterAsync(context, request.Resources, AlterationOf, request.ValidateOnly, async resources =>
         {
-            response.Responses.Add(new()
-            {
-                ErrorCode = error.Code,
-                ErrorMessage = error.Message,
-                ResourceType = resource.ResourceType,
-                ResourceName = resource.ResourceName,
-            });
-        }
-
-        return response;
-
-        async Task<List<ApiError>> ForwardAsync(List<int> indexes)
-        {
-            var passed = new IncrementalAlterConfigsRequest
-            {
-                Resources = indexes.ConvertAll(index => request.Resources[index]),
-                ValidateOnly = request.ValidateOnly,
-            };
+            var passed = new IncrementalAlterConfigsRequest { Resources = resources, ValidateOnly = request.ValidateOnly };
             var answer = await _controller.For(context).IncrementalAlterConfigsAsync(passed).ConfigureAwait(false);
             return answer.Responses.ConvertAll(static result => new ApiError(result.ErrorCode, result.ErrorMessage));
-        }
+        }).ConfigureAwait(false);
+        return new() { Responses = outcomes.ConvertAll(static outcome => ResultOf(outcome.Resource, outcome.Error)) };
     }
+
+    private static ConfigAlteration AlterationOf(IncrementalAlterConfigsRequest.AlterConfigsResource resource) => new(
+        new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName),
+        resource.Configs.ConvertAll(static config => new ConfigChange(config.Name, (ConfigOperation)config.ConfigOperation, config.Value)),
+        Replaces: false);
+
+    private static IncrementalAlterConfigsResponse.AlterConfigsResourceResponse ResultOf(
+        IncrementalAlterConfigsRequest.AlterConfigsResource resource, ApiError error) =>
+        new() { ErrorCode = error.Code, ErrorMessage = error.Message, ResourceType = resource.ResourceType, ResourceName = resource.ResourceName };
 }

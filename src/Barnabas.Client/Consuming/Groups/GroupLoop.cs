@@ -15,7 +15,8 @@ namespace Barnabas.Client.Consuming.Groups;
 /// subscription until the consumer is closed. <see cref="Gate"/> guards the membership.
 /// </summary>
 internal sealed class GroupLoop(
-    ConsumerOptions options, ClusterClient cluster, WantedTopics wanted, IGroupMembership membership, Backoff backoff, LoopSignal poll, ILogger logger) : IAsyncDisposable
+    ConsumerOptions options, ClusterClient cluster, WantedTopics wanted, IGroupMembership membership, Backoff backoff, LoopSignal poll, ILogger logger)
+    : BackgroundLoop(options.Time)
 {
     /// <summary>
     /// Timeout for leaving the group. It is enough to find a coordinator that has moved; one that cannot be reached removes the member when its session times
@@ -28,10 +29,7 @@ internal sealed class GroupLoop(
     /// </summary>
     private const int JoinSlackMs = 5000;
 
-    private readonly CancellationTokenSource _closing = new();
-    private readonly LoopSignal _wake = new(options.Time);
     private readonly TimeSpan _joinTimeout = TimeSpan.FromMilliseconds(Math.Max(options.RequestTimeoutMs, options.MaxPollIntervalMs + (long)JoinSlackMs));
-    private Task? _loop;
     private volatile Exception? _failure;
     private bool _awaitsInstance;
 
@@ -47,18 +45,11 @@ internal sealed class GroupLoop(
     /// <summary>When the last request was sent that the coordinator has accepted. Guarded by <see cref="Gate"/>.</summary>
     public long? ConfirmedMs { get; private set; }
 
-    private long Now => options.Time.MonotonicMs;
-
     /// <summary>Call when the membership may have something to do. The first call starts the loop.</summary>
     public void Wake()
     {
-        if (_loop is null)
-        {
-            cluster.Updated += _wake.Signal;
-            _loop = Task.Run(RunAsync);
-        }
-
-        _wake.Signal();
+        Start(cluster);
+        Wakeup.Signal();
     }
 
     /// <exception cref="KafkaException">The loop has stopped because of a bug in this client, so the consumer takes no further part in the group.</exception>
@@ -105,73 +96,53 @@ internal sealed class GroupLoop(
         }
     }
 
-    public async ValueTask DisposeAsync()
+    protected override void Fail(Exception cause)
     {
-        await _closing.CancelAsync().ConfigureAwait(false);
-        cluster.Updated -= _wake.Signal;
-        _wake.Signal();
-        if (_loop is not null)
-        {
-            await _loop.ConfigureAwait(false);
-        }
-
-        _wake.Dispose();
-        _closing.Dispose();
+        ConsumerLog.LoopFailed(logger, cause);
+        _failure = cause;
+        poll.Signal();
     }
 
-    private async Task RunAsync()
+    protected override async Task RunAsync()
     {
-        try
+        while (!IsStopping)
         {
-            while (!_closing.IsCancellationRequested)
+            MembershipStep step;
+            bool needsMetadata;
+            string[] newTopics;
+            int leaves;
+            lock (Gate)
             {
-                MembershipStep step;
-                bool needsMetadata;
-                string[] newTopics;
-                int leaves;
-                lock (Gate)
-                {
-                    membership.OnMetadata(cluster.View, Now);
-                    step = membership.Next(Now);
-                    leaves = _leaves;
-                    _answered = step is MembershipStep.Ask ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _answered;
-                    needsMetadata = membership.NeedsMetadata;
-                    newTopics = FollowGroupTopics();
-                }
-
-                if (newTopics.Length > 0)
-                {
-                    cluster.AddTopics(newTopics);
-                }
-
-                // There may be a rebalance or an error, which only a poll can hand to the application.
-                poll.Signal();
-                if (step is MembershipStep.Ask ask)
-                {
-                    await AskAsync(ask, leaves).ConfigureAwait(false);
-                    _answered.SetResult();
-                    continue;
-                }
-
-                long wait = ((MembershipStep.WaitUntil)step).Ms - Now;
-                if (needsMetadata)
-                {
-                    // The loop wakes when the metadata arrives.
-                    cluster.RequestUpdate();
-                }
-
-                await _wake.WaitAsync(wait).ConfigureAwait(false);
+                membership.OnMetadata(cluster.View, Now);
+                step = membership.Next(Now);
+                leaves = _leaves;
+                _answered = step is MembershipStep.Ask ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _answered;
+                needsMetadata = membership.NeedsMetadata;
+                newTopics = FollowGroupTopics();
             }
-        }
-        catch (OperationCanceledException) when (_closing.IsCancellationRequested)
-        {
-            // The consumer is closed.
-        }
-        catch (Exception e)
-        {
-            ConsumerLog.LoopFailed(logger, e);
-            _failure = e;
+
+            if (newTopics.Length > 0)
+            {
+                cluster.AddTopics(newTopics);
+            }
+
+            // There may be a rebalance or an error, which only a poll can hand to the application.
             poll.Signal();
+            if (step is MembershipStep.Ask ask)
+            {
+                await AskAsync(ask, leaves).ConfigureAwait(false);
+                _answered.SetResult();
+                continue;
+            }
+
+            long wait = ((MembershipStep.WaitUntil)step).Ms - Now;
+            if (needsMetadata)
+            {
+                // The loop wakes when the metadata arrives.
+                cluster.RequestUpdate();
+            }
+
+            await Wakeup.WaitAsync(wait).ConfigureAwait(false);
         }
     }
 
@@ -193,7 +164,7 @@ internal sealed class GroupLoop(
         try
         {
             long sentMs = Now;
-            IResponse response = await SendAsync(ask with { Request = UnlessLeft }, _closing.Token).ConfigureAwait(false);
+            IResponse response = await SendAsync(ask with { Request = UnlessLeft }, Stopping).ConfigureAwait(false);
             ErrorCode error = ErrorOf(response);
             if (error.Facts.RefreshesCoordinator)
             {

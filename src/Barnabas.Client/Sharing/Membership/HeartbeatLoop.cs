@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Sharing.Sessions;
-using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -20,71 +19,58 @@ internal sealed class HeartbeatLoop(
     ShareMembership membership,
     Action onBeat,
     Action<KafkaException> onRefused,
-    ILogger logger) : IAsyncDisposable
+    ILogger logger) : BackgroundLoop(options.Time)
 {
     /// <summary>Leaving only saves the group a session timeout, so it is not worth a long wait.</summary>
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(5);
 
     private readonly string _group = options.GroupId!;
     private readonly Lock _gate = new();
-    private readonly LoopSignal _wake = new(options.Time);
     private readonly CancellationTokenSource _closing = new();
-    private readonly CancellationTokenSource _abort = new();
     private volatile KafkaException? _failure;
     private volatile IReadOnlyList<PartitionId> _assignment = [];
-    private Task? _loop;
 
     /// <summary>Why the last heartbeat failed; null if it did not.</summary>
     public KafkaException? Failure => _failure;
 
     public IReadOnlyList<PartitionId> Assignment => _assignment;
 
-    private long Now => options.Time.MonotonicMs;
-
     public void Subscribe(IEnumerable<string> topics)
     {
         lock (_gate)
         {
             membership.Subscribe(topics);
-            _loop ??= Task.Run(RunAsync);
+            Start();
         }
 
-        _wake.Signal();
+        Wakeup.Signal();
     }
 
     /// <summary>Leaves the group, and stops the loop.</summary>
     public async Task CloseAsync(CancellationToken cancellation)
     {
-        Task? loop;
         lock (_gate)
         {
             membership.Subscribe([]);
-            loop = _loop;
         }
 
         await _closing.CancelAsync().ConfigureAwait(false);
-        _wake.Signal();
-        if (loop is not null)
-        {
-            await loop.WaitAsync(LeaveTimeout, options.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await _abort.CancelAsync().ConfigureAwait(false);
-            await loop.ConfigureAwait(false);
-        }
+        Wakeup.Signal();
+        await Running.WaitAsync(LeaveTimeout, options.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await StopAsync().ConfigureAwait(false);
     }
 
     /// <summary>For after <see cref="CloseAsync"/>.</summary>
-    public ValueTask DisposeAsync()
+    public override ValueTask DisposeAsync()
     {
-        _wake.Dispose();
         _closing.Dispose();
-        _abort.Dispose();
-        return ValueTask.CompletedTask;
+        return base.DisposeAsync();
     }
 
-    private async Task RunAsync()
+    protected override async Task RunAsync()
     {
         Activity.Current = null;
-        while (!_abort.IsCancellationRequested)
+        while (!IsStopping)
         {
             bool isClosing = _closing.IsCancellationRequested;
             long due;
@@ -104,7 +90,7 @@ internal sealed class HeartbeatLoop(
             }
             else
             {
-                await _wake.WaitAsync(due == long.MaxValue ? due : due - now).ConfigureAwait(false);
+                await Wakeup.WaitAsync(due == long.MaxValue ? due : due - now).ConfigureAwait(false);
             }
         }
     }
@@ -155,9 +141,9 @@ internal sealed class HeartbeatLoop(
     {
         // A close does not wait for a cluster that has never answered.
         await cluster.RequireBrokersAsync(_closing.Token).ConfigureAwait(false);
-        int coordinator = await cluster.FindCoordinatorAsync(CoordinatorType.Group, _group, _abort.Token).ConfigureAwait(false);
+        int coordinator = await cluster.FindCoordinatorAsync(CoordinatorType.Group, _group, Stopping).ConfigureAwait(false);
         using var answer = await cluster
-            .AskAsync<ShareGroupHeartbeatResponse>(coordinator, ApiKey.ShareGroupHeartbeat, _ => request, _abort.Token, isCoordination: true)
+            .AskAsync<ShareGroupHeartbeatResponse>(coordinator, ApiKey.ShareGroupHeartbeat, _ => request, Stopping, isCoordination: true)
             .ConfigureAwait(false);
         return answer.Response;
     }

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
-using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -13,27 +12,23 @@ namespace Barnabas.Client.Sharing.Sessions;
 /// Drives a <see cref="ShareMachine"/>: sends its requests, wakes it when something is due, and guards it with one lock. No code of the application runs under
 /// that lock, apart from loggers and metric listeners. Starts with the first subscription. Thread-safe.
 /// </summary>
-internal sealed class ShareLoop : IAsyncDisposable
+internal sealed class ShareLoop : BackgroundLoop
 {
     private readonly ShareContext _context;
     private readonly ClusterClient _cluster;
     private readonly ShareMachine _machine;
     private readonly TopicErrors _topicErrors;
-    private readonly LoopSignal _wake;
     private readonly Lock _gate = new();
-    private readonly CancellationTokenSource _abort = new();
-    private Task? _loop;
 
     /// <summary>Why the loop has stopped; null while it runs.</summary>
     private KafkaException? _end;
 
     public ShareLoop(ShareContext context, ClusterClient cluster)
+        : base(context.Options.Time)
     {
         (_context, _cluster) = (context, cluster);
         _machine = new(context);
-        _wake = new(context.Options.Time);
         _topicErrors = new(cluster, () => _machine.Subscription, static () => [], context.Logger);
-        cluster.Updated += _wake.Signal;
     }
 
     /// <summary>Raised without the lock when an inactive consumer reads again.</summary>
@@ -45,13 +40,11 @@ internal sealed class ShareLoop : IAsyncDisposable
     /// <inheritdoc cref="ShareMachine.FindStall"/>
     public string? Stall => Read(() => _machine.FindStall(Now));
 
-    private long Now => _context.Options.Time.MonotonicMs;
-
     public void Subscribe(IReadOnlySet<string> topics) => Change(() =>
     {
         _machine.Subscribe(topics);
         _machine.Activate(Now);
-        _loop ??= Task.Run(RunAsync);
+        Start(_cluster);
     });
 
     public void Assign(IReadOnlyList<PartitionId> assignment) => Change(() => _machine.Assign(assignment));
@@ -95,7 +88,7 @@ internal sealed class ShareLoop : IAsyncDisposable
             {
                 if (locks.Exists(static held => held.IsRenewing))
                 {
-                    _wake.Signal();
+                    Wakeup.Signal();
                 }
 
                 return new(locks);
@@ -110,7 +103,7 @@ internal sealed class ShareLoop : IAsyncDisposable
             Activated?.Invoke();
         }
 
-        _wake.Signal();
+        Wakeup.Signal();
         return WaitAsync(reader, timeout.TotalMilliseconds > int.MaxValue ? Timeout.InfiniteTimeSpan : timeout, cancellation);
     }
 
@@ -133,23 +126,9 @@ internal sealed class ShareLoop : IAsyncDisposable
     /// <summary>Closes the sessions, and stops the loop.</summary>
     public async Task CloseAsync(CancellationToken cancellation)
     {
-        Task loop = Begin(() =>
-        {
-            _machine.Close();
-            return _loop ?? Task.CompletedTask;
-        });
-        await loop.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _abort.CancelAsync().ConfigureAwait(false);
-        _wake.Signal();
-        await loop.ConfigureAwait(false);
-    }
-
-    /// <summary>For after <see cref="CloseAsync"/>.</summary>
-    public ValueTask DisposeAsync()
-    {
-        _wake.Dispose();
-        _abort.Dispose();
-        return ValueTask.CompletedTask;
+        Change(_machine.Close);
+        await Running.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await StopAsync().ConfigureAwait(false);
     }
 
     private T Read<T>(Func<T> read)
@@ -167,7 +146,7 @@ internal sealed class ShareLoop : IAsyncDisposable
             change();
         }
 
-        _wake.Signal();
+        Wakeup.Signal();
     }
 
     private Task Begin(Func<Task> begin)
@@ -187,7 +166,7 @@ internal sealed class ShareLoop : IAsyncDisposable
 
         if (settled.IsSooner)
         {
-            _wake.Signal();
+            Wakeup.Signal();
         }
 
         return settled.Confirmation;
@@ -211,26 +190,19 @@ internal sealed class ShareLoop : IAsyncDisposable
         return [];
     }
 
-    private async Task RunAsync()
+    protected override async Task RunAsync()
     {
         Activity.Current = null;
-        CancellationToken abort = _abort.Token;
+        CancellationToken abort = Stopping;
         List<ShareCall> calls = [];
-        try
+        while (!abort.IsCancellationRequested && Step(calls) is { } waitMs)
         {
-            while (!abort.IsCancellationRequested && Step(calls) is { } waitMs)
-            {
-                calls.ForEach(call => _ = SendAsync(call, abort));
-                calls.Clear();
-                await _wake.WaitAsync(waitMs).ConfigureAwait(false);
-            }
+            calls.ForEach(call => _ = SendAsync(call, abort));
+            calls.Clear();
+            await Wakeup.WaitAsync(waitMs).ConfigureAwait(false);
+        }
 
-            End(new(ErrorCode.RequestTimedOut, "The consumer was closed before the broker had responded."));
-        }
-        catch (Exception e)
-        {
-            Crash(e);
-        }
+        End(new(ErrorCode.RequestTimedOut, "The consumer was closed before the broker had responded."));
     }
 
     /// <summary>Returns how long to wait; null if the loop is to stop.</summary>
@@ -299,11 +271,11 @@ internal sealed class ShareLoop : IAsyncDisposable
             // After an abort, the cluster client is closed under the request, and the locks have already been ended.
             if (!abort.IsCancellationRequested)
             {
-                Crash(e);
+                Fail(e);
             }
         }
 
-        _wake.Signal();
+        Wakeup.Signal();
     }
 
     private void ReportRejected(ShareReply reply)
@@ -348,7 +320,7 @@ internal sealed class ShareLoop : IAsyncDisposable
     }
 
     /// <summary>Without the loop, readers and settlements would wait forever.</summary>
-    private void Crash(Exception cause)
+    protected override void Fail(Exception cause)
     {
         ShareLog.LoopFailed(_context.Logger, cause);
         End(new FailedException(cause));
