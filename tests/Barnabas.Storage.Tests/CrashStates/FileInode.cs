@@ -2,7 +2,7 @@ using System.IO.Hashing;
 
 namespace Barnabas.Storage.Tests.CrashStates;
 
-/// <summary>A file. A power cut leaves any length that it had since its last sync, with the old bytes, the new ones, or one write torn.</summary>
+/// <summary>A file. A power cut leaves any length that it had since its last sync, with the old bytes, the new ones, or one write torn. Immutable.</summary>
 internal sealed class FileInode : Inode
 {
     private readonly byte[] _synced;

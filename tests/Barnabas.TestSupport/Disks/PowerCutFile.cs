@@ -1,7 +1,7 @@
 namespace Barnabas.Tests;
 
 /// <summary>A file of a <see cref="PowerCutDisk"/>: its bytes as they are, and as they were synced.</summary>
-internal sealed class PowerCutFile(TimeProvider time)
+internal sealed class PowerCutFile(TimeProvider time) : Inode
 {
     /// <summary>Small, as are the files of the tests: several batches have several pages.</summary>
     private const int PageBytes = 64;
@@ -10,18 +10,12 @@ internal sealed class PowerCutFile(TimeProvider time)
     private byte[] _bytes = [];
     private byte[] _synced = [];
 
+    public byte[] Bytes => _bytes;
+
     public int Length => _bytes.Length;
 
     /// <summary>Milliseconds since the epoch.</summary>
     public long LastModified { get; set; } = time.GetUtcNow().ToUnixTimeMilliseconds();
-
-    public int Read(Span<byte> destination, int position)
-    {
-        ReadOnlySpan<byte> rest = _bytes.AsSpan(Math.Min(position, Length));
-        rest = rest[..Math.Min(rest.Length, destination.Length)];
-        rest.CopyTo(destination);
-        return rest.Length;
-    }
 
     public void Write(ReadOnlySpan<byte> bytes, int position)
     {

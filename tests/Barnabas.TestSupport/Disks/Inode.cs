@@ -1,9 +1,9 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 
-namespace Barnabas.Storage.Tests.CrashStates;
+namespace Barnabas.Tests;
 
-/// <summary>A file or directory of a <see cref="CrashDisk"/>, with all that a power cut may leave of it. Immutable.</summary>
+/// <summary>A file or directory of an <see cref="InodeDisk"/>, with all that a power cut may leave of it.</summary>
 internal abstract class Inode
 {
     public static ulong HashOf(string text) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(text.AsSpan()));

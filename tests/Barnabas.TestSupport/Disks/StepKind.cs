@@ -1,4 +1,4 @@
-namespace Barnabas.Storage.Tests.CrashStates;
+namespace Barnabas.Tests;
 
 /// <summary>The calls that change a disk.</summary>
 internal enum StepKind

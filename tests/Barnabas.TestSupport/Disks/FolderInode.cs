@@ -1,6 +1,6 @@
-namespace Barnabas.Storage.Tests.CrashStates;
+namespace Barnabas.Tests;
 
-/// <summary>A directory. Changes of its names become durable in order.</summary>
+/// <summary>A directory. Changes of its names become durable in order. Immutable.</summary>
 /// <param name="versions">Its names at the last sync and after each change since, sorted.</param>
 internal sealed class FolderInode(FolderInode.Entry[][] versions) : Inode
 {
