@@ -8,7 +8,9 @@ internal sealed class NameTarget() : FuzzTarget("names")
 {
     public override IEnumerable<byte[]> Samples =>
     [
-        new X500DistinguishedName("CN=alice, OU=\"a, b\", O=J\u00fcrgen, C=DE, DC=example, E=alice@example.com").RawData,
+        // CN=alice, OU="a, b", O=Jürgen, C=DE, DC=example, E=alice@example.com, which Wine cannot encode.
+        .. Hex("30793120301E06092A864886F70D0109011611616C696365406578616D706C652E636F6D31173015060A0992268993F22C64011916076578616D706C65"
+            + "310B30090603550406130244453110300E060355040A0C074AC3BC7267656E310D300B060355040B1304612C2062310E300C06035504031305616C696365"),
         // Two attributes in one part, as T61String and BMPString.
         .. Hex("301A3118300906035504031402E920300B060355040B1E0400FC0023"),
     ];
