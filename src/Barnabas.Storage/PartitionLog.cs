@@ -11,6 +11,7 @@ using Barnabas.Storage.Loading;
 using Barnabas.Storage.Logs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
+using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage;
 
@@ -141,6 +142,11 @@ public sealed class PartitionLog
     internal LogFlusher Flusher { get; }
 
     internal LogTiering Tiering { get; }
+
+    internal RemoteLog? Remote => Tiering.Remote;
+
+    internal ErrorCode RestartAfter(RemoteSegment segment, SegmentEndState endState, long logStart, int? leaderEpoch) =>
+        Tiering.RestartAfter(segment, endState, logStart, leaderEpoch);
 
     internal LogProducers Producers { get; }
 
