@@ -186,6 +186,9 @@ internal abstract partial class CloudStore : IObjectStore
     public Task DeleteAsync(string key, CancellationToken cancellation) =>
         CallAsync($"delete {key}", token => RemoveAsync(key, token), cancellation);
 
+    public Task AbortUploadsAsync(string prefix, Func<string, DateTimeOffset?, bool> isAbandoned, CancellationToken cancellation) =>
+        CallAsync("abort interrupted uploads", token => RemovePartsAsync(prefix, isAbandoned, token), cancellation);
+
     public virtual void Dispose() => Http.Dispose();
 
     /// <summary>The first line of a text from the server or the SDK. Later lines may repeat the request, with its signature.</summary>
@@ -213,6 +216,10 @@ internal abstract partial class CloudStore : IObjectStore
     protected abstract Task<ObjectPage> ListPageAsync(string prefix, string? continuation, CancellationToken cancellation);
 
     protected abstract Task RemoveAsync(string key, CancellationToken cancellation);
+
+    /// <summary>Azure removes them by itself, after a week.</summary>
+    protected virtual Task RemovePartsAsync(string prefix, Func<string, DateTimeOffset?, bool> isAbandoned, CancellationToken cancellation) =>
+        Task.CompletedTask;
 
     protected abstract HttpStatusCode? StatusOf(Exception failure);
 
@@ -251,7 +258,7 @@ internal abstract partial class CloudStore : IObjectStore
         }
         catch
         {
-            // The caller needs the first failure. If this fails too, deleting the key removes the parts.
+            // The caller needs the first failure. If this fails too, the sweep removes the parts.
             using var timeout = new CancellationTokenSource(AbortTimeout, Time);
             await CallAsync(action, upload.AbortAsync, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;

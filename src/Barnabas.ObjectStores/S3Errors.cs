@@ -24,7 +24,8 @@ internal static class S3Errors
             ("RequestTimeTooSkewed", _) => (StoreFault.AccessDenied, $"this machine's clock differs too much from the store's ({code}). Set the clock."),
             ("InvalidObjectState", _) => (StoreFault.Unreadable, $"the object is archived ({code}). Restore it, and exclude the prefix from archiving."),
             (_, HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized) =>
-                (StoreFault.AccessDenied, $"access is denied ({code}: {text}). Allow listing the bucket, and reading, writing and deleting its objects."),
+                (StoreFault.AccessDenied, $"access is denied ({code}: {text}). Allow listing the bucket, and reading, writing and deleting its objects. "
+                    + "If the bucket demands encryption, set encryption= or kms-key= in the URL, and allow the use of that key."),
             ("SlowDown", _) or (_, HttpStatusCode.TooManyRequests) => (StoreFault.Unavailable, $"the store is throttling requests ({code})."),
             (_, HttpStatusCode.NotImplemented) =>
                 (StoreFault.Unavailable, $"the server lacks a feature ({code}: {text}). It must support conditional writes and multipart uploads."),

@@ -42,6 +42,9 @@ internal sealed class S3Store : CloudStore
 
     private string Bucket => _address.Bucket;
 
+    private ServerSideEncryptionMethod? Encryption =>
+        _address.Encryption is { } method ? ServerSideEncryptionMethod.FindValue(method) : null;
+
     public override void Dispose()
     {
         if (_client.IsValueCreated)
@@ -61,7 +64,14 @@ internal sealed class S3Store : CloudStore
 
     protected override async Task<IPartedUpload> BeginUploadAsync(string key, int parts, CancellationToken cancellation)
     {
-        var request = new InitiateMultipartUploadRequest { BucketName = Bucket, Key = key, StorageClass = _storageClass };
+        var request = new InitiateMultipartUploadRequest
+        {
+            BucketName = Bucket,
+            Key = key,
+            StorageClass = _storageClass,
+            ServerSideEncryptionMethod = Encryption,
+            ServerSideEncryptionKeyManagementServiceKeyId = _address.KmsKey,
+        };
         string writeId = RandomNumberGenerator.GetHexString(32);
         request.Metadata.Add(WriteIdName, writeId);
         InitiateMultipartUploadResponse response = await Client.InitiateMultipartUploadAsync(request, cancellation).ConfigureAwait(false);
@@ -152,15 +162,35 @@ internal sealed class S3Store : CloudStore
         {
             // Amazon reports success for this, but some other servers do not.
         }
+    }
 
+    protected override async Task RemovePartsAsync(
+        string prefix, Func<string, DateTimeOffset?, bool> isAbandoned, CancellationToken cancellation)
+    {
+        var request = new ListMultipartUploadsRequest { BucketName = Bucket, Prefix = prefix };
         try
         {
-            await AbortUploadsAsync(key, cancellation).ConfigureAwait(false);
+            ListMultipartUploadsResponse page;
+            do
+            {
+                page = await Client.ListMultipartUploadsAsync(request, cancellation).ConfigureAwait(false);
+                foreach (var upload in page.MultipartUploads ?? [])
+                {
+                    if (upload.Key.StartsWith(prefix, StringComparison.Ordinal) && isAbandoned(upload.Key, upload.Initiated))
+                    {
+                        await AbortAsync(upload.Key, upload.UploadId, cancellation).ConfigureAwait(false);
+                    }
+                }
+
+                request.KeyMarker = page.NextKeyMarker;
+                request.UploadIdMarker = page.NextUploadIdMarker;
+            }
+            while (page.IsTruncated == true);
         }
         catch (AmazonS3Exception failure) when ((int)failure.StatusCode is (>= 400 and <= 405) or 501)
         {
-            // Policies written for Aiven's plug-in do not allow this listing, and some servers lack it. Expiry must go on,
-            // so the parts are left to a lifecycle rule.
+            // Policies written for Aiven's plug-in do not allow this listing, and some servers lack it.
+            // The parts are then left to a lifecycle rule.
         }
     }
 
@@ -209,19 +239,16 @@ internal sealed class S3Store : CloudStore
         return new AmazonS3Client(credentials, config);
     }
 
-    private PutObjectRequest PutRequest(string key, Stream body) =>
-        new() { BucketName = Bucket, Key = key, InputStream = body, ContentType = "application/octet-stream", UseChunkEncoding = false };
-
-    private async Task AbortUploadsAsync(string key, CancellationToken cancellation)
+    private PutObjectRequest PutRequest(string key, Stream body) => new()
     {
-        // One page is enough: it begins with this key, and holds far more attempts than a key gets.
-        var request = new ListMultipartUploadsRequest { BucketName = Bucket, Prefix = key };
-        ListMultipartUploadsResponse response = await Client.ListMultipartUploadsAsync(request, cancellation).ConfigureAwait(false);
-        foreach (string uploadId in (response.MultipartUploads ?? []).Where(upload => upload.Key == key).Select(static upload => upload.UploadId))
-        {
-            await AbortAsync(key, uploadId, cancellation).ConfigureAwait(false);
-        }
-    }
+        BucketName = Bucket,
+        Key = key,
+        InputStream = body,
+        ContentType = "application/octet-stream",
+        UseChunkEncoding = false,
+        ServerSideEncryptionMethod = Encryption,
+        ServerSideEncryptionKeyManagementServiceKeyId = _address.KmsKey,
+    };
 
     private async Task AbortAsync(string key, string uploadId, CancellationToken cancellation)
     {

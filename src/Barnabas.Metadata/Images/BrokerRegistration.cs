@@ -26,6 +26,12 @@ public sealed record BrokerRegistration(
 
     internal const string AllPartitions = "*";
 
+    /// <summary>A feature that is never finalized. A broker offers level 1 if it has a remote store, and otherwise only 0.</summary>
+    internal const string StoreFeature = "barnabas.remote.storage";
+
+    /// <summary>Null for brokers that do not say: those of Apache Kafka and of earlier releases.</summary>
+    internal bool? HasStore => SupportedFeatures.TryGetValue(StoreFeature, out VersionRange range) ? range.Max > 0 : null;
+
     /// <summary>The directory recorded for a new replica on this broker until the broker reports a different one (KIP-858).</summary>
     public Guid DefaultDirectory
     {

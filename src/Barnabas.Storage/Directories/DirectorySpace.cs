@@ -26,6 +26,9 @@ internal sealed class DirectorySpace(IDisk disk, string directory)
 
     public bool IsFull => Volatile.Read(ref _needed) > 0;
 
+    /// <summary>Whether a log takes records while its directory is full. An upload frees space only once it is recorded.</summary>
+    public static bool LendsReserveTo(TopicPartition log) => log.Topic == "__remote_log_metadata";
+
     /// <summary>Called when the disk has refused a write of this size for lack of space. Releases the reserve.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public void OnRefused(int bytes)

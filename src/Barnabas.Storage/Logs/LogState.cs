@@ -210,7 +210,7 @@ internal sealed class LogState
         { _failed: true } => LogPhase.Failed,
         { _closed: true } => LogPhase.Closed,
         { _isMoving: true } or { Notes.BlockAppends: true } => LogPhase.Changing,
-        { Home.Room.IsFull: true } => LogPhase.Full,
+        { Home.Room.IsFull: true } when !DirectorySpace.LendsReserveTo(TopicPartition) => LogPhase.Full,
         _ => LogPhase.Open,
     };
 

@@ -2,6 +2,7 @@ using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tiering.Catalog;
+using Barnabas.Storage.Tiering.Claims;
 using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 
 namespace Barnabas.Broker.Tests.Tiering;
@@ -12,6 +13,8 @@ public sealed class DamagedTieringTests
     private const string Topic = "orders";
     private const string Metadata = RemoteMetadataRecords.Topic;
     private const string OneMetadataPartition = "rlmm.config.remote.log.metadata.topic.num.partitions=1";
+
+    private int _sizeOfStoreMark;
 
     [Fact]
     public async Task Segment_that_is_damaged_on_the_leader_does_not_replace_the_intact_copies()
@@ -46,6 +49,25 @@ public sealed class DamagedTieringTests
         Assert.Equal([0, 3], site.LogOf(Topic)!.Tiering.Remote!.Finished.Select(static segment => segment.StartOffset));
     }
 
+    [Theory]
+    [InlineData("retention.ms=1000")]
+    [InlineData("retention.bytes=1")]
+    public async Task Hole_expires_with_the_segment_after_it(string retention)
+    {
+        await using var site = await StartWithThreeRemoteSegmentsAsync();
+        site.Store[site.SegmentKeys[3]] = null;
+        PartitionLog metadata = site.LogOf(Metadata)!;
+        metadata.DeleteRecords(metadata.HighWatermark);
+        await site.StopBrokerAsync(1);
+        await site.StartBrokerAsync(1);
+        await site.UntilLoggedAsync("offsets 3 to 5 are neither on this broker nor");
+        Assert.Equal(0, site.LogOf(Topic)!.LogStartOffset);
+
+        Assert.Null(await site.AlterAsync(Topic, retention));
+
+        await UntilAsync(() => site.LogOf(Topic)!.LogStartOffset >= 9 && site.Broker.Monitor.Impairment is null);
+    }
+
     /// <summary>The record could still be decoded, with a wrong end of the segment or at a wrong offset.</summary>
     [Theory]
     [InlineData(RecordBatchHeader.Size + 69)]
@@ -54,7 +76,7 @@ public sealed class DamagedTieringTests
     public async Task Damaged_metadata_record_is_replaced_from_the_manifest(int position)
     {
         await using var site = await StartWithThreeRemoteSegmentsAsync();
-        FlipByte(site, Metadata, position);
+        FlipByte(site, Metadata, _sizeOfStoreMark + position);
 
         await site.StopBrokerAsync(1);
         await site.StartBrokerAsync(1);
@@ -74,7 +96,7 @@ public sealed class DamagedTieringTests
         RemotePartition partition = site.LogOf(Topic)!.Tiering.Remote!.Finished.Min!.Partition;
         await tier.RefreshAsync(partition, CancellationToken.None);
 
-        site.LogOf(Metadata)!.TruncateTo(4);
+        site.LogOf(Metadata)!.TruncateTo(site.LogOf(Metadata)!.LogEndOffset - 2);
         site.Store[site.SegmentKeys.Last(static key => key.EndsWith(".log", StringComparison.Ordinal))] = null;
         await site.StopBrokerAsync(1);
         await site.StartBrokerAsync(1);
@@ -127,9 +149,11 @@ public sealed class DamagedTieringTests
         Assert.Equal(3, site.LogOf(Topic, 1)!.LocalLogStartOffset);
     }
 
-    private static async Task<TieredSite> StartWithThreeRemoteSegmentsAsync()
+    private async Task<TieredSite> StartWithThreeRemoteSegmentsAsync()
     {
         var site = await TieredSite.StartAsync(settings: OneMetadataPartition);
+        await UntilAsync(() => site.Store[StoreClaims.Key] is not null);
+        _sizeOfStoreMark = (int)site.LogOf(Metadata)!.Size;
         await site.CreateTopicAsync(Topic);
         await site.ProduceAsync(Topic, 10);
         await site.UntilLocalStartAsync(Topic, 9);

@@ -30,7 +30,10 @@ public sealed class RemoteClaimTests
         MetadataImage image = MetadataImage.Empty.After([new VersionedRecord(topic, 0)]);
         var tasks = new NodeTasks(Threads.System, _time, NullLogger.Instance);
         var metadata = new RemoteMetadata(partitions: 0, brokerId: 1, new RemoteCatalog(), () => image, problems: null!, tasks);
-        _claim = new RemoteClaim(new AgreeableStore(_store), "us", metadata, TimeSpan.FromHours(1), tasks);
+        _claim = new RemoteClaim(new AgreeableStore(_store), "us", metadata, TimeSpan.FromHours(1), tasks)
+        {
+            RequireIdentity = static (_, _) => Task.CompletedTask,
+        };
     }
 
     private GuardedStore Guarded => new(_store, _claim.RequireLeaseAsync);

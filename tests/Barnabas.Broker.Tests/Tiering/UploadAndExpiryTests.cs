@@ -245,7 +245,7 @@ public sealed class UploadAndExpiryTests
         await site.ProduceAsync(Topic, 4);
 
         await site.UntilLocalStartAsync(Topic, 3);
-        await site.UntilLoggedAsync($"the record at offset 0 of {RemoteMetadataRecords.Topic}-0 is ignored");
+        await site.UntilLoggedAsync($"of {RemoteMetadataRecords.Topic}-0 is ignored");
     }
 
     private static IEnumerable<int> StartsIn(TieredSite site) => site.SegmentKeys

@@ -21,7 +21,7 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
     private protected override string OtherSdk => "Azure.Core.dll";
 
     [Fact]
-    public async Task No_multipart_upload_outlives_its_failure_or_its_key()
+    public async Task No_multipart_upload_outlives_its_failure_or_a_sweep()
     {
         using IObjectStore store = await OpenAsync();
         var config = new AmazonS3Config { ServiceURL = $"http://127.0.0.1:{_server.Port}", AuthenticationRegion = "us-east-1", ForcePathStyle = true };
@@ -31,7 +31,7 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
         await s3.InitiateMultipartUploadAsync(StoreServer.Bucket, $"{Prefix}killed");
         await s3.InitiateMultipartUploadAsync(StoreServer.Bucket, $"{Prefix}killed-too");
         await Assert.ThrowsAsync<EndOfStreamException>(() => store.PutAsync("failed", new BrokenContent(), default));
-        await store.DeleteAsync("killed", default);
+        await store.AbortUploadsAsync("", static (key, _) => key == "killed", default);
 
         var request = new ListMultipartUploadsRequest { BucketName = StoreServer.Bucket, Prefix = Prefix };
         Assert.Equal($"{Prefix}killed-too", Assert.Single((await s3.ListMultipartUploadsAsync(request)).MultipartUploads).Key);
@@ -111,7 +111,7 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
     }
 
     [Fact]
-    public async Task Deleting_works_on_a_server_that_lists_no_uploads()
+    public async Task Only_a_sweep_lists_uploads_and_the_server_may_refuse_that()
     {
         await using var relay = new Relay(_server.Port);
         using IObjectStore store = await OpenAsync(relay);
@@ -121,6 +121,30 @@ public sealed class S3StoreTests : CloudStoreContract, IClassFixture<SeaweedFs>
         await store.DeleteAsync("key", default);
 
         Assert.Null(await TextAsync(store, "key"));
+        Assert.False(relay.Intercepted.IsCompleted);
+
+        await store.AbortUploadsAsync("", static (_, _) => true, default);
+        Assert.True(relay.Intercepted.IsCompleted);
+    }
+
+    [Fact]
+    public async Task Every_kind_of_write_asks_for_encryption()
+    {
+        await using var relay = new Relay(_server.Port);
+        using IObjectStore store = await OpenAsync($"{_server.Url(Prefix, port: relay.Port)}&kms-key=alias/logs", _server.Credentials);
+        List<string> heads = [];
+        relay.Intercept = head =>
+        {
+            heads.Add(head);
+            return Relay.Refusal(403, "AccessDenied");
+        };
+
+        Assert.Contains("kms-key=", await FailsAsync(StoreFault.AccessDenied, PutAsync(store, "whole", "x")));
+        await FailsAsync(StoreFault.AccessDenied, store.TryPutAsync("conditional", new byte[1], null, default));
+        await FailsAsync(StoreFault.AccessDenied, store.PutAsync("parts", ObjectContent.Of(new byte[PartBuffers.PartBytes + 1]), default));
+
+        Assert.Equal(3, heads.Count(static head => head.Contains("x-amz-server-side-encryption: aws:kms\r\n")
+            && head.Contains("x-amz-server-side-encryption-aws-kms-key-id: alias/logs\r\n")));
     }
 
     [Fact]

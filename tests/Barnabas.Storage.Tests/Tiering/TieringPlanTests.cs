@@ -197,7 +197,7 @@ public sealed class TieringPlanTests
     {
         RemoteSegment first = Record(0, 99);
         RemoteSegment late = Record(100, 199, CopyStarted);
-        RemoteSegment mark = CompactionMark.Like(first, KafkaUuid.Create(_random))[0];
+        RemoteSegment mark = CatalogMark.OfCompaction(first, KafkaUuid.Create(_random))[0];
         _state.Replay(RemoteMetadataRecords.Added(mark));
         Update(mark, DeleteFinished);
         Update(late, CopyFinished);

@@ -2,6 +2,7 @@ using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Listeners;
 using Barnabas.Metadata.Features;
+using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
@@ -68,7 +69,7 @@ internal static class Registration
             ],
             Features =
             [
-                .. FeaturesOf(configuration.ZooKeeper).Select(static feature => new BrokerRegistrationRequest.Feature
+                .. FeaturesOf(configuration.ZooKeeper).Concat(StoreOf(configuration)).Select(static feature => new BrokerRegistrationRequest.Feature
                 {
                     Name = feature.Key,
                     MinSupportedVersion = feature.Value.Min,
@@ -93,6 +94,14 @@ internal static class Registration
         return self is not null && listener.Name == configuration.ControllerListenerNames[0]
             ? chosen with { Host = self.Host, Port = self.Port }
             : chosen with { Host = MachineName.Full };
+    }
+
+    private static IEnumerable<KeyValuePair<string, VersionRange>> StoreOf(BrokerConfiguration configuration)
+    {
+        if (TieredTopicRules.HasStore(configuration) is { } hasStore)
+        {
+            yield return KeyValuePair.Create(BrokerRegistration.StoreFeature, new VersionRange(0, (short)(hasStore ? 1 : 0)));
+        }
     }
 
     /// <summary>A broker in ZooKeeper mode offers only the version that it uses with other brokers, so that the quorum cannot leave them behind.</summary>

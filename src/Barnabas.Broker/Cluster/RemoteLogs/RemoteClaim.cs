@@ -32,6 +32,9 @@ internal sealed class RemoteClaim
         _checks = new SharedRounds<Answer>("checking the owner of the remote store", tasks, CheckAsync);
     }
 
+    /// <summary>Does <see cref="StoreIdentity.RequireAsync"/>, before the store is claimed or a claim counts.</summary>
+    public required Func<Guid, bool, Task> RequireIdentity { get; init; }
+
     /// <summary>
     /// Returns if this cluster owned the store within the last task interval, so that work is worth beginning. Claims a
     /// store that has no owner.
@@ -105,14 +108,13 @@ internal sealed class RemoteClaim
 
         var us = new StoreOwner(_clusterId, topic.Id);
         var found = await StoreClaims.ReadAsync(_store, _tasks.Stopping).ConfigureAwait(false);
+        if (found is null || found.Value.Owner == us)
+        {
+            await RequireIdentity(topic.Id, found is not null).ConfigureAwait(false);
+        }
+
         if (found is null)
         {
-            // Only the catalog tells a new directory from a share that is not mounted.
-            foreach (RemoteMetadataPartition partition in _metadata.Partitions.Where(static partition => !partition.IsLoaded))
-            {
-                await partition.RefreshAsync(_tasks.Stopping).ConfigureAwait(false);
-            }
-
             // Only reading tells who has won: a write's answer can be wrong after a retry, or come from a proxy.
             await StoreClaims.TryWriteAsync(_store, us, expectedVersion: null, _tasks.Stopping).ConfigureAwait(false);
             found = await StoreClaims.ReadAsync(_store, _tasks.Stopping).ConfigureAwait(false);

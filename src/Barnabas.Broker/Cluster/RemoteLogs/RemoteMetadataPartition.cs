@@ -205,13 +205,8 @@ internal sealed class RemoteMetadataPartition
             throw new ObjectStoreException(StoreFault.Unavailable, $"The leader of {this} does not have offset {_next}.");
         }
 
-        if (start < _next)
-        {
-            // An unclean election has taken records back.
-            StartOver(start);
-        }
-
-        _next = start;
+        // An unclean election has taken records back, or the leader has trimmed some that this broker has not read.
+        StartOver(start);
     }
 
     private void StartOver(long offset)
@@ -293,7 +288,7 @@ internal sealed class RemoteMetadataPartition
         {
             lock (_gate)
             {
-                if (_state.Replay(value) is not { } changed)
+                if (_state.Replay(value) is not { Partition: var changed })
                 {
                     return;
                 }

@@ -38,7 +38,8 @@ internal sealed class RemoteTierPart : BackgroundPart
         }
 
         Interval = TimeSpan.FromMilliseconds(Math.Min(configuration.Get(TieredStorageConfigs.RemoteLogManagerTaskIntervalMs), int.MaxValue));
-        var claim = new RemoteClaim(store, node.Identity.ClusterId, metadata, Interval, Tasks);
+        var identity = new StoreIdentity(new RemoteSegments(store, address.KeyPrefix), metadata, node.NewRandom(), Tasks.Stopping);
+        var claim = new RemoteClaim(store, node.Identity.ClusterId, metadata, Interval, Tasks) { RequireIdentity = identity.RequireAsync };
         store = new GuardedStore(store, claim.RequireLeaseAsync);
         var segments = new RemoteSegments(store, address.KeyPrefix);
         var cache = new RemoteCacheOptions

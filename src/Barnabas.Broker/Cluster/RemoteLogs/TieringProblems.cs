@@ -18,6 +18,8 @@ internal enum TieringWork
     Recovery,
     CatchUp,
     Sweep,
+    Audit,
+    Trimming,
     SwitchOff,
     Backup,
     Read,
@@ -109,6 +111,8 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
         TieringWork.Recovery => "looking for missing segments",
         TieringWork.CatchUp => "catching up with the store",
         TieringWork.Sweep => "sweeping",
+        TieringWork.Audit => "comparing the store with the list of segments",
+        TieringWork.Trimming => "trimming the list of segments",
         TieringWork.SwitchOff => "switching it off",
         TieringWork.Backup => "backing up for barnabas restore",
         _ => "reading",
@@ -121,6 +125,7 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
         StoreFault.NoSuchBucket => "no such bucket",
         StoreFault.NoSuchObject => "missing data",
         StoreFault.Unreadable => "unreadable data",
+        StoreFault.WrongStore => "not the cluster's store",
         _ => "see the log",
     };
 

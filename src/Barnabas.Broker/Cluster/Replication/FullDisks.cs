@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Storage;
+using Barnabas.Storage.Directories;
 
 namespace Barnabas.Broker.Replication;
 
@@ -10,12 +11,24 @@ namespace Barnabas.Broker.Replication;
 internal sealed class FullDisks(LogManager logs)
 {
     private readonly ConcurrentDictionary<string, bool> _refusing = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _withoutReserve = new(StringComparer.Ordinal);
     private HashSet<string> _withoutRoom = [];
 
     public static string DirectoryOf(PartitionLog log) => Path.GetDirectoryName(log.DirectoryPath)!;
 
     /// <summary>Called when an append has failed.</summary>
-    public void OnRefused(PartitionLog log) => _refusing.TryAdd(DirectoryOf(log), true);
+    public void OnRefused(PartitionLog log)
+    {
+        _refusing.TryAdd(DirectoryOf(log), true);
+        if (DirectorySpace.LendsReserveTo(log.TopicPartition))
+        {
+            _withoutReserve.TryAdd(DirectoryOf(log), true);
+        }
+    }
+
+    /// <summary>Whether a log in a full directory still takes records.</summary>
+    public bool HasReserveFor(PartitionLog log) =>
+        DirectorySpace.LendsReserveTo(log.TopicPartition) && !_withoutReserve.ContainsKey(DirectoryOf(log));
 
     /// <summary>Returns the directories that had no room at the last call either. A shorter outage would end before another broker could take over.</summary>
     public HashSet<string> Check()
@@ -28,6 +41,11 @@ internal sealed class FullDisks(LogManager logs)
             if ((_refusing.TryRemove(path, out _) || before.Contains(path)) && directory.IsOnline)
             {
                 logs.GuardedUnlessStalled(directory, () => _withoutRoom.UnionWith(directory.Room.HasLastingRoom() ? [] : [path]));
+            }
+
+            if (!_withoutRoom.Contains(path))
+            {
+                _withoutReserve.TryRemove(path, out _);
             }
         }
 

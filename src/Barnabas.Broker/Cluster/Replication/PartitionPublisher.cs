@@ -312,7 +312,7 @@ internal sealed partial class PartitionPublisher(
         directory = stalled.DirectoryFor(id, directory);
         long highWatermark = logs.Get(id) is { } log ? Math.Max(log.HighWatermark, logs.HighWatermarks.GetValueOrDefault(id)) : 0;
         var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory);
-        if (isNew && topic.IsTiered && replica.New.LeaderEpoch > 0)
+        if (isNew && topic.IsTiered && replica.New is { LeaderEpoch: > 0, PartitionEpoch: > 0 })
         {
             opened.NoteLost(true);
         }

@@ -123,7 +123,7 @@ internal sealed partial class ReplicaHandover(
         ? []
         : from topic in table.Topics
           from partition in topic.Hosted
-          where full.Contains(FullDisks.DirectoryOf(partition.Log))
+          where full.Contains(FullDisks.DirectoryOf(partition.Log)) && !disks.HasReserveFor(partition.Log)
               && (withdrawn.Unwritable.Contains(partition.Id) || (partition.Role.IsLeader ? partition.HasSuccessor : partition.AsFollower.HasRefusedRecords))
           select partition.Id;
 

@@ -59,7 +59,7 @@ internal sealed class StoreCatchUps
         bool returnsEmpty = replica.Role.LeaderId == PartitionRegistration.NoLeader
             && (replica.Log.LogEndOffset == 0 || HasLostLog(replica));
         return replica is { Tier: not null, Role.IsLeader: false, Log.Config.Tiering: not null }
-            && state is { LeaderEpoch: > 0, Isr.Length: 1 }
+            && state is { LeaderEpoch: > 0, PartitionEpoch: > 0, Isr.Length: 1 }
             && (isUnclean || returnsEmpty);
     }
 

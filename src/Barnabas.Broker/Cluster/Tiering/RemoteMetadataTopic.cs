@@ -111,6 +111,18 @@ internal sealed class RemoteMetadataTopic : IRemoteMetadataTopic, IAsyncDisposab
         return result.BaseOffset;
     }
 
+    /// <summary>Whether this broker leads a partition, and its disk is not full.</summary>
+    public bool HasRoomHere(int partition) =>
+        _partitions.Find(Name, partition, out Partition? local) == ErrorCode.None && local!.Log.Home is not { Room.IsFull: true };
+
+    /// <summary>Raises the log start of a partition that this broker has led since an epoch.</summary>
+    public async Task DeleteBeforeAsync(int partition, long offset, int leaderEpoch)
+    {
+        Locate(partition, out Partition? local);
+        ErrorCode Delete() => local?.LeaderEpoch == leaderEpoch ? local.DeleteRecordsBefore(offset).Error : ErrorCode.NotLeaderOrFollower;
+        Require(await _tasks.UntilStopping(_disk.Run(Delete)).ConfigureAwait(false), partition);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _readers.DisposeAsync().ConfigureAwait(false);
@@ -141,9 +153,16 @@ internal sealed class RemoteMetadataTopic : IRemoteMetadataTopic, IAsyncDisposab
         }
     }
 
-    private static ObjectStoreException Failure(int partition, ErrorCode error) => error == ErrorCode.TopicAuthorizationFailed
-        ? new(StoreFault.AccessDenied, $"The brokers' principal needs Read and Write on the topic {Name}.")
-        : new(StoreFault.Unavailable, $"{Name}-{partition} is not available: {error.Facts.Name}. Check that the brokers with its replicas are running.");
+    private static ObjectStoreException Failure(int partition, ErrorCode error) => error switch
+    {
+        ErrorCode.TopicAuthorizationFailed =>
+            new(StoreFault.AccessDenied, $"The brokers' principal needs Read and Write on the topic {Name}."),
+        ErrorCode.KafkaStorageError =>
+            new(StoreFault.Unavailable, $"The disk of the leader of {Name}-{partition} is full or has failed. Free some space on it."),
+        _ => new(
+            StoreFault.Unavailable,
+            $"{Name}-{partition} is not available: {error.Facts.Name}. Check that the brokers with its replicas are running."),
+    };
 
     private async Task<long> AppendLocalAsync(Partition local, byte[] batch)
     {

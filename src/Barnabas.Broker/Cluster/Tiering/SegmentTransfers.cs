@@ -80,8 +80,14 @@ internal sealed class SegmentTransfers(NodeContext node, RemoteTier tier, NodeTa
         Interlocked.Add(ref _uploadedBytes, segment.SizeInBytes);
     });
 
+    /// <summary>Fails if the store takes no uploads. Unlike an upload, it adds nothing to the metadata topic.</summary>
+    public Task ProbeAsync() =>
+        _uploads.RunAsync(() => tier.Store.PutAsync("_barnabas/probe", ObjectContent.Of(new byte[1]), tasks.Stopping));
+
     /// <summary>Deletes up to <see cref="MaxDeletionsAtOnce"/> segments of one partition.</summary>
-    public Task DeleteAsync(IReadOnlyList<RemoteSegment> segments) => _deletions.RunAsync(async () =>
+    /// <param name="segments">What to delete.</param>
+    /// <param name="onAttempted">Gets each segment's failure, or null. It ends the batch by throwing.</param>
+    public Task DeleteAsync(RemoteSegment[] segments, Action<RemoteSegment, ObjectStoreException?> onAttempted) => _deletions.RunAsync(async () =>
     {
         tasks.Stopping.ThrowIfCancellationRequested();
         await tier.Claim.RequireAsync(tasks.Stopping).ConfigureAwait(false);
@@ -97,8 +103,16 @@ internal sealed class SegmentTransfers(NodeContext node, RemoteTier tier, NodeTa
         {
             foreach (RemoteSegment segment in segments)
             {
-                await tier.Segments.DeleteAsync(segment, tasks.Stopping).ConfigureAwait(false);
-                deleted.Add(segment);
+                try
+                {
+                    await tier.Segments.DeleteAsync(segment, tasks.Stopping).ConfigureAwait(false);
+                    deleted.Add(segment);
+                    onAttempted(segment, null);
+                }
+                catch (ObjectStoreException failure)
+                {
+                    onAttempted(segment, failure);
+                }
             }
         }
         finally

@@ -14,10 +14,16 @@ namespace Barnabas.Broker.Tiering;
 /// </summary>
 internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, SegmentTransfers transfers, MetadataBarrier cluster, NodeTasks tasks)
 {
+    /// <summary>No upload of the backup takes this long.</summary>
+    private static readonly TimeSpan MaxUploadAge = TimeSpan.FromDays(1);
+
     private readonly ILogger _logger = node.Logging.CreateLogger<RemoteTier>();
+    private readonly Dictionary<RemotePartition, PartitionDeletions> _deletions = [];
 
     /// <summary>When each topic was first found missing from the cluster's metadata.</summary>
     private readonly Dictionary<Guid, long> _missingSince = [];
+
+    public SegmentAudit Audit { get; } = new(tier, node.NewRandom(), tasks.Stopping);
 
     /// <summary>Deletes the segments of deleted topics in the partitions of the metadata topic that this broker leads.</summary>
     public async Task DeleteGoneTopicsAsync()
@@ -29,20 +35,23 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
                 .Select(static entry => entry.Partition),
         ];
         HashSet<Guid> gone = await GoneAsync(candidates).ConfigureAwait(false);
-        foreach (RemotePartition partition in candidates.Where(partition => gone.Contains(partition.TopicId)))
+        RemotePartition[] due = [.. candidates.Where(partition => gone.Contains(partition.TopicId))];
+        foreach (RemotePartition partition in _deletions.Keys.Except(due).ToList())
         {
-            while (tier.Catalog.Find(partition.TopicId, partition.Partition) is { IsEmpty: false } log)
-            {
-                await transfers.DeleteAsync([.. log.Unfinished.Concat(log.Finished).Take(SegmentTransfers.MaxDeletionsAtOnce)]).ConfigureAwait(false);
-            }
+            _deletions.Remove(partition);
+            tier.Problems.OnSucceeded(TieringWork.Sweep, partition);
+        }
 
-            LogDeleted(partition);
+        foreach (RemotePartition partition in due)
+        {
+            await DeleteAllAsync(partition).ConfigureAwait(false);
         }
     }
 
     /// <summary>Lists the whole store. Returns false if it is too early to tell which topics are gone.</summary>
     public async Task<bool> SweepAsync()
     {
+        await tier.Claim.RequireAsync(tasks.Stopping).ConfigureAwait(false);
         foreach (RemoteMetadataPartition metadata in tier.Metadata.Partitions)
         {
             await metadata.RefreshAsync(tasks.Stopping).ConfigureAwait(false);
@@ -56,6 +65,7 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
             return false;
         }
 
+        Audit.Begin(known.Where(partition => !gone.Contains(partition.TopicId)).Select(LogOf));
         var tally = new Tally();
         string? continuation = null;
         do
@@ -65,6 +75,13 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
             continuation = page.Continuation;
         }
         while (continuation is not null);
+
+        await Audit.FinishAsync().ConfigureAwait(false);
+        await tally.TryAsync(tier.Store.AbortUploadsAsync("", IsAbandoned, tasks.Stopping)).ConfigureAwait(false);
+        if (tally.FirstFailure is { } failure)
+        {
+            LogStuck(tally.Failures, failure.Message);
+        }
 
         if (tally.Deleted > 0)
         {
@@ -79,6 +96,30 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
         return true;
     }
 
+    private RemoteLog LogOf(RemotePartition partition) => tier.Catalog.Find(partition.TopicId, partition.Partition) ?? RemoteLog.Empty;
+
+    private async Task DeleteAllAsync(RemotePartition partition)
+    {
+        _deletions.TryAdd(partition, new PartitionDeletions(transfers));
+        try
+        {
+            while (LogOf(partition) is { IsEmpty: false } log)
+            {
+                await _deletions[partition].DeleteSomeAsync(log.Unfinished.Concat(log.Finished)).ConfigureAwait(false);
+            }
+
+            LogDeleted(partition);
+        }
+        catch (ObjectStoreException failure) when (!tasks.IsStopping)
+        {
+            tier.Problems.OnFailed(TieringWork.Sweep, partition, failure);
+        }
+    }
+
+    private bool IsAbandoned(string upload, DateTimeOffset? began) => ObjectKeys.TryParse(upload, out SegmentKey key)
+        ? tier.Metadata.Of(key.Partition).Inspect(state => state.IsAbandoned(key.SegmentId))
+        : upload.StartsWith("_barnabas/", StringComparison.Ordinal) && node.Time.GetUtcNow() - began > MaxUploadAge;
+
     private async Task SweepPageAsync(ObjectPage page, HashSet<Guid> gone, Tally tally)
     {
         HashSet<RemoteMetadataPartition> refreshed = [];
@@ -89,6 +130,7 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
                 continue;
             }
 
+            Audit.OnListed(key, listed.Size);
             RemoteMetadataPartition metadata = tier.Metadata.Of(key.Partition);
             if (!IsRecorded() && refreshed.Add(metadata))
             {
@@ -103,8 +145,7 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
 
             if (gone.Contains(key.Partition.TopicId) || metadata.Inspect(state => state.IsAbandoned(key.SegmentId)))
             {
-                await tier.Store.DeleteAsync(listed.Key, tasks.Stopping).ConfigureAwait(false);
-                tally.Deleted++;
+                tally.Deleted += await tally.TryAsync(tier.Store.DeleteAsync(listed.Key, tasks.Stopping)).ConfigureAwait(false) ? 1 : 0;
             }
             else if (await tier.Store.ListAsync(listed.Key, null, tasks.Stopping).ConfigureAwait(false) is { Objects.Count: > 0 })
             {
@@ -157,6 +198,9 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
         Message = "{Store} has {Count} objects with {Bytes} bytes of segments that this cluster does not know, such as {Key}. They stay until you delete them")]
     private partial void LogUnknown(string store, long count, long bytes, string key);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Count} deletions of leftovers failed, and wait for the next sweep. {Reason}")]
+    private partial void LogStuck(long count, string reason);
+
     private sealed class Tally
     {
         public long Deleted { get; set; }
@@ -166,5 +210,25 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
         public long UnknownBytes { get; set; }
 
         public string? FirstUnknown { get; set; }
+
+        public long Failures { get; private set; }
+
+        public ObjectStoreException? FirstFailure { get; private set; }
+
+        /// <summary>Counts a failure, so that it does not stop the sweep.</summary>
+        public async Task<bool> TryAsync(Task deletion)
+        {
+            try
+            {
+                await deletion.ConfigureAwait(false);
+                return true;
+            }
+            catch (ObjectStoreException failure)
+            {
+                Failures++;
+                FirstFailure ??= failure;
+                return false;
+            }
+        }
     }
 }

@@ -24,6 +24,7 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
     private const int MaxSkippedPasses = 10;
 
     private readonly HashSet<Guid> _failed = [];
+    private readonly PartitionDeletions _deletions = new(context.Transfers);
     private int _isRunning;
     private int _uploadFailures;
     private int _passesToSkip;
@@ -41,6 +42,8 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
     public string? Gap => _gap?.Text;
 
     public bool IsRunning => Volatile.Read(ref _isRunning) != 0;
+
+    private (int, int) Current => (replica.LeaderEpoch, context.Tier.Metadata.Of(Id).Generation);
 
     private long Now => context.Tasks.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -141,7 +144,7 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
             return false;
         }
 
-        long start = ExpiryPlan.NewLogStart(log, Now);
+        long start = ExpiryPlan.NewLogStart(log with { LostEnd = _checked == Current ? _gap?.To ?? 0 : 0 }, Now);
         if (start > log.LogStart && replica.LeaderEpoch == log.LeaderEpoch)
         {
             var error = ErrorCode.None;
@@ -173,7 +176,7 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
     /// </summary>
     private async Task<bool> CloseGapsAsync()
     {
-        var current = (replica.LeaderEpoch, context.Tier.Metadata.Of(Id).Generation);
+        var current = Current;
         if (_checked == current && (_gap is null || _gap == GapIn(Observe())))
         {
             return _gap is null;
@@ -218,15 +221,13 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
 
     private async Task<bool> DeleteSomeAsync()
     {
-        RemoteSegment[] segments = [.. Deletable().Take(SegmentTransfers.MaxDeletionsAtOnce)];
-        if (segments.Length == 0)
+        if (await _deletions.DeleteSomeAsync(Deletable()).ConfigureAwait(false))
         {
-            _failed.Clear();
-            return false;
+            return true;
         }
 
-        await context.Transfers.DeleteAsync(segments).ConfigureAwait(false);
-        return true;
+        _failed.Clear();
+        return false;
     }
 
     private async Task<bool> UploadOneAsync()
@@ -245,6 +246,12 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
         }
 
         _passesToSkip = Math.Min(_uploadFailures++, MaxSkippedPasses);
+        if (_uploadFailures > 2)
+        {
+            // During a long outage, the records of failed attempts would use up the reserve of a full disk.
+            await context.Transfers.ProbeAsync().ConfigureAwait(false);
+        }
+
         await context.Transfers.UploadAsync(replica, Id, segment.BaseOffset, _failed).ConfigureAwait(false);
         if (Observe() is { } after && UploadPlan.Next(after, Now)?.BaseOffset == segment.BaseOffset)
         {

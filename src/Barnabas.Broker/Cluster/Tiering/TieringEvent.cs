@@ -35,7 +35,7 @@ internal static class TieringEvent
     public sealed record Gap(TopicPartition Partition, long From, long To) : PartitionEvent(Partition, LogLevel.Error)
     {
         public override string Text =>
-            $"offsets {From} to {To - 1} are neither on this broker nor in a known remote segment, so readers wait there and retention stops. "
+            $"offsets {From} to {To - 1} are neither on this broker nor in a known remote segment, so readers wait there until the next segment expires. "
             + $"If they are lost, give them up with kafka-delete-records.sh and offset {To}";
     }
 }

@@ -41,7 +41,7 @@ internal sealed class TieringPart : BackgroundPart
     private readonly TieringContext _context;
     private readonly MetadataBarrier _cluster;
     private readonly StoreSweeper _sweeper;
-    private readonly SharedStoreCheck _sharing;
+    private readonly CatalogTrimmer _trimmer;
     private readonly Random _random;
     private volatile Dictionary<Partition, TieredLeader> _leaders = [];
 
@@ -62,7 +62,7 @@ internal sealed class TieringPart : BackgroundPart
         _context = new TieringContext(_tier, transfers, disk, Tasks, happened => happened.Report(logger, node.History.Add));
         _cluster = new MetadataBarrier(cluster, Tasks);
         _sweeper = new StoreSweeper(node, _tier, transfers, _cluster, Tasks);
-        _sharing = new SharedStoreCheck(_tier);
+        _trimmer = new CatalogTrimmer(_topic, () => cluster.Image, Tasks);
         Report = new TieringReport(node, _tier, transfers, () => _leaders.Values);
         node.History.TieringStatus = Report.EventsOf;
     }
@@ -76,6 +76,7 @@ internal sealed class TieringPart : BackgroundPart
         Tasks.StartLoop("tiering the partitions", TierAsync);
         Tasks.StartLoop("switching tiering off", () => RepeatAsync(TieringWork.SwitchOff, SwitchOffAsync));
         Tasks.StartLoop("sweeping the remote store", SweepAsync);
+        Tasks.StartLoop("trimming the metadata of remote segments", () => RepeatAsync(TieringWork.Trimming, Daily(_trimmer.TrimAsync)));
         return Task.CompletedTask;
     }
 
@@ -121,7 +122,6 @@ internal sealed class TieringPart : BackgroundPart
         }
 
         await _tier.Claim.RequireAsync(Tasks.Stopping).ConfigureAwait(false);
-        await _sharing.RunAsync(Tasks.Stopping).ConfigureAwait(false);
     }
 
     private Task RefreshAllAsync() => Task.WhenAll(_tier.Metadata.Partitions.Select(partition => partition.RefreshAsync(Tasks.Stopping)));
@@ -170,7 +170,7 @@ internal sealed class TieringPart : BackgroundPart
         {
             if (_tier.Catalog.Find(replica.TopicId, replica.Id.Partition)?.Unmarked is { } segment)
             {
-                RemoteSegment[] mark = CompactionMark.Like(segment, KafkaUuid.Create(_random));
+                RemoteSegment[] mark = CatalogMark.OfCompaction(segment, KafkaUuid.Create(_random));
                 await _tier.Metadata.Of(segment.Partition).RecordAsync(mark, Tasks.Stopping).ConfigureAwait(false);
             }
         }
@@ -210,18 +210,28 @@ internal sealed class TieringPart : BackgroundPart
 
     private Task SweepAsync()
     {
-        var period = TimeSpan.FromMilliseconds(Math.Min(_node.Configuration.Get(TieredStorageConfigs.RemoteStorageSweepIntervalMs), 1L << 40));
-        TimeSpan wait = period < MaxWaitForFirstSweep ? period : MaxWaitForFirstSweep;
-        long last = _node.Time.GetTimestamp();
+        Func<Task> sweep = Daily(() => _tier.Metadata.Partitions[0].IsLedHere ? _sweeper.SweepAsync() : Task.FromResult(false));
         return RepeatAsync(TieringWork.Sweep, async () =>
         {
             await _sweeper.DeleteGoneTopicsAsync().ConfigureAwait(false);
-            bool isDue = _tier.Metadata.Partitions[0].IsLedHere && _node.Time.GetElapsedTime(last) >= wait;
-            if (isDue && await _sweeper.SweepAsync().ConfigureAwait(false))
+            await sweep().ConfigureAwait(false);
+            await _sweeper.Audit.ReportAsync().ConfigureAwait(false);
+        });
+    }
+
+    /// <summary>Makes a step run once in a sweep interval. It stays due until it returns true.</summary>
+    private Func<Task> Daily(Func<Task<bool>> step)
+    {
+        var period = TimeSpan.FromMilliseconds(Math.Min(_node.Configuration.Get(TieredStorageConfigs.RemoteStorageSweepIntervalMs), 1L << 40));
+        TimeSpan wait = period < MaxWaitForFirstSweep ? period : MaxWaitForFirstSweep;
+        long last = _node.Time.GetTimestamp();
+        return async () =>
+        {
+            if (_node.Time.GetElapsedTime(last) >= wait && await step().ConfigureAwait(false))
             {
                 last = _node.Time.GetTimestamp();
                 wait = period;
             }
-        });
+        };
     }
 }

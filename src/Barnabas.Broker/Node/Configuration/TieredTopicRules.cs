@@ -18,6 +18,10 @@ internal static class TieredTopicRules
         !node.ZooKeeper.IsMode
         && (RemoteStoreSettings.Read(node).Address is not null || (!node.IsBroker && node.Get(TieredStorageConfigs.RemoteLogStorageSystemEnable)));
 
+    /// <summary>What a broker tells the controller. Null in ZooKeeper mode, which has no tiered storage.</summary>
+    public static bool? HasStore(BrokerConfiguration broker) =>
+        broker.ZooKeeper.IsMode ? null : RemoteStoreSettings.Read(broker).Address is not null;
+
     /// <summary>The brokers read these topics from their own disks.</summary>
     public static bool MustStayLocal(string topic) => TopicName.IsInternal(topic) || topic is RemoteMetadataRecords.Topic or "_schemas";
 

@@ -2,6 +2,8 @@ using System.ComponentModel;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
+using Barnabas.Metadata.Control;
+using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using PartitionResult = Barnabas.Protocol.Messages.DeleteRecordsResponse.DeleteRecordsPartitionResult;
@@ -13,6 +15,8 @@ namespace Barnabas.Broker.Offsets;
 public sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse>
 {
     private const long NoLowWatermark = -1;
+
+    internal Func<MetadataImage> Image { get; init; } = static () => MetadataImage.Empty;
 
     /// <summary>Needs DELETE on each topic, which is checked with the topic.</summary>
     private protected override DeleteRecordsResponse? Authorize(RequestContext context, DeleteRecordsRequest request) => null;
@@ -60,7 +64,7 @@ public sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler
     /// <summary>Moves the leader's log start offset, and fills in the result. Returns the partition, or null after an error.</summary>
     private Partition? Delete(string topic, DeleteRecordsRequest.DeleteRecordsPartition asked, PartitionResult result)
     {
-        if (TopicName.IsInternal(topic))
+        if (TopicName.IsInternal(topic) || TieringGuards.CheckDeletion(Image(), topic).IsFailure)
         {
             result.ErrorCode = ErrorCode.InvalidTopicException;
             return null;

@@ -26,7 +26,7 @@ internal sealed class FetchingPart(NodeContext node, MetadataPart metadata, Repl
             node.Configuration.FetchMaxBytes,
             node.Time),
         new ListOffsetsHandler(replication.Partitions),
-        new DeleteRecordsHandler(replication.Partitions),
+        new DeleteRecordsHandler(replication.Partitions) { Image = metadata.Image },
         new OffsetForLeaderEpochHandler(replication.Partitions),
     ];
 }

@@ -29,6 +29,11 @@ internal sealed class ClusterControl(ControllerOptions options, BrokerSessions s
         if (!isSameIncarnation)
         {
             leadership.RemoveRestartedBroker(image, request.BrokerId, existing?.Epoch == request.PreviousBrokerEpoch, request.LogDirs, records);
+            if (ClockEpochs.ApplyTo(image))
+            {
+                bool IsRunning(int id) => id != request.BrokerId && sessions.MetadataOffset(id) >= 0;
+                records.AddRange(ClockEpochs.Jumps(image.After(records), request.BrokerId, IsRunning, context.NowMs));
+            }
         }
 
         var record = new RegisterBrokerRecord

@@ -299,6 +299,11 @@ internal sealed class ConfigControl(IConfigValidator validator)
         }
 
         ApiError error = validator.Validate(resource, after, before);
+        if (!error.IsFailure && resource.Type == ConfigResourceType.Topic && image.Topics.Find(resource.Name) is { } topic)
+        {
+            return TieringGuards.CheckSettings(image, topic, before, after);
+        }
+
         return error.IsFailure || isNew ? error : RequireExistence(image, resource);
     }
 

@@ -74,15 +74,22 @@ internal sealed class PartitionControl(ReplicaAssignment assignment)
             return error;
         }
 
+        if (TieringGuards.CheckPlacement(image, image.Configurations.OfTopic(topic.Name), partitions) is { IsFailure: true } lack)
+        {
+            return lack;
+        }
+
         if (admit?.Invoke(partitions.Count) is { IsFailure: true } refusal)
         {
             return refusal;
         }
 
+        // A history that the cluster has given up may have had these partitions too.
+        int epoch = ClockEpochs.ApplyTo(image) ? topic.Partitions.Max(static partition => partition.LeaderEpoch) : 0;
         for (int i = 0; i < partitions.Count; i++)
         {
             records.Add(new VersionedRecord(
-                partitions[i].ToRecord(topic.Id, current + i, image.Features.MetadataVersion),
+                (partitions[i] with { LeaderEpoch = epoch }).ToRecord(topic.Id, current + i, image.Features.MetadataVersion),
                 image.Features.MetadataVersion.PartitionRecordVersion));
         }
 

@@ -92,6 +92,12 @@ internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignmen
             return new ApiError(ErrorCode.PolicyViolation, $"A request can move {MaxPartitionsPerRequest} partitions at most.");
         }
 
+        IEnumerable<int> added = asked.Replicas?.Except(partition.Replicas) ?? [];
+        if (TieringGuards.CheckPlacement(image, image.Configurations.OfTopic(name), added) is { IsFailure: true } lack)
+        {
+            return lack;
+        }
+
         PartitionChange change = rules.Change(image, topic, asked.PartitionIndex);
         ApiError error = asked.Replicas is { } target
             ? Begin(image, partition, target, allowsReplicationFactorChange, change)

@@ -114,6 +114,12 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
             return error;
         }
 
+        var settings = LastOfEach(topic.Configs).ToDictionary(c => c.Name, c => c.Value!, StringComparer.Ordinal);
+        if (TieringGuards.CheckPlacement(image, settings, partitions) is { IsFailure: true } lack)
+        {
+            return lack;
+        }
+
         if (admit?.Invoke(partitions.Count) is { IsFailure: true } refusal)
         {
             return refusal;
@@ -136,7 +142,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
             ErrorMessage = null,
             NumPartitions = partitions.Count,
             ReplicationFactor = (short)partitions[0].Replicas.Length,
-            Configs = validator.DescribeTopic(image.Configurations, LastOfEach(topic.Configs).ToDictionary(c => c.Name, c => c.Value!, StringComparer.Ordinal)),
+            Configs = validator.DescribeTopic(image.Configurations, settings),
         };
         return ApiError.None;
     }

@@ -64,7 +64,9 @@ internal sealed class TopicDeletion(ControllerOptions options)
 
         foreach (DeleteTopicsResponse.DeletableTopicResult result in response.Responses.Where(static result => result.ErrorCode == ErrorCode.None))
         {
-            if (admit?.Invoke(image.Topics.ById[result.TopicId].Partitions.Length) is { IsFailure: true } refusal)
+            TopicImage topic = image.Topics.ById[result.TopicId];
+            ApiError guard = TieringGuards.CheckDeletion(image, topic.Name);
+            if ((guard.IsFailure ? guard : admit?.Invoke(topic.Partitions.Length)) is { IsFailure: true } refusal)
             {
                 (result.ErrorCode, result.ErrorMessage) = refusal;
                 deleted.Remove(result.TopicId);

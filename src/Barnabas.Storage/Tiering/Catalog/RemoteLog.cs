@@ -28,7 +28,7 @@ internal sealed record RemoteLog
     /// <summary>Those of <see cref="Finished"/> that are outdated.</summary>
     public ImmutableSortedSet<RemoteSegment> Outdated { get; private init; } = None;
 
-    /// <summary>A segment that needs a <see cref="CompactionMark"/> before the log is compacted, or null.</summary>
+    /// <summary>A segment that needs a <see cref="CatalogMark"/> before the log is compacted, or null.</summary>
     public RemoteSegment? Unmarked =>
         (Finished.Count > Outdated.Count ? Finished : Unfinished).FirstOrDefault(static segment => !segment.IsOutdated);
 

@@ -19,6 +19,9 @@ internal sealed class RemoteMetadataState
     public IEnumerable<(RemotePartition Partition, RemoteLog Log)> Logs =>
         _partitions.Values.Select(static entry => (entry.Partition, entry.Log));
 
+    /// <summary>The id of the cluster's store, if this partition records it.</summary>
+    public Guid? StoreId { get; private set; }
+
     public RemoteLog LogOf(RemotePartition partition) =>
         _partitions.GetValueOrDefault((partition.TopicId, partition.Partition))?.Log ?? RemoteLog.Empty;
 
@@ -28,10 +31,10 @@ internal sealed class RemoteMetadataState
     /// <summary>Whether an upload was given up. Its objects may still arrive after their deletion.</summary>
     public bool IsAbandoned(Guid segmentId) => _abandoned.Contains(segmentId);
 
-    /// <summary>Applies the value of a record. Returns the partition that has changed, if any.</summary>
+    /// <summary>Applies the value of a record. Returns the segment that has changed, if any.</summary>
     /// <exception cref="ProtocolException">It cannot be decoded. Nothing has changed.</exception>
     /// <exception cref="InvalidDataException">Its type or version is unknown, or its values are impossible. Nothing has changed.</exception>
-    public RemotePartition? Replay(ReadOnlyMemory<byte> value)
+    public RemoteSegment? Replay(ReadOnlyMemory<byte> value)
     {
         var reader = new MessageReader(value);
         uint frame = reader.ReadUnsignedVarint();
@@ -62,7 +65,7 @@ internal sealed class RemoteMetadataState
     private static bool MayFollow(RemoteSegmentState before, RemoteSegmentState after) =>
         after > before && after <= RemoteSegmentState.DeleteFinished;
 
-    private RemotePartition? Add(RemoteLogSegmentMetadataRecord record)
+    private RemoteSegment? Add(RemoteLogSegmentMetadataRecord record)
     {
         Guid id = record.RemoteLogSegmentId.Id;
         if (record.RemoteLogSegmentState != (sbyte)RemoteSegmentState.CopyStarted || _segments.ContainsKey(id) || _abandoned.Contains(id))
@@ -98,26 +101,34 @@ internal sealed class RemoteMetadataState
             TxnIndexEmpty = record.TxnIndexEmpty,
             CustomMetadata = record.CustomMetadata?.ToArray(),
         };
-        if (CompactionMark.Is(segment))
+        if (CatalogMark.IsOfCompaction(segment))
         {
-            Outdate(entry);
+            Outdate(entry, entry.Log.Finished.Concat(entry.Log.Unfinished));
+        }
+        else if (CatalogMark.LostSegment(segment) is { } lostId && Find(lostId) is { } lost && lost.Partition == entry.Partition)
+        {
+            Outdate(entry, [lost]);
+        }
+        else if (CatalogMark.IsOfStore(segment))
+        {
+            StoreId ??= id;
         }
 
         _segments.Add(id, segment);
         entry.Log = entry.Log.With(null, segment);
-        return entry.Partition;
+        return segment;
     }
 
-    private void Outdate(Entry entry)
+    private void Outdate(Entry entry, IEnumerable<RemoteSegment> segments)
     {
-        foreach (RemoteSegment before in entry.Log.Finished.Concat(entry.Log.Unfinished))
+        foreach (RemoteSegment before in segments)
         {
             RemoteSegment after = _segments[before.Id] = before with { IsOutdated = true };
             entry.Log = entry.Log.With(before, after);
         }
     }
 
-    private RemotePartition? Update(RemoteLogSegmentMetadataUpdateRecord record)
+    private RemoteSegment? Update(RemoteLogSegmentMetadataUpdateRecord record)
     {
         var state = (RemoteSegmentState)record.RemoteLogSegmentState;
         if (!_segments.TryGetValue(record.RemoteLogSegmentId.Id, out RemoteSegment? before) || !MayFollow(before.State, state))
@@ -148,7 +159,7 @@ internal sealed class RemoteMetadataState
 
         Entry entry = _partitions[(after.Partition.TopicId, after.Partition.Partition)];
         entry.Log = entry.Log.With(before, after);
-        return entry.Partition;
+        return after;
     }
 
     private sealed class Entry(RemotePartition partition)

@@ -36,7 +36,10 @@ internal sealed record RemoteSegment
     /// <summary>What Apache Kafka's plug-in has noted about the objects, such as their key.</summary>
     public byte[]? CustomMetadata { get; init; }
 
-    /// <summary>Whether the log may have been compacted since the upload. The segment can still be read.</summary>
+    /// <summary>
+    /// Whether it needs a new upload, because the log may have been compacted or the store has lost an object. Until then,
+    /// readers still try it.
+    /// </summary>
     public bool IsOutdated { get; init; }
 
     public int LastEpoch => Epochs[^1].Epoch;

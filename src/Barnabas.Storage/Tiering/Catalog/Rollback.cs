@@ -1,13 +1,16 @@
 namespace Barnabas.Storage.Tiering.Catalog;
 
 /// <summary>
-/// A cluster that was put back from a backup without its store uses epochs and offsets again, so epochs do not tell its
-/// records from those that it gave up. The sign is a broker that has uploaded two different segments with one start.
+/// Under Apache Kafka or an earlier release, a cluster that was put back from a backup without its store used epochs and
+/// offsets again. In such a bucket, the sign is a broker that has uploaded two different segments with one start.
 /// </summary>
 /// <param name="Offset">Where both start.</param>
 /// <param name="TimeMs">When the second was uploaded.</param>
 internal sealed record Rollback(long Offset, long TimeMs)
 {
+    /// <summary>No count of elections gets this high. Such an epoch comes from the clock, and has only one history.</summary>
+    private const int FirstClockEpoch = 1 << 24;
+
     /// <summary>Returns null if the two uploads show none.</summary>
     public static Rollback? Between(RemoteSegment first, RemoteSegment second)
     {
@@ -16,7 +19,7 @@ internal sealed record Rollback(long Offset, long TimeMs)
 
         // As after an unclean election.
         bool hasLaterEpoch = second.Epochs.Any(entry => entry.Epoch > first.LastEpoch && entry.StartOffset <= first.EndOffset);
-        return isRepeated && !hasLaterEpoch && ShapeOf(first) != ShapeOf(second)
+        return isRepeated && second.LastEpoch < FirstClockEpoch && !hasLaterEpoch && ShapeOf(first) != ShapeOf(second)
             ? new Rollback(second.StartOffset, second.EventTimestampMs)
             : null;
     }

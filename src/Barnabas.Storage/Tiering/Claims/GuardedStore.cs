@@ -28,6 +28,12 @@ internal sealed class GuardedStore(IObjectStore inner, Func<CancellationToken, T
         await inner.DeleteAsync(key, cancellation).ConfigureAwait(false);
     }
 
+    public async Task AbortUploadsAsync(string prefix, Func<string, DateTimeOffset?, bool> isAbandoned, CancellationToken cancellation)
+    {
+        await requireLease(cancellation).ConfigureAwait(false);
+        await inner.AbortUploadsAsync(prefix, isAbandoned, cancellation).ConfigureAwait(false);
+    }
+
     public Task<StoredObject?> GetAsync(string key, int maxBytes, CancellationToken cancellation) =>
         inner.GetAsync(key, maxBytes, cancellation);
 

@@ -59,6 +59,25 @@ internal sealed class RemoteSegments(IObjectStore store, string keyPrefix = "")
         await store.DeleteAsync(KeyOf(segment, ObjectSuffix.Log), cancellation).ConfigureAwait(false);
     }
 
+    /// <summary>Whether a segment has a manifest, and its other objects are as long as that says.</summary>
+    public async Task<bool> IsCompleteAsync(RemoteSegment segment, CancellationToken cancellation)
+    {
+        try
+        {
+            SegmentManifest layout = await ReadLayoutAsync(segment, cancellation).ConfigureAwait(false);
+            await ReadLastByteAsync(ObjectSuffix.Log, layout.StoredLogBytes).ConfigureAwait(false);
+            await ReadLastByteAsync(ObjectSuffix.Indexes, layout.StoredIndexBytes).ConfigureAwait(false);
+            return true;
+        }
+        catch (ObjectStoreException failure) when (failure.Fault is StoreFault.NoSuchObject or StoreFault.Unreadable)
+        {
+            return false;
+        }
+
+        Task ReadLastByteAsync(ObjectSuffix suffix, long length) =>
+            length == 0 ? Task.CompletedTask : ReadExactlyAsync(KeyOf(segment, suffix), length - 1, new byte[1], cancellation);
+    }
+
     /// <summary>Returns the bytes as they are stored. The caller checks them when it parses them.</summary>
     public async Task<SegmentEndState> ReadEndStateAsync(RemoteSegment segment, CancellationToken cancellation)
     {

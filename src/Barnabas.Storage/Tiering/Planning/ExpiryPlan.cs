@@ -126,6 +126,12 @@ internal static class ExpiryPlan
                 long bytes = range.IsWhole && remote.StartOffset == offset ? remote.SizeInBytes : 0;
                 piece = new Piece(range.End, bytes, remote.MaxTimestampMs, MayExpire: true);
             }
+            else if (offset < Math.Min(log.LostEnd, log.LocalStart))
+            {
+                // Lost records expire with the segment after them.
+                offset = NextAvailable(log, offset + 1);
+                continue;
+            }
             else if (offset < log.LocalStart)
             {
                 // Nobody knows how old these records are, or whether the catalog only lags.

@@ -25,4 +25,7 @@ internal sealed record TieredLog
     public required long HighWatermark { get; init; }
 
     public required int LeaderEpoch { get; init; }
+
+    /// <summary>The end of a gap that neither the latest catalog nor a search of the store could fill, or 0.</summary>
+    public long LostEnd { get; init; }
 }

@@ -37,6 +37,13 @@ internal interface IObjectStore : IDisposable
     /// <param name="cancellation">Ends the call.</param>
     Task<ObjectPage> ListAsync(string prefix, string? continuation, CancellationToken cancellation);
 
-    /// <summary>Deletes an object if it exists, and what an interrupted upload has left under its key.</summary>
+    /// <summary>Deletes an object if it exists.</summary>
     Task DeleteAsync(string key, CancellationToken cancellation);
+
+    /// <summary>Removes the parts of interrupted uploads, in a store that keeps them after their key is deleted.</summary>
+    /// <param name="prefix">Of their keys.</param>
+    /// <param name="isAbandoned">Decides on an upload by its key and, if the store tells, by when it began.</param>
+    /// <param name="cancellation">Ends the call.</param>
+    Task AbortUploadsAsync(string prefix, Func<string, DateTimeOffset?, bool> isAbandoned, CancellationToken cancellation) =>
+        Task.CompletedTask;
 }

@@ -24,4 +24,7 @@ internal enum StoreFault
 
     /// <summary>The object is damaged, too large, or in a format that Barnabas does not read.</summary>
     Unreadable,
+
+    /// <summary>The store works, but is not the one that the cluster has used.</summary>
+    WrongStore,
 }

@@ -34,6 +34,9 @@ internal sealed class PrefixedStore(IObjectStore inner, string keyPrefix) : IObj
     public async Task DeleteAsync(string key, CancellationToken cancellation) =>
         await inner.DeleteAsync(Whole(key), cancellation).ConfigureAwait(false);
 
+    public Task AbortUploadsAsync(string prefix, Func<string, DateTimeOffset?, bool> isAbandoned, CancellationToken cancellation) =>
+        inner.AbortUploadsAsync(keyPrefix + prefix, (key, began) => isAbandoned(key[keyPrefix.Length..], began), cancellation);
+
     public void Dispose() => inner.Dispose();
 
     private string Whole(string key) => StoreKeys.Checked(keyPrefix + StoreKeys.Checked(key, Location), Location);

@@ -42,6 +42,11 @@ internal sealed record S3Address(string Bucket) : StoreAddress
 
     public string? StorageClass { get; init; }
 
+    /// <summary>The method of server-side encryption, as S3 spells it. Null for the bucket's default.</summary>
+    public string? Encryption { get; init; }
+
+    public string? KmsKey { get; init; }
+
     /// <summary>If this and <see cref="CredentialsFile"/> are null, the SDK's default chain finds the credentials.</summary>
     public string? AccessKeyId { get; init; }
 

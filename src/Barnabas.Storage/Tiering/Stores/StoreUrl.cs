@@ -46,7 +46,7 @@ internal static class StoreUrl
         return scheme switch
         {
             "file" => Directory(host, path, query),
-            "s3" => S3(host, path, Parameters(query, "region", "endpoint", "path-style", "storage-class")),
+            "s3" => S3(host, path, Parameters(query, "region", "endpoint", "path-style", "storage-class", "encryption", "kms-key")),
             "azure" => Azure(host, path, Parameters(query, "account", "endpoint")),
             "https" when host.Contains(".blob.", StringComparison.OrdinalIgnoreCase) => AzureByHost(host, path, query),
             "gs" or "gcs" => throw new FormatException($"Google Cloud Storage is not supported; {Forms}"),
@@ -109,6 +109,7 @@ internal static class StoreUrl
     private static S3Address S3(string bucket, string path, Dictionary<string, string> parameters)
     {
         Uri? endpoint = Endpoint(parameters.GetValueOrDefault("endpoint"), "the endpoint");
+        string? kmsKey = parameters.GetValueOrDefault("kms-key");
         return new S3Address(Name(bucket, "the bucket"))
         {
             KeyPrefix = Folder(path),
@@ -116,6 +117,23 @@ internal static class StoreUrl
             Endpoint = endpoint,
             IsPathStyle = Flag(parameters.GetValueOrDefault("path-style"), "path-style") ?? endpoint is not null,
             StorageClass = StorageClass(parameters.GetValueOrDefault("storage-class"), "the storage class"),
+            Encryption = Encryption(parameters.GetValueOrDefault("encryption"), kmsKey),
+            KmsKey = kmsKey,
+        };
+    }
+
+    private static string? Encryption(string? method, string? kmsKey)
+    {
+        if (kmsKey is not null && (kmsKey.Length == 0 || kmsKey.AsSpan().ContainsAnyExceptInRange('!', '~')))
+        {
+            throw new FormatException("kms-key must be the id, the alias or the ARN of a key");
+        }
+
+        return (method, kmsKey) switch
+        {
+            (null or "AES256", null) or ("aws:kms" or "aws:kms:dsse", _) => method,
+            (null, _) => "aws:kms",
+            _ => throw new FormatException("encryption must be aws:kms, aws:kms:dsse or, without kms-key, AES256"),
         };
     }
 

@@ -75,6 +75,9 @@ internal sealed class TimedStore(IObjectStore inner, Threads threads, TimeProvid
     public Task DeleteAsync(string key, CancellationToken cancellation) =>
         CallAsync($"delete {key}", 0, token => Done(inner.DeleteAsync(key, token)), cancellation);
 
+    public Task AbortUploadsAsync(string prefix, Func<string, DateTimeOffset?, bool> isAbandoned, CancellationToken cancellation) =>
+        CallAsync("abort interrupted uploads", 0, token => Done(inner.AbortUploadsAsync(prefix, isAbandoned, token)), cancellation);
+
     public void Dispose() => inner.Dispose();
 
     private TimeSpan TimeoutFor(int bytes) =>

@@ -51,6 +51,8 @@ public sealed class StoreAddressTests
     [InlineData("s3://logs/prod # the live cluster", "comment")]
     [InlineData("s3://logs/prod&region=eu-west-1", "question mark")]
     [InlineData("s3://logs?storage-class=DEEP_ARCHIVE", "cannot read")]
+    [InlineData("s3://logs?encryption=AES256&kms-key=k", "encryption must be")]
+    [InlineData("s3://logs?kms-key=a%0Ab", "kms-key must be")]
     [InlineData("azure://logs", "account is missing")]
     [InlineData("s3://id:hunter2@logs", "credentials do not belong")]
     [InlineData("s3://id:hunter2/x@logs", "the bucket")]
