@@ -52,4 +52,5 @@ extraVolumeMounts: []
 
 name: ""                  # of the Service, and the prefix of all other names; default: that of the release
 clusterId: ""             # default: a hash of the namespace and that name
+restoreAs: ""             # a new cluster id: restores empty volumes from the remote store, once
 clusterDomain: cluster.local

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.LogDirs;
+using Barnabas.Cli.Restoring;
 using Barnabas.Cli.Storage;
 using Barnabas.Metadata.Records;
 using Barnabas.Raft;
@@ -41,7 +42,8 @@ internal sealed partial class PodNode
             _release = files.ReadRelease();
             _id = _release.IdOf(variable("POD_NAME") ?? "");
             Properties = PodProperties.Of(_release, _id, variable("POD_ZONE"), files);
-            _hasData = HoldsData(files.Data);
+            bool repeatsRestore = _release.Restore && File.Exists(Path.Combine(files.Data, DirectoryContents.RestoreFile));
+            _hasData = !repeatsRestore && HoldsData(files.Data);
 
             // These files outlast a restart of the container.
             File.Delete(files.StopRequest);
@@ -70,7 +72,7 @@ internal sealed partial class PodNode
         Error = whyNotCaughtUp,
     }.ToJson();
 
-    /// <summary>Formats an empty volume as soon as <see cref="EmptyVolumeRule"/> allows, and returns the node's options.</summary>
+    /// <summary>Formats or restores an empty volume as soon as <see cref="EmptyVolumeRule"/> allows, and returns the node's options.</summary>
     public async Task<BrokerOptions> PrepareAsync(BrokerOptions options, CancellationToken cancellation)
     {
         options = options with { ClusterId = _release.ClusterId, HasConfigurationFile = true, HasManagedQuorum = true };
@@ -81,7 +83,11 @@ internal sealed partial class PodNode
 
         try
         {
-            Format(options, await DecideAsync(options, cancellation));
+            FirstStep step = await DecideAsync(options, cancellation);
+            if (!_release.Restore || !await TryRestoreAsync(new RestoreAtStart(options, cancellation), step))
+            {
+                Format(options, step);
+            }
         }
         catch (Exception failure) when (IsOfFiles(failure))
         {
@@ -125,6 +131,10 @@ internal sealed partial class PodNode
             await Task.Delay(Backoff, options.Time, cancellation);
         }
     }
+
+    private Task<bool> TryRestoreAsync(RestoreAtStart restore, FirstStep step) => step == FirstStep.Create
+        ? restore.TryAsync(mayJoin: false, "--standalone", $"--brokers={string.Join(',', _release.BrokerIds)}")
+        : restore.TryAsync(mayJoin: true, "--no-initial-controllers");
 
     private void Format(BrokerOptions options, FirstStep step)
     {

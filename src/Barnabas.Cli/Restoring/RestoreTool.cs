@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.Records;
@@ -31,12 +32,18 @@ internal sealed class RestoreTool : Tool
     ];
 
     internal override IEnumerable<Option> Options =>
-        [Config, ClusterId, DryRun, Force, Brokers, From, .. Cluster.Quorums, Cluster.AddScram];
+        [Config, Container, ClusterId, DryRun, Force, Brokers, From, .. Cluster.Quorums, Cluster.AddScram];
+
+    /// <summary>Takes the place of the flags that name a configuration.</summary>
+    internal BrokerConfiguration? Node { get; init; }
 
     private NewClusterFlags Cluster { get; } = new();
 
     private Option<string?> Config { get; } =
         Flags.Text("--config", "file", "The node's configuration, which names the store and the empty directories.");
+
+    private Option<bool> Container { get; } =
+        Flags.Switch("--container", "Takes the configuration from KAFKA_... variables, as server start --container does.");
 
     private Option<string?> ClusterId { get; } =
         Flags.Text("--cluster-id", "id", "A new id for the cluster, the same on all nodes; storage random-uuid generates one.");
@@ -54,7 +61,8 @@ internal sealed class RestoreTool : Tool
 
     internal override async Task<int> RunAsync(Invocation run)
     {
-        BrokerConfiguration node = NodeConfiguration.Load(run.Require(Config));
+        BrokerConfiguration node = Node
+            ?? (run.Has(Container) ? OfContainer(run.Get(Config)) : NodeConfiguration.Load(run.Require(Config)));
         var request = new RestoreRequest(node, run.Has(DryRun) ? run.Get(ClusterId) : run.Require(ClusterId))
         {
             From = BackupOf(run.Get(From)),
@@ -84,6 +92,9 @@ internal sealed class RestoreTool : Tool
         }
     }
 
+    internal static IObjectStore Open(StoreAddress address, TimeProvider time) =>
+        ObjectStoreFactory.Open(address, new StoreContext(Threads.System, time) { ExpectsObjects = static () => true });
+
     private static StoreAddress AddressOf(BrokerConfiguration node)
     {
         if (node.ZooKeeper.IsMode || node.ZooKeeper.IsMigrating)
@@ -96,6 +107,18 @@ internal sealed class RestoreTool : Tool
         return settings.Address ?? throw new ToolException(settings.Unsupported is { } reason
             ? $"The store cannot be read: {reason}."
             : $"The configuration names no store. Set {TieredStorageConfigs.RemoteStorageUrl.Name} as in the old cluster.");
+    }
+
+    private static BrokerConfiguration OfContainer(string? file)
+    {
+        try
+        {
+            return BrokerConfiguration.Parse(ServerProperties.Read(file, [], ContainerEnvironment.OfThisProcess()));
+        }
+        catch (Exception failure) when (failure is ConfigurationException or IOException or UnauthorizedAccessException)
+        {
+            throw new ToolException($"The container's configuration cannot be used: {failure.Message}", failure);
+        }
     }
 
     private static Guid? BackupOf(string? text)
@@ -129,8 +152,7 @@ internal sealed class RestoreTool : Tool
             throw new ToolException(occupied);
         }
 
-        var context = new StoreContext(Threads.System, run.Context.Time) { ExpectsObjects = static () => true };
-        using IObjectStore store = ObjectStoreFactory.Open(address, context);
+        using IObjectStore store = Open(address, run.Context.Time);
         var takeover = new StoreTakeover(new RemoteSegments(store, address.KeyPrefix), request, run.Context, run.Cancellation);
         RestorePlan plan = await takeover.RunAsync(check: provisional =>
         {

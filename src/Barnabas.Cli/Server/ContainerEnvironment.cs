@@ -1,3 +1,4 @@
+using System.Collections;
 using Barnabas.Broker.Configuration;
 using Barnabas.Protocol.Java;
 
@@ -21,11 +22,17 @@ internal static class ContainerEnvironment
     /// <summary>The id that empty log directories are formatted with.</summary>
     public const string ClusterId = "CLUSTER_ID";
 
+    /// <summary>A new cluster id, under which empty log directories are restored. It replaces <see cref="ClusterId"/>.</summary>
+    public const string RestoreAs = "BARNABAS_RESTORE_AS";
+
     /// <summary>The id of Apache Kafka's image. Compose files of several nodes rely on all of them choosing the same one.</summary>
     private const string ClusterIdOfImage = "5L6g3nShT-eMCtK--X86sw";
 
     /// <summary>The level of loggers that have none of their own.</summary>
     public const string RootLogLevel = "KAFKA_LOG4J_ROOT_LOGLEVEL";
+
+    public static Dictionary<string, string> OfThisProcess() => Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+        .ToDictionary(static variable => (string)variable.Key, static variable => (string?)variable.Value ?? "", StringComparer.Ordinal);
 
     /// <summary>The id for empty log directories if <see cref="ClusterId"/> is not set. Formatted directories keep theirs.</summary>
     public static string DefaultClusterId(IReadOnlyDictionary<string, string> environment) =>

@@ -1,4 +1,3 @@
-using System.Collections;
 using System.CommandLine;
 
 namespace Barnabas.Cli.Server;
@@ -36,8 +35,8 @@ internal sealed class ServerArguments
     public string? File(ParseResult parsed) => parsed.GetValue(_file)?.FullName;
 
     /// <summary>The environment variables of the container; null unless the process was told that it runs in one.</summary>
-    public Dictionary<string, string>? Container(ParseResult parsed) => !parsed.GetValue(_container) ? null
-        : Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(static variable => (string)variable.Key, static variable => (string?)variable.Value ?? "", StringComparer.Ordinal);
+    public Dictionary<string, string>? Container(ParseResult parsed) =>
+        parsed.GetValue(_container) ? ContainerEnvironment.OfThisProcess() : null;
 
     /// <inheritdoc cref="ServerProperties.Read"/>
     public Dictionary<string, string> Properties(ParseResult parsed) => ServerProperties.Read(File(parsed), parsed.GetValue(_overrides) ?? [], Container(parsed));

@@ -5,6 +5,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Cli.Kubernetes;
 using Barnabas.Cli.Processes;
+using Barnabas.Cli.Restoring;
 using Barnabas.Memory;
 using Barnabas.Monitoring;
 using Microsoft.Extensions.Logging;
@@ -62,6 +63,11 @@ internal static class ServerStartCommand
             {
                 await http!.PublishAsync(pod.Status);
                 options = await pod.PrepareAsync(options, stop.Token);
+            }
+            else if (container is not null && ContainerEnvironment.ValueOf(container, ContainerEnvironment.RestoreAs) is { } newId)
+            {
+                options = options with { ClusterId = newId };
+                await new RestoreAtStart(options, stop.Token).InContainerAsync();
             }
 
             await using var broker = await KafkaBroker.StartAsync(options, stop.Token);

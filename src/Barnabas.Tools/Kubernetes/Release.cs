@@ -43,6 +43,9 @@ internal sealed partial record Release
 
     public bool OpenRegistry { get; set; }
 
+    /// <summary>Whether the cluster with <see cref="ClusterId"/> comes from the remote store, instead of starting empty.</summary>
+    public bool Restore { get; set; }
+
     /// <summary>A hash of everything whose change restarts the pods.</summary>
     public string Revision { get; set; } = "";
 
@@ -111,7 +114,7 @@ internal sealed partial record Release
         (string Value, bool Differs)[] values =
         [
             ("dedicated", Dedicated != next.Dedicated),
-            ("clusterId", ClusterId != next.ClusterId),
+            (Restore || next.Restore ? "the cluster's id (restoreAs or clusterId)" : "clusterId", ClusterId != next.ClusterId),
             ("clusterDomain", ClusterDomain != next.ClusterDomain),
             ("tls", Tls != next.Tls),
             ("auth", Auth != next.Auth),

@@ -9,6 +9,11 @@ internal sealed class SkippedWait(Func<Task>? meanwhile = null) : TimeProvider
 
     public Task Step { get; private set; } = Task.CompletedTask;
 
+    /// <summary>How far the date is ahead, so that the old cluster has been silent for that long.</summary>
+    public TimeSpan Ahead { get; init; }
+
+    public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Ahead;
+
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         // The deadlines of calls are timers without a task.
