@@ -13,6 +13,7 @@
 #   queues          share groups on whole nodes    docs/design/simulated-queues.md
 #   balancer        the balancer on whole nodes    docs/design/balancing.md
 #   tiering         tiered topics on whole nodes   docs/design/simulated-nodes.md
+#   restore         the loss of all disks          docs/design/backups.md
 #   blackouts       all nodes lose their power     docs/design/simulated-nodes.md
 #   services        hosted services, the outbox    docs/design/simulated-services.md
 #
@@ -23,7 +24,7 @@
 
 cd "$(dirname "${BASH_SOURCE[0]}")" || exit
 configuration=${CONFIGURATION:-Release}
-kinds=(quorum replication moves nodes zookeeper migration transactions queues balancer tiering blackouts services)
+kinds=(quorum replication moves nodes zookeeper migration transactions queues balancer tiering restore blackouts services)
 
 usage() { sed -n '2,/^$/s/^# \{0,1\}//p' simulate.sh; }
 
@@ -35,7 +36,7 @@ refuse() {
 project_of() {
     case $1 in
         replication | moves) echo Barnabas.Simulation.Replication ;;
-        nodes | zookeeper | migration | transactions | queues | balancer | tiering | blackouts) echo Barnabas.Simulation.Nodes ;;
+        nodes | zookeeper | migration | transactions | queues | balancer | tiering | restore | blackouts) echo Barnabas.Simulation.Nodes ;;
         services) echo Barnabas.Simulation.Services ;;
         *) echo Barnabas.Simulation ;;
     esac

@@ -54,6 +54,7 @@ internal sealed class TieringCosts(KafkaCluster cluster, IObjectStore store, int
         {
             await using KafkaCluster cluster = await KafkaCluster.StartAsync(
                 ("barnabas.remote.storage.url", url),
+                ("barnabas.remote.storage.backup.records", "false"),
                 ("remote.log.manager.task.interval.ms", "200"),
                 ("rlmm.config.remote.log.metadata.topic.num.partitions", "1"),
                 ("log.retention.check.interval.ms", "200"),

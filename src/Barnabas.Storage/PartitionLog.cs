@@ -154,6 +154,8 @@ public sealed class PartitionLog
 
     internal LogDamage Damage { get; }
 
+    internal LogHold Hold => _state.Hold;
+
     /// <summary>Lets the log move to another directory.</summary>
     internal LogRelocation Relocation { get; }
 

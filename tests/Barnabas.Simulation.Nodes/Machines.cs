@@ -110,6 +110,14 @@ internal sealed class Machines
         _zooKeeper?.Kill(TimeSpan.Zero);
     }
 
+    /// <summary>Ends all nodes for good.</summary>
+    public void Destroy()
+    {
+        _isHealed = true;
+        Array.ForEach(_nodes, static node => node.Rest(TimeSpan.FromDays(1)));
+        KillAll();
+    }
+
     /// <summary>Checks that each process whose id was taken stops itself. Call it after <see cref="Heal"/>.</summary>
     public void AwaitReplacedProcesses(TimeSpan limit)
     {

@@ -22,6 +22,7 @@ namespace Barnabas.Simulation.Nodes;
 internal sealed class Node
 {
     public const int ClientPort = 9092;
+    public const string RestoredClusterId = "cmVzdG9yZWQtY2x1c3Rlcg";
     private const string ClusterId = "c2ltdWxhdGVkLWNsdXN0ZQ";
 
     /// <summary>A part of the message with which a process has to stop if its id was taken.</summary>
@@ -70,8 +71,8 @@ internal sealed class Node
         _clock = new(world);
         Disks = new(Log);
         var time = new SimulatedTime(new Process(world, id, Name, random), _clock);
-        _disk = new PowerCutDisk(time);
-        if (settings.Home != MetadataHome.KRaft && _configuration.IsBroker)
+        _disk = settings.RestoredDisks?[id - 1] ?? new PowerCutDisk(time);
+        if (settings.RestoredDisks is not null || (settings.Home != MetadataHome.KRaft && _configuration.IsBroker))
         {
             return;
         }
@@ -216,7 +217,7 @@ internal sealed class Node
             ObjectStore = _settings.Store is { } store ? new ProcessStore(store, process) : null,
             Dialer = dialer,
             DialZooKeeper = (host, port, cancellation) => dialer.DialAsync(host, port, TimeSpan.FromSeconds(1), cancellation),
-            ClusterId = ClusterId,
+            ClusterId = _settings.RestoredDisks is null ? ClusterId : RestoredClusterId,
             Bind = (endpoint, _) => _network.Bind(process, endpoint),
             Decorate = handler => Tap(_settings.Decorate(process, handler)),
             Witness = witness,

@@ -28,6 +28,7 @@ for (int seed = first; seed < first + seeds; seed++)
         _ when args.Contains("balancer") => BalancerRun.Run(seed, log, draw),
         _ when args.Contains("blackouts") => BlackoutRun.Run(seed, log, draw),
         _ when args.Contains("tiering") => TieringRun.Run(seed, Enum.Parse<TieringMistake>(mistake, ignoreCase: true), log, draw),
+        _ when args.Contains("restore") => RestoreRun.Run(seed, Enum.Parse<TieringMistake>(mistake, ignoreCase: true), log, draw),
         _ when args.Contains("queues") => QueueRun.Run(seed, Enum.Parse<QueueMistake>(mistake, ignoreCase: true), log, draw),
         _ when args.Contains("transactions") => TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake, ignoreCase: true), log, draw),
         _ => SimulatedCluster.Run(seed, Enum.Parse<NodeMistake>(mistake, ignoreCase: true), log, home, args.Contains("--windows"), draw),

@@ -66,6 +66,9 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
     /// <summary>The remote store of all brokers, or null.</summary>
     internal SimulatedStore? Store { get; init; }
 
+    /// <summary>The disks that a restore has filled for the nodes; null if they format their own.</summary>
+    internal PowerCutDisk[]? RestoredDisks { get; init; }
+
     /// <summary>Whether <see cref="OnlyCrashingNode"/> also loses all its replicas at times.</summary>
     internal bool WipesDisks { get; init; }
 

@@ -1,19 +1,12 @@
-using System.Globalization;
+using Barnabas.Broker.Restoring;
 using Barnabas.Tools.Presenting;
+using static Barnabas.Broker.Restoring.RestoreWords;
 
 namespace Barnabas.Cli.Restoring;
 
 /// <summary>Shows a plan. The writers and the tables escape the names in it. Stateless.</summary>
 internal static class RestoreText
 {
-    public static string Count(long count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
-
-    public static string Brokers(IReadOnlyList<int> ids) => $"{(ids.Count == 1 ? "broker" : "brokers")} {string.Join(", ", ids)}";
-
-    public static string Time(long ms) => ms >= 0 && ms <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
-        ? DateTimeOffset.FromUnixTimeMilliseconds(ms).ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture)
-        : "an unknown time";
-
     /// <param name="results">Chooses the form.</param>
     /// <param name="plan">The plan.</param>
     /// <param name="refusals">Why a real run would stop.</param>
@@ -26,9 +19,10 @@ internal static class RestoreText
         }
 
         RestoreReport report = plan.Report;
-        string time = Time(plan.BackedUpAtMs);
-        results.Tell($"The backup of cluster {plan.OldClusterId} is from {time}. Losses after that time are not counted.");
-        results.Show(Partitions(report), writer => WriteEach(writer, report.Partitions.Select(Describe)));
+        string age = plan.BackedUpAtMs < 0 ? "" : $", {Math.Max(0, plan.MadeAtMs - plan.BackedUpAtMs) / 1000} s ago";
+        string scope = report.IsConsistent ? "It is consistent, and all that came later is lost." : "Its records may be much older.";
+        results.Tell($"The backup of cluster {plan.OldClusterId} is from {Time(plan.BackedUpAtMs)}{age}. {scope}");
+        results.Show(Partitions(report.Partitions), writer => WriteEach(writer, report.Partitions.Select(Describe)));
         if (report.Aborted.Count > 0)
         {
             results.Show(Aborted(report), writer => WriteEach(writer, report.Aborted.Select(Describe)));
@@ -40,6 +34,14 @@ internal static class RestoreText
         }
 
         results.Tell([Summary(plan), .. Warnings(report), .. refusals.Select(static reason => $"A restore would stop: {reason}")]);
+    }
+
+    public static void Show(Presenter results, TopicCopy copy)
+    {
+        results.Tell($"Point {copy.Point.Round} has {copy.Topic.Name} as of {Time(copy.Point.TakenAtMs)}. {copy.Point.Flaw}".TrimEnd());
+        results.Show(Partitions(copy.Partitions), writer => WriteEach(writer, copy.Partitions.Select(Describe)));
+        results.Tell(copy.Damage);
+        results.Tell(copy.Others.Select(static other => $"--point {other.Round} has a topic of that name as of {Time(other.TakenAtMs)}."));
     }
 
     private static void WriteEach(TextWriter writer, IEnumerable<string> lines)
@@ -63,24 +65,15 @@ internal static class RestoreText
         return $"In all: {string.Join(", ", counts)} and {Count(plan.Cluster.Quotas.Count, "quota")}, on {Brokers(plan.Cluster.Brokers)}.";
     }
 
-    private static IEnumerable<string> Warnings(RestoreReport report) =>
-    [
-        .. from partition in report.Partitions
-           from hole in partition.Holes
-           select $"{partition.Topic}-{partition.Partition} has no segment for offsets {Range(hole.Start, hole.End)}, "
-               + "and consumers stop there. "
-               + $"To give up the records before the hole, delete them up to offset {hole.End}.",
-        .. report.Warnings,
-    ];
-
-    private static string Range(long start, long end) => $"{start} to {end - 1}";
+    private static IEnumerable<string> Warnings(RestoreReport report) => [.. report.Damage ?? [], .. report.Warnings];
 
     private static string Describe(PartitionReport partition)
     {
         string kept = partition.Start < partition.End
-            ? $"offsets {Range(partition.Start, partition.End)} come back"
-            : $"{(partition.IsTiered ? "nothing in the store" : "not tiered")}, so it is empty at offset {partition.End}";
-        return $"{partition.Topic}-{partition.Partition}: {kept}; {Count(partition.Lost, "offset")} lost";
+            ? $"offsets {partition.Start} to {partition.End - 1} come back"
+            : $"nothing in the store, so it is empty at offset {partition.End}";
+        string lost = partition.Lost == 0 ? "any later ones are lost" : $"at least {Count(partition.Lost, "offset")} lost";
+        return $"{partition.Topic}-{partition.Partition}: {kept}; {lost}";
     }
 
     private static string Describe(AbortReport open) =>
@@ -95,12 +88,12 @@ internal static class RestoreText
         RestoreReport report = plan.Report;
         var listing = new Listing(
             "Restore", "Old Cluster Id", "Backup Time", "Brokers", "Partitions", "Aborted", "Offsets",
-            "Schemas", "Subjects", "Acls", "Quotas", "Warnings", "Refusals");
+            "Schemas", "Subjects", "Acls", "Quotas", "Warnings", "Refusals", "Consistent");
         return listing.Add(
             plan.OldClusterId,
             plan.BackedUpAtMs < 0 ? null : plan.BackedUpAtMs,
             plan.Cluster.Brokers,
-            Partitions(report),
+            Partitions(report.Partitions),
             Aborted(report),
             Offsets("Committed offsets", report.Offsets),
             report.Schemas,
@@ -108,15 +101,16 @@ internal static class RestoreText
             plan.Cluster.Acls.Count,
             plan.Cluster.Quotas.Count,
             Warnings(report).ToArray(),
-            refusals);
+            refusals,
+            report.IsConsistent);
     }
 
-    private static Listing Partitions(RestoreReport report)
+    private static Listing Partitions(IEnumerable<PartitionReport> partitions)
     {
-        var listing = new Listing("Partitions", "Topic", "Partition", "Tiered", "Start", "End", "Lost", "Holes");
-        foreach (PartitionReport one in report.Partitions)
+        var listing = new Listing("Partitions (more may be lost)", "Topic", "Partition", "Tiered", "Start", "End", "Lost", "Holes");
+        foreach (PartitionReport one in partitions)
         {
-            string[] holes = [.. one.Holes.Select(static hole => Range(hole.Start, hole.End))];
+            string[] holes = [.. one.Holes.Select(static hole => hole.ToString())];
             listing.Add(one.Topic, one.Partition, one.IsTiered, one.Start, one.End, one.Lost, holes);
         }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Broker.Restoring;
 using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
 using Barnabas.Metadata.Features;
@@ -17,22 +18,27 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
 
-/// <summary><c>barnabas restore</c>. It runs once on each node, in place of <c>storage format</c>.</summary>
+/// <summary><c>barnabas restore</c>. For a lost cluster it runs once on each node, in place of <c>storage format</c>.</summary>
 internal sealed class RestoreTool : Tool
 {
     internal override string Name => "restore";
 
     internal override string Summary =>
-        "Rebuilds a lost cluster from its remote store. Run it on each new node, in place of storage format.";
+        "Checks the backup in the remote store, or brings back a deleted topic or, node by node, a lost cluster.";
 
     internal override string[] Examples =>
     [
+        "--config config/server.properties --verify",
+        "--config config/server.properties --topic orders --bootstrap-server localhost:9092",
         "--config config/server.properties --dry-run",
         "--config config/server.properties --cluster-id tUhPDcXgTYqq51kyxS8Cjg",
     ];
 
     internal override IEnumerable<Option> Options =>
-        [Config, Container, ClusterId, DryRun, Force, Brokers, From, .. Cluster.Quorums, Cluster.AddScram];
+    [
+        Config, Container, ClusterId, DryRun, Verify, Deep, Force, Brokers, From, Point, AcceptLoss,
+        .. Cluster.Quorums, Cluster.AddScram, .. OneTopic.Options,
+    ];
 
     /// <summary>Takes the place of the flags that name a configuration.</summary>
     internal BrokerConfiguration? Node { get; init; }
@@ -59,14 +65,28 @@ internal sealed class RestoreTool : Tool
     private Option<string?> From { get; } =
         Flags.Text("--from", "backup", "The id of the backup (default: that of the cluster that owns the store).");
 
+    private Option<string?> Point { get; } = Flags.Text(
+        "--point", "number|latest", "The restore point (default: the newest consistent one). With latest, transactions may be partial.");
+
+    private Option<bool> AcceptLoss { get; } = Flags.Switch("--accept-loss", "Goes on although the store has lost some of the records.");
+
+    private Option<bool> Verify { get; } =
+        Flags.Switch("--verify", "Changes nothing, and exits with 1 if the backup is incomplete, or older than two intervals.");
+
+    private Option<bool> Deep { get; } = Flags.Switch("--deep", "With --verify, also downloads all records and checks their checksums.");
+
+    private TopicRestore OneTopic { get; } = new();
+
     internal override async Task<int> RunAsync(Invocation run)
     {
         BrokerConfiguration node = Node
             ?? (run.Has(Container) ? OfContainer(run.Get(Config)) : NodeConfiguration.Load(run.Require(Config)));
-        var request = new RestoreRequest(node, run.Has(DryRun) ? run.Get(ClusterId) : run.Require(ClusterId))
+        var request = new RestoreRequest(node, ClusterIdOf(run))
         {
             From = BackupOf(run.Get(From)),
             Brokers = BrokersOf(run.Get(Brokers)),
+            Point = run.Get(Point),
+            AcceptsLoss = run.Has(AcceptLoss),
             IsForced = run.Has(Force),
             IsDryRun = run.Has(DryRun),
         };
@@ -77,8 +97,11 @@ internal sealed class RestoreTool : Tool
 
         try
         {
-            await RestoreAsync(run, request).ConfigureAwait(false);
-            return 0;
+            return await RestoreAsync(run, request).ConfigureAwait(false);
+        }
+        catch (RestoreException refusal)
+        {
+            throw new ToolException(refusal.Lines, refusal);
         }
         catch (Exception failure) when (failure is ObjectStoreException or ConfigurationException or InvalidRecordsException)
         {
@@ -139,49 +162,73 @@ internal sealed class RestoreTool : Tool
             : throw new UsageException($"--brokers is '{text}'. Separate the ids with commas, as in 1,2,3."))
         .ToArray();
 
-    private async Task RestoreAsync(Invocation run, RestoreRequest request)
+    private async Task<int> RestoreAsync(Invocation run, RestoreRequest request)
     {
-        // Mistakes in the flags and the directories must show before the store changes its owner.
         BrokerConfiguration node = request.Node;
         StoreAddress address = AddressOf(node);
-        FirstQuorum? quorum = request.IsDryRun ? null : QuorumOf(run, node);
-        var directories = new NodeDirectories(node, new StorageContext(run.Context.Time, run.Context.Random), run.Context.Random);
-        string? occupied = directories.FindError(request.ClusterId);
-        if (occupied is not null && !request.IsDryRun)
-        {
-            throw new ToolException(occupied);
-        }
-
         using IObjectStore store = Open(address, run.Context.Time);
-        var takeover = new StoreTakeover(new RemoteSegments(store, address.KeyPrefix), request, run.Context, run.Cancellation);
-        RestorePlan plan = await takeover.RunAsync(check: provisional =>
+        var segments = new RemoteSegments(store, address.KeyPrefix);
+        if (run.Has(OneTopic.Topic))
         {
-            // These fail if the metadata version has no SCRAM, or the directory is not writable.
-            _ = Cluster.Credentials(run, RestoredMetadata.VersionOf(provisional.Cluster));
-            _ = directories.Token();
-        }).ConfigureAwait(false);
-        if (quorum is null)
-        {
-            RestoreText.Show(run.Results, plan, [.. takeover.Refusals, .. occupied is null ? [] : new[] { occupied }]);
-            run.Results.Tell("This was a dry run, so nothing has changed.");
-            return;
+            return await OneTopic.RunAsync(run, segments, request).ConfigureAwait(false);
         }
 
-        quorum = quorum with { Credentials = Cluster.Credentials(run, RestoredMetadata.VersionOf(plan.Cluster)) };
-        var registration = new NodeRegistration(plan.BackupIn(store), node, run.Cancellation);
-        if (quorum.HasMetadata)
+        using var progress = new RestoreProgress(run, static bytes => $"{bytes >> 20} MiB");
+        var context = new RestoreContext(new StorageContext(run.Context.Time, run.Context.Random), run.Context.Random)
         {
-            await registration.RequireSameQuorumAsync(plan, quorum).ConfigureAwait(false);
+            Tell = run.Context.Error.WriteLine,
+            OnProgress = progress.Show,
+        };
+        if (run.Has(Verify))
+        {
+            var (found, shortfalls) = await new BackupCheck(segments, request, context, run.Cancellation)
+                .RunAsync(run.Has(Deep)).ConfigureAwait(false);
+            RestoreText.Show(run.Results, found, []);
+            return shortfalls is []
+                ? Conclude("The backup is complete and up to date.")
+                : throw new ToolException(["A restore would fail or fall short.", .. shortfalls]);
         }
 
-        await registration.RequireOnlyCopyAsync(plan, directories.Token()).ConfigureAwait(false);
-        directories.Fill(plan, quorum, run.Cancellation);
+        var restore = new NodeRestore(segments, request, context, run.Cancellation);
+        if (request.IsDryRun)
+        {
+            var (provisional, refusals) = await restore.DryRunAsync().ConfigureAwait(false);
+            RestoreText.Show(run.Results, provisional, refusals);
+            return Conclude("This was a dry run, so nothing has changed.");
+        }
+
+        RestorePlan plan = await restore.RunAsync(version => QuorumOf(run, node, version)).ConfigureAwait(false);
         RestoreText.Show(run.Results, plan, []);
-        run.Results.Tell($"Node {node.NodeId} is restored for cluster {plan.Cluster.ClusterId}. Start it when all nodes are.");
+        return Conclude($"Node {node.NodeId} is restored for cluster {plan.Cluster.ClusterId}. Start it when all nodes are.");
+
+        int Conclude(string line)
+        {
+            run.Results.Tell(line);
+            return 0;
+        }
     }
 
-    private FirstQuorum QuorumOf(Invocation run, BrokerConfiguration node) =>
+    /// <summary>Refuses flags that the task would ignore, so that a forgotten one never restores the whole cluster.</summary>
+    private string? ClusterIdOf(Invocation run)
+    {
+        if (run.Has(OneTopic.Topic))
+        {
+            run.Refuse("--topic", ClusterId, Force, Brokers, Verify, Deep);
+            return null;
+        }
+
+        if (run.Has(Verify))
+        {
+            run.Refuse("--verify", [ClusterId, Force, Point, AcceptLoss, .. OneTopic.Options]);
+            return null;
+        }
+
+        run.Refuse("a restore of the whole cluster", [Deep, .. OneTopic.Options]);
+        return run.Has(DryRun) ? run.Get(ClusterId) : run.Require(ClusterId);
+    }
+
+    private FirstQuorum QuorumOf(Invocation run, BrokerConfiguration node, MetadataVersion version) =>
         new(HasMetadata: node.IsController && (node.QuorumVoters.Count > 0 || !run.Has(Cluster.NoInitialControllers)),
             Cluster.VotersOf(run, node),
-            Cluster.Credentials(run, MetadataVersion.Latest));
+            Cluster.Credentials(run, version));
 }

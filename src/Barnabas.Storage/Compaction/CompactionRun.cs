@@ -52,7 +52,7 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
         keys, dirty.End, new TransactionTracker(AbortedFrom(segments.First.BaseOffset)), producers, _context.Batches, _context.Now, state.Config.DeleteRetentionMs)
     {
         CleanEnd = dirty.Start,
-        MayExpire = options.MayExpire(state.TopicPartition),
+        MayExpire = !state.Hold.IsHeld && options.MayExpire(state.TopicPartition),
     };
 
     /// <summary>

@@ -37,7 +37,8 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher, RemoteHi
             try
             {
                 DirtyRange dirty = default;
-                ErrorCode error = state.Guarded(() => dirty = DirtyRange.Of(state.Segments, config, state.CleanedUpTo, state.LocalStart, state.LastStableOffset, now));
+                long end = Math.Min(state.LastStableOffset, state.Hold.Limit);
+                ErrorCode error = state.Guarded(() => dirty = DirtyRange.Of(state.Segments, config, state.CleanedUpTo, state.LocalStart, end, now));
                 return error == ErrorCode.None && dirty.IsWorthwhile(config) ? dirty with { Truncations = state.Truncations } : null;
             }
             catch (Exception failure)

@@ -10,7 +10,8 @@ namespace Barnabas.Storage.Logs;
 internal static class LogReader
 {
     /// <inheritdoc cref="PartitionLog.Read"/>
-    public static LogReadResult Read(LogState log, long offset, int maxBytes, bool minOneMessage, long maxOffsetExclusive)
+    public static LogReadResult Read(
+        LogState log, long offset, int maxBytes, bool minOneMessage, long maxOffsetExclusive, bool passesStart = false)
     {
         if (log.IsFailed)
         {
@@ -25,7 +26,7 @@ internal static class LogReader
 
         // Take the segments first. Retention moves the start before it replaces them, so the offset cannot be below the first one.
         SegmentSet segments = log.Segments;
-        if (offset < log.LocalStart)
+        if (offset < log.LocalStart && !(passesStart && offset >= segments.First.BaseOffset))
         {
             return BelowLocalStart(log, offset);
         }

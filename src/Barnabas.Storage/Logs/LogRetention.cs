@@ -110,7 +110,7 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
 
                 // The epochs and the producer snapshot at the new local start are durable once the segment before it is sealed.
                 long uploadedEnd = history.Remote?.CoveredEnd(state.LocalStart, history.Known) ?? state.LocalStart;
-                long limit = Math.Min(uploadedEnd, Math.Min(state.Sealed, state.HighWatermark));
+                long limit = Math.Min(Math.Min(uploadedEnd, state.Hold.Limit), Math.Min(state.Sealed, state.HighWatermark));
                 bool isAllCommitted = state.HighWatermark >= state.LogEndOffset;
                 (int count, string reason, bool mustRoll) = SegmentRetention.DeletableLocally(state.Segments, tiering, now, limit, isAllCommitted);
                 if (count > 0)

@@ -49,6 +49,7 @@ internal sealed class LogState
         Producers = loaded.Producers;
         Snapshots = loaded.Snapshots;
         Deletions = new DeferredDeletions(Context.Disk, Context.OnTimedWork);
+        Hold = new LogHold(this);
         _config = options.Config;
         _directory = options.Directory;
         _segments = loaded.Segments;
@@ -72,6 +73,8 @@ internal sealed class LogState
     public long Naming { get; set; }
 
     public LogNotes Notes { get; }
+
+    public LogHold Hold { get; }
 
     public TopicPartition TopicPartition { get; }
 

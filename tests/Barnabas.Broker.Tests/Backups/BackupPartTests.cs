@@ -6,6 +6,7 @@ using Barnabas.Broker.Lifecycle;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Producing;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Testing.Disks;
@@ -116,6 +117,37 @@ public sealed class BackupPartTests : IDisposable
         Assert.Equal([kept], BackupJson.Parse(_store[key], BackupJson.Default.PositionsBackup).Positions);
     }
 
+    [Fact]
+    public async Task A_store_that_hangs_delays_no_write_and_one_pack_then_has_all_partitions()
+    {
+        await using KafkaBroker broker = await StartAsync(records: "auto");
+        string servers = $"127.0.0.1:{broker.Listeners[0].Port}";
+        await using var admin = new AdminClient(new AdminOptions { BootstrapServers = servers });
+        (await admin.CreateTopicsAsync([new NewTopic("orders", 20, 1)])).EnsureSuccess();
+        await using var producer = new KafkaProducer<string, string>(new ProducerOptions { BootstrapServers = servers, TransactionalId = "a" });
+        await producer.InitTransactionsAsync();
+        _store.Outcome = static (_, key) => key.EndsWith(".pack") ? StoreOutcome.Stall : StoreOutcome.Succeed;
+        await TransactAsync("first");
+        await Poll.UntilAsync("an upload", Bound, () => _store.Stalled > 0);
+
+        await TransactAsync("second");
+        await TransactAsync("third");
+        _store.Heal();
+
+        await UntilSavedAsync("third-19");
+        Assert.Contains(_store.Keys, key => Encoding.UTF8.GetString(_store[key] ?? []).Split("third-").Length == 21);
+
+        _store.Outcome = static (_, key) => key.EndsWith(PointList.Name) ? StoreOutcome.Fail : StoreOutcome.Succeed;
+        await Poll.UntilAsync("the report", Bound, () => broker.Monitor.Impairment?.Contains("restore point") == true);
+
+        async Task TransactAsync(string word)
+        {
+            producer.BeginTransaction();
+            await Task.WhenAll(Enumerable.Range(0, 20).Select(index => producer.SendAsync(new("orders", index, null, "", $"{word}-{index}"))));
+            await producer.CommitTransactionAsync();
+        }
+    }
+
     public void Dispose() => _store.Dispose();
 
     private static bool IsWarning(string line) => line.StartsWith("Tiered storage: backing up for barnabas restore fails");
@@ -124,7 +156,7 @@ public sealed class BackupPartTests : IDisposable
         "billing", new Dictionary<TopicPartition, OffsetAndMetadata> { [new("orders", 0)] = new(offset) })).EnsureSuccess();
 
     private Task UntilSavedAsync(string text) =>
-        Poll.UntilAsync(text, Bound, () => _store.Keys.Any(key => Encoding.UTF8.GetString(_store[key]!).Contains(text)));
+        Poll.UntilAsync(text, Bound, () => _store.Keys.Any(key => Encoding.UTF8.GetString(_store[key] ?? []).Contains(text)));
 
     private Task RoundsAsync(int count)
     {
@@ -134,7 +166,7 @@ public sealed class BackupPartTests : IDisposable
         int Rounds() => _calls.Count(static call => call.StartsWith("TryPut ") && call.Contains("/heartbeats/"));
     }
 
-    private Task<KafkaBroker> StartAsync(MemoryDisk? disk = null) => KafkaBroker.StartAsync(new BrokerOptions
+    private Task<KafkaBroker> StartAsync(MemoryDisk? disk = null, string records = "false") => KafkaBroker.StartAsync(new BrokerOptions
     {
         Configuration = BrokerConfiguration.Parse(new Dictionary<string, string>
         {
@@ -142,9 +174,13 @@ public sealed class BackupPartTests : IDisposable
             ["listeners"] = "PLAINTEXT://127.0.0.1:0",
             ["log.dirs"] = Path.Combine(Path.GetTempPath(), "barnabas-in-memory"),
             ["offsets.topic.replication.factor"] = "1",
+            ["transaction.state.log.replication.factor"] = "1",
+            ["transaction.state.log.min.isr"] = "1",
+            ["transaction.state.log.num.partitions"] = "1",
             ["offsets.topic.num.partitions"] = "4",
             ["barnabas.remote.storage.url"] = "file:///C:/injected",
             ["barnabas.remote.storage.backup.interval.ms"] = "20",
+            ["barnabas.remote.storage.backup.records"] = records,
             ["remote.log.manager.task.interval.ms"] = "20",
             ["rlmm.config.remote.log.metadata.topic.num.partitions"] = "1",
         }),

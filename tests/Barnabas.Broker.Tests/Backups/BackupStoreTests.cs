@@ -95,7 +95,7 @@ public sealed class BackupStoreTests
     }
 
     [Theory]
-    [InlineData("\"version\":1", "\"version\":2", "version 2")]
+    [InlineData("\"version\":1", "\"version\":3", "version 3")]
     [InlineData("\"version\":1,", "", "no member \"version\"")]
     [InlineData("\"start\":5,", "", "start")]
     [InlineData("\"start\":5,", "\"start\":5,\"start\":6,", "Duplicate")]

@@ -17,6 +17,15 @@ public sealed class SimulatedTieringTests
         Assert.True(outcome.Failure is null, $"{outcome}");
     }
 
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void A_cluster_that_loses_all_disks_comes_back_consistent(int seed)
+    {
+        Outcome outcome = RestoreRun.Run(seed);
+
+        Assert.True(outcome.Failure is null, $"{outcome}");
+    }
+
     [Fact]
     public void Lost_object_is_noticed()
     {

@@ -60,6 +60,7 @@ internal sealed class TieredSite : IAsyncDisposable
         [
             .. settings,
             "barnabas.remote.storage.url=file:///C:/store",
+            "barnabas.remote.storage.backup.records=false",
             "remote.log.manager.task.interval.ms=20",
             "rlmm.config.remote.log.metadata.topic.num.partitions=2",
             $"offsets.topic.replication.factor={brokers}",

@@ -19,6 +19,7 @@ public sealed class TieredTopicTests
         Dictionary<string, string> settings = new()
         {
             ["barnabas.remote.storage.url"] = new Uri(store.Path).AbsoluteUri,
+            ["barnabas.remote.storage.backup.interval.ms"] = "1000",
             ["remote.log.manager.task.interval.ms"] = "50",
             ["log.retention.check.interval.ms"] = "50",
             ["log.initial.task.delay.ms"] = "0",
@@ -41,6 +42,7 @@ public sealed class TieredTopicTests
         Assert.Contains("object store", (string)Assert.Single(failed["gaps"]!.AsArray())!);
         Assert.Equal(3, (int)stake["records"]!);
 
+        await site.UntilAsync("GET why?kind=topic&name=kept", static now => now.ToJsonString().Contains("the newest restore point is"));
         await site.UntilAsync("GET topic?topic=kept", static now => (long?)now["summary"]!["remoteBytes"] == 3 * BatchBytes);
         Assert.Equal(3, await AtStakeAsync("remote.storage.enable", "false"));
         Assert.Equal(3, await AtStakeAsync("remote.storage.enable", null));

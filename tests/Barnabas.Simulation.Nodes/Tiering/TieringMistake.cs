@@ -7,4 +7,7 @@ internal enum TieringMistake
 
     /// <summary>The store loses a segment, and brokers delete its last copy.</summary>
     ForgetfulStore,
+
+    /// <summary>A restore point does not say which open transactions have committed.</summary>
+    ForgottenCommits,
 }

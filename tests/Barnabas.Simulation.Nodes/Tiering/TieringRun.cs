@@ -57,13 +57,14 @@ internal sealed class TieringRun
     public static Outcome Run(int seed, TieringMistake mistake = TieringMistake.None, TextWriter? log = null, FeatureDraw draw = default) =>
         World.OnOwnThread(() => new TieringRun(seed, mistake, log, draw).Run(seed, mistake));
 
-    private static void Configure(Dictionary<string, string> properties, Random random)
+    public static void Configure(Dictionary<string, string> properties, Random random)
     {
         properties["barnabas.remote.storage.url"] = "file:///C:/store";
         properties["remote.log.manager.task.interval.ms"] = $"{random.Next(300, 1500)}";
         properties["rlmm.config.remote.log.metadata.topic.num.partitions"] = "2";
         properties["barnabas.remote.storage.sweep.interval.ms"] = "10000";
         properties["barnabas.remote.storage.backup.interval.ms"] = "3000";
+        properties["barnabas.remote.storage.backup.deleted.retention.ms"] = "5000";
         properties["follower.fetch.last.tiered.offset.enable"] = $"{random.Next(2) == 0}";
     }
 

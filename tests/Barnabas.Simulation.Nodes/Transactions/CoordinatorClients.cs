@@ -77,7 +77,12 @@ internal sealed class CoordinatorClients
         Array.ForEach(_applications, static application => application.Start());
         Array.ForEach(_readers, static reader => reader.Start());
         AllMembers.ToList().ForEach(static member => member.Start());
-        _deleter.Start();
+
+        // It expects a group without offsets.
+        if (_settings.RestoredDisks is null)
+        {
+            _deleter.Start();
+        }
     }
 
     /// <summary>Call it when nothing fails any more.</summary>

@@ -15,12 +15,30 @@ internal sealed class TransactionLedger(World world)
     private readonly List<KeyValuePair<long, int>>[] _committed =
         [.. Enumerable.Range(0, Routes.Partitions).Select(static _ => new List<KeyValuePair<long, int>>())];
 
+    /// <summary>How many attempts are from before a restore, which may have moved their offsets.</summary>
+    private int _inherited;
+
     /// <summary>Whether transactional ids expire during the run, so that a producer may find its id unknown.</summary>
     public bool IdsExpire { get; init; }
 
     public string Work => $"{_attempts.Count(static attempt => attempt.IsCommitted)} of {_attempts.Count} transactions committed";
 
     public string? Failure => _found.Count == 0 ? null : string.Join(' ', _found.Select(static found => $"{found.Key}: {found.Value}."));
+
+    public IReadOnlyList<Attempt> Attempts => _attempts;
+
+    /// <summary>Begins with the transactions of the cluster that this one was restored from, none of which is read yet.</summary>
+    public void Inherit(TransactionLedger old, Func<Attempt, bool> mustSurvive)
+    {
+        _attempts.AddRange(old._attempts.Select(attempt => new Attempt(attempt.Number, attempt.TransactionalId)
+        {
+            Sent = attempt.Sent,
+            MayCommit = attempt.MayCommit,
+            IsCommitted = mustSurvive(attempt),
+        }));
+        _records.AddRange(old._records.Select(attempt => _attempts[attempt.Number]));
+        _inherited = _attempts.Count;
+    }
 
     public void Report(Anomaly anomaly, string example)
     {
@@ -115,7 +133,7 @@ internal sealed class TransactionLedger(World world)
         {
             Report(Anomaly.StaleOffset, $"the group of {transactionalId} has offset {offset} after the commit of {least}");
         }
-        else if (offset >= 0)
+        else if (offset >= _inherited)
         {
             Attempt attempt = _attempts[(int)offset];
             attempt.IsOffsetRead = true;

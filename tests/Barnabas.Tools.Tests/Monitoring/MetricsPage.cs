@@ -12,7 +12,7 @@ internal static class MetricsPage
     /// <summary>A metric belongs to the first section whose pattern is in its name.</summary>
     private static readonly (string Name, string Pattern)[] Sections =
     [
-        ("tiering", "_remote"),
+        ("tiering", "_remote|_backup"),
         ("traffic", "brokertopicmetrics|requestmetrics"),
         ("queues", "_share"),
         ("groups", "consumergroup|_groups"),

@@ -13,19 +13,22 @@ internal sealed class LostCluster : IAsyncDisposable
 {
     public static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
 
+    /// <summary>The backup of a cluster whose operator has not agreed to more.</summary>
+    public static readonly (string, string) OnlySegments = ("barnabas.remote.storage.backup.records", "false");
+
     private readonly TemporaryDirectory _directory = new();
     private readonly KafkaClusterOptions _options;
 
     private LostCluster(int brokers, Dictionary<string, string> settings)
     {
         Directory.CreateDirectory(Store);
+        settings.TryAdd("barnabas.remote.storage.backup.interval.ms", "200");
         _options = new KafkaClusterOptions
         {
             Brokers = brokers,
             Configuration = new Dictionary<string, string>(settings)
             {
                 ["barnabas.remote.storage.url"] = new Uri(Store).AbsoluteUri,
-                ["barnabas.remote.storage.backup.interval.ms"] = "200",
                 ["remote.log.manager.task.interval.ms"] = "100",
                 ["rlmm.config.remote.log.metadata.topic.num.partitions"] = "3",
                 ["offsets.retention.minutes"] = "5256000",
@@ -106,11 +109,28 @@ internal sealed class LostCluster : IAsyncDisposable
     }
 
     /// <summary>Runs dry runs beside the cluster until one promises what the test waits for.</summary>
-    public Task UntilPromisedAsync(string what, Func<JsonElement, bool> isReached) => Poll.UntilAsync(
+    public Task UntilPromisedAsync(string what, Func<JsonElement, bool> isReached, string flags = "") => Poll.UntilAsync(
         what,
         Bound,
-        async () => await RestoreAsync(1, "--dry-run --output json") is { ExitCode: 0 } result && isReached(JsonElement.Parse(result.Out)[0]),
+        async () => await RestoreAsync(1, $"--dry-run --output json {flags}".TrimEnd()) is { ExitCode: 0 } result && isReached(JsonElement.Parse(result.Out)[0]),
         everyMilliseconds: 100);
+
+    /// <summary>Returns the dry run of a consistent point that was begun after the call.</summary>
+    public async Task<JsonElement> NextPointAsync(int count = 1)
+    {
+        JsonElement promise = default;
+        for (int i = 0; i < count; i++)
+        {
+            long since = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+            await UntilPromisedAsync("a restore point", now =>
+            {
+                promise = now;
+                return now.GetProperty("consistent").GetBoolean() && now.GetProperty("backupTime").GetInt64() > since;
+            });
+        }
+
+        return promise;
+    }
 
     public async Task<JsonElement> DryRunAsync() => JsonElement.Parse((await RestoreAsync(1, "--dry-run --output json")).Succeeded().Out)[0];
 
@@ -143,9 +163,10 @@ internal sealed class LostCluster : IAsyncDisposable
     }
 
     /// <summary>The nodes race for the claim, as under a tool that runs one command on all machines.</summary>
-    public async Task RestoreAllAsync(string clusterId)
+    public async Task RestoreAllAsync(string clusterId, string moreFlags = "")
     {
-        var results = await Task.WhenAll(Kafka.Nodes.Select(node => Task.Run(() => RestoreAsync(node.Id, $"--cluster-id {clusterId} --force"))));
+        string flags = $"--cluster-id {clusterId} --force {moreFlags}".TrimEnd();
+        var results = await Task.WhenAll(Kafka.Nodes.Select(node => Task.Run(() => RestoreAsync(node.Id, flags))));
         Assert.All(results, static result => result.Succeeded());
         foreach (KafkaNode node in Kafka.Nodes)
         {

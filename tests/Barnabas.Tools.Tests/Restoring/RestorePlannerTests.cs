@@ -1,6 +1,6 @@
 using System.Text;
 using Barnabas.Broker.Backups;
-using Barnabas.Cli.Restoring;
+using Barnabas.Broker.Restoring;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;

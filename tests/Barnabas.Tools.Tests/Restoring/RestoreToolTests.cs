@@ -106,7 +106,7 @@ public sealed class RestoreToolTests
 
         File.Delete(Assert.Single(Directory.GetFiles(site.Store, $"{1:D20}-*.log", SearchOption.AllDirectories)));
         string plain = (await site.RestoreAsync(1, "--dry-run")).Succeeded().Out;
-        Assert.Contains("orders-0: offsets 0 to 2 come back; 2 offsets lost", plain);
+        Assert.Contains("orders-0: offsets 0 to 2 come back; at least 2 offsets lost", plain);
         Assert.Contains("orders-0 has no segment for offsets 1 to 1", plain);
         foreach (string output in new[] { plain, (await site.RestoreAsync(1, "--dry-run", isTerminal: true)).Succeeded().Out })
         {
@@ -120,8 +120,8 @@ public sealed class RestoreToolTests
         Assert.Contains("where the logs of broker 1 began and ended", (await site.RestoreAsync(1, "--dry-run")).Succeeded().Out);
 
         string cluster = Assert.Single(Directory.GetFiles(site.Store, "cluster.json", SearchOption.AllDirectories));
-        File.WriteAllText(cluster, """{"version":2,"everything":null}""");
-        Assert.Matches("cluster.json in .* version 2, and this release reads version 1", (await site.RestoreAsync(1, "--dry-run")).Failed().Error);
+        File.WriteAllText(cluster, """{"version":3,"everything":null}""");
+        Assert.Matches("cluster.json in .* version 3, and this release reads up to version 2", (await site.RestoreAsync(1, "--dry-run")).Failed().Error);
 
         Directory.Delete(site.Store, recursive: true);
         Assert.Contains("does not exist", (await site.RestoreAsync(1, "--dry-run")).Failed().Error);
@@ -239,7 +239,7 @@ public sealed class RestoreToolTests
 
     internal static async Task<LostCluster> StartAsync()
     {
-        var site = await LostCluster.StartAsync(1);
+        var site = await LostCluster.StartAsync(1, LostCluster.OnlySegments);
         await site.CreateTieredAsync("orders");
         await using var producer = site.Kafka.CreateProducer<string, string>();
         await LostCluster.SendAsync(producer, Orders, "a0", "a1", "a2", "a3");

@@ -17,7 +17,7 @@ public sealed class RestoredClusterTests
     [Fact]
     public async Task Records_offsets_and_schemas_come_back_as_promised()
     {
-        await using var site = await LostCluster.StartAsync(3);
+        await using var site = await LostCluster.StartAsync(3, LostCluster.OnlySegments);
         await FillAsync(site);
         Guid topicId = site.Kafka.Broker.Image.Topics.Find("orders")!.Id;
         await site.LoseDisksAsync();

@@ -1,11 +1,11 @@
 using Barnabas.Broker.Configuration;
-using Barnabas.Cli.Restoring;
+using Barnabas.Broker.Restoring;
 using Barnabas.Cli.Storage;
+using Barnabas.Storage;
 using Barnabas.Storage.Tiering.Claims;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Threading;
-using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Tests.Restoring;
 
@@ -79,7 +79,7 @@ public sealed class StoreTakeoverTests
 
         Task run = Takeover(site, store, seed: 1, isForced: false).RunAsync(_ => File.Move(heartbeat + ".later", heartbeat));
 
-        Assert.Contains("seems to be running", (await Assert.ThrowsAsync<ToolException>(() => run)).Message);
+        Assert.Contains("seems to be running", (await Assert.ThrowsAsync<RestoreException>(() => run)).Message);
         Assert.Equal(objects, site.Objects());
     }
 
@@ -141,7 +141,7 @@ public sealed class StoreTakeoverTests
 
     private static StoreTakeover Takeover(LostCluster site, IObjectStore store, int seed, bool isForced)
     {
-        var context = new ToolContext(Stream.Null, Stream.Null, TextWriter.Null) { Time = new SkippedWait(), Random = new Random(seed) };
+        var context = new RestoreContext(new StorageContext(new SkippedWait(), new Random(seed)), new Random(seed));
         var request = new RestoreRequest(NodeOf(site), "new") { IsForced = isForced };
         return new StoreTakeover(new RemoteSegments(store, ""), request, context, CancellationToken.None);
     }

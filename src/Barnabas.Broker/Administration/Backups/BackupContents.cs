@@ -41,6 +41,7 @@ internal static class BackupContents
         {
             WriterEpoch = writerEpoch,
             ClusterId = clusterId,
+            MetadataOffset = image.Provenance.LastOffset,
             Features = image.Features.Levels,
             Brokers = [.. image.Cluster.Brokers.Keys.Union(replicas).Order()],
             NextProducerId = Math.Max(0, image.ProducerIds.NextProducerId),
@@ -121,9 +122,9 @@ internal static class BackupContents
     }
 
     /// <summary>Copies the start offsets of a shard's share partitions. Call it on the shard's loop.</summary>
-    public static List<SavedOffsets> OfQueues(ShareStateShard shard) =>
+    public static List<SavedOffsets> OfQueues(IEnumerable<(SharePartitionKey Key, ShareSnapshot State)> states) =>
     [
-        .. from entry in shard.States
+        .. from entry in states
                .OrderBy(static entry => entry.Key.GroupId, StringComparer.Ordinal)
                .ThenBy(static entry => (entry.Key.TopicId, entry.Key.Partition))
            let start = new SavedOffset(entry.Key.Partition, FirstUnfinished(entry.State), -1, "")

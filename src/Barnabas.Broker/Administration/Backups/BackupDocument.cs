@@ -6,17 +6,20 @@ namespace Barnabas.Broker.Backups;
 internal abstract record BackupDocument
 {
     /// <summary>Later releases may add members without changing it.</summary>
-    public const int CurrentVersion = 1;
+    public const int FirstVersion = 1;
+
+    /// <summary>For the metadata and the plan of a cluster with restore points. Earlier releases would restore stale offsets.</summary>
+    public const int VersionWithPoints = 2;
 
     [JsonPropertyOrder(-2)]
-    public int Version => CurrentVersion;
+    public int Version { get; init; } = FirstVersion;
 
     /// <summary>The leader epoch or broker epoch that made a broker the writer. No writer replaces an object with a higher one.</summary>
     [JsonPropertyOrder(-1)]
     public required long WriterEpoch { get; init; }
 }
 
-/// <summary>Shows that a broker is running. It is the only object that is written although nothing has changed.</summary>
+/// <summary>Shows that a broker is running. It is written although nothing has changed.</summary>
 internal sealed record Heartbeat : BackupDocument
 {
     public required int BrokerId { get; init; }

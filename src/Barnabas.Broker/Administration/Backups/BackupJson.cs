@@ -20,6 +20,10 @@ namespace Barnabas.Broker.Backups;
 [JsonSerializable(typeof(PositionsBackup))]
 [JsonSerializable(typeof(OffsetsBackup))]
 [JsonSerializable(typeof(SchemasBackup))]
+[JsonSerializable(typeof(PointList))]
+[JsonSerializable(typeof(PackIndex))]
+[JsonSerializable(typeof(RoundQuery))]
+[JsonSerializable(typeof(RoundReply))]
 internal sealed partial class BackupJson : JsonSerializerContext
 {
     /// <exception cref="JsonException">The bytes are not such a document.</exception>
@@ -57,10 +61,10 @@ internal sealed partial class BackupJson : JsonSerializerContext
             throw new JsonException("It has no member \"version\" with a whole number.");
         }
 
-        if (version != BackupDocument.CurrentVersion)
+        if (version is not (BackupDocument.FirstVersion or BackupDocument.VersionWithPoints))
         {
             throw new NotSupportedException(
-                $"Its format has version {version}, and this release reads version {BackupDocument.CurrentVersion}.");
+                $"Its format has version {version}, and this release reads up to version {BackupDocument.VersionWithPoints}.");
         }
 
         if (firstNull is not null)

@@ -15,8 +15,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Backups;
 
 /// <summary>
-/// Keeps what <c>barnabas restore</c> needs in the remote store, while this cluster owns it. One loop does all the work, and
-/// nothing waits for it.
+/// Keeps the metadata and this broker's heartbeat in the remote store, while this cluster owns it, and also offsets and schemas
+/// unless restore points have them. One loop does all the work, and nothing waits for it.
 /// </summary>
 internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
 {
@@ -31,6 +31,7 @@ internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
     private readonly NodeContext _node;
     private readonly MetadataPart _metadata;
     private readonly RemoteTier _tier;
+    private readonly PointsPart _points;
     private readonly BackupWriter _writer;
     private readonly TimeSpan _interval;
     private bool _isUrgent;
@@ -42,6 +43,7 @@ internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
         NodeContext node,
         MetadataPart metadata,
         RemoteTier tier,
+        PointsPart points,
         PartitionTable partitions,
         AskShard<GroupShard> groups,
         AskShard<ShareStateShard> queues,
@@ -51,6 +53,7 @@ internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
         _node = node;
         _metadata = metadata;
         _tier = tier;
+        _points = points;
         _writer = new BackupWriter(partitions, groups, queues, disk, Tasks);
         _interval = TimeSpan.FromMilliseconds(node.Configuration.Get(TieredStorageConfigs.RemoteStorageBackupIntervalMs));
     }
@@ -123,9 +126,13 @@ internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
         long beganMs = NowMs;
         long epoch = _metadata.Own.Epoch;
         bool isComplete = await WriteClusterAsync(backup).ConfigureAwait(false);
-        isComplete &= await TryAsync(() => _writer.WriteSchemasAsync(backup, InternalTopicSettings.Schemas)).ConfigureAwait(false);
-        isComplete &= await TryAsync(() => _writer.WriteOffsetsAsync(backup)).ConfigureAwait(false);
-        isComplete &= await TryAsync(() => _writer.WriteQueuesAsync(backup)).ConfigureAwait(false);
+        if (!_points.IsSaving)
+        {
+            isComplete &= await TryAsync(() => _writer.WriteSchemasAsync(backup, InternalTopicSettings.Schemas)).ConfigureAwait(false);
+            isComplete &= await TryAsync(() => _writer.WriteOffsetsAsync(backup)).ConfigureAwait(false);
+            isComplete &= await TryAsync(() => _writer.WriteQueuesAsync(backup)).ConfigureAwait(false);
+        }
+
         isComplete &= await TryAsync(() => _writer.WritePositionsAsync(backup, _metadata.Image().Topics, _node.Id, epoch))
             .ConfigureAwait(false);
         _backedUpAtMs = isComplete ? beganMs : _backedUpAtMs;
@@ -147,7 +154,7 @@ internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
         Interlocked.Exchange(ref _isUrgent, false);
         var retention = SavedRetention.Of(_node.Current.Value.TopicDefaults.Log);
         bool isWritten = await TryAsync(
-            () => _writer.WriteClusterAsync(backup, _metadata.Image(), retention, _node.Identity.ClusterId, _node.Id))
+            () => _writer.WriteClusterAsync(backup, _metadata.Image(), retention, _points.Consent, _node.Identity.ClusterId, _node.Id))
             .ConfigureAwait(false);
         if (!isWritten)
         {

@@ -23,6 +23,8 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
 
     public Guid Id => id;
 
+    public IObjectStore Store => store;
+
     public static string HeartbeatOf(int brokerId) => $"{Heartbeats}{brokerId}.json";
 
     public static string PositionsOf(int brokerId) => $"{Positions}{brokerId}.json";
@@ -40,13 +42,12 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
 
     /// <summary>Returns null if the object does not exist.</summary>
     public async Task<T?> ReadAsync<T>(string name, JsonTypeInfo<T> type, CancellationToken cancellation)
+        where T : BackupDocument =>
+        await GetAsync(name, cancellation).ConfigureAwait(false) is { } stored ? Parse(name, stored, type) : null;
+
+    public T Parse<T>(string name, StoredObject stored, JsonTypeInfo<T> type)
         where T : BackupDocument
     {
-        if (await GetAsync(name, cancellation).ConfigureAwait(false) is not { } stored)
-        {
-            return null;
-        }
-
         try
         {
             return BackupJson.Parse(stored.Content.Span, type);
@@ -131,7 +132,7 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
     public ObjectStoreException Unreadable(string name, string reason, Exception? cause = null) =>
         new(StoreFault.Unreadable, $"{KeyOf(name)} in {store.Location} cannot be read. {reason}", cause);
 
-    private static T? ParseIfIntact<T>(StoredObject stored, JsonTypeInfo<T> type)
+    public static T? ParseIfIntact<T>(StoredObject stored, JsonTypeInfo<T> type)
         where T : BackupDocument
     {
         try
@@ -144,20 +145,8 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
         }
     }
 
-    private async Task<bool> ReplaceAsync(string name, StoredObject? stored, byte[] content, long epoch, CancellationToken cancellation)
-    {
-        if (stored is not null && stored.Content.Span.SequenceEqual(content))
-        {
-            return true;
-        }
-
-        // The condition also stops a write that the network has delayed beyond the next one.
-        return (stored is null || WriterOf(stored.Content.Span) <= epoch)
-            && await store.TryPutAsync(KeyOf(name), content, stored?.Version, cancellation).ConfigureAwait(false);
-    }
-
     /// <summary>The deadline of a read grows with its limit, so a small object is never read with a large one.</summary>
-    private async Task<StoredObject?> GetAsync(string name, CancellationToken cancellation)
+    public async Task<StoredObject?> GetAsync(string name, CancellationToken cancellation)
     {
         for (int limit = FirstLimit; ; limit *= LimitGrowth)
         {
@@ -172,13 +161,25 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
         }
     }
 
-    private byte[] Encode<T>(string name, T document, JsonTypeInfo<T> type)
+    public byte[] Encode<T>(string name, T document, JsonTypeInfo<T> type)
     {
         byte[] content = JsonSerializer.SerializeToUtf8Bytes(document, type);
         return content.Length <= MaxObjectBytes
             ? content
             : throw new ObjectStoreException(
                 StoreFault.Unreadable, $"{KeyOf(name)} would have {content.Length} bytes, but the limit is {MaxObjectBytes}.");
+    }
+
+    private async Task<bool> ReplaceAsync(string name, StoredObject? stored, byte[] content, long epoch, CancellationToken cancellation)
+    {
+        if (stored is not null && stored.Content.Span.SequenceEqual(content))
+        {
+            return true;
+        }
+
+        // The condition also stops a write that the network has delayed beyond the next one.
+        return (stored is null || WriterOf(stored.Content.Span) <= epoch)
+            && await store.TryPutAsync(KeyOf(name), content, stored?.Version, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Every version begins with the epoch. A damaged object has none, so any writer repairs it.</summary>

@@ -37,22 +37,28 @@ internal sealed class BackupWriter(
     public void Forget() => _written.Clear();
 
     /// <summary>The writer is the leader of the first partition of <c>__remote_log_metadata</c>.</summary>
-    public Task<bool> WriteClusterAsync(
-        BackupStore backup, MetadataImage image, SavedRetention retention, string clusterId, int brokerId)
+    public async Task<bool> WriteClusterAsync(
+        BackupStore backup, MetadataImage image, SavedRetention retention, BackupConsent consent, string clusterId, int brokerId)
     {
         // The epoch comes from the same image, so a later epoch always goes with later metadata.
         PartitionRegistration? first = image.Topics.Partition(backup.Id, 0);
         if (first?.Leader != brokerId)
         {
             // Without a leader nobody writes it, so no broker may call the backup complete.
-            return Task.FromResult(first is { Leader: not PartitionRegistration.NoLeader });
+            return first is { Leader: not PartitionRegistration.NoLeader };
         }
 
-        return IfChangedAsync(backup, BackupStore.Cluster, (image with { Provenance = MetadataProvenance.Empty }, retention), name =>
+        bool hasPoints = await consent.IsGivenAsync(backup, first.LeaderEpoch, tasks.Stopping).ConfigureAwait(false);
+        var state = (image with { Provenance = MetadataProvenance.Empty }, retention, hasPoints);
+        return await IfChangedAsync(backup, BackupStore.Cluster, state, name =>
         {
-            var document = BackupContents.OfCluster(image, clusterId, first.LeaderEpoch) with { DefaultRetention = retention };
+            var document = BackupContents.OfCluster(image, clusterId, first.LeaderEpoch) with
+            {
+                Version = hasPoints ? BackupDocument.VersionWithPoints : BackupDocument.FirstVersion,
+                DefaultRetention = retention,
+            };
             return backup.WriteAsync(name, document, BackupJson.Default.ClusterBackup, tasks.Stopping);
-        });
+        }).ConfigureAwait(false);
     }
 
     /// <summary>Followers count too, so that a partition whose leader changes is always in some broker's object.</summary>
@@ -95,7 +101,7 @@ internal sealed class BackupWriter(
         groups(index, static (shard, decision, reply) => decision.Reply(reply, BackupContents.OfOffsets(shard.Offsets, decision.Topics))));
 
     public Task<bool> WriteQueuesAsync(BackupStore backup) => WriteShardsAsync(backup, TopicName.ShareGroupState, index =>
-        queues(index, static (shard, decision, reply) => decision.Reply(reply, BackupContents.OfQueues(shard))));
+        queues(index, static (shard, decision, reply) => decision.Reply(reply, BackupContents.OfQueues(shard.States))));
 
     public Task<bool> WriteSchemasAsync(BackupStore backup, string topic)
     {

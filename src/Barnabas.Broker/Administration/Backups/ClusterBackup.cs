@@ -7,6 +7,9 @@ internal sealed record ClusterBackup : BackupDocument
 {
     public required string ClusterId { get; init; }
 
+    /// <summary>Tells which of two with one epoch is the later.</summary>
+    public long MetadataOffset { get; init; }
+
     public required IReadOnlyDictionary<string, short> Features { get; init; }
 
     public required IReadOnlyList<int> Brokers { get; init; }

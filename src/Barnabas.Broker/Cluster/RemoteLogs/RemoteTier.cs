@@ -23,6 +23,9 @@ internal sealed class RemoteTier
 
     public required TieringProblems Problems { get; init; }
 
+    /// <summary>Tells whether the backup still needs the segments of a deleted topic. Set before the node starts.</summary>
+    public Func<Guid, Task<bool>> KeepsDeletedAsync { get; set; } = static _ => Task.FromResult(false);
+
     /// <summary>Brings the <see cref="Catalog"/> of a partition up to date. Concurrent calls share their requests.</summary>
     /// <exception cref="ObjectStoreException">The metadata topic cannot be read now.</exception>
     public Task RefreshAsync(RemotePartition partition, CancellationToken cancellation) =>

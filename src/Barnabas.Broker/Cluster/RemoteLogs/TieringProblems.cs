@@ -22,6 +22,8 @@ internal enum TieringWork
     Trimming,
     SwitchOff,
     Backup,
+    Points,
+    BackupSweep,
     Read,
 }
 
@@ -85,7 +87,7 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
         Forget(TieringWork.Recovery, partition);
     }
 
-    public void Forget(TieringWork work, RemotePartition partition) => _current.TryRemove((work, partition), out _);
+    public void Forget(TieringWork work, RemotePartition? partition) => _current.TryRemove((work, partition), out _);
 
     public void OnReadFailed(RemotePartition partition, Exception failure)
     {
@@ -115,6 +117,8 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
         TieringWork.Trimming => "trimming the list of segments",
         TieringWork.SwitchOff => "switching it off",
         TieringWork.Backup => "backing up for barnabas restore",
+        TieringWork.Points => "making a consistent restore point",
+        TieringWork.BackupSweep => "sweeping the backup",
         _ => "reading",
     };
 

@@ -20,7 +20,7 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
     private readonly ILogger _logger = node.Logging.CreateLogger<RemoteTier>();
     private readonly Dictionary<RemotePartition, PartitionDeletions> _deletions = [];
 
-    /// <summary>When each topic was first found missing from the cluster's metadata.</summary>
+    /// <summary>When each topic was first found missing from the cluster's metadata and from the backup.</summary>
     private readonly Dictionary<Guid, long> _missingSince = [];
 
     public SegmentAudit Audit { get; } = new(tier, node.NewRandom(), tasks.Stopping);
@@ -60,7 +60,7 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
         RemotePartition[] known =
             [.. tier.Metadata.Partitions.SelectMany(static metadata => metadata.Inspect(static state => state.Logs.Select(static entry => entry.Partition).ToList()))];
         HashSet<Guid> gone = await GoneAsync(known).ConfigureAwait(false);
-        if (known.Any(partition => IsMissing(partition.TopicId) && !gone.Contains(partition.TopicId)))
+        if (known.Any(partition => IsMissing(partition.TopicId) && _missingSince.ContainsKey(partition.TopicId) && !gone.Contains(partition.TopicId)))
         {
             return false;
         }
@@ -169,8 +169,14 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
     {
         var delay = TimeSpan.FromMilliseconds(Math.Min(node.Current.Value.TopicDefaults.Log.FileDeleteDelayMs, int.MaxValue));
         HashSet<Guid> gone = [];
-        foreach (Guid topicId in partitions.Select(static partition => partition.TopicId).Where(IsMissing))
+        foreach (Guid topicId in partitions.Select(static partition => partition.TopicId).Distinct().Where(IsMissing))
         {
+            if (await tier.KeepsDeletedAsync(topicId).ConfigureAwait(false))
+            {
+                _missingSince.Remove(topicId);
+                continue;
+            }
+
             _missingSince.TryAdd(topicId, node.Time.GetTimestamp());
             if (node.Time.GetElapsedTime(_missingSince[topicId]) >= delay)
             {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Background;
+using Barnabas.Broker.Backups;
 using Barnabas.Broker.Peers;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Coordination.Transactions;
@@ -23,15 +24,20 @@ internal sealed partial class TransactionMarkers(
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
 
+    public CommitGate Commits { get; } = new(tasks.Threads, tasks.Time);
+
     /// <summary>Starts to write the markers and returns at once. If this broker stops first, the next coordinator writes them.</summary>
     public void Send(PendingMarkers pending) => tasks.Start("writing transaction markers", () => DeliverAsync(pending));
 
     private async Task DeliverAsync(PendingMarkers pending)
     {
+        Commits.Add(pending);
+
         // The caller is whichever thread has seen the decision committed, perhaps one that serves connections.
         await tasks.Threads.Yield().ConfigureAwait(false);
         try
         {
+            await Commits.PassAsync(pending, areWritten: false).ConfigureAwait(false);
             int failures = 0;
             var left = pending.Transaction.Partitions;
             while (pending.Marker is { } marker)
@@ -39,7 +45,7 @@ internal sealed partial class TransactionMarkers(
                 try
                 {
                     left = await WriteAsync(left, marker, pending.Transaction.Version).ConfigureAwait(false);
-                    if (left.IsEmpty && await pending.TryCompleteAsync().ConfigureAwait(false))
+                    if (left.IsEmpty && await TryCompleteAsync(pending).ConfigureAwait(false))
                     {
                         return;
                     }
@@ -56,8 +62,15 @@ internal sealed partial class TransactionMarkers(
         }
         finally
         {
+            Commits.Remove(pending);
             metrics.OnDone(pending);
         }
+    }
+
+    private async Task<bool> TryCompleteAsync(PendingMarkers pending)
+    {
+        await Commits.PassAsync(pending, areWritten: true).ConfigureAwait(false);
+        return await pending.TryCompleteAsync().ConfigureAwait(false);
     }
 
     /// <summary>Tries to write all markers once, and returns the partitions that still need theirs.</summary>

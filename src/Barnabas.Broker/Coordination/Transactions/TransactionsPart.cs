@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Barnabas.Broker.Backups;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.History;
 using Barnabas.Broker.Metadata;
@@ -60,6 +61,11 @@ internal sealed class TransactionsPart : BackgroundPart
 
     /// <summary>Checks what producers write.</summary>
     public TransactionGate Gate { get; }
+
+    public CommitGate Commits => _markers.Commits;
+
+    public FindShard Shards =>
+        partition => Coordinator.AskAsync<TransactionShard>(partition, static (shard, decision, reply) => decision.Reply(reply, shard));
 
     public override IEnumerable<IMetadataPublisher> Subscribers => [_metadata.Hosting.Before(Coordinator)];
 

@@ -32,6 +32,9 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>Describes the two tiers of a topic's partitions. Null without a remote store.</summary>
     public Func<HistoryQuery, IEnumerable<HistoryEvent>>? TieringStatus { get; set; }
 
+    /// <summary>Says how old the saved copy of a topic is.</summary>
+    public Func<HistoryQuery, IEnumerable<HistoryEvent>>? BackupStatus { get; set; }
+
     /// <summary>Describes what the leaderless partitions of a topic wait for, on all brokers. Set before the node starts.</summary>
     public Func<HistoryQuery, Task<List<(int Partition, string Text)>>>? ElectionStatus { get; set; }
 
@@ -67,6 +70,7 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
             (await status(query.Name).ConfigureAwait(false)).Select(line => Now(line.Text) with { Topic = line.Topic }),
         HistoryKind.Balancer when BalancerStatus is { } status => status().Select(Now),
         HistoryKind.Topic => (DiskStatus?.Invoke(query) ?? []).Concat(TieringStatus?.Invoke(query) ?? [])
+            .Concat(BackupStatus?.Invoke(query) ?? [])
             .Concat(await FindElectionsAsync(query).ConfigureAwait(false)),
         _ => [],
     };

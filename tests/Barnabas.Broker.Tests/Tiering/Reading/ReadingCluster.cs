@@ -27,6 +27,7 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
     public static readonly Dictionary<string, string> Settings = new()
     {
         ["barnabas.remote.storage.url"] = "file:///C:/store",
+        ["barnabas.remote.storage.backup.records"] = "false",
         [MaxWaitKey] = $"{LongPollMs}",
         ["remote.log.manager.task.interval.ms"] = "30",
         ["rlmm.config.remote.log.metadata.topic.num.partitions"] = "1",

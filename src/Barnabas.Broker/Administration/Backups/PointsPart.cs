@@ -1,0 +1,212 @@
+using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Broker.Metrics;
+using Barnabas.Broker.Modes;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Peers;
+using Barnabas.Broker.RemoteLogs;
+using Barnabas.Broker.Requests;
+using Barnabas.Broker.Tiering;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.History;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Tiering.Stores;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Backups;
+
+/// <summary>Saves the records of all topics in the remote store, as one restore point in each interval. No write waits for it.</summary>
+internal sealed class PointsPart : BackgroundPart
+{
+    /// <summary>A leader may be changing, so this many rounds in a row are repeated early, and not reported.</summary>
+    private const int QuickRetries = 5;
+
+    private static readonly TimeSpan MaxTick = TimeSpan.FromSeconds(5);
+
+    private readonly NodeContext _node;
+    private readonly RemoteTier _tier;
+    private readonly QuorumMetadata _cluster;
+    private readonly CommitGate _commits;
+    private readonly TimeSpan _interval;
+    private readonly PeerLinks _peers;
+    private readonly RoundMember _member;
+    private readonly RoundLeader _leader;
+    private volatile Tuple<long, HashSet<Guid>>? _kept;
+    private int _failures;
+
+    public PointsPart(
+        NodeContext node,
+        NodeLinks links,
+        QuorumMetadata cluster,
+        RemoteTier tier,
+        PartitionTable partitions,
+        CommitGate commits,
+        FindShard shards,
+        DiskThreads disk)
+        : base(node.NewTasks(node.Logging.CreateLogger<BackupPart>()))
+    {
+        _node = node;
+        _tier = tier;
+        _cluster = cluster;
+        _commits = commits;
+        _interval = TimeSpan.FromMilliseconds(node.Configuration.Get(TieredStorageConfigs.RemoteStorageBackupIntervalMs));
+        ILogger logger = node.Logging.CreateLogger<BackupPart>();
+        string listener = node.Configuration.InterBrokerListenerName;
+        var options = links.To(listener, $"broker-{node.Id}-backup", logger) with
+        {
+            FailureLevel = LogLevel.Debug,
+            Connection = links.Connection with { RequestTimeout = RoundLinks.SaveTimeout },
+        };
+        _peers = new PeerLinks(listener, options, Tasks, node.NewRandom());
+        _member = new RoundMember(partitions, commits, shards, tier.Store, disk, Tasks, node.NewRandom());
+        var members = new RoundLinks(node.Id, _member, _peers, () => cluster.Image, Tasks);
+        _leader = new RoundLeader(node, members, new MetadataBarrier(cluster, Tasks), tier.Problems, _interval, Tasks);
+        Consent = new BackupConsent(node, logger);
+        tier.KeepsDeletedAsync = KeepsDeletedAsync;
+        node.History.BackupStatus = EventsOf;
+    }
+
+    public BackupConsent Consent { get; }
+
+    /// <summary>Whether recent points have taken in this broker's logs, and with them its offsets and schemas.</summary>
+    public bool IsSaving => Consent.Configured != false
+        && _member.Latest?.SavedAt is { } at
+        && _node.Time.GetElapsedTime(at) < (2 * _interval) + MaxTick;
+
+    private long NowMs => _node.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private long AgeSeconds => _member.Latest?.ConsistentAtMs is { } at ? Math.Max(0, NowMs - at) / 1000 : -1;
+
+    private TimeSpan Tick => _interval < MaxTick ? _interval : MaxTick;
+
+    public IApiHandler WithQueries(IApiHandler handler) => handler.Key == ApiKey.DescribeCluster
+        ? new RoundQueryHandler(handler, _node.Configuration.InterBrokerListenerName, _member, _node.Threads)
+        : handler;
+
+    public override Task StartAsync(CancellationToken cancellation)
+    {
+        Tasks.StartLoop("making restore points", LeadAsync);
+        Tasks.Every("ending abandoned rounds of the backup", RoundLinks.SaveTimeout / 3, _member.EndAbandoned);
+        return Task.CompletedTask;
+    }
+
+    public override void DeclareMetrics(Instruments instruments)
+    {
+        instruments.Gauge(
+            "barnabas.backup.age.seconds", "Age of the newest consistent restore point; -1 if this broker knows none.", () => AgeSeconds);
+        instruments.Gauge(
+            "barnabas.backup.pause.microseconds",
+            "How long the last round of the backup held commit markers.",
+            () => (long)_commits.LastPause.TotalMicroseconds);
+    }
+
+    public override ValueTask DisposeAsync() => _peers.DisposeAsync();
+
+    private async Task LeadAsync()
+    {
+        TimeSpan wait = Tick;
+        while (true)
+        {
+            await Tasks.DelayAsync(wait > TimeSpan.Zero ? wait : TimeSpan.Zero).ConfigureAwait(false);
+            try
+            {
+                wait = await LeadOnceAsync().ConfigureAwait(false);
+            }
+            catch (ObjectStoreException failure)
+            {
+                wait = OnFailed(failure);
+            }
+        }
+    }
+
+    /// <summary>Returns the time until the next round.</summary>
+    private async Task<TimeSpan> LeadOnceAsync()
+    {
+        long began = _node.Time.GetTimestamp();
+        if (await FindLedAsync().ConfigureAwait(false) is not { } backup)
+        {
+            _failures = 0;
+            _tier.Problems.Forget(TieringWork.Points, partition: null);
+            _tier.Problems.Forget(TieringWork.BackupSweep, partition: null);
+            return Tick;
+        }
+
+        var (flaw, hasMore) = await _leader.RunAsync(backup).ConfigureAwait(false);
+        TimeSpan wait = _interval - _node.Time.GetElapsedTime(began);
+        if (flaw is null)
+        {
+            _failures = 0;
+            _tier.Problems.OnSucceeded(TieringWork.Points, partition: null);
+        }
+        else
+        {
+            wait = OnFailed(new ObjectStoreException(StoreFault.Unavailable, flaw));
+        }
+
+        return hasMore ? TimeSpan.Zero : wait;
+    }
+
+    /// <summary>Returns null unless this broker has to lead the rounds.</summary>
+    private async Task<BackupStore?> FindLedAsync()
+    {
+        if (Consent.Configured == false || _tier.Metadata.Image is not { } topic || topic.Partitions[0].Leader != _node.Id)
+        {
+            return null;
+        }
+
+        await _tier.Claim.RequireAsync(Tasks.Stopping).ConfigureAwait(false);
+        var backup = new BackupStore(_tier.Store, topic.Id);
+        return await Consent.IsGivenAsync(backup, topic.Partitions[0].LeaderEpoch, Tasks.Stopping).ConfigureAwait(false) ? backup : null;
+    }
+
+    private TimeSpan OnFailed(ObjectStoreException failure)
+    {
+        if (++_failures <= QuickRetries || Tasks.IsStopping)
+        {
+            return Tick;
+        }
+
+        _tier.Problems.OnFailed(TieringWork.Points, partition: null, failure);
+        return _interval;
+    }
+
+    /// <summary>Only a yes is remembered, because a no leads to a deletion.</summary>
+    private async Task<bool> KeepsDeletedAsync(Guid topicId)
+    {
+        long retentionMs = _node.Current.Value.Get(TieredStorageConfigs.BackupDeletedRetentionMs);
+        if (Consent.Configured == false || retentionMs == 0 || _tier.Metadata.Image is not { } topic)
+        {
+            return false;
+        }
+
+        if (_kept is { } known && known.Item2.Contains(topicId) && _node.Time.GetElapsedTime(known.Item1) < 10 * _interval)
+        {
+            return true;
+        }
+
+        PointList? list = await new BackupStore(_tier.Store, topic.Id)
+            .ReadAsync(PointList.Name, BackupJson.Default.PointList, Tasks.Stopping).ConfigureAwait(false);
+        HashSet<Guid> kept = list is null
+            ? []
+            : [.. list.Latest.Logs.Select(static log => log.TopicId), .. list.Kept.SelectMany(static point => point.Topics)];
+        _kept = Tuple.Create(_node.Time.GetTimestamp(), kept);
+        return kept.Contains(topicId);
+    }
+
+    /// <summary>Only the leader of the rounds answers, so that the sentence comes once.</summary>
+    private IEnumerable<HistoryEvent> EventsOf(HistoryQuery query)
+    {
+        if (_tier.Metadata.Image?.Partitions[0].Leader != _node.Id || _cluster.Image.Topics.Find(query.Name) is not { } topic)
+        {
+            return [];
+        }
+
+        string text = AgeSeconds switch
+        {
+            < 0 => "the store has no consistent restore point, so what a restore would lose is unknown",
+            _ when !SavedTopics.CanSave(topic.Name) || _member.Latest!.Excluded.Contains(topic.Id) => "the topic is excluded",
+            long age => $"the newest restore point is {age} s old, and later records are not saved yet",
+        };
+        return [new HistoryEvent(NowMs, _node.Id, $"backup: {text}") { Topic = topic.Name }];
+    }
+}

@@ -1,0 +1,113 @@
+using System.Text.Json.Serialization;
+
+namespace Barnabas.Broker.Backups;
+
+/// <summary>Names all points and, through its indexes, all packs. Replacing it is what makes a round count. Immutable.</summary>
+internal sealed record PointList : BackupDocument
+{
+    public const string Name = "points.json";
+
+    /// <summary>The folder of its objects. A list that is begun anew has another, so it deletes nothing of a lost one.</summary>
+    public required Guid Series { get; init; }
+
+    public required RestorePoint Latest { get; init; }
+
+    public required IReadOnlyList<KeptPoint> Kept { get; init; }
+
+    /// <summary>Reading them and their packs in order gives each log's batches in order.</summary>
+    public required IReadOnlyList<string> Indexes { get; init; }
+
+    public long IntervalMs { get; init; }
+
+    /// <summary>The round whose objects were last swept.</summary>
+    public long SweptRound { get; init; }
+
+    /// <summary>When the last round began that found new records.</summary>
+    public long GrewAtMs { get; init; }
+
+    /// <summary>Null if the latest point is consistent, or none ever was.</summary>
+    [JsonIgnore]
+    public KeptPoint? LastConsistent => Kept.FirstOrDefault(static kept => kept.Reason == KeptFor.Consistency);
+
+    [JsonIgnore]
+    public long? ConsistentAtMs => Latest.Flaw is null ? Latest.TakenAtMs : LastConsistent?.TakenAtMs;
+}
+
+/// <summary>The state of the cluster that one round has saved. Immutable.</summary>
+internal sealed record RestorePoint : BackupDocument
+{
+    public required long Round { get; init; }
+
+    /// <summary>When the round began. A consistent point has all that was committed before.</summary>
+    public required long TakenAtMs { get; init; }
+
+    public required ClusterBackup Cluster { get; init; }
+
+    public required IReadOnlyList<SavedLog> Logs { get; init; }
+
+    /// <summary>The topics whose records are not saved.</summary>
+    public required IReadOnlyList<Guid> Excluded { get; init; }
+
+    /// <summary>A sentence that says why the logs do not belong together; null if the point is consistent.</summary>
+    public string? Flaw { get; init; }
+}
+
+/// <summary>An earlier point, in an object of its own. It has the records of <paramref name="Topics"/>, if they are deleted.</summary>
+internal sealed record KeptPoint(string Name, KeptFor Reason, long Round, long TakenAtMs, long KeptAtMs, IReadOnlyList<Guid> Topics);
+
+/// <summary>The numbers are stored.</summary>
+internal enum KeptFor
+{
+    /// <summary>No later point is consistent.</summary>
+    Consistency = 0,
+
+    /// <summary>The cluster has lost records of it, as in an unclean election.</summary>
+    Loss = 1,
+
+    Deletion = 2,
+}
+
+/// <summary>What a point has of one partition.</summary>
+internal sealed record SavedLog(Guid TopicId, int Partition, LogCopy Copy)
+{
+    /// <summary>A new copy, which replaces the other when it has caught up.</summary>
+    public LogCopy? Draft { get; init; }
+
+    [JsonIgnore]
+    public (Guid TopicId, int Partition) Key => (TopicId, Partition);
+
+    [JsonIgnore]
+    public IEnumerable<LogCopy> Copies => Draft is null ? [Copy] : [Copy, Draft];
+}
+
+/// <summary>A copy of a log, which only grows at its end and shrinks at its start.</summary>
+/// <param name="Generation">The round in which it was begun. Its ranges in the packs carry this number.</param>
+/// <param name="Start">The log start offset.</param>
+/// <param name="From">The records below it are in tiered segments, and the others in packs.</param>
+/// <param name="End">Exclusive.</param>
+internal sealed record LogCopy(long Generation, long Start, long From, long End)
+{
+    /// <summary>The leader epoch of the last record, or -1.</summary>
+    public int LastEpoch { get; init; } = -1;
+
+    /// <summary>The tiered segment that ends at <see cref="From"/>.</summary>
+    public Guid? After { get; init; }
+
+    /// <summary>All that was packed for it.</summary>
+    public long Bytes { get; init; }
+
+    /// <summary>The round in which it was begun, or last up to date.</summary>
+    public long Round { get; init; }
+
+    /// <summary>When that round began.</summary>
+    public long AsOfMs { get; init; }
+
+    /// <summary>The producers whose transactions commit if they are open at the end. All others abort.</summary>
+    public IReadOnlyList<long>? Commits { get; init; }
+
+    /// <summary>Whether the store has lost a part of it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDamaged { get; init; }
+
+    public bool Needs(PackRange range) => range.Generation == Generation && Math.Max(range.Start, From) < Math.Min(range.End, End);
+}

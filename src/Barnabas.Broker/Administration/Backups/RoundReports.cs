@@ -1,0 +1,117 @@
+using Barnabas.Metadata;
+using Barnabas.Metadata.Images;
+
+namespace Barnabas.Broker.Backups;
+
+/// <summary>Collects what the brokers report in one round, and makes the point from it. No I/O; owned by the round.</summary>
+internal sealed class RoundReports(IEnumerable<int> brokers)
+{
+    private readonly Dictionary<int, string> _errors = [];
+    private readonly Dictionary<int, IReadOnlyList<LedLog>> _led = [];
+    private readonly HashSet<LedLog> _coordinators = [];
+    private readonly List<OpenCommit> _commits = [];
+    private readonly List<LogOutcome> _outcomes = [];
+
+    /// <summary>The brokers that have done every step so far.</summary>
+    public List<int> Members { get; } = [.. brokers.Order()];
+
+    public List<Pack> Packs { get; } = [];
+
+    public bool HasTimedOut { get; private set; }
+
+    public bool HasMore { get; private set; }
+
+    public bool HasLost => _outcomes.Exists(static outcome => outcome.HasLost);
+
+    /// <summary>Returns the logs that a broker has marked, although newer metadata has another leader epoch.</summary>
+    public IEnumerable<LedLog> OutdatedOf(int broker, TopicsImage topics) =>
+        _led[broker].Where(log => topics.Partition(log.TopicId, log.Partition)?.LeaderEpoch != log.LeaderEpoch);
+
+    public IEnumerable<(Guid TopicId, int Partition)> LedBy(int broker) => _led[broker].Select(static log => (log.TopicId, log.Partition));
+
+    public void Add(int broker, RoundStep step, RoundReply reply)
+    {
+        if (reply.Error is not null)
+        {
+            _errors[broker] = reply.Error;
+            Members.Remove(broker);
+        }
+        else if (step == RoundStep.Prepare)
+        {
+            _led[broker] = reply.Led ?? [];
+        }
+        else
+        {
+            _coordinators.UnionWith(reply.Led ?? []);
+            _commits.AddRange(reply.Commits ?? []);
+            _outcomes.AddRange(reply.Outcomes ?? []);
+            Packs.AddRange(reply.Packs ?? []);
+            HasTimedOut |= reply.HasTimedOut;
+            HasMore |= reply.HasMore;
+        }
+    }
+
+    /// <summary>A log that nobody has saved stays as it was.</summary>
+    /// <param name="setup">The round.</param>
+    /// <param name="before">The logs of the last point.</param>
+    /// <param name="topics">From after the marks, so that equal epochs prove that those came from the leaders.</param>
+    /// <param name="cluster">From the same metadata.</param>
+    public RestorePoint ToPoint(
+        RoundSetup setup, IReadOnlyDictionary<(Guid, int), SavedLog> before, TopicsImage topics, ClusterBackup cluster)
+    {
+        var outcomes = _outcomes.ToDictionary(static outcome => outcome.Log.Key);
+        var commits = _commits.ToLookup(static open => (open.Topic, open.Partition), static open => open.ProducerId);
+        string? flaw = HasTimedOut ? "The brokers responded more slowly than commits may be held." : FlawOfCoordinators(topics);
+        List<SavedLog> logs = [];
+        var wanted = cluster.Topics.Where(static topic => SavedTopics.CanSave(topic.Name)).ExceptBy(setup.Excluded, static topic => topic.Id);
+        foreach (SavedTopic topic in wanted)
+        {
+            foreach (var (index, partition) in topics.Find(topic.Id)!.Partitions.Index())
+            {
+                LogOutcome? outcome = outcomes.GetValueOrDefault((topic.Id, index));
+                if (outcome is { Shortfall: null })
+                {
+                    long[] producers = [.. commits[(topic.Name, index)].Order()];
+                    logs.Add(outcome.Log with { Copy = outcome.Log.Copy with { Commits = producers is [] ? null : producers } });
+                    continue;
+                }
+
+                flaw ??= Describe($"{topic.Name}-{index}", partition, outcome?.Shortfall ?? "its leader is new, or lacks replicas in sync");
+                if ((outcome?.Log ?? before.GetValueOrDefault((topic.Id, index))) is { } behind)
+                {
+                    logs.Add(behind);
+                }
+            }
+        }
+
+        return new RestorePoint
+        {
+            WriterEpoch = cluster.WriterEpoch,
+            Round = setup.Round,
+            TakenAtMs = setup.TakenAtMs,
+            Cluster = cluster,
+            Logs = logs,
+            Excluded = setup.Excluded,
+            Flaw = flaw,
+        };
+    }
+
+    private string? FlawOfCoordinators(TopicsImage topics) => topics.Find(TopicName.TransactionState) is { } topic
+        ? topic.Partitions.Index()
+            .Where(one => !_coordinators.Contains(new LedLog(topic.Id, one.Index, one.Item.LeaderEpoch)))
+            .Select(one => Describe($"{topic.Name}-{one.Index}", one.Item, "its coordinator is loading, or lacks replicas in sync"))
+            .FirstOrDefault()
+        : null;
+
+    private string Describe(string name, PartitionRegistration partition, string otherwise)
+    {
+        if (partition.Leader == PartitionRegistration.NoLeader)
+        {
+            return $"{name} has no leader.";
+        }
+
+        return _errors.TryGetValue(partition.Leader, out string? error)
+            ? $"Broker {partition.Leader}, which leads {name}, has saved nothing. {error}"
+            : $"{name} is behind, because {otherwise}.";
+    }
+}

@@ -1,0 +1,17 @@
+using Barnabas.Storage;
+
+namespace Barnabas.Broker.Restoring;
+
+/// <summary>The machine that a restore runs on.</summary>
+internal sealed record RestoreContext(StorageContext Storage, Random Random)
+{
+    /// <summary>Gets what the operator must know before the restore ends.</summary>
+    public Action<string> Tell { get; init; } = static _ => { };
+
+    /// <summary>Gets the bytes that are done, and their total.</summary>
+    public Action<long, long> OnProgress { get; init; } = static (_, _) => { };
+
+    public TimeProvider Time => Storage.Time;
+
+    public long NowMs => Storage.Now;
+}

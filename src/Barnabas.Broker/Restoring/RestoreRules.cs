@@ -1,0 +1,131 @@
+using Barnabas.Broker.Backups;
+using Barnabas.Broker.Configuration;
+using Barnabas.Metadata;
+using Barnabas.Metadata.Features;
+using Barnabas.Storage.Tiering.Catalog;
+
+namespace Barnabas.Broker.Restoring;
+
+/// <summary>Each method returns why a restore must not go on, or null if it may. Pure.</summary>
+internal static class RestoreRules
+{
+    /// <summary>A broker counts as stopped when it has missed this many heartbeats.</summary>
+    private const int MissedHeartbeats = 3;
+
+    /// <summary>For slow rounds, and for clocks that differ.</summary>
+    private const long SlackMs = 30_000;
+
+    /// <summary>The operator has to choose if consistency costs the records of more than this time.</summary>
+    private const long MaxGivenUpMs = 3_600_000;
+
+    public static bool IsRecent(Heartbeat beat, long nowMs) => nowMs < SilentFrom(beat);
+
+    /// <param name="clusterId">The cluster that owns the store.</param>
+    /// <param name="heartbeats">Those of its brokers.</param>
+    /// <param name="isRestored">Whether a restore has created it.</param>
+    /// <param name="nowMs">The time on this machine.</param>
+    public static string? WhyNoTakeover(string clusterId, IReadOnlyList<Heartbeat> heartbeats, bool isRestored, long nowMs)
+    {
+        string join = $"If this node belongs to that cluster, use --cluster-id {clusterId}.";
+        if (isRestored && heartbeats.Count == 0)
+        {
+            return $"Another restore has created cluster {clusterId}, which has not started yet. {join} To start over, add --force.";
+        }
+
+        if (heartbeats.Where(beat => IsRecent(beat, nowMs)).MaxBy(SilentFrom) is not { } latest)
+        {
+            return null;
+        }
+
+        return $"Cluster {clusterId} seems to be running: its broker {latest.BrokerId} "
+            + $"wrote to the store at {RestoreWords.Time(latest.WrittenAtMs)}. "
+            + $"Stop all its nodes, and wait until {RestoreWords.Time(SilentFrom(latest))} or add --force.{(isRestored ? " " + join : "")}";
+    }
+
+    /// <summary>A plan is out of date for a node once that has run, and for a controller once the quorum has.</summary>
+    public static string? WhyTooLate(string clusterId, IReadOnlyList<Heartbeat> heartbeats, BrokerConfiguration node) =>
+        heartbeats.Any(beat => beat.BrokerId == node.NodeId || !node.IsBroker)
+            ? $"Cluster {clusterId} has already run{(node.IsBroker ? $" with broker {node.NodeId}" : "")}. "
+                + "If only this node lacks its data, prepare it "
+                + "with barnabas storage format, and it copies from the others. If all nodes do, restore with a new --cluster-id."
+            : null;
+
+    public static string? WhyNoMember(ClusterBackup cluster, BrokerConfiguration node) =>
+        node.IsBroker && !cluster.Brokers.Contains(node.NodeId)
+        ? $"This is broker {node.NodeId}, but the replicas belong on {RestoreWords.Brokers(cluster.Brokers)}. "
+            + "Set node.id to one of those, or name "
+            + "all brokers of the new cluster with --brokers."
+        : null;
+
+    public static string? WhyNoDefaultPoint(RestoreFacts facts)
+    {
+        if (facts.Point is not { IsConsistent: true, List: var list, Point: var point })
+        {
+            return null;
+        }
+
+        var uploads = facts.Stored.Values.SelectMany(static stored => stored.Segments).Select(static segment => segment.EventTimestampMs);
+        long newest = uploads.Append(list.GrewAtMs).Max();
+        return newest - point.TakenAtMs > Math.Max(MaxGivenUpMs, 2 * list.IntervalMs)
+            ? $"The last consistent point is from {RestoreWords.Time(point.TakenAtMs)}, but the store has records up to "
+                + $"{RestoreWords.Time(newest)}. Give those up with --point {point.Round}, or accept partial transactions "
+                + $"with --point {ChosenPoint.Latest}."
+            : null;
+    }
+
+    /// <summary>Consumers stop at a missing segment, but would pass the records of a missing pack without noticing.</summary>
+    public static string? WhyIncomplete(RestoreFacts facts)
+    {
+        const int Shown = 10;
+        IReadOnlyList<string> damage = facts.Packs?.Damage ?? [];
+        if (facts is { Point: null, HasPacks: true })
+        {
+            damage = [$"The backup has packs, but lacks its {PointList.Name}."];
+        }
+
+        return damage.Count == 0
+            ? null
+            : $"{string.Join(' ', damage.Take(Shown))}{(damage.Count > Shown ? " A dry run lists the rest." : "")} "
+                + "Put the objects back, or add --accept-loss.";
+    }
+
+    /// <summary>Checks what the parser cannot. The names of topics become paths.</summary>
+    public static string? WhyUnusable(ClusterBackup cluster)
+    {
+        if (!cluster.Features.ContainsKey(FeatureName.MetadataVersion))
+        {
+            return $"It has no {FeatureName.MetadataVersion}.";
+        }
+
+        foreach (var (feature, level) in cluster.Features)
+        {
+            if (!SupportedFeatures.All.TryGetValue(feature, out VersionRange supported) || !supported.Contains(level))
+            {
+                return $"It has {feature} at level {level}, which this release does not support. Use the release that the cluster ran.";
+            }
+        }
+
+        HashSet<string> names = [];
+        HashSet<Guid> ids = [];
+        foreach (SavedTopic topic in cluster.Topics)
+        {
+            bool isValid = TopicName.Fault(topic.Name) is null && topic.Name != TopicName.ClusterMetadata;
+            if (!isValid || !names.Add(topic.Name) || !ids.Add(topic.Id))
+            {
+                return $"The topic '{topic.Name}' has an invalid name, or the name or the id of another.";
+            }
+
+            if (topic.Partitions.Count == 0 || !topic.Partitions.All(IsValid))
+            {
+                return $"The topic {topic.Name} has no partitions, or one with invalid replicas or an invalid leader epoch.";
+            }
+        }
+
+        return names.Contains(RemoteMetadataRecords.Topic) ? null : $"It lacks the topic {RemoteMetadataRecords.Topic}.";
+
+        bool IsValid(SavedPartition partition) => partition is { Replicas.Count: > 0, LeaderEpoch: >= 0 and < int.MaxValue / 2 }
+            && partition.Replicas.Intersect(cluster.Brokers).Count() == partition.Replicas.Count;
+    }
+
+    private static long SilentFrom(Heartbeat beat) => beat.WrittenAtMs + (MissedHeartbeats * beat.IntervalMs) + SlackMs;
+}

@@ -1,0 +1,234 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using Barnabas.Client;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Producing;
+using Barnabas.Client.Records;
+using Barnabas.Tools.Tests.Running;
+
+namespace Barnabas.Tools.Tests.Restoring;
+
+/// <summary>A cluster that saves the records of all its topics.</summary>
+public sealed class RestorePointTests
+{
+    private const string Backup = "barnabas.remote.storage.backup.";
+
+    private static readonly TopicPartition Orders = new("orders", 0);
+    private static readonly TopicPartition Plain = new("plain", 0);
+    private static readonly TopicPartition Table = new("table", 0);
+
+    [Fact]
+    public async Task Quiet_untiered_and_compacted_topics_come_back_twice_with_whole_transactions_offsets_and_schemas()
+    {
+        await using var site = await StartAsync(1, (Backup + "exclude.topics", "scr*,__*"));
+        await site.Kafka.CreateTopicAsync("table", 1, ("cleanup.policy", "compact"));
+        await site.Kafka.CreateTopicAsync("scratch", 1);
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Table, "k0", "k1");
+        await LostCluster.SendAsync(producer, new TopicPartition("scratch", 0), "s0");
+        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [Plain] = new(1, "note") };
+        (await site.Kafka.Admin.AlterConsumerGroupOffsetsAsync("billing", offsets)).EnsureSuccess();
+        (await site.Kafka.Admin.AlterShareGroupOffsetsAsync("queue", new Dictionary<TopicPartition, long> { [Table] = 1 })).EnsureSuccess();
+        using var http = new HttpClient(new HttpClientHandler { UseProxy = false });
+        (await http.PostAsJsonAsync($"{site.Kafka.SchemaRegistryUrl}/subjects/a/versions", new { schema = "\"int\"" })).EnsureSuccessStatusCode();
+        await using var payer = await TransactAsync(site);
+
+        foreach (string clusterId in new[] { "second", "third" })
+        {
+            await site.NextPointAsync();
+            await site.LoseDisksAsync();
+            await site.RestoreAllAsync(clusterId);
+            await site.Kafka.StartAgainAsync();
+
+            Assert.Equal([(0, "a0"), (1, "a1"), (2, "committed")], await site.ReadAsync(Orders));
+            Assert.Equal([(0, "p0"), (1, "p1"), (2, "committed")], await site.ReadAsync(Plain));
+            Assert.Equal([(0, "k0"), (1, "k1")], await site.ReadAsync(Table));
+            Assert.Empty(await site.ReadAsync(new TopicPartition("scratch", 0)));
+        }
+
+        await using var consumer = site.Kafka.CreateConsumer<string, string>("billing");
+        OffsetAndMetadata committed = (await consumer.CommittedAsync([Plain]))[Plain];
+        Assert.Equal((1, "note"), (committed.Offset, committed.Metadata));
+        Assert.Equal(["k1"], await site.WorkAsync("queue", "table", 1));
+        Assert.Contains("int", await http.GetStringAsync($"{site.Kafka.SchemaRegistryUrl}/schemas/ids/1"));
+    }
+
+    [Fact]
+    public async Task A_deleted_topic_comes_back_with_its_committed_records_until_its_time_is_over()
+    {
+        await using var site = await StartAsync(1, ("log.segment.delete.delay.ms", "0"), ("barnabas.remote.storage.sweep.interval.ms", "400"));
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await using var payer = await TransactAsync(site);
+        await producer.SendAsync(new ProducerRecord<string, string>("orders", 0, 1234, "erase-me", null!, new Headers().Add("h", "v")));
+        (await site.Kafka.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [Orders] = 1 })).EnsureSuccess();
+        await Poll.UntilAsync("an upload", LostCluster.Bound, () => site.Files($"{2:D20}-*.rsm-manifest").Length > 0);
+        string cluster = $"--bootstrap-server {site.Kafka.BootstrapServers}";
+        (await OurTool.RunAsync("configs", $"{cluster} --alter --topic orders --add-config internal.segment.bytes=100000")).Succeeded();
+        await Poll.UntilAsync("the setting", LostCluster.Bound, () => site.Kafka.Broker.Image.Configurations.OfTopic("orders").ContainsValue("100000"));
+        await site.NextPointAsync();
+        (await site.Kafka.Admin.DeleteTopicsAsync(["orders"])).EnsureSuccess();
+        await site.Kafka.CreateTopicAsync("orders", 1);
+        await site.NextPointAsync(count: 6);
+
+        string[] flags = ["--config", site.WriteConfiguration(1), .. OurTool.Words($"--topic orders {cluster}")];
+        Assert.Contains("Choose a name with --as", (await OurTool.RunAsync("restore", flags)).Failed().Error);
+        Assert.Contains("░", (await OurTool.RunAsync("restore", [.. flags, "--as", "old"], isTerminal: true)).Succeeded().Out);
+        var records = await site.ReadAsync(new TopicPartition("old", 0), static record => record);
+        Assert.Equal(["a1", "committed", "erase-me"], records.Select(static record => record.Key));
+        Assert.Equal((1234, null, "v"), (records[2].Timestamp, records[2].Value, records[2].Headers[0].Text));
+        Assert.Equal("true", site.Kafka.Broker.Image.Configurations.OfTopic("old")["remote.storage.enable"]);
+
+        (await site.Kafka.Admin.DeleteTopicsAsync(["old"])).EnsureSuccess();
+        await SetAsync(site, "deleted.retention.ms=0");
+        await Poll.UntilAsync("the erasure", LostCluster.Bound, IsErased);
+
+        bool IsErased()
+        {
+            try
+            {
+                return site.Files("*.log") is [] && !site.Files("*.pack").Any(static path => File.ReadAllText(path).Contains("erase-me"));
+            }
+            catch (IOException)
+            {
+                // It was deleted meanwhile.
+                return false;
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Damage_is_named_before_anything_is_written()
+    {
+        await using var site = await StartAsync(1, (Backup + "interval.ms", "1000"));
+        await site.NextPointAsync();
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Plain, "victim");
+        await site.NextPointAsync();
+        await LostCluster.SendAsync(producer, Plain, "p3");
+        await site.NextPointAsync();
+        await site.LoseDisksAsync();
+        string pack = Assert.Single(site.Files("*.pack"), static path => File.ReadAllText(path).Contains("victim"));
+
+        File.WriteAllBytes(pack, [1, .. File.ReadAllBytes(pack)[1..]]);
+        Assert.Contains(Path.GetFileName(pack), (await site.RestoreAsync(1, "--verify --deep")).Failed().Error);
+
+        File.Delete(pack);
+        string[] objects = site.Objects();
+        Assert.Contains("plain-0 has no pack for offsets 2 to 2", (await site.RestoreAsync(1, "--verify")).Failed().Error);
+        Assert.Contains(Path.GetFileName(pack), (await site.RestoreAsync(1, "--cluster-id new --force")).Failed().Error);
+        Assert.Equal(objects, site.Objects());
+        Assert.False(Directory.Exists(site.Kafka.DataDirectory));
+        await UntilVerifyAsync(site, static result => result.Error.Contains("more than 2 backup intervals"));
+
+        await site.RestoreAllAsync("new", "--accept-loss");
+        await site.Kafka.StartAgainAsync();
+        Assert.Equal([(0, "p0"), (1, "p1"), (3, "p3")], await site.ReadAsync(Plain));
+    }
+
+    [Theory]
+    [InlineData("*.pack")]
+    [InlineData("*.index")]
+    public async Task What_the_store_has_lost_is_saved_anew(string pattern)
+    {
+        await using var site = await StartAsync(1, (Backup + "interval.ms", "500"), ("barnabas.remote.storage.sweep.interval.ms", "1000"));
+        await site.NextPointAsync();
+        await site.Kafka.Node(1).StopAsync();
+        Array.ForEach([.. site.Files(pattern).Where(static path => path.Contains("_barnabas"))], File.Delete);
+        Assert.Contains("has no pack", (await site.RestoreAsync(1, "--verify")).Failed().Error);
+
+        await site.Kafka.StartAgainAsync();
+        await UntilVerifyAsync(site, static result => result.ExitCode == 0);
+        Assert.Equal(2, EndOf(await site.NextPointAsync(), "plain"));
+    }
+
+    [Fact]
+    public async Task A_store_that_had_only_segments_gets_more_when_its_operator_agrees()
+    {
+        await using var site = await RestoreToolTests.StartAsync();
+        await SetAsync(site, "records=auto");
+        long changedAt = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        await site.UntilPromisedAsync("further backups", now => now.GetProperty("backupTime").GetInt64() > changedAt + 600);
+        Assert.Empty(site.Files("points.json"));
+        Assert.Contains("no consistent restore point", (await site.RestoreAsync(1, "--verify")).Failed().Error);
+
+        await SetAsync(site, "records=true");
+        Assert.Equal(4, EndOf(await site.NextPointAsync(), "orders"));
+    }
+
+    [Fact]
+    public async Task With_a_partition_offline_the_others_are_still_saved_and_the_last_consistent_point_stays()
+    {
+        await using var site = await StartAsync(3);
+        (await site.Kafka.Admin.CreateTopicsAsync([new NewTopic("single") { Assignments = [[3]] }])).EnsureSuccess();
+        await site.NextPointAsync();
+        await site.Kafka.Node(3).StopAsync();
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Plain, "p2");
+
+        await site.UntilPromisedAsync(
+            "the record", static now => EndOf(now, "plain") == 3 && $"{now}".Contains("single-0 has no leader"), "--point latest");
+        JsonElement promise = await site.DryRunAsync();
+        Assert.True(promise.GetProperty("consistent").GetBoolean());
+        Assert.Equal(2, EndOf(promise, "plain"));
+    }
+
+    [Fact]
+    public async Task A_start_on_empty_disks_keeps_the_point_from_before()
+    {
+        await using var site = await StartAsync(1);
+        await site.NextPointAsync();
+        await site.Kafka.Node(1).StopAsync();
+        Directory.Delete(Path.Combine(site.Kafka.DataDirectory, "plain-0"), recursive: true);
+        await site.Kafka.StartAgainAsync();
+        JsonElement promise = await site.NextPointAsync();
+        Assert.Equal(0, EndOf(promise, "plain"));
+
+        await site.LoseDisksAsync();
+        string warning = promise.GetProperty("warnings").EnumerateArray().Select(static one => $"{one}").First(static one => one.Contains("lost afterwards"));
+        await site.RestoreAllAsync("new", warning.Split(',')[0]);
+        await site.Kafka.StartAgainAsync();
+        Assert.Equal([(0, "p0"), (1, "p1")], await site.ReadAsync(Plain));
+    }
+
+    private static long EndOf(JsonElement promise, string topic) =>
+        promise.GetProperty("partitions").EnumerateArray().Single(row => row.GetProperty("topic").GetString() == topic).GetProperty("end").GetInt64();
+
+    private static Task UntilVerifyAsync(LostCluster site, Func<ToolResult, bool> isReached) => Poll.UntilAsync(
+        "the verdict", LostCluster.Bound, async () => isReached(await site.RestoreAsync(1, "--verify --deep")), everyMilliseconds: 100);
+
+    private static async Task SetAsync(LostCluster site, string setting) => (await OurTool.RunAsync(
+        "configs",
+        $"--bootstrap-server {site.Kafka.BootstrapServers} --alter --entity-type brokers --entity-default --add-config {Backup}{setting}")).Succeeded();
+
+    /// <summary>Commits a transaction in both topics, aborts one, and leaves one open.</summary>
+    private static async Task<KafkaProducer<string, string>> TransactAsync(LostCluster site)
+    {
+        var payer = site.Kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "payer" });
+        await payer.InitTransactionsAsync();
+        await SendAsync("committed");
+        await payer.CommitTransactionAsync();
+        await SendAsync("aborted");
+        await payer.AbortTransactionAsync();
+        await SendAsync("open");
+        return payer;
+
+        async Task SendAsync(string key)
+        {
+            payer.BeginTransaction();
+            await LostCluster.SendAsync(payer, Orders, key);
+            await LostCluster.SendAsync(payer, Plain, key);
+        }
+    }
+
+    private static async Task<LostCluster> StartAsync(int brokers, params (string Key, string Value)[] settings)
+    {
+        var site = await LostCluster.StartAsync(brokers, settings);
+        await site.CreateTieredAsync("orders");
+        await site.Kafka.CreateTopicAsync("plain", 1);
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, "a0", "a1");
+        await LostCluster.SendAsync(producer, Plain, "p0", "p1");
+        return site;
+    }
+}
