@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Producing;
 using Barnabas.Interop.Tests.Clusters;
 
 namespace Barnabas.Interop.Tests.Tiering;
@@ -27,6 +28,10 @@ public sealed class ApacheTieringTests(ITestOutputHelper output)
             await broker.StopAsync();
             await ApacheDecodesAsync(broker, tier);
 
+
+            // Apache's controller then replays a jump of the leader epochs, and its broker reads segments from both sides of it.
+            await ContinueAsync(BrokerKind.Barnabas);
+            await broker.KillAsync();
             await ContinueAsync(BrokerKind.Apache44);
             await broker.StopAsync();
             await ContinueAsync(BrokerKind.Barnabas);
@@ -107,6 +112,36 @@ public sealed class ApacheTieringTests(ITestOutputHelper output)
             await Poll.UntilAsync($"{transactions} transactions end", Ledger.Bound, async () =>
                 await ledger.WriteAsync(random.Next(1, 80), commits: random.Next(3) > 0) && --transactions == 0);
         }
+    }
+
+    [Fact]
+    public async Task Apache_brokers_lead_and_follow_across_a_jump_of_the_leader_epoch()
+    {
+        Storm.Require();
+        await RequireAsync();
+        await using Cluster cluster = await Cluster.StartSeparateAsync(BrokerKind.Apache44, BrokerKind.Apache);
+        await cluster.AgreesAsync();
+        await cluster.CreateTopicAsync(cluster.Brokers[0], name: "__remote_log_metadata");
+        string topic = await cluster.CreateTopicAsync(cluster.Brokers[0], replicas: 2);
+        await using var producer = new KafkaProducer<string?, string>(new ProducerOptions { BootstrapServers = cluster.Bootstrap });
+        await producer.SendAsync(new(topic, 0, null, null, "before"));
+
+        // The one that stops last leads afterwards.
+        foreach (BrokerProcess[] order in new[] { cluster.Brokers, [.. Enumerable.Reverse(cluster.Brokers)] })
+        {
+            int before = LastEpoch(order[1]);
+            await order[0].StopAsync();
+            await order[1].StopAsync();
+            await Task.WhenAll(order.Select(static broker => broker.StartAsync()));
+            await producer.SendAsync(new(topic, 0, null, null, "after"));
+            await Poll.UntilAsync("both replicas have a later epoch", Ledger.Bound, () => order.All(broker => LastEpoch(broker) > before));
+            Assert.InRange(LastEpoch(order[0]), 1 << 24, 1 << 30);
+        }
+
+        int LastEpoch(BrokerProcess broker) =>
+            File.ReadAllLines(Path.Combine(broker.PartitionDirectory(topic, 0), "leader-epoch-checkpoint")) is [_, _, .., string last]
+                ? int.Parse(last.Split(' ')[0])
+                : 0;
     }
 
     private static async Task RequireAsync()

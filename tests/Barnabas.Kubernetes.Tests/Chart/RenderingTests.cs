@@ -21,6 +21,16 @@ public sealed class RenderingTests
         Assert.Equal(manifests, (await HelmAsync(values, "template")).Out);
     }
 
+    [Fact]
+    public async Task Restore_names_the_new_cluster()
+    {
+        const string Id = "tUhPDcXgTYqq51kyxS8Cjg";
+        string manifests = (await HelmAsync($"clusterId=5L6g3nShT-eMCtK--X86sw,restoreAs={Id}", "template")).Succeeded().Out;
+
+        Assert.Contains($"\"clusterId\": \"{Id}\"", manifests);
+        Assert.Contains("\"restore\": true", manifests);
+    }
+
     [Theory]
     [InlineData("controlers=3", "controlers")]
     [InlineData("tls.secrets=tls", "secrets")]
