@@ -113,7 +113,11 @@ public sealed class TokenValidationTests : IDisposable
         };
         string content = $"{Encode(header)}.{Encode(claims)}";
         byte[] signature = key.SignData(Encoding.ASCII.GetBytes(content), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
-        SignedTokenValidator validator = new(settings, new(settings, NullLogger.Instance, TestTasks.On(TimeProvider.System)));
+        SigningKeys keys = new(settings, NullLogger.Instance, TestTasks.On(TimeProvider.System));
+
+        // Some verdicts need no key, and Windows deletes no file that is still being read.
+        await keys.GetAsync(id: null);
+        SignedTokenValidator validator = new(settings, keys);
         return Describe(await validator.ValidateAsync($"{content}.{Base64Url.EncodeToString(signature)}"));
     }
 }

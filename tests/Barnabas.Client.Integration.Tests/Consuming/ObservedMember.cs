@@ -86,9 +86,13 @@ internal sealed class ObservedMember : IConsumerRebalanceListener, IAsyncDisposa
     public async Task OnPartitionsRevokedAsync(IReadOnlyCollection<TopicPartition> partitions)
     {
         await NoteAsync("revoked", partitions);
-        if (_commits)
+        try
         {
-            await _consumer.CommitAsync();
+            await (_commits ? _consumer.CommitAsync() : Task.CompletedTask);
+        }
+        catch (CommitFailedException e) when (e.Code == ErrorCode.RebalanceInProgress && _stop.IsCancellationRequested)
+        {
+            // Members close one after another, so the previous one may have begun a rebalance.
         }
     }
 

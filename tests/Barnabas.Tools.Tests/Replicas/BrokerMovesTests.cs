@@ -85,7 +85,7 @@ public sealed partial class BrokerMovesTests : IAsyncLifetime
         $"brokers-{name}",
         tool,
         $"--bootstrap-server {_kafka.Node(1).Address} {arguments}",
-        static text => text.Replace("active.--", "active.\n--").Replace(Path.GetTempPath(), "{temp}/"));
+        static text => text.Replace("active.--", "active.\n--").ReplaceDirectory(Path.GetTempPath(), "{temp}/"));
 
     [GeneratedRegex("^by-(them|ours).*\n", RegexOptions.Multiline)]
     private static partial Regex OthersTopic();

@@ -13,13 +13,15 @@ public sealed class DirectoryMovesTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         await _cluster.InitializeAsync();
+        string target = Path.Combine(_cluster.LogDirectory, "b").Replace(@"\", @"\\");
+
         // The one in between gets the other directory.
         foreach (string topic in (string[])["by-them", "between", "by-ours"])
         {
             await _cluster.CreateTopicAsync(topic);
             File.WriteAllText(
                 Path.Combine(_cluster.LogDirectory, topic + ".json"),
-                $$"""{"version":1,"partitions":[{"topic":"{{topic}}","partition":0,"replicas":[1],"log_dirs":["{{_cluster.LogDirectory}}/b"]}]}""");
+                $$"""{"version":1,"partitions":[{"topic":"{{topic}}","partition":0,"replicas":[1],"log_dirs":["{{target}}"]}]}""");
         }
 
         await using var producer = new KafkaProducer<string, string>(new ProducerOptions { BootstrapServers = _cluster.BootstrapServers });

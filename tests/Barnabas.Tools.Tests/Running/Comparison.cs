@@ -28,7 +28,7 @@ internal static partial class Comparison
 
         string Named(string text, string by) => text.Replace(cluster.BootstrapServers, "{bootstrap}", StringComparison.Ordinal)
             .Replace(cluster.BootstrapServers.Split(':')[1], "{port}", StringComparison.Ordinal)
-            .Replace(cluster.LogDirectory, "{log.dirs}", StringComparison.Ordinal)
+            .ReplaceDirectory(cluster.LogDirectory, "{log.dirs}")
             .Replace("by-" + by, "by-{by}", StringComparison.Ordinal);
     }
 
@@ -43,7 +43,7 @@ internal static partial class Comparison
     {
         string[] words = OurTool.Words(arguments.Replace("{directory}", directory, StringComparison.Ordinal));
         return SameAsync(
-            name, tool, words, words, input, exitCode, static text => text, (text, _) => text.Replace(directory, "{directory}", StringComparison.Ordinal));
+            name, tool, words, words, input, exitCode, static text => text, (text, _) => text.ReplaceDirectory(directory, "{directory}"));
     }
 
     /// <summary>For arguments that say themselves how to connect.</summary>
@@ -53,6 +53,12 @@ internal static partial class Comparison
 
         string[] By(string by) => OurTool.Words(arguments.Replace("{by}", by, StringComparison.Ordinal));
     }
+
+    /// <summary>Gives a directory a name, and the paths below it slashes. Windows has backslashes, which JSON doubles.</summary>
+    public static string ReplaceDirectory(this string text, string directory, string name) => Regex.Replace(
+        text,
+        string.Join(@"(?:/|\\+)", directory.Split('/', '\\').Select(Regex.Escape)) + @"([\w\\/.-]*)",
+        path => name + path.Groups[1].Value.Replace(@"\\", "/").Replace('\\', '/'));
 
     private static async Task<ToolResult> SameAsync(string name, string tool, string[] theirs, string[] ours, string input, int? exitCode, Func<string, string> shape, Func<string, string, string> named)
     {
