@@ -11,7 +11,6 @@ using Barnabas.Storage.Loading;
 using Barnabas.Storage.Logs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
-using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage;
 
@@ -142,11 +141,6 @@ public sealed class PartitionLog
     internal LogFlusher Flusher { get; }
 
     internal LogTiering Tiering { get; }
-
-    internal RemoteLog? Remote => Tiering.Remote;
-
-    internal ErrorCode RestartAfter(RemoteSegment segment, SegmentEndState endState, long logStart, int? leaderEpoch) =>
-        Tiering.RestartAfter(segment, endState, logStart, leaderEpoch);
 
     internal LogProducers Producers { get; }
 
