@@ -17,7 +17,7 @@ internal static class SampleRun
     {
         await OneConsole.WaitAsync();
         TextWriter console = Console.Out;
-        var output = new StringWriter();
+        var output = new StringWriter { NewLine = "\n" };
         try
         {
             Console.SetOut(TextWriter.Synchronized(output));
