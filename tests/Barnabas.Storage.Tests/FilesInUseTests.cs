@@ -62,7 +62,7 @@ public sealed class FilesInUseTests : IDisposable
 
         Assert.False(log.RollAndCompact(_windows.Now));
         Assert.Equal(before, log.Committed());
-        Assert.Equal(files, _windows.Disk.Files(log.DirectoryPath));
+        Assert.Equal(files.Where(static file => !file.Contains(".chain-", StringComparison.Ordinal)), _windows.Disk.Files(log.DirectoryPath));
 
         _windows.Disk.Release(Path.Combine(log.DirectoryPath, name));
         Assert.True(log.RollAndCompact(_windows.Now));

@@ -174,6 +174,44 @@ public sealed class LogMaintenanceTests : IDisposable
         Assert.Equal(1, Fill(manager, 0, OneBatchPerSegment, batches: 0).LogEndOffset);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Segment_that_was_deleted_whole_is_a_hole(bool isOfOtherSoftware)
+    {
+        LogManager first = Open();
+        Fill(first, 0, OneBatchPerSegment, batches: 5);
+        first.Shutdown(1);
+        if (isOfOtherSoftware)
+        {
+            Array.ForEach(Directory.GetFiles(_root.Combine("t-0"), "*.deleted"), File.Delete);
+            Open().Shutdown(1);
+        }
+
+        Array.ForEach(Directory.GetFiles(_root.Combine("t-0"), $"{2:D20}.*"), File.Delete);
+        using LogManager manager = Open();
+
+        Assert.Equal([(2L, 3L)], manager.Logs.Single().Damage.HolesAfter(0));
+        Assert.Equal((5L, -1L), (manager.Logs.Single().LogEndOffset, manager.PreviousBrokerEpoch));
+    }
+
+    [Fact]
+    public void Gap_that_a_cut_leaves_between_segments_is_no_hole()
+    {
+        LogManager first = Open();
+        PartitionLog log = Fill(first, 0, OneBatchPerSegment);
+        log.AppendAsFollower(Batch.Of(1, baseOffset: 9, leaderEpoch: 0));
+        log.TruncateTo(6);
+        log.Roll();
+        Fill(first, 0, OneBatchPerSegment, batches: 4);
+        first.Shutdown(1);
+
+        File.Delete(_root.Combine("t-0", $"{7:D20}.log"));
+        using LogManager manager = Open();
+
+        Assert.Equal([(7L, 8L)], manager.Logs.Single().Damage.HolesAfter(0));
+    }
+
     [Fact]
     public void Gap_without_a_note_stays_after_a_second_crash()
     {

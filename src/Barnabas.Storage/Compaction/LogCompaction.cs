@@ -252,6 +252,8 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher, RemoteHi
                     throw new OperationCanceledException("The topic is no longer compacted.");
                 }
 
+                state.Chain?.BreakBelow(segments[at + old.Length].BaseOffset);
+
                 // From the last to the first, because a start discards the .swap files that follow a .cleaned one.
                 for (int i = cleaned.Count - 1; i >= 0; i--)
                 {
@@ -288,6 +290,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher, RemoteHi
             state.Segments = segments.Replace(at, old.Length, cleaned);
             flusher.OnNamesChanged();
             Retire(old);
+            state.Chain?.Update(state.Segments);
         }
     }
 

@@ -26,6 +26,9 @@ internal sealed class LoadedLog
 
     public required LogNotes Notes { get; init; }
 
+    /// <summary>Null for a log that stands alone.</summary>
+    public required SegmentChain? Chain { get; init; }
+
     public required PartitionIdentity Identity { get; init; }
 
     public required LeaderEpochCache Epochs { get; init; }

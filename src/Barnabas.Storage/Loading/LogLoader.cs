@@ -84,6 +84,7 @@ internal sealed class LogLoader
 
         LoadProducers(segments, start, end);
         UpdateNotes(start, localStart, end);
+        SegmentChain? chain = _options.Home is null ? null : _recovery.CheckChain(segments, localStart);
         bool isAsClosed = _options.HadCleanShutdown && !_recovery.HasScanned;
         firstUnsealed = Math.Min(firstUnsealed, segments.Count - 1);
         long unsealedEnd = firstUnsealed + 1 < segments.Count ? segments[firstUnsealed + 1].BaseOffset : end;
@@ -104,6 +105,7 @@ internal sealed class LogLoader
             Syncer = _syncer,
             Creation = _isNew && _options.Home is not null ? _syncer.OnNameChanged() : 0,
             Notes = _notes,
+            Chain = chain,
             Identity = _identity,
             Epochs = _epochs,
             Producers = _producers,

@@ -82,6 +82,29 @@ internal sealed class LogRecovery(
         }
     }
 
+    /// <summary>Notices the loss of whole segments in the middle of the log.</summary>
+    public SegmentChain CheckChain(SegmentSet found, long localStart)
+    {
+        var chain = new SegmentChain(notes);
+        bool areNoted = true;
+        foreach ((long from, long end) in chain.Load(found))
+        {
+            if (end > localStart && !notes.All.Contains(new LogNote(NoteKind.Hole, end, From: from)))
+            {
+                IsDamaged = true;
+                areNoted &= options.UnlessDiskFull(() => notes.NoteHole(from, end));
+                _context.Report(new LogEvent.Damaged(options.TopicPartition, from, "a segment is missing", KeptIn: null) { ResumesAt = end });
+            }
+        }
+
+        if (areNoted)
+        {
+            chain.Update(found);
+        }
+
+        return chain;
+    }
+
     /// <summary>Restores the producer state as of an offset. Snapshots from before the first segment lack what was deleted since.</summary>
     public void RestoreProducers(long end) => ProducerRestoration.Restore(
         producers, snapshots, CollectionsMarshal.AsSpan(segments), Math.Max(options.LogStartOffset, segments[0].BaseOffset), end, _context, buffer);

@@ -191,6 +191,7 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
             }
         }
 
+        state.Chain?.Update(state.Segments);
         return count;
     }
 }

@@ -44,6 +44,7 @@ internal sealed class LogState
         Syncer = loaded.Syncer;
         Naming = loaded.Creation;
         Notes = loaded.Notes;
+        Chain = loaded.Chain;
         Identity = loaded.Identity;
         Epochs = loaded.Epochs;
         Producers = loaded.Producers;
@@ -75,6 +76,8 @@ internal sealed class LogState
     public LogNotes Notes { get; }
 
     public LogHold Hold { get; }
+
+    public SegmentChain? Chain { get; }
 
     public TopicPartition TopicPartition { get; }
 

@@ -159,6 +159,12 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
 
         int last = segments.Floor(offset);
         int size = segments[last].SizeBelow(offset);
+        if (offset > segments[last].BaseOffset && segments[last].SizeBelow(offset - 1) == size)
+        {
+            // The cut is in a gap that the leader's compaction has left.
+            state.Chain?.BreakBelow(offset);
+        }
+
         Announced(new LogNote(NoteKind.Cut, offset), () =>
         {
             state.Segments = segments.Take(last + 1);
@@ -171,6 +177,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
                 state.Notes.Replace(flushed, flushed with { Offset = offset });
             }
 
+            state.Chain?.Update(state.Segments);
             RestoreProducers(offset);
         });
         state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));
@@ -205,7 +212,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
     private void DropAll(long start, long end)
     {
         DeleteFrom(state.Segments, 0);
-        state.Notes.Remove(static other => other.Kind is NoteKind.After or NoteKind.Flushed or NoteKind.Hole);
+        state.Notes.Remove(static other => other.Kind is NoteKind.After or NoteKind.Flushed or NoteKind.Hole or NoteKind.Chain);
         state.Snapshots.DeleteAll();
         state.Epochs.Delete();
         state.Segments = SegmentSet.Empty.With(state.NewSegment(end));

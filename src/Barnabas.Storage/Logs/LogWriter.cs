@@ -112,6 +112,11 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
             return active;
         }
 
+        if (baseOffset > state.LogEndOffset)
+        {
+            state.Chain?.BreakBelow(baseOffset);
+        }
+
         // The note comes first, so that recovery knows whether the active segment is complete whenever it finds the next one.
         var note = new LogNote(NoteKind.After, baseOffset, active.Size);
         state.Notes.Add(note);
@@ -131,6 +136,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher)
         }
 
         state.Segments = segments.With(next);
+        state.Chain?.Update(state.Segments);
         flusher.OnNamesChanged();
         StorageLog.Rolled(state.Context.Logger, state.TopicPartition.ToString(), baseOffset);
         _hasWorkForFlusher = true;

@@ -29,4 +29,7 @@ internal enum NoteKind
 
     /// <summary><c>N.hole-FROM.deleted</c>: damage, and not compaction, has taken the offsets from FROM to below N.</summary>
     Hole,
+
+    /// <summary><c>N.chain-FROM-COUNT.deleted</c>: the COUNT segments from segment FROM to segment N have no gaps between them.</summary>
+    Chain,
 }
