@@ -39,6 +39,7 @@ public sealed class LogManager : IDisposable
         };
         _directories = [.. options.LogDirectories.Select(path => new LogDirectory(path, _context))];
         Ends = new RememberedEnds(this, options.HostMemory, _context.Logger);
+        Absent = new AbsentBrokers(this, _context.Disk);
         Removals = new DirectoryRemovals(_deleted, _context);
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
         Namesakes = new Namesakes(this, _logs, _creation);
@@ -56,6 +57,8 @@ public sealed class LogManager : IDisposable
     internal DirectoryRemovals Removals { get; }
 
     internal RememberedEnds Ends { get; }
+
+    internal AbsentBrokers Absent { get; }
 
     internal Namesakes Namesakes { get; }
 
@@ -96,6 +99,7 @@ public sealed class LogManager : IDisposable
         try
         {
             manager.HighWatermarks = new StartupLoad(manager, manager._logs, manager._deleted, options, manager._context).Run();
+            manager.Absent.Load();
             manager.Ends.Check();
             return manager;
         }
@@ -277,6 +281,7 @@ public sealed class LogManager : IDisposable
         }
 
         CheckpointRecoveryPoints();
+        Absent.Clear();
 
         foreach (LogDirectory directory in _directories.Where(static directory => directory.IsOnline))
         {

@@ -270,6 +270,64 @@ public sealed class UnhealthyLeaderTests
         Assert.Equal(last + 1, await site.ProduceAsync(2, Topic));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ZooKeeper_controller_whose_disk_hangs_gives_way_and_comes_back(bool createsLog)
+    {
+        await using var site = await ZooKeeperSite.StartAsync();
+        var disk = FreezableDisk.Create();
+        site.Disk = disk.Disk;
+        await site.StartBrokerAsync(1, $"log.dirs={FreezableDisk.Cold}", "log.dir.failure.timeout.ms=1000");
+        site.Disk = _disk;
+        await site.StartBrokerAsync(2);
+        await site.CreateTopicAsync(Topic, 1, 2);
+        long last = await site.ProduceAsync(1, Topic);
+
+        disk.Freeze();
+        try
+        {
+            if (createsLog)
+            {
+                await site.SetAsync("/brokers/topics/trap", """{"version":1,"partitions":{"0":[1,2]}}""");
+            }
+
+            Assert.Equal(last + 1, await site.ProduceAsync(2, Topic));
+        }
+        finally
+        {
+            disk.Thaw();
+        }
+
+        await ZooKeeperSite.UntilAsync(() => site[2].Image.Topics.Partition(Topic, 0)!.Isr.Length == 2 && !site[1].Partitions.AreRolesOutdated);
+        await site[2].StopAsync();
+        Assert.Equal(last + 2, await site.ProduceAsync(1, Topic));
+    }
+
+    [Fact]
+    public async Task Last_leader_gets_a_deleted_segment_back()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var otherDisk = new MemoryDisk(TimeProvider.System);
+        var last = await StartAsync(site, 1, _disk);
+        var other = await StartAsync(site, 2, otherDisk);
+        await CreateAndWriteAsync(last);
+        for (int i = 0; i < 2; i++)
+        {
+            last.Partitions.FindTopic(Topic, Guid.Empty)!.Find(0)!.Log.Roll();
+            await QuorumSite.UntilWrittenAsync(last, Topic);
+        }
+
+        await other.StopAsync();
+        await last.StopAsync();
+        _disk.DeleteFile($"{Folder}/{1:D20}.log");
+        await StartAsync(site, 1, _disk);
+        await StartAsync(site, 2, otherDisk);
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);
+
+        Assert.Equal(otherDisk.ReadFile(Segment), _disk.ReadFile(Segment));
+    }
+
     private static void SpoilLastBatch(MemoryDisk disk)
     {
         using var file = disk.Open(Segment, create: false);

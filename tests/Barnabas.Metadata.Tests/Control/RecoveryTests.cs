@@ -46,6 +46,21 @@ public sealed class RecoveryTests
     }
 
     [Theory]
+    [InlineData(1, true, 0, 2)]
+    [InlineData(1, false, 0, Nobody)]
+    [InlineData(1, true, 1, Nobody)]
+    [InlineData(3, true, 0, Nobody)]
+    public void A_fenced_follower_is_not_awaited_if_all_others_cover_its_registration(int absent, bool doAll, int age, int leader)
+    {
+        CrashAll();
+        long epoch = _controller.Image.Cluster.Broker(absent)!.Epoch - age;
+        Report(4 - absent, _ => Parse("700 0@0") with { Covered = [(absent, epoch)] });
+        Report(2, _ => Parse("900 0@0") with { Covered = doAll ? [(absent, epoch)] : [] });
+
+        Assert.Equal(leader, Partition.Leader);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void An_absent_replica_is_awaited_until_the_operator_goes_on(bool hasElr)
@@ -251,10 +266,12 @@ public sealed class RecoveryTests
 
     private void Return(int broker, string log) => Answer(broker, _ => log);
 
-    private void Answer(int reporter, Func<int, string> logOf)
+    private void Answer(int reporter, Func<int, string> logOf) => Report(reporter, broker => Parse(logOf(broker)));
+
+    private void Report(int reporter, Func<int, ReplicaLog> logOf)
     {
         var questions = SurveyField.QuestionsIn(_controller.Heartbeat(reporter).UnknownTaggedFields);
-        _controller.Reports[reporter] = questions.ConvertAll(question => new LogReport(question, Parse(logOf(question.BrokerId))));
+        _controller.Reports[reporter] = questions.ConvertAll(question => new LogReport(question, logOf(question.BrokerId)));
         _controller.Heartbeat(reporter);
         _controller.Reports[reporter] = [];
     }

@@ -8,6 +8,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
+using Barnabas.Storage.Management;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Elections;
@@ -23,6 +24,7 @@ internal sealed partial class ElectionsPart : BackgroundPart
     private readonly int _brokerId;
     private readonly MetadataPart _metadata;
     private readonly PartitionTable _partitions;
+    private readonly AbsentBrokers _absent;
     private readonly PeerQuestions _peers;
     private readonly OnceAMinute _warnings;
     private readonly ILogger _logger;
@@ -33,12 +35,13 @@ internal sealed partial class ElectionsPart : BackgroundPart
     /// <summary>How often in a row each broker has failed to answer.</summary>
     private readonly ConcurrentDictionary<int, int> _failures = [];
 
-    public ElectionsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, PeerQuestions peers)
+    public ElectionsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, AbsentBrokers absent, PeerQuestions peers)
         : base(node.NewTasks(node.Logging.CreateLogger<ElectionsPart>()))
     {
         _brokerId = node.Id;
         _metadata = metadata;
         _partitions = partitions;
+        _absent = absent;
         _peers = peers;
         _warnings = new OnceAMinute(node.Time);
         _logger = node.Logging.CreateLogger<ElectionsPart>();
@@ -104,7 +107,11 @@ internal sealed partial class ElectionsPart : BackgroundPart
         var log = replica.Log;
         long end = log.LogEndOffset;
         var epochs = from entry in log.Epochs.Entries where entry.StartOffset < end select (entry.Epoch, entry.StartOffset);
-        return new ReplicaLog(end, [.. epochs.TakeLast(ReplicaLog.MaxEpochs)]) { IsDamaged = log.Damage.From is not null };
+        return new ReplicaLog(end, [.. epochs.TakeLast(ReplicaLog.MaxEpochs)])
+        {
+            IsDamaged = log.Damage.From is not null,
+            Covered = [.. _absent.CoveredBy(log).Take(ReplicaLog.MaxCovered)],
+        };
     }
 
     /// <summary>Asks the replicas anew, because the controller may be another process, or Apache Kafka.</summary>

@@ -43,9 +43,9 @@ internal sealed class MembershipPart(
             isolation.Start(Tasks);
         }
 
-        if (server is not null && metadata.Source.Stall is { } stall)
+        if (server is not null)
         {
-            stall.FenceChanged += isFenced =>
+            metadata.Source.Stall.FenceChanged += isFenced =>
             {
                 replication.Partitions.AreRolesOutdated = isFenced;
                 if (isFenced)

@@ -21,8 +21,7 @@ internal interface INodeMetadata : IAsyncDisposable
     /// <summary>The latest known metadata. It is ahead of <see cref="Image"/> while applying a change waits for a disk.</summary>
     MetadataImage Committed { get; }
 
-    /// <summary>Null in ZooKeeper mode, where a broker cannot ask to be fenced.</summary>
-    MetadataStall? Stall => null;
+    MetadataStall Stall { get; }
 
     /// <summary>What this broker has applied. Subscribe it last.</summary>
     MetadataWaitList Applied { get; }

@@ -6,14 +6,21 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>
-/// Notices that a disk has caught the <see cref="MetadataLoop"/>. The broker then takes up and gives up no role, so it asks
-/// to be fenced until it has caught up. A step that only has much to do does not count. Thread-safe.
+/// Notices that a disk has caught the thread that applies the metadata. The broker then takes up and gives up no role, so
+/// it asks to be fenced until it has caught up. A step that only has much to do does not count. Thread-safe.
 /// </summary>
 internal sealed partial class MetadataStall(
-    int brokerId, MetadataLoop loop, Func<MetadataImage> committed, DiskWatch disks, BrokerConfiguration configuration, ILogger logger)
+    int brokerId,
+    Func<long?> currentStep,
+    Func<Task> catchUp,
+    Func<MetadataImage> committed,
+    DiskWatch disks,
+    BrokerConfiguration configuration,
+    ILogger logger)
 {
     private readonly Lock _gate = new();
     private long? _step;
+    private long? _stuckStep;
     private int _seconds;
     private Task? _catchingUp;
     private volatile bool _isStuck;
@@ -21,6 +28,12 @@ internal sealed partial class MetadataStall(
 
     /// <summary>Raised with true when the controller has fenced the stuck broker, and with false when it has caught up.</summary>
     public event Action<bool>? FenceChanged;
+
+    /// <summary>
+    /// Fences a broker that cannot ask for it. Such a broker does not learn who leads instead, so
+    /// <see cref="FenceChanged"/> is raised at every check, to send its clients away again.
+    /// </summary>
+    public Action? FenceItself { private get; init; }
 
     public bool IsStuck => _isStuck;
 
@@ -32,21 +45,29 @@ internal sealed partial class MetadataStall(
     {
         lock (_gate)
         {
-            long? step = loop.CurrentStep;
+            long? step = currentStep();
             _seconds = step is not null && step == _step ? _seconds + 1 : 0;
             _step = step;
             if (_isStuck)
             {
                 CheckRecovery();
             }
-            else if (_seconds > 0 && disks.Directories.FirstOrDefault(HoldsLoop) is { } disk)
+
+            // The disk may catch another step before the broker has caught up.
+            if (_seconds > 0 && step != _stuckStep && disks.Directories.FirstOrDefault(HoldsLoop) is { } disk)
             {
+                _stuckStep = step;
                 _isStuck = true;
                 LogStuck(_seconds, disk.Directory);
+                if (WantsFence)
+                {
+                    FenceItself?.Invoke();
+                }
             }
 
-            bool isFenced = _isStuck && committed().Cluster.Broker(brokerId) is { Fenced: true };
-            if (isFenced != _isFenced)
+            bool hasLeft = FenceItself is not null && WantsFence;
+            bool isFenced = hasLeft || (_isStuck && committed().Cluster.Broker(brokerId) is { Fenced: true });
+            if (hasLeft || isFenced != _isFenced)
             {
                 _isFenced = isFenced;
                 FenceChanged?.Invoke(isFenced);
@@ -56,9 +77,9 @@ internal sealed partial class MetadataStall(
 
     private void CheckRecovery()
     {
-        if (_seconds == 0)
+        if (_seconds == 0 && _catchingUp is null or { Exception: not null })
         {
-            _catchingUp ??= loop.CatchUpAsync();
+            _catchingUp = catchUp();
         }
 
         if (_catchingUp is { IsCompleted: true, Exception: null })

@@ -89,7 +89,8 @@ internal sealed class QuorumMetadata : INodeMetadata
             options.Logging.CreateLogger<ControllerLoop>());
         _applying = new MetadataLoop(options.Threads, failure => Loop.Post(() => ExceptionDispatchInfo.Throw(failure)));
         Loop.Subscribe(_applying);
-        Stall = new MetadataStall(identity.NodeId, _applying, () => Loop.Image, storage.Watch, configuration, _logger);
+        Stall = new MetadataStall(
+            identity.NodeId, () => _applying.CurrentStep, _applying.CatchUpAsync, () => Loop.Image, storage.Watch, configuration, _logger);
         if (configuration.IsController)
         {
             var watch = new DeadBrokerWatch(
@@ -172,7 +173,8 @@ internal sealed class QuorumMetadata : INodeMetadata
     /// <summary>The connections to the active controller.</summary>
     public IControllerChannel Controllers => _member.Controllers;
 
-    public MetadataStall Stall { get; }
+    /// <summary>A migrating broker sets that of ZooKeeper mode, whose thread applies the metadata.</summary>
+    public MetadataStall Stall { get; set; }
 
     public SurveyMailbox Survey { get; }
 

@@ -64,6 +64,10 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
             options, node.Identity, logs, () => new(options, links, _loop!.Wake, tasks) { Local = receiver },
             configuration.ZooKeeper.IsMigrating ? () => _quorum!.Image : null, tasks, random);
         receiver = new(_brokerId, _loop, logs, RetainedLogs, withdrawn);
+        Stall = new MetadataStall(_brokerId, () => _loop.Feed.CurrentStep, CatchUpAsync, () => Image, storage.Watch, configuration, logger)
+        {
+            FenceItself = () => tasks.Start("ending the ZooKeeper session", _loop.Store.Session.ExpireAsync),
+        };
         _shutdown = new(_loop);
         _links = links.ToBrokers($"broker-{_brokerId}", logger);
         _channel = new(_links, FindController, MembershipOptions.Of(configuration).LeaveLimit, options.Threads, options.Time);
@@ -88,6 +92,8 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
     public MetadataImage Image => _loop.Feed.Image;
 
     public MetadataImage Committed => Image;
+
+    public MetadataStall Stall { get; }
 
     public SurveyMailbox Survey => _loop.Control.Survey;
 
@@ -187,6 +193,8 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
 
     void IMetadataPublisher.OnMetadataChange(MetadataChange change) => _loop.Wake();
 
+    private Task<bool> CatchUpAsync() => _loop.RunAsync(static () => Task.FromResult(true));
+
     private QuorumMetadata FollowQuorum(NodeLinks links, PreparedNode node, LogManager logs, StorageContext storage, NodeTasks tasks, Random random)
     {
         // The copy may come from an earlier quorum, whose migration was rolled back.
@@ -196,7 +204,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
             storage.Disk.DeleteDirectory(copy);
         }
 
-        var quorum = new QuorumMetadata(_options, links, node, logs, storage, tasks, random);
+        var quorum = new QuorumMetadata(_options, links, node, logs, storage, tasks, random) { Stall = Stall };
         quorum.Subscribe(this);
         quorum.Subscribe(quorum.Applied);
         return quorum;
@@ -218,7 +226,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
             if (response is { ErrorCode: ErrorCode.None, RemainingPartitions: [] })
             {
                 // Clients learn from this broker's responses that it is no longer the leader.
-                await _loop.RunAsync(static () => Task.FromResult(true)).ConfigureAwait(false);
+                await CatchUpAsync().ConfigureAwait(false);
                 return;
             }
 

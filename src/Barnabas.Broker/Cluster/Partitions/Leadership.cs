@@ -199,11 +199,16 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         return (error, error == ErrorCode.None ? offset : -1);
     }
 
-    /// <summary>Updates a follower's state from its fetch. Returns false if the sender is not a follower, or its broker epoch is stale.</summary>
+    /// <summary>Updates a follower's state from its fetch. Returns false if the sender is not a follower, is recorded as absent, or its broker epoch is stale.</summary>
     public bool OnFetch(FollowerFetch fetch, long logEnd)
     {
         // The leader may not have heard from the successor of a replaced process yet, but the metadata already has it.
         if (fetch.BrokerEpoch != Follower.Unknown && fetch.BrokerEpoch < context.ActiveEpochOf(fetch.BrokerId) && !context.BrokerEpochsMayFall)
+        {
+            return false;
+        }
+
+        if (context.IsAbsent(fetch.BrokerId, fetch.BrokerEpoch))
         {
             return false;
         }

@@ -65,6 +65,9 @@ internal sealed record ReplicationContext
     /// <summary>Called when a replica needs its <see cref="ReplicaRepair"/>.</summary>
     public required Action<Partition> OnDamaged { get; init; }
 
+    /// <inheritdoc cref="Storage.Management.AbsentBrokers.Contains"/>
+    public Func<int, long, bool> IsAbsent { get; init; } = static (_, _) => false;
+
     /// <summary>Whether a replica is among the <see cref="WithdrawnReplicas"/>.</summary>
     public required Func<TopicPartition, bool> IsWithdrawn { get; init; }
 

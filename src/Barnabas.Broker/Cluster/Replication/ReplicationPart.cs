@@ -105,7 +105,13 @@ internal sealed partial class ReplicationPart : BackgroundPart
     public ReplicaMoves Moves { get; }
 
     public override IEnumerable<IMetadataPublisher> Subscribers =>
-        [Throttles, _metadata.Hosting.Before(Publisher), _metadata.Hosting.Before(Directories), _metadata.Hosting.Before(Moves), _node.OnLiveChange(Count)];
+    [
+        Throttles,
+        _metadata.Hosting.Before(new AbsencePublisher(_node.Id, _storage.Logs, Publisher)),
+        _metadata.Hosting.Before(Directories),
+        _metadata.Hosting.Before(Moves),
+        _node.OnLiveChange(Count),
+    ];
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
         site.IsOfController ? [new AlterPartitionHandler(site.Controller)] : [new AlterReplicaLogDirsHandler(Moves)];
@@ -176,6 +182,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Tasks = Tasks,
         MaxLagMs = _node.Configuration.ReplicaLagTimeMaxMs,
         ActiveEpochOf = ActiveEpochOf,
+        IsAbsent = _storage.Logs.Absent.Contains,
         BrokerEpochsMayFall = _node.Configuration.ZooKeeper.IsMigrating,
         ReassignmentsEndInSteps = _node.Configuration.ZooKeeper.ReassignmentsEndInSteps,
         Propose = _proposals.Add,
@@ -211,7 +218,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
 
     private void CheckStalls()
     {
-        _metadata.Source.Stall?.Check();
+        _metadata.Source.Stall.Check();
         Handover.CheckStalls(_metadata.Source.Committed.Topics);
     }
 

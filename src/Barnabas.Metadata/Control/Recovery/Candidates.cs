@@ -17,8 +17,9 @@ internal sealed class Candidates(ClusterImage cluster, TopicImage topic, int ind
     /// The replicas that may hold records which no reported log has. One whose disk has failed or whose broker was
     /// unregistered is given up, except for the last leader: it alone is known to have been in sync until the end.
     /// </summary>
-    public IEnumerable<int> Missing =>
-        _partition.Replicas.Where(replica => !HasLog(replica) && (replica == LastLeader || !IsGivenUp(replica)));
+    public IEnumerable<int> Missing => HasLog(LastLeader) && _partition.Replicas.All(replica => HasLog(replica) || IsCovered(replica))
+        ? []
+        : _partition.Replicas.Where(replica => !HasLog(replica) && (replica == LastLeader || !IsGivenUp(replica)));
 
     /// <inheritdoc cref="BrokerRegistration.HasAdmittedLoss"/>
     public bool HasAdmittedLoss(int replica) => cluster.Broker(replica)?.HasAdmittedLoss(topic.Name, index) == true;
@@ -91,6 +92,11 @@ internal sealed class Candidates(ClusterImage cluster, TopicImage topic, int ind
     /// <summary>In ZooKeeper mode, every broker that is down is unregistered.</summary>
     private bool IsGivenUp(int replica) =>
         cluster.Broker(replica) is null ? !HasAdmittedLoss(LastLeader) : HasReported(replica) && !IsOnline(replica);
+
+    /// <summary>Whether an absent replica has nothing to add. Any other may have led since it left, so all must say so.</summary>
+    private bool IsCovered(int replica) =>
+        cluster.Broker(replica) is { Fenced: true } absent
+        && _partition.Replicas.Where(HasLog).All(other => logOf(other)!.Covered.Contains((replica, absent.Epoch)));
 
     private string StateOf(int replica) => logOf(replica) switch
     {

@@ -8,6 +8,7 @@ namespace Barnabas.Metadata.Control.Recovery;
 internal sealed record ReplicaLog(long End, ImmutableArray<(int Epoch, long Start)> Epochs)
 {
     public const int MaxEpochs = 8;
+    public const int MaxCovered = 4;
 
     private const int NoEpoch = -1;
 
@@ -16,6 +17,12 @@ internal sealed record ReplicaLog(long End, ImmutableArray<(int Epoch, long Star
 
     /// <summary>Whether its broker knows of a hole or a bad batch below the end.</summary>
     public bool IsDamaged { get; init; }
+
+    /// <summary>
+    /// Fenced brokers to which this replica has lost nothing: it has all that was committed when they left, and all that it
+    /// has sent them.
+    /// </summary>
+    public ImmutableArray<(int BrokerId, long Epoch)> Covered { get; init; } = [];
 
     public bool IsReadable => End >= 0;
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Control.Recovery;
@@ -69,11 +70,17 @@ internal static class SurveyField
         Write(writer, report.Question);
         writer.WriteInt64(report.Log.End);
         writer.WriteBoolean(report.Log.IsDamaged);
-        writer.WriteInt8((sbyte)report.Log.Epochs.Length);
-        foreach (var (epoch, start) in report.Log.Epochs)
+        WritePairs(writer, report.Log.Epochs);
+        WritePairs(writer, report.Log.Covered);
+    }
+
+    private static void WritePairs(MessageWriter writer, ImmutableArray<(int, long)> pairs)
+    {
+        writer.WriteInt8((sbyte)pairs.Length);
+        foreach (var (key, value) in pairs)
         {
-            writer.WriteInt32(epoch);
-            writer.WriteInt64(start);
+            writer.WriteInt32(key);
+            writer.WriteInt64(value);
         }
     }
 
@@ -85,12 +92,18 @@ internal static class SurveyField
         LogQuestion question = ReadQuestion(ref reader);
         long end = reader.ReadInt64();
         bool isDamaged = reader.ReadBoolean();
-        List<(int, long)> epochs = [];
+        var epochs = ReadPairs(ref reader);
+        return new LogReport(question, new ReplicaLog(end, epochs) { IsDamaged = isDamaged, Covered = ReadPairs(ref reader) });
+    }
+
+    private static ImmutableArray<(int, long)> ReadPairs(ref MessageReader reader)
+    {
+        List<(int, long)> pairs = [];
         for (int left = reader.ReadInt8(); left > 0; left--)
         {
-            epochs.Add((reader.ReadInt32(), reader.ReadInt64()));
+            pairs.Add((reader.ReadInt32(), reader.ReadInt64()));
         }
 
-        return new LogReport(question, new ReplicaLog(end, [.. epochs]) { IsDamaged = isDamaged });
+        return [.. pairs];
     }
 }

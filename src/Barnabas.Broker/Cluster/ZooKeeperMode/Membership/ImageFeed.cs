@@ -16,6 +16,12 @@ internal sealed class ImageFeed(Threads threads, TimeProvider time)
     private readonly List<IMetadataPublisher> _publishers = [];
     private volatile MetadataImage _image = MetadataImage.Empty;
 
+    /// <summary>Odd during a step.</summary>
+    private long _progress;
+
+    /// <summary>Identifies the step that is running, or is null. Thread-safe.</summary>
+    public long? CurrentStep => Volatile.Read(ref _progress) is var progress && long.IsOddInteger(progress) ? progress : null;
+
     public MetadataImage Image => _image;
 
     public void Subscribe(IMetadataPublisher publisher) => _publishers.Add(publisher);
@@ -28,8 +34,16 @@ internal sealed class ImageFeed(Threads threads, TimeProvider time)
 
     public Task RunAsync(Action work) => _thread.Run(() =>
     {
-        work();
-        return true;
+        Interlocked.Increment(ref _progress);
+        try
+        {
+            work();
+            return true;
+        }
+        finally
+        {
+            Interlocked.Increment(ref _progress);
+        }
     });
 
     private void Publish(MetadataChange change)

@@ -102,6 +102,9 @@ internal sealed class ZooKeeperSession : IAsyncDisposable
         });
     }
 
+    /// <summary>Ends this session, with its ephemeral znodes. <see cref="Open"/> starts another.</summary>
+    public Task ExpireAsync() => Volatile.Read(ref _client)?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+
     /// <summary>Leaves the session to expire, as a crash would.</summary>
     public Task AbandonAsync() => End()?.AbandonAsync() ?? Task.CompletedTask;
 
