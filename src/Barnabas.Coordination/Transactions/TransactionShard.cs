@@ -39,6 +39,8 @@ internal sealed class TransactionShard : ICoordinatorShard
 
     public Transaction? Find(string transactionalId) => _transactions.Find(transactionalId);
 
+    public bool HasRenewal(string transactionalId) => _transactions.HasRenewal(transactionalId);
+
     /// <summary>Gives a producer its id and epoch, and fences the previous producer with the same transactional id.</summary>
     public void Start(Decision decision, ProducerStart start, PendingReply<ProducerAnswer> reply)
     {

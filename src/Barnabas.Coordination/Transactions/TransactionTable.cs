@@ -14,7 +14,11 @@ internal sealed class TransactionTable(Func<TransactionSettings> settings)
 
     public Transaction? Find(string id) => _transactions.GetValueOrDefault(id);
 
-    public void Put(Transaction transaction) => _transactions[transaction.Id] = transaction;
+    public bool HasRenewal(string id) => _renewals.ContainsKey(id);
+
+    /// <summary>Keeps one string for each id, although each loaded record brings its own.</summary>
+    public void Put(Transaction transaction) =>
+        _transactions[transaction.Id] = Find(transaction.Id) is { } known ? transaction with { Id = known.Id } : transaction;
 
     public void Remove(string id)
     {

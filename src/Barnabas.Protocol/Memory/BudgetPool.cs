@@ -1,6 +1,6 @@
 namespace Barnabas.Memory;
 
-/// <summary>A part of the <see cref="MemoryBudget"/>. No part can take memory from another.</summary>
+/// <summary>A part of the <see cref="MemoryBudget"/>. Only stored state borrows: see <see cref="MemoryShares.LimitFor"/>.</summary>
 internal enum BudgetPool
 {
     /// <summary>Memory that is returned when a request ends, so it is worth waiting for.</summary>

@@ -1,45 +1,23 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using Barnabas.Threading;
 
 namespace Barnabas.Memory;
 
 /// <summary>
-/// Counts the bytes that a node holds for its clients. Shares are not fixed: an owner may hold a multiple of what stays
-/// free in a pool. So a single user gets most of the pool, and there is always room left for the next one.
+/// Counts the bytes that a node holds for its clients. What does not fit into its <see cref="MemoryShares"/> waits or is refused.
 /// Thread-safe: one short lock, under which no other code is called.
 /// </summary>
 internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider time)
 {
-    /// <summary>Work of up to this size has a share of its own, so that it passes the same user's large requests.</summary>
-    public const int SmallBytes = 2 << 20;
-
     /// <summary>A request that has not been read yet waits longer, for as long as the others make progress.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     public static readonly TimeSpan ShortageInterval = TimeSpan.FromSeconds(2);
 
-    // How many bytes may be held for each byte that stays free.
-    private const int OwnerWeight = 3;
-    private const int StateUseWeight = 7;
-
-    /// <summary>For all kinds of an owner's new work together. With one share for all, one kind would starve the others.</summary>
-    private const int AllWorkWeight = 15;
-
-    /// <summary>Work that cannot wait has usually begun, so new work must leave it room to finish.</summary>
-    private const int BegunWorkWeight = 31;
-
-    private const int UseCount = (int)MemoryUse.Heartbeats + 1;
-    private const int PoolCount = (int)BudgetPool.Reserve + 1;
-
-    private static readonly Account Empty;
-
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Account> _owners = [];
+    private readonly MemoryShares _shares = new(limit);
     private readonly LinkedList<Waiter> _waiting = [];
-    private Account _all;
     private long _waits;
     private long _refusals;
     private long _progress;
@@ -86,13 +64,6 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     /// <summary>The stand-in for code that runs outside a node.</summary>
     public static MemoryBudget Unlimited() => new(1L << 50, Threads.System, TimeProvider.System);
 
-    public static BudgetPool PoolOf(MemoryUse use) => use switch
-    {
-        < MemoryUse.FetchSessions => BudgetPool.Work,
-        < MemoryUse.Cluster => BudgetPool.State,
-        _ => BudgetPool.Reserve,
-    };
-
     /// <summary>The name of a use or a pool in metrics and messages.</summary>
     public static string NameOf(Enum value) =>
         value is MemoryUse.ZooKeeper ? "zookeeper" : JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString());
@@ -100,17 +71,12 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     /// <summary>A number of bytes in messages.</summary>
     public static string Size(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576.0:0.###} MiB");
 
-    public long LimitOf(BudgetPool pool) => pool switch
-    {
-        BudgetPool.Work => limit / 2,
-        BudgetPool.State => limit / 16 * 7,
-        _ => limit / 16,
-    };
+    public long LimitOf(BudgetPool pool) => _shares.LimitOf(pool);
 
-    public long UsedOf(BudgetPool pool) => Volatile.Read(ref _all.Pools[(int)pool]);
+    public long UsedOf(BudgetPool pool) => _shares.UsedOf(pool);
 
-    /// <summary>The share of an owner that has the pool to itself.</summary>
-    public long MaxShare(MemoryUse use) => LimitOf(PoolOf(use)) / (OwnerWeight + 1) * OwnerWeight;
+    /// <inheritdoc cref="MemoryShares.MaxShare"/>
+    public long MaxShare(MemoryUse use) => _shares.MaxShare(use);
 
     /// <summary>Returns an empty lease.</summary>
     public MemoryLease Open(string owner, MemoryUse use) => new(this, owner, use);
@@ -135,7 +101,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     {
         lock (_gate)
         {
-            return Fits(owner, use, bytes, leased: 0, canWait: true);
+            return _shares.Fits(owner, use, bytes, leased: 0, canWait: true);
         }
     }
 
@@ -155,38 +121,25 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     /// <summary>The error message for a reservation that was refused.</summary>
     public string Refusal(string owner, MemoryUse use, long bytes)
     {
-        BudgetPool pool = PoolOf(use);
+        BudgetPool pool = MemoryShares.PoolOf(use);
         long held;
         lock (_gate)
         {
-            held = AccountOf(owner).Pools[(int)pool];
+            held = _shares.HeldBy(owner, pool);
         }
 
         string advice = bytes > MaxShare(use) ? "Ask for less at once" : "Try again later";
         return $"The node's memory budget has no room for {Size(bytes)} ({NameOf(use)}): {Size(UsedOf(pool))} of "
-            + $"{Size(LimitOf(pool))} are in use, {Size(held)} of them by {owner}. {advice}, or give the node more memory.";
+            + $"{Size(_shares.LimitFor(use))} are in use, {Size(held)} of them by {owner}. {advice}, or give the node more memory.";
     }
 
     /// <summary>Who holds how much, largest first.</summary>
     public List<MemoryHolding> Holdings()
     {
-        List<MemoryHolding> holdings = [];
         lock (_gate)
         {
-            foreach ((string owner, Account account) in _owners)
-            {
-                for (int use = 0; use < UseCount; use++)
-                {
-                    if (account.Uses[use] > 0)
-                    {
-                        holdings.Add(new MemoryHolding(owner, (MemoryUse)use, account.Uses[use]));
-                    }
-                }
-            }
+            return _shares.Holdings();
         }
-
-        holdings.Sort(static (a, b) => b.Bytes.CompareTo(a.Bytes));
-        return holdings;
     }
 
     /// <summary>For <see cref="MemoryLease"/>.</summary>
@@ -200,14 +153,14 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
                 return growth == 0;
             }
 
-            if (!isForced && !Fits(lease.Owner, lease.Use, growth, lease.Bytes, canWait: false))
+            if (!isForced && !_shares.Fits(lease.Owner, lease.Use, growth, lease.Bytes, canWait: false))
             {
                 NoteShortage(lease, growth, isRefused: true);
                 _refusals++;
                 return false;
             }
 
-            Count(lease, growth);
+            _shares.Count(lease, growth);
             if (growth < 0)
             {
                 GrantWaiting();
@@ -223,9 +176,9 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         LinkedListNode<Waiter> place;
         lock (_gate)
         {
-            if (!lease.IsDisposed && Fits(lease.Owner, lease.Use, bytes, lease.Bytes, canWait: true))
+            if (!lease.IsDisposed && _shares.Fits(lease.Owner, lease.Use, bytes, lease.Bytes, canWait: true))
             {
-                Count(lease, bytes);
+                _shares.Count(lease, bytes);
                 return Task.CompletedTask;
             }
 
@@ -250,7 +203,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
             lease.IsDisposed = true;
             if (lease.Bytes > 0)
             {
-                Count(lease, -lease.Bytes);
+                _shares.Count(lease, -lease.Bytes);
                 GrantWaiting();
             }
         }
@@ -262,21 +215,19 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         lock (_gate)
         {
             long bytes = lease.Bytes;
-            Count(lease, -bytes);
+            _shares.Count(lease, -bytes);
             lease.Use = use;
-            Count(lease, bytes);
+            _shares.Count(lease, bytes);
         }
     }
-
-    private static long LargeWorkOf(MemoryLease lease) =>
-        lease.Bytes > SmallBytes && PoolOf(lease.Use) == BudgetPool.Work ? lease.Bytes : 0;
 
     private async Task WaitAsync(LinkedListNode<Waiter> place, CancellationToken cancellation)
     {
         (MemoryLease lease, long bytes, Completion granted) = place.Value;
 
-        // Such a request holds nothing that others could wait for, and its connection limits the time.
-        bool isUnread = lease is { Bytes: 0, Use: MemoryUse.Requests or MemoryUse.Fetches or MemoryUse.Http };
+        // Such a request holds next to nothing that others could wait for, and its connection limits the time.
+        bool isUnread = lease is { Bytes: 0, Use: MemoryUse.Requests or MemoryUse.Fetches or MemoryUse.Http }
+            or { Use: MemoryUse.ZooKeeper };
         while (true)
         {
             long progress = Volatile.Read(ref _progress);
@@ -309,7 +260,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
 
     private void NoteShortage(MemoryLease lease, long bytes, bool isRefused)
     {
-        if (PoolOf(lease.Use) != BudgetPool.Work || lease.Bytes + bytes > MaxShare(lease.Use))
+        if (MemoryShares.PoolOf(lease.Use) != BudgetPool.Work || lease.Bytes + bytes > MaxShare(lease.Use))
         {
             return;
         }
@@ -320,7 +271,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         }
 
         // Memory that other work gave up would not help a read that waits for this limit.
-        if (lease.Use == MemoryUse.RemoteReads && !LeavesRoomBesideRemoteReads(AccountOf(lease.Owner), bytes))
+        if (lease.Use == MemoryUse.RemoteReads && !_shares.LeavesRoomBesideRemoteReads(lease.Owner, bytes))
         {
             _lastRemoteShortage = time.GetTimestamp();
         }
@@ -351,107 +302,6 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         }
     }
 
-    private bool Fits(string owner, MemoryUse use, long bytes, long leased, bool canWait)
-    {
-        if (bytes <= 0)
-        {
-            return true;
-        }
-
-        BudgetPool pool = PoolOf(use);
-        long free = LimitOf(pool) - (pool == BudgetPool.State ? CountedState() : _all.Pools[(int)pool]) - bytes;
-        if (free < 0)
-        {
-            return false;
-        }
-
-        ref readonly Account account = ref AccountOf(owner);
-        long held = account.Pools[(int)pool] + bytes;
-        if (pool == BudgetPool.State)
-        {
-            // State may stay for good, so no kind of it may displace the others either.
-            // Clients can do without fetch sessions, which therefore leave room for the same owner's groups.
-            int weight = use == MemoryUse.FetchSessions ? 1 : OwnerWeight;
-            return held / weight <= free && (_all.Uses[(int)use] + bytes) / StateUseWeight <= free;
-        }
-
-        if (use == MemoryUse.SendBuffers)
-        {
-            // They only make sending faster, so they leave a whole share free.
-            return (_all.Uses[(int)use] + bytes) * OwnerWeight <= free;
-        }
-
-        if (use == MemoryUse.Fetches && leased == 0)
-        {
-            // Long polls stay for a while, and must leave room for the records that they wait for.
-            return HasShareFor(account.Uses[(int)use] + bytes);
-        }
-
-        if (use == MemoryUse.RemoteReads && !LeavesRoomBesideRemoteReads(account, bytes))
-        {
-            return false;
-        }
-
-        if (leased + bytes <= SmallBytes)
-        {
-            long otherKinds = pool == BudgetPool.Work
-                ? account.LargeWork + account.Uses[(int)MemoryUse.Fetches] + account.Uses[(int)MemoryUse.RemoteReads]
-                : 0;
-            return canWait ? HasShareFor(held - otherKinds) : held / BegunWorkWeight <= free;
-        }
-
-        bool isOnlyLarge = pool == BudgetPool.Work && account.LargeWork == (leased > SmallBytes ? leased : 0);
-        return leased + bytes <= MaxShare(use) && held / (isOnlyLarge ? AllWorkWeight : OwnerWeight) <= free;
-
-        bool HasShareFor(long ofKind) => ofKind / OwnerWeight <= free && held / AllWorkWeight <= free;
-    }
-
-    /// <summary>
-    /// Copies of remote records wait for the store and for their consumers, and must leave room for producers and for
-    /// downloads. So the owners share a part of the pool. Each may always ask for one copy, and for one large one.
-    /// </summary>
-    private bool LeavesRoomBesideRemoteReads(in Account account, long bytes)
-    {
-        const int Use = (int)MemoryUse.RemoteReads;
-        long free = (MaxShare(MemoryUse.RemoteReads) / 2) - _all.Uses[Use] - bytes;
-        return account.Uses[Use] == 0
-            || (bytes > SmallBytes && account.LargeWork == 0)
-            || (account.Uses[Use] + bytes) / OwnerWeight <= free;
-    }
-
-    /// <summary>Stored state may be far above its limit, and must not keep the other kinds from growing at all.</summary>
-    private long CountedState()
-    {
-        long maxOfUse = LimitOf(BudgetPool.State) / (StateUseWeight + 1) * StateUseWeight;
-        long counted = 0;
-        for (var use = MemoryUse.FetchSessions; use < MemoryUse.Cluster; use++)
-        {
-            counted += Math.Min(_all.Uses[(int)use], maxOfUse);
-        }
-
-        return counted;
-    }
-
-    private ref readonly Account AccountOf(string owner)
-    {
-        ref Account account = ref CollectionsMarshal.GetValueRefOrNullRef(_owners, owner);
-        return ref Unsafe.IsNullRef(ref account) ? ref Empty : ref account;
-    }
-
-    private void Count(MemoryLease lease, long bytes)
-    {
-        _all.Add(lease.Use, bytes);
-        ref Account account = ref CollectionsMarshal.GetValueRefOrAddDefault(_owners, lease.Owner, out _);
-        account.Add(lease.Use, bytes);
-        account.LargeWork -= LargeWorkOf(lease);
-        lease.Bytes += bytes;
-        account.LargeWork += LargeWorkOf(lease);
-        if (account.Total == 0)
-        {
-            _owners.Remove(lease.Owner);
-        }
-    }
-
     /// <summary>Grants in the order of arrival, but a reservation that does not fit holds up no other.</summary>
     private void GrantWaiting()
     {
@@ -460,9 +310,9 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         {
             next = place.Next;
             (MemoryLease lease, long bytes, Completion granted) = place.Value;
-            if (!lease.IsDisposed && Fits(lease.Owner, lease.Use, bytes, lease.Bytes, canWait: true))
+            if (!lease.IsDisposed && _shares.Fits(lease.Owner, lease.Use, bytes, lease.Bytes, canWait: true))
             {
-                Count(lease, bytes);
+                _shares.Count(lease, bytes);
                 _waiting.Remove(place);
                 NoteProgress();
                 granted.Complete();
@@ -471,34 +321,4 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     }
 
     private sealed record Waiter(MemoryLease Lease, long Bytes, Completion Granted);
-
-    /// <summary>A struct, so that an owner that comes and goes with each request allocates nothing.</summary>
-    private struct Account
-    {
-        public ByUse Uses;
-        public ByPool Pools;
-        public long Total;
-
-        /// <summary>The bytes of the leases in the work pool above <see cref="SmallBytes"/>.</summary>
-        public long LargeWork;
-
-        public void Add(MemoryUse use, long bytes)
-        {
-            Uses[(int)use] += bytes;
-            Pools[(int)PoolOf(use)] += bytes;
-            Total += bytes;
-        }
-    }
-
-    [InlineArray(UseCount)]
-    private struct ByUse
-    {
-        private long _first;
-    }
-
-    [InlineArray(PoolCount)]
-    private struct ByPool
-    {
-        private long _first;
-    }
 }

@@ -20,6 +20,7 @@ internal enum MemoryUse
     ShareSessions,
     Groups,
     Transactions,
+    Watches,
     Producers,
     Telemetry,
     Registry,

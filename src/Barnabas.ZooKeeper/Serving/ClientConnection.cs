@@ -17,10 +17,13 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
     private const int MaxWaiting = 1000;
     private const int MaxBufferedBytes = 4 << 20;
 
+    /// <summary>What a reply may add to the size of its request and its data.</summary>
+    private const int ReplyOverhead = 128;
+
     // Beyond these, it closes the connection.
     private const int MaxUnsentBytes = 64 << 20;
     private const int MaxNamesInMulti = 1_000_000;
-    private const int MaxWatchBytes = 256 << 20;
+    private const int MaxWatchBytes = 512 << 20;
     private const int MaxIdentityCharacters = 16 << 10;
 
     private readonly Queue<Request> _waiting = new();
@@ -72,6 +75,19 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
         service.Submit(new(openOrResume, id) { Caller = _caller, Data = session.ToFrame() });
     }
 
+    /// <summary>The size of the reply as of now. It is 0 for one that is too large to wait for.</summary>
+    public int ExpectedReplyBytes(Operation operation)
+    {
+        if (operation.Code is not (OpCode.GetData or OpCode.GetChildren or OpCode.GetChildren2 or OpCode.MultiRead))
+        {
+            return ReplyOverhead * (1 + operation.Parts.Count);
+        }
+
+        Reply reply = Reads.Answer(service.Tree, _caller, operation);
+        return !IsTooLarge(reply.Parts) && ReplyCodec.EstimateSize(reply) is <= MaxBufferedBytes and var bytes ? (int)bytes : 0;
+    }
+
+    /// <summary>Takes a request for which, with its reply, <paramref name="size"/> bytes have been granted.</summary>
     public void OnRequest(int xid, Operation operation, int size)
     {
         Traffic.Received++;
@@ -90,7 +106,7 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
         {
             Answer(request, new(KeeperError.SessionClosedRequireSasl));
         }
-        else if (TryReserve(size))
+        else if (TryReserve(size, isGranted: true))
         {
             _waiting.Enqueue(request);
             _waitingBytes += size;
@@ -239,7 +255,10 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
 
     private void Answer(Request request, Reply reply)
     {
-        if (!TryReserve(ReplyCodec.EstimateSize(reply)))
+        // The reply to Exists refers to the data, but does not carry it.
+        long bytes = request.Operation.Code == OpCode.Exists ? ReplyOverhead : ReplyCodec.EstimateSize(reply);
+        bool isGranted = bytes <= request.Size;
+        if (!TryReserve(bytes, isGranted))
         {
             return;
         }
@@ -247,7 +266,7 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
         service.Traffic.Answered(service.Time.MonotonicMs - request.ArrivedMs);
         // Clients renew their watches from the last zxid of a reply, which must not advance before they have done so.
         long zxid = request.Operation.Code is OpCode.Auth or OpCode.Sasl or OpCode.SetWatches or OpCode.SetWatches2 ? 0 : service.Tree.Zxid;
-        Send(ReplyCodec.ToFrame(request.Xid, zxid, request.Operation, reply));
+        Send(ReplyCodec.ToFrame(request.Xid, zxid, request.Operation, reply), isGranted);
         if (reply.Error is KeeperError.AuthFailed or KeeperError.SessionClosedRequireSasl)
         {
             Refuse(reply.Error == KeeperError.AuthFailed ? "Its credentials are wrong, or of an unknown scheme." : "It has not logged in, which this server requires.");
@@ -258,7 +277,7 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
         }
     }
 
-    private void Send(byte[] frame)
+    private void Send(byte[] frame, bool isGranted = false)
     {
         if (!_isClosed && accepted.Channel.Unsent > MaxUnsentBytes)
         {
@@ -266,7 +285,7 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
             accepted.Channel.Dispose();
         }
 
-        if (TryReserve(sizeof(int) + frame.Length))
+        if (TryReserve(sizeof(int) + frame.Length, isGranted))
         {
             Traffic.Sent++;
             service.Traffic.Sent++;
@@ -275,15 +294,20 @@ internal sealed class ClientConnection(ClientService service, AcceptedConnection
     }
 
     /// <summary>Reserves what the connection holds and one more message, or else drops the connection.</summary>
-    private bool TryReserve(long messageBytes)
+    private bool TryReserve(long messageBytes, bool isGranted = false)
     {
         if (_isClosed)
         {
             return false;
         }
 
-        string? refusal = Memory.ResizeWatches(service.Watches.BytesOf(this))
-            ?? Memory.ResizeMessages(_waitingBytes + accepted.Channel.Unsent + messageBytes);
+        long total = _waitingBytes + accepted.Channel.Unsent + messageBytes;
+        if (isGranted)
+        {
+            Memory.ForceMessages(total);
+        }
+
+        string? refusal = Memory.ResizeWatches(service.Watches.BytesOf(this)) ?? Memory.ResizeMessages(total);
         if (refusal is not null)
         {
             Refuse(refusal);

@@ -13,12 +13,12 @@ internal sealed class ClientMemory(MemoryBudget budget, string owner) : IDisposa
 
     private readonly MemoryLease _arriving = budget.Open(owner, MemoryUse.ZooKeeper);
     private readonly MemoryLease _messages = budget.Open(owner, MemoryUse.ZooKeeper);
-    private readonly MemoryLease _watches = budget.Open(owner, MemoryUse.ZooKeeper);
+    private readonly MemoryLease _watches = budget.Open(owner, MemoryUse.Watches);
 
-    /// <summary>Waits for room for a request, before its body is read.</summary>
+    /// <summary>Waits for room for a request before its body is read, or for a reply before it is built.</summary>
     /// <exception cref="MemoryLimitException">There was no room in time.</exception>
     public Task BeginRequestAsync(int length, CancellationToken cancellation) =>
-        _arriving.GrowAsync(Counted((long)Copies * length), cancellation);
+        _arriving.GrowAsync(_messages.Bytes > 0 ? (long)Copies * length : Counted((long)Copies * length), cancellation);
 
     /// <summary>Counts the request among the messages. Releasing it first would give its room to another connection.</summary>
     public void EndRequest()
@@ -29,6 +29,9 @@ internal sealed class ClientMemory(MemoryBudget budget, string owner) : IDisposa
 
     /// <summary>Sets the bytes of the waiting requests and unsent replies. Returns why they do not fit, or null.</summary>
     public string? ResizeMessages(long bytes) => Resize(_messages, Counted(Copies * bytes));
+
+    /// <summary>The same for a message that has had its turn, and is not refused if others have taken the last room since.</summary>
+    public void ForceMessages(long bytes) => _messages.ForceResize(Counted(Copies * bytes));
 
     /// <summary>Sets the bytes of the watches. Returns why they do not fit, or null.</summary>
     public string? ResizeWatches(long bytes) => Resize(_watches, Counted(bytes));

@@ -121,7 +121,11 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
                 await room.ConfigureAwait(false);
                 int length = Math.Min(await accepted.Channel.PeekLengthAsync().ConfigureAwait(false), options.MaxRequestBytes);
                 await connection.Memory.BeginRequestAsync(length, accepted.Deadline.Token).ConfigureAwait(false);
-                room = OnFrame(connection, await accepted.Channel.ReceiveAsync(options.MaxRequestBytes, "jute.maxbuffer").ConfigureAwait(false));
+                JuteReader frame = await accepted.Channel.ReceiveAsync(options.MaxRequestBytes, "jute.maxbuffer").ConfigureAwait(false);
+                int xid = frame.Int();
+                Operation operation = OperationCodec.Read((OpCode)frame.Int(), frame);
+                int replyBytes = await ReserveReplyAsync(connection, operation, accepted.Deadline.Token).ConfigureAwait(false);
+                room = OnRequest(connection, xid, operation, length + replyBytes);
             }
         }
         finally
@@ -162,9 +166,21 @@ internal sealed class ClientService(ServingOptions options, Entropy entropy, Tim
         }
     }
 
-    private Task OnFrame(ClientConnection connection, JuteReader frame)
+    /// <summary>Waits for room for the reply, which cannot wait once the request has its place among the writes.</summary>
+    private async ValueTask<int> ReserveReplyAsync(ClientConnection connection, Operation operation, CancellationToken cancellation)
     {
-        (int size, int xid, Operation operation) = (frame.Remaining, frame.Int(), OperationCodec.Read((OpCode)frame.Int(), frame));
+        int bytes;
+        lock (Gate)
+        {
+            bytes = connection.ExpectedReplyBytes(operation);
+        }
+
+        await connection.Memory.BeginRequestAsync(bytes, cancellation).ConfigureAwait(false);
+        return bytes;
+    }
+
+    private Task OnRequest(ClientConnection connection, int xid, Operation operation, int size)
+    {
         lock (Gate)
         {
             connection.Memory.EndRequest();

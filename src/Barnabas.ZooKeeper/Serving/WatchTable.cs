@@ -7,7 +7,7 @@ namespace Barnabas.ZooKeeper.Serving;
 internal sealed class WatchTable
 {
     /// <summary>Roughly what a watch costs besides its path, in bytes.</summary>
-    private const int Overhead = 200;
+    private const int Overhead = 352;
 
     private readonly Dictionary<string, Dictionary<ClientConnection, WatchKinds>> _byPath = new(StringComparer.Ordinal);
     private readonly Dictionary<ClientConnection, (HashSet<string> Paths, long Bytes)> _byConnection = [];

@@ -158,14 +158,15 @@ public sealed class FullBudgetTests : IAsyncLifetime
         return request;
     }
 
-    private bool Holds(MemoryUse use) => Memory.Holdings().Exists(held => held.Use == use);
+    private bool Holds(MemoryUse use) => Memory.Holdings().Exists(held => held.Use == use && held.Owner != "others");
 
     private void AdvanceClock() => _broker.Time.Advance(TimeSpan.FromMilliseconds(100));
 
-    /// <summary>One kind of state alone cannot do that, even beyond its limit.</summary>
+    /// <summary>Each kind of stored state keeps some room of its own, however much the others take.</summary>
     private MemoryLease UseUpState()
     {
-        UseUp(MemoryUse.Registry);
+        UseUp(MemoryUse.Groups);
+        UseUp(MemoryUse.Transactions);
         return UseUp(MemoryUse.ShareSessions);
     }
 

@@ -89,8 +89,8 @@ public sealed class ShareSessionTests : IDisposable
     [InlineData(1000, 10, 60)]
     public async Task A_connection_gets_only_so_many_sessions_and_so_much_memory(int partitions, int min, int max)
     {
-        using MemoryLease others = _bench.Memory.Open("others", MemoryUse.Groups);
-        others.ForceGrow(_bench.Memory.MaxShare(MemoryUse.Groups));
+        using MemoryLease others = _bench.Memory.Open("others", MemoryUse.Registry);
+        others.ForceGrow(_bench.Memory.MaxShare(MemoryUse.Registry));
         var connection = new ClientConnection("PLAINTEXT", null);
         List<ShareMember> members = [];
         ErrorCode error;

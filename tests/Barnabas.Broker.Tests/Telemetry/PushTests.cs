@@ -135,6 +135,21 @@ public sealed class PushTests
     }
 
     [Fact]
+    public async Task A_heap_of_384_MiB_keeps_all_the_series_that_the_defaults_allow()
+    {
+        var bench = new TelemetryBench();
+        bench.Subscribe(("*", 60_000, ""));
+        byte[] payload = TelemetryBench.Payload(Enumerable.Range(0, 20).Select(static i => TelemetryBench.Point(
+            "org.apache.kafka.consumer.fetch.manager.records.lag", 1, labels: [("topic", new string('t', 249)), ("partition", $"{i}")])));
+        for (int client = 0; client < 1000; client++)
+        {
+            Assert.Equal(ErrorCode.None, await bench.PushAsync(await bench.GetAsync(), payload));
+        }
+
+        Assert.Equal((20_000, 0L), (bench.Series.Length, bench.Instances.Dropped));
+    }
+
+    [Fact]
     public async Task Series_are_limited_for_each_client_and_for_the_broker_until_they_expire()
     {
         TelemetryBench bench = new(maxSeries: ClientInstance.MaxSeries + 10);

@@ -22,7 +22,7 @@ internal sealed class TelemetryBench
 
     public TelemetryBench(int maxSeries = 20_000)
     {
-        Memory = new MemoryBudget(512 << 20, Threads.System, Time);
+        Memory = MemoryBudget.OfHeap(384 << 20, Threads.System, Time);
         Instances = new(new(ConfigurationsImage.Empty, NullLogger.Instance), maxSeries, Memory, Time);
         (_get, _push) = (new(Instances, MaxBytes, new Random(1)), new(Instances, MaxBytes, NullLogger.Instance));
     }

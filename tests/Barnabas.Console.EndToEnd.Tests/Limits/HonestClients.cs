@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -36,6 +37,22 @@ internal sealed class HonestClients(LimitedNode node) : IAsyncDisposable
             response = await CallAsync(connection, request, version);
             return !errorOf(response).IsRetriable;
         }
+    }
+
+    /// <summary>Fetches until a batch arrives, which must have a megabyte.</summary>
+    public static Task UntilLargeAsync(KafkaConnection connection, FetchRequest fetch, short version)
+    {
+        fetch.MinBytes = 1;
+        fetch.MaxWaitMs = 500;
+        fetch.MaxBytes = 1 << 20;
+        return Poll.UntilAsync("the batch has arrived", Bound, async () =>
+        {
+            var fetched = (await CallAsync(connection, fetch, version)).Responses[0].Partitions[0];
+            Assert.Equal(ErrorCode.None, fetched.ErrorCode);
+            bool hasArrived = fetched.Records.Length > 0;
+            Assert.True(!hasArrived || BinaryPrimitives.ReadInt32BigEndian(fetched.Records.Memory.Span[sizeof(long)..]) > 1_000_000);
+            return hasArrived;
+        });
     }
 
     public async Task<KafkaConnection> ConnectAsync()
@@ -85,6 +102,12 @@ internal sealed class HonestClients(LimitedNode node) : IAsyncDisposable
         var find = new FindCoordinatorRequest { Key = "any", KeyType = (sbyte)(ofTransactions ? 1 : 0) };
         await RetryAsync(connection, find, 3, static response => response.ErrorCode);
         return connection;
+    }
+
+    public async Task RestartNodeAsync()
+    {
+        await node.Process.StopAsync();
+        await node.Process.StartAsync();
     }
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(_connections.Select(static connection => connection.DisposeAsync().AsTask()));

@@ -4,7 +4,7 @@ namespace Barnabas.WebConsole.EndToEnd.Tests.Limits;
 
 /// <summary>
 /// Loads at the limits of a node with a heap of 384 MiB. It must carry them, because Apache Kafka carries them in the
-/// same heap. <see cref="SmallHeapTests"/> has the abuse.
+/// same heap if it has the feature. <see cref="SmallHeapTests"/> has the abuse.
 /// </summary>
 public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture<HonestLoadTests.Nodes>
 {
@@ -15,6 +15,9 @@ public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture
         new("a burst of producers", RequestLoads.SendBurstAsync),
         new("connections with long polls", RequestLoads.PollAsync),
         new("a request with many elements", RequestLoads.AskForManyOffsetsAsync),
+        new("the most ACLs", RequestLoads.CreateAclsAsync, FillsNode: true, IsLong: true) { PrepareAsync = RequestLoads.AuthorizeAsync },
+        new("consumers of format v1", RequestLoads.ConvertAsync, IsLong: true, IsOnlyOurs: true),
+        new("dead letters", RequestLoads.RejectAsync, IsLong: true),
         new("slow uploads", RequestLoads.UploadSlowlyAsync, IsLong: true),
         new("fetch sessions", StateLoads.OpenFetchSessionsAsync),
         new("share sessions", StateLoads.OpenShareSessionsAsync, FillsNode: true, IsLong: true),
@@ -22,16 +25,26 @@ public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture
         new("offsets", StateLoads.CommitOffsetsAsync, FillsNode: true, IsLong: true),
         new("transactions", StateLoads.OpenTransactionsAsync, FillsNode: true, IsLong: true),
         new("short-lived producers", StateLoads.RunJobsAsync, FillsNode: true, IsLong: true),
+        new("millions of offsets", StateLoads.KeepOffsetsAsync, FillsNode: true, IsLong: true),
+        new("abandoned groups", StateLoads.KeepGroupsAsync, FillsNode: true, IsLong: true),
+        new("idle transactional ids", StateLoads.KeepIdsAsync, FillsNode: true, IsLong: true),
+        new("remote reads", RemoteLoads.CatchUpAsync, FillsNode: true, IsLong: true) { PrepareAsync = RemoteLoads.PrepareAsync },
+        new("HTTP connections", HttpLoads.BrowseAsync, IsOnlyOurs: true),
+        new("searches", HttpLoads.SearchAsync, IsOnlyOurs: true),
+        new("large schemas", HttpLoads.RegisterLargeAsync, IsOnlyOurs: true),
+        new("many schemas", HttpLoads.RegisterManyAsync, FillsNode: true, IsLong: true, IsOnlyOurs: true),
     ];
 
     public static TheoryData<string> Names => [.. Loads.Select(static load => load.Name)];
+
+    public static TheoryData<string> NamesForApache => [.. from load in Loads where !load.IsOnlyOurs select load.Name];
 
     [Theory]
     [MemberData(nameof(Names))]
     public Task Barnabas_carries(string load) => CarryAsync(BrokerKind.Barnabas, load);
 
     [Theory]
-    [MemberData(nameof(Names))]
+    [MemberData(nameof(NamesForApache))]
     public Task Apache_Kafka_carries(string load) => CarryAsync(BrokerKind.Apache44, load);
 
     private static LimitedNode NewNode(BrokerKind kind)
@@ -63,6 +76,7 @@ public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture
         LimitedNode node = own ?? nodes.Of(kind);
         if (!node.Process.IsAlive)
         {
+            await load.PrepareAsync(node.Process);
             await node.Process.StartAsync();
         }
 
@@ -92,5 +106,10 @@ public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture
         internal LimitedNode Of(BrokerKind kind) => kind == BrokerKind.Barnabas ? _ours : _apache;
     }
 
-    private sealed record Load(string Name, Func<HonestClients, Task> RunAsync, bool FillsNode = false, bool IsLong = false);
+    private sealed record Load(
+        string Name, Func<HonestClients, Task> RunAsync, bool FillsNode = false, bool IsLong = false, bool IsOnlyOurs = false)
+    {
+        /// <summary>Runs before the start of a node that the load fills.</summary>
+        public Func<BrokerProcess, Task> PrepareAsync { get; init; } = static _ => Task.CompletedTask;
+    }
 }

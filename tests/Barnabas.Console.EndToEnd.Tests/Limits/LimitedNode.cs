@@ -105,8 +105,11 @@ internal sealed class LimitedNode : IAsyncDisposable
         await Process.StartAsync();
         await using KafkaConnection connection = await ConnectAsync();
         await CallAsync(connection, new FindCoordinatorRequest { Key = "any" }, 3);
-        await Poll.UntilAsync("the node is ready", Bound, async () => (await Http.GetAsync("/health/ready")).IsSuccessStatusCode);
+        await UntilReadyAsync();
     }
+
+    public Task UntilReadyAsync() =>
+        Poll.UntilAsync("the node is ready", Bound, async () => (await Http.GetAsync("/health/ready")).IsSuccessStatusCode);
 
     public async Task RegisterAsync(string subject, int bytes)
     {

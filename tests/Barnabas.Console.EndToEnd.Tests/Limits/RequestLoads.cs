@@ -2,8 +2,10 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using Barnabas.Network.Connecting;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
+using Barnabas.Tests.Processes;
 using Snappier;
 using static Barnabas.WebConsole.EndToEnd.Tests.Limits.HonestClients;
 using static Barnabas.WebConsole.EndToEnd.Tests.Limits.LimitedNode;
@@ -53,6 +55,94 @@ internal static class RequestLoads
         var request = new OffsetFetchRequest { GroupId = "mirror", Topics = [.. topics] };
         var fetched = await RetryAsync(await clients.FindCoordinatorAsync(), request, 7, static response => response.ErrorCode);
         Assert.Equal(100_000, fetched.Topics.Sum(static topic => topic.Partitions.Count));
+    }
+
+    public static async Task ConvertAsync(HonestClients clients)
+    {
+        await clients.CreateAsync("converted", 1);
+        RequireSuccess(await CallAsync(await clients.ConnectAsync(), Produce("converted", 0, 1_000_000), 9));
+        await clients.RunAsync(120, 120, static (connection, _) => UntilLargeAsync(connection, Fetch("converted", [0], 1), 3));
+    }
+
+    /// <summary>A worker rejects a large record in each partition at once.</summary>
+    public static async Task RejectAsync(HonestClients clients)
+    {
+        const int Partitions = 64;
+        const sbyte Group = 32, Reject = 3;
+        int[] all = [.. Enumerable.Range(0, Partitions)];
+        Guid topic = await clients.CreateAsync("mail", Partitions);
+        await clients.CreateAsync("dlq.mail", 1, ("errors.deadletterqueue.group.enable", "true"));
+        KafkaConnection worker = await clients.FindCoordinatorAsync();
+        var upgrade = new UpdateFeaturesRequest { FeatureUpdates = [new() { Feature = "share.version", MaxVersionLevel = 2 }] };
+        await RetryAsync(worker, upgrade, 2, static response => response.ErrorCode);
+        List<IncrementalAlterConfigsRequest.AlterableConfig> configs =
+        [
+            new() { Name = "share.auto.offset.reset", Value = "earliest" },
+            new() { Name = "errors.deadletterqueue.topic.name", Value = "dlq.mail" },
+            new() { Name = "errors.deadletterqueue.copy.record.enable", Value = "true" },
+        ];
+        var alter = new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = Group, ResourceName = "mail", Configs = configs }] };
+        await RetryAsync(worker, alter, 1, static response => response.Responses[0].ErrorCode);
+        RequireSuccess(await CallAsync(worker, Produce("mail", all, RecordBatchOptions.Default, new byte[1_000_000]), 9));
+        var join = new ShareGroupHeartbeatRequest { GroupId = "mail", MemberId = "worker", SubscribedTopicNames = ["mail"] };
+        await RetryAsync(worker, join, 1, static response => response.ErrorCode);
+
+        var partitions = Array.ConvertAll(all, static index => new ShareFetchRequest.FetchPartition { PartitionIndex = index });
+        var fetch = new ShareFetchRequest { GroupId = "mail", MemberId = "worker", MaxRecords = 500, BatchSize = 500, MaxWaitMs = 500 };
+        fetch.Topics = [new() { TopicId = topic, Partitions = [.. partitions] }];
+        HashSet<int> delivered = [];
+        await Poll.UntilAsync("all records are delivered", Bound, async () =>
+        {
+            var fetched = (await CallAsync(worker, fetch, 1)).Responses.SelectMany(static one => one.Partitions);
+            delivered.UnionWith(from one in fetched where one.AcquiredRecords is [.., { LastOffset: 1 }] select one.PartitionIndex);
+            fetch.ShareSessionEpoch++;
+            return delivered.Count == Partitions;
+        });
+        Array.ForEach(partitions, static one => one.AcknowledgementBatches = [new() { FirstOffset = 1, LastOffset = 1, AcknowledgeTypes = [Reject] }]);
+        await CallAsync(worker, fetch, 1);
+
+        foreach (int i in all)
+        {
+            await UntilLargeAsync(worker, Fetch("dlq.mail", [0], i + 1), 12);
+        }
+    }
+
+    public static Task AuthorizeAsync(BrokerProcess node)
+    {
+        node.Set("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        node.Set("super.users", "User:ANONYMOUS");
+        return Task.CompletedTask;
+    }
+
+    public static async Task CreateAclsAsync(HonestClients clients)
+    {
+        const int Acls = 10_000;
+        const sbyte Any = 1, Topic = 2, Literal = 3, Read = 3, Allow = 3;
+        var acls = Enumerable.Range(0, Acls).Select(static i => new CreateAclsRequest.AclCreation
+        {
+            ResourceType = Topic,
+            ResourceName = $"{i:D249}",
+            ResourcePatternType = Literal,
+            Principal = $"User:service-{i}",
+            Host = "*",
+            Operation = Read,
+            PermissionType = Allow,
+        });
+        KafkaConnection admin = await clients.ConnectAsync();
+        var created = await CallAsync(admin, new CreateAclsRequest { Creations = [.. acls] }, 3);
+        Assert.Equal([ErrorCode.None], created.Results.Select(static result => result.ErrorCode).Distinct());
+
+        var all = new DescribeAclsRequest
+        {
+            ResourceTypeFilter = Any,
+            ResourceNameFilter = null,
+            PatternTypeFilter = Any,
+            PrincipalFilter = null,
+            HostFilter = null,
+            Operation = Any,
+            PermissionType = Any,
+        };
+        await Poll.UntilAsync("all ACLs are listed", Bound, async () => (await CallAsync(admin, all, 3)).Resources.Count == Acls);
     }
 
     public static async Task UploadSlowlyAsync(HonestClients clients)

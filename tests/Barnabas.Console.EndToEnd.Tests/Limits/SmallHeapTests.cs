@@ -68,6 +68,49 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
         }
     }
 
+    /// <summary>Stored state may take most of the heap, so its estimates must be close.</summary>
+    [Theory]
+    [InlineData("offsets")]
+    [InlineData("groups")]
+    [InlineData("members")]
+    [InlineData("transactional ids")]
+    public async Task Stored_state_is_refused_before_it_fills_128_MiB(string kind)
+    {
+        Storm.Require();
+        await using var node = new LimitedNode(128 << 20, ("group.consumer.session.timeout.ms", "600000"), ("group.consumer.max.session.timeout.ms", "600000"));
+        await node.StartAsync();
+        await using var clients = new HonestClients(node);
+        await clients.CreateAsync("orders", kind == "offsets" ? 100 : 1);
+        await clients.FindCoordinatorAsync(ofTransactions: kind == "transactional ids");
+        int count = 0;
+        try
+        {
+            await clients.RunAsync(50, 50, async (connection, _) =>
+            {
+                ErrorCode error;
+                do
+                {
+                    error = await AddAsync(connection, Interlocked.Increment(ref count));
+                    Assert.True(error == ErrorCode.None || error.IsRetriable, $"{error}");
+                }
+                while (error != ErrorCode.CoordinatorNotAvailable || !node.Process.Log.Contains("memory budget has no room"));
+            });
+            output.WriteLine($"{count} requests, {node.Process.ResidentBytes >> 20} MiB resident\n{string.Join('\n', await node.BudgetAsync())}");
+            await clients.RunAsync(40, 40, static (connection, _) => ProduceAsync(connection, Produce("orders", 0, 1_000_000)));
+        }
+        finally
+        {
+            node.RequireEnoughMemory();
+        }
+
+        async Task<ErrorCode> AddAsync(KafkaConnection connection, int i) => kind switch
+        {
+            "members" => (await CallAsync(connection, StateLoads.JoinOf($"group-{i}", "member"), 1)).ErrorCode,
+            "transactional ids" => (await CallAsync(connection, StateLoads.StartOf(i), 4)).ErrorCode,
+            _ => (await CallAsync(connection, StateLoads.CommitOf(i, kind == "offsets" ? 100 : 1), 9)).Topics[0].Partitions[0].ErrorCode,
+        };
+    }
+
     private static async Task ProduceAsync(KafkaConnection connection, ProduceRequest request) =>
         Assert.Equal(ErrorCode.None, (await CallAsync(connection, request, 9)).Responses[0].PartitionResponses[0].ErrorCode);
 

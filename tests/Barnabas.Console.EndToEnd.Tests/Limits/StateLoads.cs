@@ -7,7 +7,7 @@ using static Barnabas.WebConsole.EndToEnd.Tests.Limits.LimitedNode;
 
 namespace Barnabas.WebConsole.EndToEnd.Tests.Limits;
 
-/// <summary>The loads of <see cref="HonestLoadTests"/> that make a node keep state. Each takes most of one owner's share.</summary>
+/// <summary>The loads of <see cref="HonestLoadTests"/> that make a node keep state.</summary>
 internal static class StateLoads
 {
     private const int Partitions = 100;
@@ -78,12 +78,7 @@ internal static class StateLoads
         const int Groups = 5000;
         await clients.CreateAsync("orders", Partitions);
         KafkaConnection admin = await clients.FindCoordinatorAsync();
-        await clients.RunAsync(Groups, Connections, static (connection, i) =>
-        {
-            var offsets = All.Select(static index => new OffsetCommitRequest.OffsetCommitRequestPartition { PartitionIndex = index, CommittedOffset = 1 });
-            var commit = new OffsetCommitRequest { GroupId = $"group-{i}", Topics = [new() { Name = "orders", Partitions = [.. offsets] }] };
-            return RetryAsync(connection, commit, 9, static response => response.Topics[0].Partitions[0].ErrorCode);
-        });
+        await clients.RunAsync(Groups, Connections, static (connection, i) => CommitAsync(connection, i, Partitions));
 
         var groups = Enumerable.Range(0, Groups).Select(static i => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = $"group-{i}", Topics = null });
         var fetched = await CallAsync(admin, new OffsetFetchRequest { Groups = [.. groups] }, 8);
@@ -121,20 +116,67 @@ internal static class StateLoads
             RequireSuccess(await CallAsync(connection, Produce("jobs", All, FirstOf(id), new byte[1]), 9)));
     }
 
+    public static Task KeepOffsetsAsync(HonestClients clients) => KeepAsync(clients, groups: 24_000, Partitions);
+
+    public static Task KeepGroupsAsync(HonestClients clients) => KeepAsync(clients, groups: 200_000, partitions: 1);
+
+    public static async Task KeepIdsAsync(HonestClients clients)
+    {
+        const int Ids = 700_000;
+        await clients.FindCoordinatorAsync(ofTransactions: true);
+        await clients.RunAsync(Ids, Connections, StartAsync);
+        await clients.RestartNodeAsync();
+        await clients.RunAsync(Connections, Connections, static async (connection, i) =>
+        {
+            Assert.NotEqual(0, (await StartAsync(connection, Ids / Connections * i)).ProducerEpoch);
+            await StartAsync(connection, Ids + i);
+        });
+
+        static Task<InitProducerIdResponse> StartAsync(KafkaConnection connection, int id) =>
+            RetryAsync(connection, StartOf(id), 4, static response => response.ErrorCode);
+    }
+
+    public static InitProducerIdRequest StartOf(int id) => new() { TransactionalId = $"{id:D36}", TransactionTimeoutMs = 60_000 };
+
+    public static OffsetCommitRequest CommitOf(int group, int partitions)
+    {
+        var offsets = All.Take(partitions).Select(
+            static index => new OffsetCommitRequest.OffsetCommitRequestPartition { PartitionIndex = index, CommittedOffset = 1 });
+        return new OffsetCommitRequest { GroupId = $"group-{group}", Topics = [new() { Name = "orders", Partitions = [.. offsets] }] };
+    }
+
+    public static ConsumerGroupHeartbeatRequest JoinOf(string group, string member) => new()
+    {
+        GroupId = group,
+        MemberId = member,
+        RebalanceTimeoutMs = 600_000,
+        SubscribedTopicNames = ["orders"],
+        TopicPartitions = [],
+    };
+
+    /// <summary>After a restart, the node has these groups, and takes new ones.</summary>
+    private static async Task KeepAsync(HonestClients clients, int groups, int partitions)
+    {
+        await clients.CreateAsync("orders", partitions);
+        await clients.FindCoordinatorAsync();
+        await clients.RunAsync(groups, Connections, (connection, i) => CommitAsync(connection, i, partitions));
+        await clients.RestartNodeAsync();
+        await clients.RunAsync(Connections, Connections, async (connection, i) =>
+        {
+            var fetch = new OffsetFetchRequest { GroupId = $"group-{groups / Connections * i}", Topics = null };
+            var fetched = await RetryAsync(connection, fetch, 7, static response => response.ErrorCode);
+            Assert.Equal(partitions, fetched.Topics[0].Partitions.Sum(static partition => partition.CommittedOffset));
+            await CommitAsync(connection, groups + i, partitions);
+        });
+    }
+
+    private static async Task CommitAsync(KafkaConnection connection, int group, int partitions) =>
+        await RetryAsync(connection, CommitOf(group, partitions), 9, static response => response.Topics[0].Partitions[0].ErrorCode);
+
     private static RecordBatchOptions FirstOf(long producerId) => new() { ProducerId = producerId, ProducerEpoch = 0, BaseSequence = 0 };
 
-    private static async Task JoinAsync(KafkaConnection connection, string group, string member)
-    {
-        var join = new ConsumerGroupHeartbeatRequest
-        {
-            GroupId = group,
-            MemberId = member,
-            RebalanceTimeoutMs = 600_000,
-            SubscribedTopicNames = ["orders"],
-            TopicPartitions = [],
-        };
-        await RetryAsync(connection, join, 1, static response => response.ErrorCode);
-    }
+    private static async Task JoinAsync(KafkaConnection connection, string group, string member) =>
+        await RetryAsync(connection, JoinOf(group, member), 1, static response => response.ErrorCode);
 
     private static async Task JoinClassicAsync(KafkaConnection connection, string group)
     {

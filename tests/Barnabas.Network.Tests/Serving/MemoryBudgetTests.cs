@@ -41,6 +41,19 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Stored_state_takes_more_than_half_of_the_heap_and_work_makes_way_meanwhile()
+    {
+        using (MemoryLease? stored = _memory.TryReserve("alice", MemoryUse.Groups, 150 * MiB))
+        {
+            Assert.NotNull(stored);
+            Assert.True(_memory.HasRoom("bob", MemoryUse.Requests, 30 * MiB));
+            Assert.False(_memory.HasRoom("bob", MemoryUse.Requests, 48 * MiB));
+        }
+
+        Assert.True(_memory.HasRoom("bob", MemoryUse.Requests, 48 * MiB));
+    }
+
+    [Fact]
     public async Task A_request_waits_for_room_while_small_ones_and_those_of_the_cluster_pass()
     {
         MemoryLease others = UseUp();
@@ -221,6 +234,9 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     [InlineData((int)MemoryUse.SendBuffers, (int)MemoryUse.Requests)]
     [InlineData((int)MemoryUse.RemoteReads, (int)MemoryUse.Requests)]
     [InlineData((int)MemoryUse.FetchSessions, (int)MemoryUse.Groups)]
+    [InlineData((int)MemoryUse.Groups, (int)MemoryUse.Transactions)]
+    [InlineData((int)MemoryUse.Groups, (int)MemoryUse.ShareSessions)]
+    [InlineData((int)MemoryUse.Groups, (int)MemoryUse.Requests)]
     public async Task One_use_leaves_its_owner_room_for_another(int full, int other)
     {
         await FillAsync((MemoryUse)full);

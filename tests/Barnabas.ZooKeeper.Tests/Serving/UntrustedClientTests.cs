@@ -57,6 +57,7 @@ public sealed class UntrustedClientTests : Lab
         using FrameChannel watcher = await OpenAsync(server);
         using MemoryLease all = _budget.Open("others", MemoryUse.ZooKeeper);
         all.ForceGrow(_budget.Limit);
+        _budget.Open("others", MemoryUse.Watches).ForceGrow(2 * _budget.Limit);
 
         await AskAsync(writer, Ping);
         var watches = Enumerable.Range(0, 100).Select(number => ($"/{number}", WatchKinds.Existence));
@@ -66,6 +67,20 @@ public sealed class UntrustedClientTests : Lab
         Assert.False(written.IsCompleted);
         all.Dispose();
         await written;
+    }
+
+    [Fact]
+    public async Task A_read_waits_for_room_for_its_reply()
+    {
+        using FrameChannel reader = await OpenAsync(await StartAsync());
+        await AskAsync(reader, Operation.Create("/large", new byte[100_000]));
+        using MemoryLease all = _budget.Open("others", MemoryUse.ZooKeeper);
+        all.ForceGrow(_budget.Limit);
+
+        Task read = AskAsync(reader, Operation.GetData("/large"));
+        await Wait.UntilAsync(() => Task.FromResult(_budget.Waits > 0 || read.IsCompleted));
+        all.Dispose();
+        await read;
     }
 
     private static async Task AssertDroppedAsync(FrameChannel channel, Operation operation)

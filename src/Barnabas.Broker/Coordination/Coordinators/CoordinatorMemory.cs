@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Barnabas.Broker.Background;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Memory;
@@ -22,13 +23,16 @@ internal sealed partial class CoordinatorMemory<TShard>(
     where TShard : class, ICoordinatorShard
 {
     private readonly TimeSpan _interval = TimeSpan.FromSeconds(2);
+    private readonly TimeSpan _timeout = TimeSpan.FromSeconds(20);
     private readonly OnceAMinute _warnings = new(tasks.Time);
 
     // Guards the fields below.
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, (MemoryLease Lease, long Round)> _entries = new(StringComparer.Ordinal);
-    private long _round;
+    private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, MemoryLease> _leases = new(StringComparer.Ordinal);
+    private int _round;
     private long _measuredAt = tasks.Time.GetTimestamp();
+    private TimeSpan _took;
     private bool _isMeasuring;
 
     /// <summary>Call it on the key's shard. If there is no room, it answers with an error that clients retry, and returns false.</summary>
@@ -42,7 +46,7 @@ internal sealed partial class CoordinatorMemory<TShard>(
 
         if (TryBeginMeasuring())
         {
-            tasks.Start("measuring a coordinator's memory", () => tasks.Threads.Run(MeasureAsync));
+            tasks.Start("measuring a coordinator's memory", () => tasks.Threads.Run(() => MeasureAsync(_timeout)));
         }
 
         if (TryGrow(ref owner, key, growth))
@@ -59,28 +63,28 @@ internal sealed partial class CoordinatorMemory<TShard>(
         return false;
     }
 
-    /// <summary>Measures the shards, unless that has just been done.</summary>
-    public Task RefreshAsync() => TryBeginMeasuring() ? MeasureAsync() : Task.CompletedTask;
+    /// <summary>Measures the shards, unless that has just been done. Does not wait long for a shard that is stuck.</summary>
+    public Task RefreshAsync() => TryBeginMeasuring() ? MeasureAsync(_interval) : Task.CompletedTask;
 
     private bool TryGrow(ref string owner, string key, long growth)
     {
         lock (_gate)
         {
-            MemoryLease? known = _entries.GetValueOrDefault(key).Lease;
-            MemoryLease lease = known is { Owner: not MemoryOwners.Node } ? known : budget.Open(owner, use);
+            Entry known = _entries.GetValueOrDefault(key);
+            MemoryLease lease = known.Lease is { Owner: not MemoryOwners.Node } ? known.Lease : LeaseOf(owner);
             owner = lease.Owner;
             if (!lease.TryGrow(growth))
             {
                 return false;
             }
 
-            if (known is not null && known != lease)
+            if (known.Lease is not null && known.Lease != lease)
             {
                 lease.ForceGrow(known.Bytes);
-                known.Dispose();
+                known.Lease.Shrink(known.Bytes);
             }
 
-            _entries[key] = (lease, _round);
+            _entries[key] = new Entry(lease, known.Bytes + growth, _round);
             return true;
         }
     }
@@ -89,7 +93,8 @@ internal sealed partial class CoordinatorMemory<TShard>(
     {
         lock (_gate)
         {
-            if (_isMeasuring || tasks.Time.GetElapsedTime(_measuredAt) < _interval)
+            // Measuring a million keys takes a while, and the shards have other work.
+            if (_isMeasuring || tasks.Time.GetElapsedTime(_measuredAt) < _interval + (4 * _took))
             {
                 return false;
             }
@@ -100,17 +105,18 @@ internal sealed partial class CoordinatorMemory<TShard>(
         }
     }
 
-    private async Task MeasureAsync()
+    private async Task MeasureAsync(TimeSpan timeout)
     {
         long began = tasks.Time.GetTimestamp();
-        await coordinator.SampleAsync((shard, _) => Record(measure(shard)), _interval, tasks.Time).ConfigureAwait(false);
+        await coordinator.SampleAsync((shard, _) => Record(measure(shard)), timeout, tasks.Time).ConfigureAwait(false);
         lock (_gate)
         {
             _isMeasuring = false;
             _measuredAt = tasks.Time.GetTimestamp();
+            _took = tasks.Time.GetElapsedTime(began);
 
             // After a timeout, a missing key may belong to a shard that has not had its turn.
-            if (tasks.Time.GetElapsedTime(began) < _interval / 2)
+            if (_took < timeout / 2)
             {
                 RemoveMissing();
             }
@@ -123,27 +129,39 @@ internal sealed partial class CoordinatorMemory<TShard>(
         {
             lock (_gate)
             {
-                MemoryLease lease = _entries.GetValueOrDefault(key).Lease ?? budget.Open(MemoryOwners.Node, use);
-                lease.ForceResize(bytes);
-                _entries[key] = (lease, _round);
+                ref Entry entry = ref CollectionsMarshal.GetValueRefOrAddDefault(_entries, key, out _);
+                MemoryLease lease = entry.Lease ?? LeaseOf(MemoryOwners.Node);
+                lease.ForceGrow(bytes - entry.Bytes);
+                entry = new Entry(lease, bytes, _round);
             }
         }
     }
 
     private void RemoveMissing()
     {
-        foreach ((string key, (MemoryLease lease, long round)) in _entries)
+        foreach ((string key, Entry entry) in _entries)
         {
-            if (round != _round)
+            if (entry.Round != _round)
             {
-                lease.Dispose();
+                entry.Lease?.Shrink(entry.Bytes);
                 _entries.Remove(key);
             }
         }
+
+        foreach (MemoryLease unused in _leases.Values.Where(static lease => lease.Bytes == 0))
+        {
+            _leases.Remove(unused.Owner);
+        }
     }
+
+    private MemoryLease LeaseOf(string owner) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(_leases, owner, out _) ??= budget.Open(owner, use);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "A request was answered with COORDINATOR_NOT_AVAILABLE. {Reason} This is logged at most once a minute.")]
     private static partial void LogRefused(ILogger logger, string reason);
+
+    /// <summary>A key's part of its owner's lease.</summary>
+    private readonly record struct Entry(MemoryLease? Lease, long Bytes, int Round);
 }

@@ -64,13 +64,14 @@ internal static class GroupGrowth
 
     public static long By(OffsetCommitRequest request, GroupShard shard)
     {
-        long growth = NewGroup(shard, request.GroupId);
+        long growth = NewGroup(shard, request.GroupId, OffsetsOnlyGroup);
         foreach (var topic in request.Topics)
         {
             PartitionOffsets? known = shard.Offsets.Committed.Of(request.GroupId).GetValueOrDefault(topic.Name);
+            growth += known is null ? Topic : 0;
             foreach (var partition in topic.Partitions)
             {
-                growth += ByOffset(known, partition.PartitionIndex, partition.CommittedMetadata);
+                growth += ByOffset(known, partition.PartitionIndex, partition.CommittedMetadata, PartitionOffsets.BytesPerOffset);
             }
         }
 
@@ -79,7 +80,7 @@ internal static class GroupGrowth
 
     public static long By(TxnOffsetCommitRequest request, GroupShard shard)
     {
-        long growth = NewGroup(shard, request.GroupId);
+        long growth = NewGroup(shard, request.GroupId, OffsetsOnlyGroup);
         foreach (var topic in request.Topics)
         {
             PartitionOffsets? committed = shard.Offsets.Committed.Of(request.GroupId).GetValueOrDefault(topic.Name);
@@ -87,17 +88,17 @@ internal static class GroupGrowth
             {
                 // Each open transaction has an offset of its own.
                 bool isPending = shard.Offsets.Pending.Contains(new OffsetKey(request.GroupId, topic.Name, partition.PartitionIndex));
-                growth += ByOffset(isPending ? null : committed, partition.PartitionIndex, partition.CommittedMetadata);
+                growth += ByOffset(isPending ? null : committed, partition.PartitionIndex, partition.CommittedMetadata, PendingOffset);
             }
         }
 
         return growth;
     }
 
-    private static long ByOffset(PartitionOffsets? known, int partition, string? metadata) =>
+    private static long ByOffset(PartitionOffsets? known, int partition, string? metadata, int bytesIfNew) =>
         known is not null && known.TryGet(partition, out CommittedOffset old)
             ? Math.Max(Text(metadata) - Text(old.Metadata), 0)
-            : Partition + Text(metadata);
+            : bytesIfNew + Text(metadata);
 
     private static long ByHeartbeat(GroupShard shard, string group, string member, int epoch, long fields, long? known)
     {
@@ -105,5 +106,6 @@ internal static class GroupGrowth
         return isLeavingOrUnknown ? 0 : NewGroup(shard, group) + Member + Text(member) + fields - (known ?? 0);
     }
 
-    private static long NewGroup(GroupShard shard, string id) => shard.Groups.Find(id) is null ? EmptyGroup + Text(id) : 0;
+    private static long NewGroup(GroupShard shard, string id, int bytes = EmptyGroup) =>
+        shard.Groups.Find(id) is null ? bytes + Text(id) : 0;
 }

@@ -12,11 +12,13 @@ internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvide
     private readonly long _began = time.GetTimestamp();
     private Dictionary<TopicPartition, EndOffsetHistory> _histories = [];
 
-    /// <summary>Copies the committed offsets and the subscriptions of a shard. Runs on the shard's loop.</summary>
-    public static IEnumerable<Position> PositionsOf(GroupShard shard, ITopicCatalog topics)
+    public int MaxSeries => maxSeries;
+
+    /// <summary>Copies the committed offsets and the subscriptions of some of a shard's groups. Runs on the shard's loop.</summary>
+    public static IEnumerable<Position> PositionsOf(GroupShard shard, ITopicCatalog topics, HashSet<string> groups)
     {
         Dictionary<(string Group, string Topic), Position> positions = [];
-        foreach (var current in shard.Offsets.Current(topics))
+        foreach (var current in shard.Offsets.Current(topics).Where(current => groups.Contains(current.Group)))
         {
             bool isSimple = shard.Groups.Find(current.Group) is not { ProtocolType.Length: > 0 };
             positions[(current.Group, current.Topic)] = new Position(current.Group, current.Topic, current.Offsets)
@@ -25,7 +27,7 @@ internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvide
             };
         }
 
-        foreach (var group in shard.Groups.All.Where(static group => !group.IsEmpty))
+        foreach (var group in shard.Groups.All.Where(group => !group.IsEmpty && groups.Contains(group.Id)))
         {
             foreach (var topic in group.TopicsToCommit.Select(topics.Find).OfType<CatalogTopic>())
             {

@@ -3,20 +3,21 @@ using System.Diagnostics.Metrics;
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Peers;
+using Barnabas.Memory;
 
 namespace Barnabas.Broker.Groups;
 
 /// <summary>The groups that this broker coordinates. Coordinators that are still loading are left out. Thread-safe.</summary>
-internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, NodeTasks tasks)
+internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, MemoryBudget memory, NodeTasks tasks)
 {
     public void Declare(Instruments instruments, bool isLagByTopic)
     {
-        SampleCache<Figures> cache = new(new([], [], [], 0, []), TakeAsync, tasks);
+        SampleCache<Figures> cache = new(new([], [], [], [], 0, []), TakeAsync, tasks);
         instruments.BeforeCollecting(cache.RefreshAsync);
         instruments.Gauges(
             "barnabas.groups",
             "Groups that this broker coordinates.",
-            () => cache.Latest.Groups.CountBy(static group => (group.Protocol, group.State))
+            () => cache.Latest.Counts
                 .Select(static count => Instruments.Series(count.Value, "protocol", count.Key.Protocol, "state", count.Key.State)));
         instruments.Gauges("kafka.consumergroup.members", "Members of a group.", () => Each(static group => group.Members));
         instruments.Gauges("barnabas.consumergroup.epoch", "Generation or epoch of a group, which rises with each rebalance.", () => Each(static group => group.Epoch));
@@ -63,8 +64,19 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, NodeTa
     private async Task<Figures> TakeAsync()
     {
         ConcurrentQueue<(GroupSample[] Groups, GroupLag.Position[] Positions)> shards = [];
+        ConcurrentDictionary<(string Protocol, string State), int> counts = [];
+        var room = new ScrapeRoom(memory, lag.MaxSeries);
         await groups.SampleAsync(
-            (shard, decision) => shards.Enqueue(([.. shard.Groups.All.Select(GroupSample.Of)], [.. GroupLag.PositionsOf(shard, decision.Topics)])),
+            (shard, decision) =>
+            {
+                foreach (GroupSample group in shard.Groups.All.Select(GroupSample.Of))
+                {
+                    counts.AddOrUpdate((group.Protocol, group.State), 1, static (_, count) => count + 1);
+                }
+
+                GroupSample[] taken = [.. shard.Groups.All.Where(group => room.TryTake(shard, group)).Select(GroupSample.Of)];
+                shards.Enqueue((taken, [.. GroupLag.PositionsOf(shard, decision.Topics, [.. taken.Select(static group => group.Id)])]));
+            },
             PeerQuestions.RequestTimeout,
             tasks.Time).ConfigureAwait(false);
         GroupLag.Position[] positions = [.. shards.SelectMany(static shard => shard.Positions)];
@@ -78,8 +90,14 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, NodeTa
                 .Select(static topic => Instruments.Series(topic.Sum() ?? 0, "consumergroup", topic.Key.Group, "topic", topic.Key.Topic))
                 .OrderByDescending(static series => series.Value),
         ];
-        return new([.. shards.SelectMany(static shard => shard.Groups)], lags, sums, topics.Count - sums.Length, totals);
+        return new(counts.ToArray(), [.. shards.SelectMany(static shard => shard.Groups)], lags, sums, topics.Count - sums.Length + room.LeftOut, totals);
     }
 
-    private sealed record Figures(GroupSample[] Groups, GroupLag.PartitionLag[] Lags, Measurement<long>[] Sums, int UnknownLags, GroupLag.TopicLag[] Totals);
+    private sealed record Figures(
+        KeyValuePair<(string Protocol, string State), int>[] Counts,
+        GroupSample[] Groups,
+        GroupLag.PartitionLag[] Lags,
+        Measurement<long>[] Sums,
+        int UnknownLags,
+        GroupLag.TopicLag[] Totals);
 }

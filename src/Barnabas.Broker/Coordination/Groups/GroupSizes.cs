@@ -11,25 +11,33 @@ namespace Barnabas.Broker.Groups;
 /// <summary>Estimates the memory of groups, in bytes. Stateless; runs on the groups' shard.</summary>
 internal static class GroupSizes
 {
-    public const int EmptyGroup = 2048;
-    public const int Member = 1024;
+    public const int EmptyGroup = 3072;
+    public const int Member = 1536;
 
-    /// <summary>An offset, an assigned partition or a task.</summary>
+    /// <summary>A classic group without members, with its entries in the tables of groups, of offsets and of the budget.</summary>
+    public const int OffsetsOnlyGroup = 512;
+
+    /// <summary>A group's table of the offsets in one topic, without them.</summary>
+    public const int Topic = 176;
+
+    /// <summary>A fetched offset, an assigned partition or a task.</summary>
     public const int Partition = 96;
 
     /// <summary>An offset of an open transaction is in three tables.</summary>
-    private const int PendingOffset = 512;
+    public const int PendingOffset = 512;
 
+    private const long AssignedTopic = 512;
+    private const int EmptyRecord = 192;
     private const long Listed = 80;
 
     public static IEnumerable<(string Key, long Bytes)> Of(GroupShard shard) => shard.Groups.All.Select(
-        group => (group.Id, EmptyGroup + Text(group.Id) + MembersOf(group) + OffsetsOf(shard.Offsets, group.Id)));
+        group => (group.Id, OverheadOf(group) + Text(group.Id) + MembersOf(group) + OffsetsOf(shard.Offsets, group.Id)));
 
     /// <summary>A description shares the members' strings and bytes.</summary>
-    public static long OfDescription(GroupShard shard, string id) => shard.Groups.Find(id) is { } group ? MembersOf(group) / 4 : 0;
+    public static long OfDescription(GroupShard shard, string id) => shard.Groups.Find(id) is { } group ? MembersOf(group) / 8 : 0;
 
     public static long OfFetchedOffsets(GroupShard shard, string id) =>
-        shard.Offsets.Committed.Of(id).Values.Sum(static topic => (topic.Offsets.Length + 1L) * Partition);
+        shard.Offsets.Committed.Of(id).Values.Sum(static topic => (topic.Count + 1L) * Partition);
 
     public static long OfList(GroupShard shard) => shard.Groups.All.Sum(static _ => Listed);
 
@@ -67,12 +75,19 @@ internal static class GroupSizes
     private static long Of(IEnumerable<ClassicProtocol> protocols) =>
         protocols.Sum(static protocol => OfProtocol(protocol.Name, protocol.Metadata));
 
+    private static long OverheadOf(Group group) => group switch
+    {
+        ClassicGroup { HasTables: false, Recorded: null } => OffsetsOnlyGroup,
+        ClassicGroup { HasTables: false } => OffsetsOnlyGroup + EmptyRecord + Texts([group.Id, group.ProtocolType]),
+        _ => EmptyGroup,
+    };
+
     private static long MembersOf(Group group) => group switch
     {
         ClassicGroup classic => classic.Members.Sum(static member => Of(member) + Opaque(member.Assignment))
             + classic.PendingMembers.Sum(static id => Member + Text(id)),
         ConsumerGroup consumers => consumers.Members.Values.Sum(Of)
-            + consumers.Targets.Values.Sum(static target => (long)target.Count * Partition),
+            + consumers.Targets.Values.Sum(static target => ((long)target.Count * Partition) + (target.Topics.Length * AssignedTopic)),
         ShareGroup shares => shares.Members.Values.Sum(static member => Of(member) + ((long)member.Assigned.Count * sizeof(long))),
         StreamsGroup streams => streams.Members.Values.Sum(static member => Of(member) + ((long)member.Assigned.Count * Partition))
             + streams.TaskOffsets.Values.Sum(static tasks => (long)(tasks.Offsets.Count + tasks.EndOffsets.Count) * Partition)
@@ -85,9 +100,10 @@ internal static class GroupSizes
         long bytes = 0;
         foreach (PartitionOffsets topic in offsets.Committed.Of(group).Values)
         {
-            foreach (ref readonly CommittedOffset offset in topic.Offsets)
+            bytes += Topic + ((long)topic.Capacity * PartitionOffsets.BytesPerOffset);
+            for (int i = 0; i < topic.Count; i++)
             {
-                bytes += Partition + Text(offset.Metadata);
+                bytes += Text(topic[i].Metadata);
             }
         }
 

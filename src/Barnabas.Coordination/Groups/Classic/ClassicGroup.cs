@@ -14,9 +14,13 @@ namespace Barnabas.Coordination.Groups.Classic;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClassicGroup : Group
 {
-    private readonly ClassicMembers _members = new();
-    private readonly HashSet<string> _pendingMembers = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _pendingSyncs = new(StringComparer.Ordinal);
+    // Most groups only hold offsets. They share these tables, to which nothing is ever added.
+    private static readonly ClassicMembers NoMembers = new();
+    private static readonly HashSet<string> NoIds = [];
+
+    private ClassicMembers _members = NoMembers;
+    private HashSet<string> _pendingMembers = NoIds;
+    private HashSet<string> _pendingSyncs = NoIds;
     private string? _protocolType;
     private ImmutableHashSet<string>? _topics;
 
@@ -96,6 +100,8 @@ public sealed class ClassicGroup : Group
 
     /// <summary>Members of this generation that have not requested their assignment yet.</summary>
     internal IReadOnlyCollection<string> PendingSyncs => _pendingSyncs;
+
+    internal bool HasTables => _members != NoMembers;
 
     internal int AwaitingJoin => _members.AwaitingJoin;
 
@@ -240,6 +246,12 @@ public sealed class ClassicGroup : Group
         SelectProtocol();
         _pendingSyncs.Clear();
         MoveTo(_members.Count == 0 ? ClassicGroupState.Empty : ClassicGroupState.CompletingRebalance, nowMs);
+        if (IsDisposable)
+        {
+            _members = NoMembers;
+            _pendingMembers = NoIds;
+            _pendingSyncs = NoIds;
+        }
     }
 
     /// <summary>Whether a member of this protocol type and with these protocols can join the group.</summary>
@@ -257,6 +269,7 @@ public sealed class ClassicGroup : Group
             _protocolType = member.ProtocolType;
         }
 
+        EnsureTables();
         _members.Add(member);
         _pendingMembers.Remove(member.Id);
         LeaderId ??= member.Id;
@@ -295,6 +308,7 @@ public sealed class ClassicGroup : Group
 
     internal void Update(ClassicMember member, ImmutableArray<ClassicProtocol> protocols, int sessionTimeoutMs, int rebalanceTimeoutMs)
     {
+        EnsureTables();
         _members.SetProtocols(member, protocols);
         member.SessionTimeoutMs = sessionTimeoutMs;
         member.RebalanceTimeoutMs = rebalanceTimeoutMs;
@@ -312,11 +326,19 @@ public sealed class ClassicGroup : Group
         }
     }
 
-    internal void AddPendingMember(string memberId) => _pendingMembers.Add(memberId);
+    internal void AddPendingMember(string memberId)
+    {
+        EnsureTables();
+        _pendingMembers.Add(memberId);
+    }
 
     internal bool IsPendingMember(string memberId) => _pendingMembers.Contains(memberId);
 
-    internal void AddPendingSync(string memberId) => _pendingSyncs.Add(memberId);
+    internal void AddPendingSync(string memberId)
+    {
+        EnsureTables();
+        _pendingSyncs.Add(memberId);
+    }
 
     internal void RemovePendingSync(string memberId) => _pendingSyncs.Remove(memberId);
 
@@ -333,6 +355,16 @@ public sealed class ClassicGroup : Group
         ClassicMember? joined = _members.AwaitingJoin == 0 ? null : _members.All.First(member => member.AwaitsJoin);
         LeaderId = joined?.Id ?? LeaderId;
         return joined is not null;
+    }
+
+    private void EnsureTables()
+    {
+        if (!HasTables)
+        {
+            _members = new ClassicMembers();
+            _pendingMembers = new HashSet<string>(StringComparer.Ordinal);
+            _pendingSyncs = new HashSet<string>(StringComparer.Ordinal);
+        }
     }
 
     private void SelectProtocol()

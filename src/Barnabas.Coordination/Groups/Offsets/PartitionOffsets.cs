@@ -1,26 +1,38 @@
+using System.Collections;
+
 namespace Barnabas.Coordination.Groups.Offsets;
 
 /// <summary>
 /// A group's offsets in one topic, by partition. Two parallel arrays sorted by partition take a third of a dictionary's memory. Adding and removing
 /// is cheap at the end. Owned by the shard's loop.
 /// </summary>
-internal sealed class PartitionOffsets
+internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
 {
+    /// <summary>The memory of one place in both arrays.</summary>
+    public const int BytesPerOffset = 52;
+
     private int[] _partitions = new int[1];
-    private CommittedOffset[] _offsets = new CommittedOffset[1];
+    private Entry[] _offsets = new Entry[1];
+
+    /// <summary>There are several only if the topic was created again, or if some offsets are older than topic ids.</summary>
+    private Guid[] _topicIds = [];
 
     public int Count { get; private set; }
+
+    public int Capacity => _offsets.Length;
 
     /// <summary>The partitions in ascending order.</summary>
     public ReadOnlySpan<int> Partitions => _partitions.AsSpan(0, Count);
 
     /// <summary>The offsets in the same order as the partitions.</summary>
-    public ReadOnlySpan<CommittedOffset> Offsets => _offsets.AsSpan(0, Count);
+    public IReadOnlyList<CommittedOffset> Offsets => this;
+
+    public CommittedOffset this[int index] => Unpack(_offsets.AsSpan(0, Count)[index]);
 
     public bool TryGet(int partition, out CommittedOffset offset)
     {
         int at = Partitions.BinarySearch(partition);
-        offset = at >= 0 ? _offsets[at] : default;
+        offset = at >= 0 ? this[at] : default;
         return at >= 0;
     }
 
@@ -30,14 +42,14 @@ internal sealed class PartitionOffsets
         int at = Partitions.BinarySearch(partition);
         if (at >= 0)
         {
-            _offsets[at] = offset;
+            _offsets[at] = Pack(offset);
             return false;
         }
 
         at = ~at;
         if (Count == _partitions.Length)
         {
-            int capacity = Count + Math.Max(1, Count / 2);
+            int capacity = Count + Math.Max(1, Count / 8);
             Array.Resize(ref _partitions, capacity);
             Array.Resize(ref _offsets, capacity);
         }
@@ -45,7 +57,7 @@ internal sealed class PartitionOffsets
         Array.Copy(_partitions, at, _partitions, at + 1, Count - at);
         Array.Copy(_offsets, at, _offsets, at + 1, Count - at);
         _partitions[at] = partition;
-        _offsets[at] = offset;
+        _offsets[at] = Pack(offset);
         Count++;
         return true;
     }
@@ -64,4 +76,35 @@ internal sealed class PartitionOffsets
         _offsets[Count] = default;
         return true;
     }
+
+    public IEnumerator<CommittedOffset> GetEnumerator() => _offsets.Take(Count).Select(Unpack).GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private Entry Pack(in CommittedOffset offset)
+    {
+        int topic = Array.IndexOf(_topicIds, offset.TopicId);
+        if (topic < 0)
+        {
+            topic = _topicIds.Length;
+            _topicIds = [.. _topicIds, offset.TopicId];
+        }
+
+        return new Entry(
+            offset.Offset, offset.CommitTimestampMs, offset.ExpireTimestampMs, offset.RecordOffset, offset.Metadata, offset.LeaderEpoch, topic);
+    }
+
+    private CommittedOffset Unpack(Entry entry) => new()
+    {
+        Offset = entry.Offset,
+        CommitTimestampMs = entry.CommitMs,
+        ExpireTimestampMs = entry.ExpireMs,
+        RecordOffset = entry.RecordOffset,
+        Metadata = entry.Metadata,
+        LeaderEpoch = entry.LeaderEpoch,
+        TopicId = _topicIds[entry.Topic],
+    };
+
+    private readonly record struct Entry(
+        long Offset, long CommitMs, long ExpireMs, long RecordOffset, string Metadata, int LeaderEpoch, int Topic);
 }

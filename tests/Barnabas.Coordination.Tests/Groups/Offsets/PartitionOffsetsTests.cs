@@ -28,12 +28,21 @@ public sealed class PartitionOffsetsTests
                 }
 
                 Assert.Equal(model.Keys, offsets.Partitions.ToArray());
-                Assert.Equal(model.Values, offsets.Offsets.ToArray().Select(offset => offset.Offset));
+                Assert.Equal(model.Values.Select(Offset), offsets.Offsets);
                 Assert.Equal(model.TryGetValue(partition, out long expected), offsets.TryGet(partition, out var found));
                 Assert.Equal(expected, found.Offset);
             }
         }).QuickCheckThrowOnFailure();
     }
 
-    private static CommittedOffset Offset(long offset) => new() { Offset = offset, Metadata = "", CommitTimestampMs = 0, RecordOffset = 0 };
+    private static CommittedOffset Offset(long offset) => new()
+    {
+        Offset = offset,
+        Metadata = $"{offset}",
+        CommitTimestampMs = offset + 1,
+        ExpireTimestampMs = offset + 2,
+        RecordOffset = offset + 3,
+        LeaderEpoch = (int)offset + 4,
+        TopicId = offset % 3 == 0 ? Guid.Empty : Guid.AllBitsSet,
+    };
 }
