@@ -193,7 +193,11 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
         }
 
         Report("HTTP", "all");
+
+        // Otherwise each join would wait for the node to close a stalled reader.
+        kafka.MaxOpen = 4;
         await FillStateAsync(kafka);
+        kafka.MaxOpen = 500;
 
         // Together, these responses are larger than the heap. Each size has a pool of idle buffers of its own.
         foreach (int names in new[] { 60, 30, 15, 7 })
