@@ -40,7 +40,5 @@ internal static class HostAcls
         return IPAddress.TryParse(host, out var single) ? single.Equals : null;
     }
 
-    /// <summary>Not every system lists the loopback address.</summary>
-    private static IPAddress[] OwnAddresses() =>
-        [IPAddress.Loopback, .. IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses().Select(static unicast => unicast.Address)];
+    private static IPAddress[] OwnAddresses() => [.. IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses().Select(static unicast => unicast.Address)];
 }
