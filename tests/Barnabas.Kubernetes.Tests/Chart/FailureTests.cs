@@ -87,6 +87,50 @@ public sealed class FailureTests : IAsyncLifetime
         Assert.Empty(Kubelet.Stops);
     }
 
+    [Fact]
+    public async Task All_volumes_are_restored_once_and_a_later_loss_is_copied_from_the_others()
+    {
+        string values = $@"{Orders},brokers=1,config.barnabas\.remote\.storage\.url=/mnt/store,"
+            + @"config.barnabas\.remote\.storage\.backup\.interval\.ms=2000,"
+            + "extraVolumes[0].name=store,extraVolumes[0].persistentVolumeClaim.claimName=store,"
+            + "extraVolumeMounts[0].name=store,extraVolumeMounts[0].mountPath=/mnt/store";
+        _cluster = await TestCluster.StartAsync("restored");
+        var spec = new { accessModes = (string[])["ReadWriteOnce"], resources = new { requests = new { storage = "1Gi" } } };
+        await Cluster.Api.SendAsync(HttpMethod.Post, ControlPlane.PathOf("persistentvolumeclaims"), new { metadata = new { name = "store" }, spec });
+        (await UpgradeAsync(values)).Succeeded();
+        var clients = new ApacheClients(Cluster);
+        string before = await WriteAsync();
+
+        // The pods go on backing up for the ten seconds that they need to notice this.
+        (await Cluster.HelmAsync("uninstall", "kafka")).Succeeded();
+        await Task.WhenAll(Kubelet.Nodes.Select(static pod => pod.Running)).WaitAsync(TestCluster.Bound);
+        foreach (string pod in (string[])["node-0", "node-1", "node-2", "broker-0"])
+        {
+            string claim = $"persistentvolumeclaims/data-kafka-{pod}";
+            await Cluster.DestroyAsync(claim);
+            await Poll.UntilAsync($"{claim} is gone", TestCluster.Bound, async () => await Cluster.Api.GetAsync(ControlPlane.PathOf(claim)) is null);
+        }
+
+        (await UpgradeAsync($"{values},restoreAs=tUhPDcXgTYqq51kyxS8Cjg")).Succeeded();
+        Assert.Equal(before, await EndsAsync());
+        Assert.Equal(100, (await clients.RunAsync("console-consumer", "--topic orders --from-beginning --max-messages 100 --timeout-ms 60000")).Lines.Length);
+
+        string later = await WriteAsync();
+        await Cluster.DestroyAsync("persistentvolumeclaims/data-kafka-node-0");
+        await Cluster.DestroyAsync("pods/kafka-node-0");
+        await HookThatLogsAsync("node", "has been restored already");
+        await UntilReadyAsync(4);
+        Assert.Equal(later, await EndsAsync());
+
+        async Task<string> EndsAsync() => (await clients.RunAsync("get-offsets", "--topic orders")).Out;
+
+        async Task<string> WriteAsync()
+        {
+            await clients.RunAsync("verifiable-producer", "--topic orders --max-messages 100");
+            return await EndsAsync();
+        }
+    }
+
     private async Task<ApacheClients> InstallAsync(string name, string values)
     {
         Storm.Require();
