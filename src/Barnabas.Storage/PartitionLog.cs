@@ -227,7 +227,7 @@ public sealed class PartitionLog
     {
         try
         {
-            return LogReader.ReadToMemory(Read(offset, maxBytes, minOneMessage, maxOffsetExclusive));
+            return LogReader.ReadToMemory(_state, offset, maxBytes, minOneMessage, maxOffsetExclusive);
         }
         catch (IOException exception)
         {

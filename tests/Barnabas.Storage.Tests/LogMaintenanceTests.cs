@@ -195,6 +195,26 @@ public sealed class LogMaintenanceTests : IDisposable
         Assert.Equal((5L, -1L), (manager.Logs.Single().LogEndOffset, manager.PreviousBrokerEpoch));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Segment_that_lost_its_last_batches_leaves_a_hole(int batchesLeft)
+    {
+        LogManager first = Open();
+        for (int i = 0; i < 3; i++)
+        {
+            Fill(first, 0, new LogConfig { IndexIntervalBytes = 1 }, batches: 3).Roll();
+        }
+
+        first.Shutdown(1);
+        string segment = _root.Combine("t-0", $"{3:D20}.log");
+        byte[] bytes = File.ReadAllBytes(segment);
+        File.WriteAllBytes(segment, bytes.AsSpan(0, bytes.Length / 3 * batchesLeft));
+        using LogManager manager = Open();
+
+        Assert.Equal([(3L + batchesLeft, 6L)], manager.Logs.Single().Damage.HolesAfter(0));
+    }
+
     [Fact]
     public void Gap_that_a_cut_leaves_between_segments_is_no_hole()
     {

@@ -41,6 +41,21 @@ public sealed class ReadTests
     }
 
     [Fact]
+    public void Copy_of_a_recent_batch_with_a_damaged_header_is_an_error()
+    {
+        using var fixture = new LogFixture();
+        fixture.Add();
+        LogFixture.ReadAll(fixture.Log);
+        fixture.Add();
+        string segment = Path.Combine(fixture.Path, "00000000000000000000.log");
+        byte[] bytes = SharedFile.ReadAllBytes(segment);
+        bytes[Batch.Of().Length + RecordBatchHeader.MagicOffset] ^= 0x41;
+        SharedFile.WriteAllBytes(segment, bytes);
+
+        Assert.Equal(ErrorCode.CorruptMessage, fixture.Log.ReadToMemory(1, 1000, true, long.MaxValue).Error);
+    }
+
+    [Fact]
     public void Readers_that_keep_up_get_the_batches_that_replaced_truncated_ones()
     {
         using var fixture = new LogFixture();

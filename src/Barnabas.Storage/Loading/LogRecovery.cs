@@ -82,7 +82,7 @@ internal sealed class LogRecovery(
         }
     }
 
-    /// <summary>Notices the loss of whole segments in the middle of the log.</summary>
+    /// <summary>Notices the loss of segments, or of their last batches, in the middle of the log.</summary>
     public SegmentChain CheckChain(SegmentSet found, long localStart)
     {
         var chain = new SegmentChain(notes);
@@ -93,7 +93,7 @@ internal sealed class LogRecovery(
             {
                 IsDamaged = true;
                 areNoted &= options.UnlessDiskFull(() => notes.NoteHole(from, end));
-                _context.Report(new LogEvent.Damaged(options.TopicPartition, from, "a segment is missing", KeptIn: null) { ResumesAt = end });
+                _context.Report(new LogEvent.Damaged(options.TopicPartition, from, "a segment is missing or too short", KeptIn: null) { ResumesAt = end });
             }
         }
 

@@ -31,7 +31,7 @@ internal sealed class LogHold(LogState state)
     {
         try
         {
-            return LogReader.ReadToMemory(LogReader.Read(state, offset, maxBytes, minOneMessage: true, end, passesStart: true));
+            return LogReader.ReadToMemory(state, offset, maxBytes, minOneMessage: true, end, passesStart: true);
         }
         catch (IOException exception)
         {

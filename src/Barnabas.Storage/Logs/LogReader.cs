@@ -11,7 +11,7 @@ internal static class LogReader
 {
     /// <inheritdoc cref="PartitionLog.Read"/>
     public static LogReadResult Read(
-        LogState log, long offset, int maxBytes, bool minOneMessage, long maxOffsetExclusive, bool passesStart = false)
+        LogState log, long offset, int maxBytes, bool minOneMessage, long maxOffsetExclusive, bool passesStart = false, bool checksHeader = false)
     {
         if (log.IsFailed)
         {
@@ -38,7 +38,7 @@ internal static class LogReader
 
         try
         {
-            return Read(log, segments, offset, maxBytes, minOneMessage, maxOffsetExclusive);
+            return Read(log, segments, offset, maxBytes, minOneMessage, maxOffsetExclusive, checksHeader);
         }
         catch (IOException exception)
         {
@@ -55,7 +55,8 @@ internal static class LogReader
     /// Returns the batches from <paramref name="offset"/> on, up to <paramref name="maxOffset"/> (exclusive) and about <paramref name="maxBytes"/>. The caller
     /// has checked that the offset is within the log.
     /// </summary>
-    private static LogReadResult Read(LogState log, SegmentSet segments, long offset, int maxBytes, bool minOneMessage, long maxOffset)
+    private static LogReadResult Read(
+        LogState log, SegmentSet segments, long offset, int maxBytes, bool minOneMessage, long maxOffset, bool checksHeader)
     {
         for (int i = Math.Max(segments.Floor(offset), 0); i < segments.Count; i++)
         {
@@ -70,7 +71,7 @@ internal static class LogReader
                 // The segment was deleted after the set was read: by retention, by a truncation that the caller will notice, or by compaction, which replaced it.
                 SegmentSet now = log.Segments;
                 return offset < log.LocalStart ? BelowLocalStart(log, offset)
-                    : now != segments ? Read(log, now, offset, maxBytes, minOneMessage, maxOffset)
+                    : now != segments ? Read(log, now, offset, maxBytes, minOneMessage, maxOffset, checksHeader)
                     : Nothing(log, ErrorCode.None);
             }
 
@@ -78,7 +79,7 @@ internal static class LogReader
             try
             {
                 int end = End(log, segments, i, maxOffset, file);
-                if (TryFind(segment, offset, file, end, out SegmentPosition found))
+                if (checksHeader ? segment.TryFind(offset, file, end, out SegmentPosition found) : TryFind(segment, offset, file, end, out found))
                 {
                     if (found.LastOffset + 1 == log.LogEndOffset)
                     {
@@ -194,8 +195,11 @@ internal static class LogReader
             : index + 1 < segments.Count ? segments[index + 1].BaseOffset : logEndOffset;
 
     /// <summary>Copies the whole batches of a range into pooled memory, which the caller disposes.</summary>
-    public static (ErrorCode Error, IMemoryOwner<byte>? Memory, int Length) ReadToMemory(in LogReadResult read)
+    public static (ErrorCode Error, IMemoryOwner<byte>? Memory, int Length) ReadToMemory(
+        LogState log, long offset, int maxBytes, bool minOneMessage, long maxOffsetExclusive, bool passesStart = false)
     {
+        // A damaged first header would leave no whole batch, which callers take for the end of the records.
+        LogReadResult read = Read(log, offset, maxBytes, minOneMessage, maxOffsetExclusive, passesStart, checksHeader: true);
         if (read.Records is not { } records)
         {
             return (read.ErrorCode, null, 0);

@@ -6,7 +6,7 @@ namespace Barnabas.Storage.Segments;
 /// A fact for the next start, in the name of an empty file: see docs/design/storage.md. The name ends in <c>.deleted</c>, so Apache Kafka and earlier releases
 /// remove the file, and it cannot outlive a run of software that does not keep it true.
 /// </summary>
-internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes = 0, Guid TopicId = default, long From = 0, int Count = 0)
+internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes = 0, Guid TopicId = default, long From = 0)
 {
     private const string TopicPrefix = "topic-";
     private const string AfterPrefix = "after-";
@@ -18,7 +18,7 @@ internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes =
         NoteKind.Topic => $"{TopicPrefix}{TopicId:N}",
         NoteKind.After => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{AfterPrefix}{Bytes}")),
         NoteKind.Hole => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{HolePrefix}{From}")),
-        NoteKind.Chain => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{ChainPrefix}{From}-{Count}")),
+        NoteKind.Chain => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{ChainPrefix}{From}-{Bytes}")),
         NoteKind.Cut => LogFileNames.Of(Offset, ".cut"),
         NoteKind.Reset => LogFileNames.Of(Offset, ".reset"),
         NoteKind.Void => LogFileNames.Of(Offset, ".void"),
@@ -70,8 +70,8 @@ internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes =
         {
             return fact.ToString().Split('-') is [_, var first, var second]
                 && long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out long from)
-                && int.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out int count)
-                    ? new LogNote(NoteKind.Chain, offset, From: from, Count: count)
+                && long.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out long size)
+                    ? new LogNote(NoteKind.Chain, offset, size, From: from)
                     : null;
         }
 

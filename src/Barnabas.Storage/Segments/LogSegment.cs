@@ -209,7 +209,7 @@ internal sealed class LogSegment
     }
 
     /// <summary>Finds the offset after the last batch, or the base offset of an empty segment. Returns false if the file does not end with that batch.</summary>
-    public bool TryReadNextOffset(out long next)
+    public bool TryReadNextOffset(out long next, bool usesIndex = true)
     {
         next = BaseOffset;
         if (_size == 0)
@@ -217,7 +217,7 @@ internal sealed class LogSegment
             return true;
         }
 
-        int start = OffsetIndex.Count == 0 ? 0 : OffsetIndex.Entry(OffsetIndex.Count - 1).Position;
+        int start = !usesIndex || OffsetIndex.Count == 0 ? 0 : OffsetIndex.Entry(OffsetIndex.Count - 1).Position;
         if (start < 0 || start >= _size)
         {
             return false;

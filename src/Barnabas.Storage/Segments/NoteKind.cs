@@ -30,6 +30,6 @@ internal enum NoteKind
     /// <summary><c>N.hole-FROM.deleted</c>: damage, and not compaction, has taken the offsets from FROM to below N.</summary>
     Hole,
 
-    /// <summary><c>N.chain-FROM-COUNT.deleted</c>: the COUNT segments from segment FROM to segment N have no gaps between them.</summary>
+    /// <summary><c>N.chain-FROM-BYTES.deleted</c>: the segments from FROM to N have no gaps between them, and BYTES below N.</summary>
     Chain,
 }

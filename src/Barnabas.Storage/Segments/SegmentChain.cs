@@ -4,7 +4,7 @@ namespace Barnabas.Storage.Segments;
 
 /// <summary>
 /// Notes which segments of a log follow each other without a gap, so that a start can tell a lost segment from compaction.
-/// The note also counts them, so the start reads none unless one is missing. Guarded by the log's append lock.
+/// The note also has their size, so the start reads none unless bytes are missing. Guarded by the log's append lock.
 /// </summary>
 internal sealed class SegmentChain(LogNotes notes)
 {
@@ -20,7 +20,7 @@ internal sealed class SegmentChain(LogNotes notes)
     public List<(long From, long End)> Load(SegmentSet segments)
     {
         LogNote noted = Note ?? new LogNote(NoteKind.Chain, Offset: -1);
-        bool isComplete = segments.Floor(noted.Offset) - segments.Floor(noted.From - 1) == noted.Count;
+        bool isComplete = SizeOf(segments, noted.From, noted.Offset) == noted.Bytes;
         List<(long From, long End)> holes = [];
         for (int i = segments.Count - 1; i > 0 && segments[i].BaseOffset > noted.From; i--)
         {
@@ -31,7 +31,9 @@ internal sealed class SegmentChain(LogNotes notes)
                 break;
             }
 
-            bool isReadable = segments[i - 1].TryReadNextOffset(out long end);
+            // The index of a segment that has lost its end points beyond it.
+            bool isReadable = segments[i - 1].TryReadNextOffset(out long end)
+                || (isNoted && segments[i - 1].TryReadNextOffset(out end, usesIndex: false));
             if (isNoted && isReadable && end < next)
             {
                 holes.Add((Math.Max(end, noted.From), next));
@@ -69,7 +71,9 @@ internal sealed class SegmentChain(LogNotes notes)
             }
             else
             {
-                notes.Replace(Note, new LogNote(NoteKind.Chain, chain[^1].BaseOffset, From: chain[0].BaseOffset, Count: chain.Length));
+                long from = chain[0].BaseOffset;
+                long last = chain[^1].BaseOffset;
+                notes.Replace(Note, new LogNote(NoteKind.Chain, last, SizeOf(segments, from, last), From: from));
             }
         }
         catch (FileNotFoundException)
@@ -81,5 +85,16 @@ internal sealed class SegmentChain(LogNotes notes)
         {
             // The old note is still true, and the next change tries again.
         }
+    }
+
+    private static long SizeOf(SegmentSet segments, long from, long end)
+    {
+        long bytes = 0;
+        for (int i = segments.Floor(from - 1) + 1; i < segments.Count && segments[i].BaseOffset < end; i++)
+        {
+            bytes += segments[i].Size;
+        }
+
+        return bytes;
     }
 }
