@@ -54,7 +54,7 @@ internal sealed class BackupCheck(RemoteSegments segments, RestoreRequest reques
                 context.Tell("Waiting for the next restore point, which tells whether some segments have only expired.");
             }
 
-            await Task.Delay(TimeSpan.FromMilliseconds(list.IntervalMs) / PollsPerInterval, context.Time, cancellation).ConfigureAwait(false);
+            await context.Threads.Delay(TimeSpan.FromMilliseconds(list.IntervalMs) / PollsPerInterval, context.Time, cancellation).ConfigureAwait(false);
             list = await backup.ReadAsync(PointList.Name, BackupJson.Default.PointList, cancellation).ConfigureAwait(false) ?? list;
         }
 

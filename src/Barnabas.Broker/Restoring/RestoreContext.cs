@@ -1,4 +1,5 @@
 using Barnabas.Storage;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Restoring;
 
@@ -12,6 +13,8 @@ internal sealed record RestoreContext(StorageContext Storage, Random Random)
     public Action<long, long> OnProgress { get; init; } = static (_, _) => { };
 
     public TimeProvider Time => Storage.Time;
+
+    public Threads Threads { get; init; } = Threads.System;
 
     public long NowMs => Storage.Now;
 }

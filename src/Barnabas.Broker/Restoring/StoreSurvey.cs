@@ -118,7 +118,7 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         return facts.Point is { } chosen ? await PointSurvey.AddAsync(facts, chosen, Store, cancellation).ConfigureAwait(false) : facts;
     }
 
-    /// <summary>Unlike <see cref="Parallel"/>, this starts no threads, so a simulation can run it.</summary>
+    /// <summary>Starts no threads, so a simulation can run it.</summary>
     private async Task ForEachAsync<T>(IEnumerable<T> items, Func<T, CancellationToken, Task> read)
     {
         foreach (T[] some in items.Chunk(ConcurrentReads))

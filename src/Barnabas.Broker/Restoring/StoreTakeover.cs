@@ -139,7 +139,7 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         context.Tell(
             $"The old cluster has lost the store. Waiting {StoreFence.Wait.TotalSeconds:0} s for its last writes. "
             + $"If this is a mistake, stop the restore on all nodes, and delete {StoreClaims.Key} from the store.");
-        await Task.Delay(StoreFence.Wait, context.Time, cancellation).ConfigureAwait(false);
+        await context.Threads.Delay(StoreFence.Wait, context.Time, cancellation).ConfigureAwait(false);
         return await ReadClaimAsync().ConfigureAwait(false);
     }
 

@@ -4,7 +4,6 @@ using Barnabas.Client.Consuming.Groups;
 using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
-using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
