@@ -28,9 +28,23 @@ public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture
         new("millions of offsets", StateLoads.KeepOffsetsAsync, FillsNode: true, IsLong: true),
         new("abandoned groups", StateLoads.KeepGroupsAsync, FillsNode: true, IsLong: true),
         new("idle transactional ids", StateLoads.KeepIdsAsync, FillsNode: true, IsLong: true),
+        new("the largest topology", StateLoads.JoinWithLargestTopologyAsync, FillsNode: true, IsLong: true),
+        new("delegation tokens", SecurityLoads.CreateTokensAsync, FillsNode: true, IsLong: true)
+        {
+            PrepareAsync = SecurityLoads.EnableTokensAsync,
+        },
+        new("quota ids", static clients => SecurityLoads.UseQuotasAsync(clients, 20_000), FillsNode: true, IsLong: true)
+        {
+            PrepareAsync = SecurityLoads.LengthenQuotaWindowAsync,
+        },
+        new("the most quota ids", static clients => SecurityLoads.UseQuotasAsync(clients, 71_000), FillsNode: true, IsLong: true, IsOnlyOurs: true)
+        {
+            PrepareAsync = SecurityLoads.LengthenQuotaWindowAsync,
+        },
         new("remote reads", RemoteLoads.CatchUpAsync, FillsNode: true, IsLong: true) { PrepareAsync = RemoteLoads.PrepareAsync },
         new("HTTP connections", HttpLoads.BrowseAsync, IsOnlyOurs: true),
         new("searches", HttpLoads.SearchAsync, IsOnlyOurs: true),
+        new("the largest redrive", HttpLoads.RedriveAsync, FillsNode: true, IsLong: true, IsOnlyOurs: true),
         new("large schemas", HttpLoads.RegisterLargeAsync, IsOnlyOurs: true),
         new("many schemas", HttpLoads.RegisterManyAsync, FillsNode: true, IsLong: true, IsOnlyOurs: true),
     ];

@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 using static Barnabas.WebConsole.EndToEnd.Tests.Limits.HonestClients;
 using static Barnabas.WebConsole.EndToEnd.Tests.Limits.LimitedNode;
 
@@ -23,6 +24,24 @@ internal static class HttpLoads
         await clients.RunAsync(4, 1, async (connection, _) => RequireSuccess(await CallAsync(connection, large, 9)));
         await RunAsync(clients, 8, static async (http, _) =>
             Assert.NotEmpty((await PostAsync(http, "/api/records/search?topic=searched", new { }))["records"]!.AsArray()));
+    }
+
+    /// <summary>The most bytes of one redrive, in records of the default largest size.</summary>
+    public static async Task RedriveAsync(HonestClients clients)
+    {
+        const int Large = 67;
+        await clients.CreateAsync("failed", 1);
+        await clients.CreateAsync("retried", 1);
+        byte[] value = new byte[1_000_000];
+        new Random(1).NextBytes(value);
+        ProduceRequest large = Produce("failed", [0], RecordBatchOptions.Default, value);
+        await clients.RunAsync(Large, 1, async (connection, _) => RequireSuccess(await CallAsync(connection, large, 9)));
+        await RunAsync(clients, 1, static async (http, _) =>
+        {
+            JsonNode preview = await PostAsync(http, "/api/redrive/preview?topic=failed", new { });
+            JsonNode copied = await PostAsync(http, "/api/redrive?topic=failed", new { target = "retried", ends = preview["ends"] });
+            Assert.Equal(Large + 1, (int)copied["records"]!);
+        });
     }
 
     /// <summary>All instances of a service start at once, with a schema near the 1 MB that Confluent's registry stores.</summary>

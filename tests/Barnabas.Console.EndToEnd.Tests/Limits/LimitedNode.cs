@@ -31,21 +31,22 @@ internal sealed class LimitedNode : IAsyncDisposable
 
     public HttpClient Http { get; }
 
-    public static MessageWriter Encode(IRequest request, short version)
+    public static MessageWriter Encode(IRequest request, short version, string clientId = "test")
     {
         var writer = new MessageWriter();
         writer.WriteInt32(0);
-        new RequestHeader { RequestApiKey = (short)request.ApiKey, RequestApiVersion = version, ClientId = "test" }
+        new RequestHeader { RequestApiKey = (short)request.ApiKey, RequestApiVersion = version, ClientId = clientId }
             .Encode(writer, HeaderVersions.OfRequest(request.ApiKey, version));
         request.Encode(writer, version);
         writer.PatchInt32(0, writer.Position - sizeof(int));
         return writer;
     }
 
-    public static async Task<TResponse> CallAsync<TResponse>(KafkaConnection connection, IRequest<TResponse> request, short version)
+    public static async Task<TResponse> CallAsync<TResponse>(
+        KafkaConnection connection, IRequest<TResponse> request, short version, string clientId = "test")
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
-        using var response = await connection.SendAsync(Encode(request, version));
+        using var response = await connection.SendAsync(Encode(request, version, clientId));
         return TResponse.Decode(response.Bytes[(sizeof(int) + HeaderVersions.OfResponse(request.ApiKey, version))..].ToArray(), version);
     }
 
@@ -83,8 +84,8 @@ internal sealed class LimitedNode : IAsyncDisposable
         ],
     };
 
-    public Task<KafkaConnection> ConnectAsync() =>
-        KafkaConnection.ConnectAsync("127.0.0.1", Process.Port, new KafkaConnectionOptions { RequestTimeout = Bound }, TimeProvider.System);
+    public Task<KafkaConnection> ConnectAsync(int? port = null) =>
+        KafkaConnection.ConnectAsync("127.0.0.1", port ?? Process.Port, new KafkaConnectionOptions { RequestTimeout = Bound }, TimeProvider.System);
 
     public async Task CreateTopicAsync(string name, int partitions, params (string Name, string Value)[] configs)
     {

@@ -72,6 +72,40 @@ internal static class StateLoads
         Assert.Equal(OfEachProtocol, (await CallAsync(admin, describe, 5)).Groups.Sum(static group => group.Members.Count));
     }
 
+    /// <summary>The most subtopologies, topics and input partitions. All read the same topics, so that one node has room.</summary>
+    public static async Task JoinWithLargestTopologyAsync(HonestClients clients)
+    {
+        const int Subtopologies = 10_000;
+        List<string> topics = [.. Enumerable.Range(0, 10).Select(static i => $"{i}")];
+        for (int i = 0; i < topics.Count; i++)
+        {
+            await clients.CreateAsync(topics[i], 2 + (i % 2));
+        }
+
+        KafkaConnection member = await clients.FindCoordinatorAsync();
+        var parts = Enumerable.Range(0, Subtopologies).Select(
+            i => new StreamsGroupHeartbeatRequest.Subtopology { SubtopologyId = $"{i}", SourceTopics = topics });
+        var heartbeat = new StreamsGroupHeartbeatRequest
+        {
+            GroupId = "streams",
+            MemberId = "member",
+            ProcessId = "process",
+            RebalanceTimeoutMs = 600_000,
+            Topology = new() { Subtopologies = [.. parts] },
+            ActiveTasks = [],
+            StandbyTasks = [],
+            WarmupTasks = [],
+        };
+        await Poll.UntilAsync("all tasks are assigned", Bound, HasAllTasksAsync, 500);
+
+        async Task<bool> HasAllTasksAsync()
+        {
+            var answer = await RetryAsync(member, heartbeat, 0, static response => response.ErrorCode);
+            heartbeat = new StreamsGroupHeartbeatRequest { GroupId = "streams", MemberId = "member", MemberEpoch = answer.MemberEpoch };
+            return answer.ActiveTasks?.Sum(static tasks => tasks.Partitions.Count) == 3 * Subtopologies;
+        }
+    }
+
     /// <summary>A monitor of the lag then asks for all of them at once.</summary>
     public static async Task CommitOffsetsAsync(HonestClients clients)
     {
