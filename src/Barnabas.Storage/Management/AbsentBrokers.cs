@@ -42,20 +42,23 @@ internal sealed class AbsentBrokers(LogManager manager, IDisk disk)
     }
 
     /// <summary>The brokers, with their epochs, whose recorded end this log reaches.</summary>
-    public IEnumerable<(int BrokerId, long Epoch)> CoveredBy(PartitionLog log) =>
+    /// <param name="log">The log.</param>
+    /// <param name="leaderEpoch">The last that had a leader. An older end proves nothing: other software may have led since.</param>
+    public IEnumerable<(int BrokerId, long Epoch)> CoveredBy(PartitionLog log, int leaderEpoch) =>
         from absence in _absences
         where absence.Directory == manager.DirectoryOf(log) && log.Damage.From is null
-        where absence.Ends.TryGetValue(KeyOf(log), out long end) && log.LogEndOffset >= end
+        where log.LogEndOffset >= absence.EndOf(log, leaderEpoch)
         select (absence.BrokerId, absence.Epoch);
 
-    /// <summary>Records the ends of logs that have every committed record, unless they have an entry.</summary>
-    public void Add(int brokerId, long epoch, IEnumerable<PartitionLog> logs)
+    /// <summary>Records the ends of logs that have every committed record, once in each leader epoch.</summary>
+    public void Add(int brokerId, long epoch, IEnumerable<(PartitionLog Log, int LeaderEpoch)> logs)
     {
-        foreach (var together in logs.GroupBy(manager.DirectoryOf).Where(static together => !together.Key.IsOverdue))
+        foreach (var together in logs.GroupBy(one => manager.DirectoryOf(one.Log)).Where(static together => !together.Key.IsOverdue))
         {
             // This shuts the broker out, so it comes before the ends are read.
             Absence absence = GetOrAdd(together.Key, brokerId, epoch);
-            Entry[] added = [.. together.Where(log => !absence.Ends.ContainsKey(KeyOf(log))).Select(Entry.Of)];
+            Entry[] added =
+                [.. from one in together where absence.EndOf(one.Log, one.LeaderEpoch) is null select Entry.Of(one.Log, one.LeaderEpoch)];
             if (added.Length > 0)
             {
                 manager.Guarded(together.Key, () => Append(absence, added));
@@ -137,9 +140,12 @@ internal sealed class AbsentBrokers(LogManager manager, IDisk disk)
 
     private sealed record Absence(LogDirectory Directory, int BrokerId, long Epoch)
     {
-        public ConcurrentDictionary<(Guid, int), long> Ends { get; } = [];
+        public ConcurrentDictionary<(Guid, int), Entry> Ends { get; } = [];
 
         public string FilePath => Path.Combine(Directory.DirectoryPath, $"{Prefix}{BrokerId}-{Epoch}");
+
+        public long? EndOf(PartitionLog log, int leaderEpoch) =>
+            Ends.TryGetValue(KeyOf(log), out Entry entry) && entry.LeaderEpoch == leaderEpoch ? entry.End : null;
 
         public void Take(ReadOnlySpan<Entry> entries)
         {
@@ -147,26 +153,27 @@ internal sealed class AbsentBrokers(LogManager manager, IDisk disk)
             {
                 if (entry.IsWhole)
                 {
-                    Ends[(entry.TopicId, entry.Partition)] = entry.End;
+                    Ends[(entry.TopicId, entry.Partition)] = entry;
                 }
             }
         }
     }
 
     [StructLayout(LayoutKind.Sequential, Size = Bytes)]
-    private readonly record struct Entry(Guid TopicId, long End, int Partition, uint Checksum)
+    private readonly record struct Entry(Guid TopicId, long End, int Partition, int LeaderEpoch, uint Checksum)
     {
-        public const int Bytes = 32;
+        public const int Bytes = 40;
 
-        public bool IsWhole => Checksum == ChecksumOf(End, Partition);
+        public bool IsWhole => Checksum == ChecksumOf(End, Partition, LeaderEpoch);
 
-        public static Entry Of(PartitionLog log)
+        public static Entry Of(PartitionLog log, int leaderEpoch)
         {
             long end = log.LogEndOffset;
             int partition = log.TopicPartition.Partition;
-            return new Entry(log.TopicId, end, partition, ChecksumOf(end, partition));
+            return new Entry(log.TopicId, end, partition, leaderEpoch, ChecksumOf(end, partition, leaderEpoch));
         }
 
-        private static uint ChecksumOf(long end, int partition) => BitOperations.Crc32C(~(uint)partition, (ulong)end);
+        private static uint ChecksumOf(long end, int partition, int leaderEpoch) =>
+            BitOperations.Crc32C(BitOperations.Crc32C(~(uint)partition, (uint)leaderEpoch), (ulong)end);
     }
 }

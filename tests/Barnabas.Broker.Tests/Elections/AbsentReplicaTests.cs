@@ -49,6 +49,37 @@ public sealed class AbsentReplicaTests
     }
 
     [Fact]
+    public async Task End_that_was_recorded_under_an_earlier_leader_proves_nothing()
+    {
+        var log = new LogLines();
+        await using var site = await QuorumSite.StartAsync(options => options with { Logging = log });
+        var last = await StartAsync(site);
+        var other = await site.StartBrokerAsync(2);
+        await QuorumSite.CreateTopicAsync(last, Topic, 1, 2);
+        await other.StopAsync();
+        await QuorumSite.UntilAsync(() => HasRecordedAbsence);
+        await QuorumSite.UntilWrittenAsync(last, Topic);
+        await last.KillAsync();
+        string name = _disk.Files(QuorumSite.DataDirectory).Single(static name => name.StartsWith("absent-", StringComparison.Ordinal));
+        string path = $"{QuorumSite.DataDirectory}/{name}";
+        long length = _disk.FileLength(path);
+
+        last = await StartAsync(site);
+        long offset = await ZooKeeperSite.ProduceAsync(last, Topic);
+        await last.KillAsync();
+
+        // As if an earlier release had led, which records nothing.
+        using (var file = _disk.Open(path, create: false))
+        {
+            file.SetLength(length);
+        }
+
+        await StartAsync(site);
+        await log.LineAsync($"broker 1 ends at offset {offset + 1}");
+        Assert.Equal(-1, site.PartitionOf(Topic).Leader);
+    }
+
+    [Fact]
     public async Task Broker_that_returns_without_a_restart_is_no_longer_recorded_as_absent()
     {
         await using var site = await QuorumSite.StartAsync(settings: "broker.session.timeout.ms=4000");

@@ -110,7 +110,9 @@ internal sealed partial class ElectionsPart : BackgroundPart
         return new ReplicaLog(end, [.. epochs.TakeLast(ReplicaLog.MaxEpochs)])
         {
             IsDamaged = log.Damage.From is not null,
-            Covered = [.. _absent.CoveredBy(log).Take(ReplicaLog.MaxCovered)],
+
+            // Losing the leader has raised the epoch.
+            Covered = [.. _absent.CoveredBy(log, question.LeaderEpoch - 1).Take(ReplicaLog.MaxCovered)],
         };
     }
 

@@ -53,7 +53,7 @@ internal sealed class AbsencePublisher(int brokerId, LogManager logs, IMetadataP
             : image.Topics.ById.Values.Where(topic => !ReferenceEquals(topic, _before.Topics.Find(topic.Id)));
     }
 
-    private IEnumerable<PartitionLog> InSyncWithout(int absent, IEnumerable<TopicImage> topics) =>
+    private IEnumerable<(PartitionLog Log, int LeaderEpoch)> InSyncWithout(int absent, IEnumerable<TopicImage> topics) =>
         from topic in topics
         from partition in topic.Partitions.Index()
         let state = partition.Item
@@ -61,5 +61,5 @@ internal sealed class AbsencePublisher(int brokerId, LogManager logs, IMetadataP
         where state.Replicas.Contains(absent) && !state.Isr.Contains(absent)
         let log = logs.Get(new TopicPartition(topic.Name, partition.Index))
         where log is { IsLost: false, Damage.Owed: null } && log.TopicId == topic.Id
-        select log;
+        select (log, state.LeaderEpoch);
 }
