@@ -11,7 +11,7 @@ namespace Barnabas.Broker.Restoring;
 internal static class RestoreWarnings
 {
     public static string NoPoints => "The backup has no restore points, so it has only the closed segments of tiered topics, and "
-        + $"transactions may be partial. Brokers make points if {TieredStorageConfigs.BackupRecords.Name} is true.";
+        + $"transactions may be partial. Brokers make points if {TieredStorageConfigs.RemoteStorageBackupRecords.Name} is true.";
 
     /// <summary>A broker that stopped long before the others had handed its work over, so its age says nothing.</summary>
     public static long BackedUpAtMs(IReadOnlyList<Heartbeat> heartbeats)

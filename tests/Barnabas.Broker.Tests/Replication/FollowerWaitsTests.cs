@@ -47,9 +47,8 @@ public sealed class FollowerWaitsTests
     {
         await using var site = await QuorumSite.StartAsync();
         var leader = await site.StartBrokerAsync(1);
-        var follower = await site.StartBrokerAsync(2);
+        await site.StartBrokerAsync(2);
         await QuorumSite.CreateTopicAsync(leader, Topic, 1, 2);
-        await follower.StopAsync();
         await QuorumSite.UntilWrittenAsync(leader, Topic);
         leader.Partitions.Find(Topic, 0, out var partition);
         partition!.Log.Roll();

@@ -15,7 +15,7 @@ internal sealed partial class BackupConsent(NodeContext node, ILogger logger)
     private bool _hasAsked;
 
     /// <summary>Null if the store decides.</summary>
-    public bool? Configured => bool.TryParse(node.Current.Value.Get(TieredStorageConfigs.BackupRecords), out bool isOn) ? isOn : null;
+    public bool? Configured => bool.TryParse(node.Current.Value.Get(TieredStorageConfigs.RemoteStorageBackupRecords), out bool isOn) ? isOn : null;
 
     /// <summary>Must be called before <c>cluster.json</c> is written, which records the answer.</summary>
     /// <exception cref="ObjectStoreException">The store failed.</exception>
@@ -41,7 +41,7 @@ internal sealed partial class BackupConsent(NodeContext node, ILogger logger)
         _found = Tuple.Create(leaderEpoch, isGiven);
         if (!isGiven && !Interlocked.Exchange(ref _hasAsked, true))
         {
-            LogNotGiven(logger, TieredStorageConfigs.BackupRecords.Name);
+            LogNotGiven(logger, TieredStorageConfigs.RemoteStorageBackupRecords.Name);
         }
 
         return isGiven;

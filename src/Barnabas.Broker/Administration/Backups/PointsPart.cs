@@ -173,7 +173,7 @@ internal sealed class PointsPart : BackgroundPart
     /// <summary>Only a yes is remembered, because a no leads to a deletion.</summary>
     private async Task<bool> KeepsDeletedAsync(Guid topicId)
     {
-        long retentionMs = _node.Current.Value.Get(TieredStorageConfigs.BackupDeletedRetentionMs);
+        long retentionMs = _node.Current.Value.Get(TieredStorageConfigs.RemoteStorageBackupDeletedRetentionMs);
         if (Consent.Configured == false || retentionMs == 0 || _tier.Metadata.Image is not { } topic)
         {
             return false;

@@ -77,7 +77,7 @@ internal sealed class RoundLeader(
 
     private Guid[] ExcludedIn(MetadataImage image)
     {
-        IReadOnlyList<string> patterns = node.Current.Value.Get(TieredStorageConfigs.BackupExcludeTopics);
+        IReadOnlyList<string> patterns = node.Current.Value.Get(TieredStorageConfigs.RemoteStorageBackupExcludeTopics);
         return [.. from topic in image.Topics.ById.Values where SavedTopics.IsExcluded(topic.Name, patterns) orderby topic.Id select topic.Id];
     }
 
@@ -152,7 +152,7 @@ internal sealed class RoundLeader(
     /// <summary>Writes the objects that the next list names, and returns that list.</summary>
     private async Task<PointList> AddAsync(PackStore packs, PointList list, RestorePoint point, RoundReports reports)
     {
-        long retentionMs = node.Current.Value.Get(TieredStorageConfigs.BackupDeletedRetentionMs);
+        long retentionMs = node.Current.Value.Get(TieredStorageConfigs.RemoteStorageBackupDeletedRetentionMs);
         List<KeptPoint> kept = [.. PointKeeping.Remaining(list, point, reports.HasLost, retentionMs)];
         foreach (var (reason, old) in PointKeeping.Added(list.Latest, point, reports.HasLost, retentionMs))
         {

@@ -25,16 +25,16 @@ internal static class TieredStorageConfigs
         Theme.Int("barnabas.remote.storage.backup.interval.ms", Low).Default(60_000).AtLeast(10).Internal().ActedOn()
             .Doc("How often a broker with a remote store saves the changes that barnabas restore needs. A restore loses at most twice this time.");
 
-    public static readonly ConfigKey<string> BackupRecords =
+    public static readonly ConfigKey<string> RemoteStorageBackupRecords =
         Theme.String("barnabas.remote.storage.backup.records", Medium, ClusterWide).Default("auto").OneOf("auto", "true", "false")
             .Internal().ActedOn()
             .Doc("Save the records of all topics in the remote store. With auto, unless an earlier release or Apache Kafka's settings chose it.");
 
-    public static readonly ConfigKey<IReadOnlyList<string>> BackupExcludeTopics =
+    public static readonly ConfigKey<IReadOnlyList<string>> RemoteStorageBackupExcludeTopics =
         Theme.List("barnabas.remote.storage.backup.exclude.topics", Medium, ClusterWide).Default("").Internal().ActedOn()
             .Doc("Topics whose records the backup leaves out; * stands for any characters.");
 
-    public static readonly ConfigKey<long> BackupDeletedRetentionMs =
+    public static readonly ConfigKey<long> RemoteStorageBackupDeletedRetentionMs =
         Theme.Long("barnabas.remote.storage.backup.deleted.retention.ms", Medium, ClusterWide).Default(604_800_000).AtLeast(0)
             .Internal().ActedOn()
             .Doc("How long the backup keeps a deleted topic, and the restore point from before a loss of records; 0 keeps neither.");
