@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Reflection;
 using Barnabas.Broker.Authorization;
+using Barnabas.Broker.Backups;
 using Barnabas.Broker.Changes;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Discovery;
@@ -186,9 +187,10 @@ public sealed class AuthorizerTests
     public void Every_handler_declares_its_rights() => Assert.Empty(
         from type in typeof(IApiHandler).Assembly.GetTypes()
         where type is { IsAbstract: false } && type.IsAssignableTo(typeof(IApiHandler))
-        // These wrap other handlers. The last two check the rights for their own queries themselves.
+        // These wrap other handlers. The last three check the rights for their own queries themselves.
         where type.DeclaringType != typeof(ChangeLog)
         where type != typeof(GuardedHandler) && type != typeof(HistoryHandler) && type != typeof(RegistryQueryHandler)
+        where type != typeof(RoundQueryHandler)
         let method = type.GetMethod("Authorize", BindingFlags.Instance | BindingFlags.NonPublic)
         where method is null || method.DeclaringType == method.GetBaseDefinition().DeclaringType
         select type.Name);
