@@ -17,7 +17,7 @@ public sealed class SimulateScriptTests : IDisposable
     {
         ScriptResult result = await FinishAsync(Start("all --minutes 0 --jobs 4"));
 
-        Assert.Equal((0, "12 seeds passed, 0 failed"), (result.ExitCode, result.LastLine));
+        Assert.Equal((0, $"{Kinds.Length} seeds passed, 0 failed"), (result.ExitCode, result.LastLine));
         Assert.All(Kinds, kind => Assert.Matches($@"\n{kind} +1 passed, 0 failed", result.Output));
         Assert.Single(Lines("builds"));
         string first = Assert.Single(Lines("seeds").Distinct());
@@ -34,7 +34,7 @@ public sealed class SimulateScriptTests : IDisposable
             nodes) echo 'Unhandled exception.' >&2; exit 134 ;;
             """));
 
-        Assert.Equal((1, "12 seeds passed, 2 failed"), (result.ExitCode, result.LastLine));
+        Assert.Equal((1, $"{Kinds.Length} seeds passed, 2 failed"), (result.ExitCode, result.LastLine));
         Assert.Contains("FAILED moves seed 41 A record is lost:\n    ./simulate.sh moves --first 41 --seeds 1 --trace\n", result.Output, StringComparison.Ordinal);
         Assert.Contains(
             "FAILED nodes seed 40 crashed with exit code 134\n    ./simulate.sh nodes --first 40 --seeds 1 --trace\n    | Unhandled exception.\n",
