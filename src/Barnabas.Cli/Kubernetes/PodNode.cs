@@ -76,6 +76,8 @@ internal sealed partial class PodNode
     public async Task<BrokerOptions> PrepareAsync(BrokerOptions options, CancellationToken cancellation)
     {
         options = options with { ClusterId = _release.ClusterId, HasConfigurationFile = true, HasManagedQuorum = true };
+        RestoreAs? wish = _release.Restore ? RestoreAs.Parse($"{_release.ClusterId} {_release.RestoreFlags}".TrimEnd()) : null;
+        options = wish?.ApplyTo(options) ?? options;
         if (_hasData)
         {
             return options;
@@ -84,7 +86,7 @@ internal sealed partial class PodNode
         try
         {
             FirstStep step = await DecideAsync(options, cancellation);
-            if (!_release.Restore || !await TryRestoreAsync(new RestoreAtStart(options, cancellation), step))
+            if (wish is null || !await TryRestoreAsync(new RestoreAtStart(options, wish, cancellation), step))
             {
                 Format(options, step);
             }

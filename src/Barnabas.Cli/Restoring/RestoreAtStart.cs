@@ -17,21 +17,25 @@ namespace Barnabas.Cli.Restoring;
 /// Restores the empty volume of a container or a pod before its node starts. The request may stay in place for good: it names
 /// the new cluster, so the store shows when it has been carried out, and it never forces a running cluster out. Used once.
 /// </summary>
-/// <param name="options">Those of the node, with the id of the new cluster.</param>
+/// <param name="options">Those of the node.</param>
+/// <param name="wish">Names the new cluster.</param>
 /// <param name="cancellation">Leaves a restore that the next start repeats.</param>
-internal sealed partial class RestoreAtStart(BrokerOptions options, CancellationToken cancellation)
+internal sealed partial class RestoreAtStart(BrokerOptions options, RestoreAs wish, CancellationToken cancellation)
 {
     private readonly BrokerConfiguration _node = options.Configuration;
     private readonly ILogger _logger = options.Logging.CreateLogger<RestoreAtStart>();
 
+    /// <summary>Returns the options with which the node starts.</summary>
     /// <exception cref="BrokerStartException">The restore has failed, or was refused.</exception>
-    public async Task InContainerAsync()
+    public async Task<BrokerOptions> InContainerAsync()
     {
         if (IsUnfinished() || !NodeConfiguration.DirectoriesOf(_node).Any(path => Has(path, MetaProperties.FileName)))
         {
             bool isOnlyVoter = _node is { IsController: true, QuorumVoters.Count: <= 1, QuorumBootstrapServers.Count: 0 };
             await TryAsync(mayJoin: !isOnlyVoter);
         }
+
+        return wish.ApplyTo(options);
     }
 
     /// <summary>Returns false if the node has to start empty instead, and copy from the restored cluster.</summary>
@@ -42,21 +46,22 @@ internal sealed partial class RestoreAtStart(BrokerOptions options, Cancellation
     {
         if (mayJoin && !IsUnfinished() && await IsOverAsync())
         {
-            LogOver(options.ClusterId!);
+            LogOver(wish.ClusterId);
             return false;
         }
 
-        LogRestoring(options.ClusterId!);
+        LogRestoring(wish.ClusterId);
         var context = new ToolContext(Stream.Null, Console.OpenStandardError(), Console.Error)
         {
             Time = options.Time,
             Random = new Random(~options.Seed),
         };
-        string[] arguments = [$"--cluster-id={options.ClusterId}", .. flags];
+        string[] arguments = [$"--cluster-id={wish.ClusterId}", .. wish.Flags, .. flags];
         int code = await ToolRunner.RunAsync(new RestoreTool { Node = _node }, arguments, context, cancellation);
         cancellation.ThrowIfCancellationRequested();
         return code == 0 ? true : throw new BrokerStartException(
-            $"This node was not restored as part of cluster {options.ClusterId}, for the reason above. The next start tries again.");
+            $"This node was not restored as part of cluster {wish.ClusterId}, for the reason above. The next start tries again. If the reason "
+            + "asks for a new id, or for --point, --from or --accept-loss, change the value of the restore on all nodes: flags follow the id.");
     }
 
     private static bool Has(string directory, string file) => File.Exists(Path.Combine(directory, file));
@@ -74,7 +79,7 @@ internal sealed partial class RestoreAtStart(BrokerOptions options, Cancellation
         try
         {
             using IObjectStore store = RestoreTool.Open(address, options.Time);
-            if (await StoreClaims.ReadAsync(store, cancellation) is not var (owner, _) || owner.ClusterId != options.ClusterId)
+            if (await StoreClaims.ReadAsync(store, cancellation) is not var (owner, _) || owner.ClusterId != wish.ClusterId)
             {
                 return false;
             }

@@ -64,10 +64,9 @@ internal static class ServerStartCommand
                 await http!.PublishAsync(pod.Status);
                 options = await pod.PrepareAsync(options, stop.Token);
             }
-            else if (container is not null && ContainerEnvironment.ValueOf(container, ContainerEnvironment.RestoreAs) is { } newId)
+            else if (container is not null && ContainerEnvironment.ValueOf(container, ContainerEnvironment.RestoreAs) is { } wish)
             {
-                options = options with { ClusterId = newId };
-                await new RestoreAtStart(options, stop.Token).InContainerAsync();
+                options = await new RestoreAtStart(options, RestoreAs.Parse(wish), stop.Token).InContainerAsync();
             }
 
             await using var broker = await KafkaBroker.StartAsync(options, stop.Token);

@@ -72,6 +72,8 @@ public sealed class KafkaNode
     /// <summary>The cluster that the next start requires. A restore changes it.</summary>
     internal string? ClusterId { get; set; }
 
+    internal string? BootstrapRefusal { get; set; }
+
     internal int Port => _port;
 
     internal KafkaBroker? BrokerIfRunning => _broker is { IsStopping: false } broker ? broker : null;
@@ -126,6 +128,7 @@ public sealed class KafkaNode
             ObjectStore = _options.ObjectStore,
             Decorate = _tap.Decorate,
             ClusterId = ClusterId,
+            BootstrapRefusal = BootstrapRefusal,
         };
         if (_options.Brokers > 1)
         {

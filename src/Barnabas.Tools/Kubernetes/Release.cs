@@ -46,6 +46,9 @@ internal sealed partial record Release
     /// <summary>Whether the cluster with <see cref="ClusterId"/> comes from the remote store, instead of starting empty.</summary>
     public bool Restore { get; set; }
 
+    /// <summary>What follows the id in the value <c>restoreAs</c>.</summary>
+    public string RestoreFlags { get; set; } = "";
+
     /// <summary>A hash of everything whose change restarts the pods.</summary>
     public string Revision { get; set; } = "";
 

@@ -25,10 +25,11 @@ public sealed class RenderingTests
     public async Task Restore_names_the_new_cluster()
     {
         const string Id = "tUhPDcXgTYqq51kyxS8Cjg";
-        string manifests = (await HelmAsync($"clusterId=5L6g3nShT-eMCtK--X86sw,restoreAs={Id}", "template")).Succeeded().Out;
+        string manifests = (await HelmAsync($"clusterId=5L6g3nShT-eMCtK--X86sw,restoreAs={Id} --point 7", "template")).Succeeded().Out;
 
         Assert.Contains($"\"clusterId\": \"{Id}\"", manifests);
         Assert.Contains("\"restore\": true", manifests);
+        Assert.Contains("\"restoreFlags\": \"--point 7\"", manifests);
     }
 
     [Theory]

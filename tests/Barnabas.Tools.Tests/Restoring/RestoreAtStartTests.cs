@@ -31,15 +31,51 @@ public sealed class RestoreAtStartTests
         await Assert.ThrowsAsync<BrokerStartException>(Start().InContainerAsync);
         Assert.Equal(objects, site.Objects());
 
-        RestoreAtStart Start(int minutesLater = 5)
+        RestoreAtStart Start(int minutesLater = 5) => StartOf(site, 1, "new", minutesLater);
+    }
+
+    [Fact]
+    public async Task Containers_that_lose_all_volumes_again_start_no_empty_cluster()
+    {
+        await using var site = await LostCluster.StartAsync(3);
+        await site.NextPointAsync();
+        await UntilHeartbeatsAsync(3);
+        await site.LoseDisksAsync();
+        await site.RestoreAllAsync("new");
+        await site.Kafka.StartAgainAsync();
+        await UntilHeartbeatsAsync(6);
+        await site.LoseDisksAsync();
+
+        foreach (var node in site.Kafka.Nodes)
         {
-            var options = new BrokerOptions
-            {
-                Configuration = BrokerConfiguration.Load(site.WriteConfiguration(1)),
-                ClusterId = "new",
-                Time = new SkippedWait { Ahead = TimeSpan.FromMinutes(minutesLater) },
-            };
-            return new RestoreAtStart(options, CancellationToken.None);
+            node.BootstrapRefusal = (await StartOf(site, node.Id, "new").InContainerAsync()).BootstrapRefusal;
         }
+
+        using var stop = new CancellationTokenSource(LostCluster.Bound);
+        Task[] nodes = [.. site.Kafka.Nodes.Select(node => node.StartAgainAsync(stop.Token))];
+        Task first = await Task.WhenAny(nodes);
+        await stop.CancelAsync();
+        await Task.WhenAll(nodes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        Assert.Contains("restore as a new id", (await Assert.ThrowsAsync<BrokerStartException>(() => first)).Message);
+
+        Task UntilHeartbeatsAsync(int count) => Poll.UntilAsync(
+            $"{count} heartbeats", LostCluster.Bound, () => site.Files("?.json").Count(static path => path.Contains("heartbeats")) == count);
+    }
+
+    [Theory]
+    [InlineData("new --force")]
+    [InlineData("new --dry-run")]
+    [InlineData("new --point")]
+    public void Other_flags_are_refused(string value) => Assert.Throws<BrokerStartException>(() => RestoreAs.Parse(value));
+
+    internal static RestoreAtStart StartOf(LostCluster site, int node, string value, int minutesLater = 5)
+    {
+        var options = new BrokerOptions
+        {
+            Configuration = BrokerConfiguration.Load(site.WriteConfiguration(node)),
+            Time = new SkippedWait { Ahead = TimeSpan.FromMinutes(minutesLater) },
+        };
+        return new RestoreAtStart(options, RestoreAs.Parse(value), CancellationToken.None);
     }
 }

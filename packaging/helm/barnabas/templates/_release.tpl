@@ -35,7 +35,7 @@ labels: {{- include "barnabas.labels" (first .) | nindent 2 }}
 name: {{ quote $name }}
 namespace: {{ quote .Release.Namespace }}
 clusterDomain: {{ quote .Values.clusterDomain }}
-clusterId: {{ .Values.restoreAs | default .Values.clusterId | default (print .Release.Namespace "/" $name | sha256sum | trunc 21 | printf "%sA") | quote }}
+clusterId: {{ .Values.restoreAs | default "" | splitList " " | first | default .Values.clusterId | default (print .Release.Namespace "/" $name | sha256sum | trunc 21 | printf "%sA") | quote }}
 dedicated: {{ .Values.dedicated }}
 tls: {{ not (empty .Values.tls.secret) }}
 auth: {{ not (empty .Values.auth.secret) }}
@@ -57,6 +57,7 @@ external: { type: {{ . }}, host: {{ quote $.Values.external.host }}, port: {{ in
 {{ include "barnabas.settings" . }}
 revision: {{ include "barnabas.revision" . | quote }}
 restore: {{ not (empty .Values.restoreAs) }}
+restoreFlags: {{ .Values.restoreAs | default "" | splitList " " | rest | join " " | quote }}
 controllers: {{ .Values.controllers }}
 brokers: {{ .Values.brokers }}
 restartGapSeconds: {{ .Values.restartGapSeconds }}

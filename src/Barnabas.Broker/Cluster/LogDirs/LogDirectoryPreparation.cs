@@ -132,7 +132,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         var identity = new BrokerIdentity(_configuration.NodeId, meta.ClusterId);
         return new PreparedNode(identity, meta.DirectoryId ?? Guid.Empty, FirstRecords(bootstrap), voters)
         {
-            BootstrapRefusal = StartRules.WhyNoNewCluster(facts),
+            BootstrapRefusal = StartRules.WhyNoNewCluster(facts) ?? options.BootstrapRefusal,
         };
     }
 

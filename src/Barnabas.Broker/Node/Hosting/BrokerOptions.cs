@@ -77,6 +77,9 @@ public sealed record BrokerOptions
     /// <summary>The node has not caught up before the quorum has this many voters.</summary>
     internal int MinVoters { get; init; }
 
+    /// <summary>Set if the cluster is known to exist. The node fails with this message if it is elected with an empty log.</summary>
+    internal string? BootstrapRefusal { get; init; }
+
     /// <summary>Looks up the host in <c>controller.quorum.bootstrap.servers</c>, to see whether it is this node.</summary>
     internal Func<string, IPAddress[]> LookUpHost { get; init; } = Dns.GetHostAddresses;
 
