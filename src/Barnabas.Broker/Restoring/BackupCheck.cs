@@ -1,18 +1,28 @@
 using Barnabas.Broker.Backups;
+using Barnabas.Storage.Tiering.Claims;
 using Barnabas.Storage.Tiering.Layout;
+using static Barnabas.Broker.Restoring.RestoreRules;
 
 namespace Barnabas.Broker.Restoring;
 
-/// <summary>Compares the store with what the cluster had at its last restore point. It changes nothing. Used once.</summary>
+/// <summary>Compares the store with its last restore point, and that with the running cluster. It changes nothing. Used once.</summary>
 internal sealed class BackupCheck(RemoteSegments segments, RestoreRequest request, RestoreContext context, CancellationToken cancellation)
 {
-    private const int BoundIntervals = 2;
     private const int PollsPerInterval = 10;
+
+    /// <summary>Asks the running brokers; null to check the store alone.</summary>
+    public Func<Task<LiveCluster>>? DescribeClusterAsync { get; init; }
 
     /// <summary>Returns a sentence for each way in which a restore would fail or fall short.</summary>
     /// <param name="isDeep">Also reads all records, and checks their checksums.</param>
     public async Task<(RestorePlan Plan, List<string> Shortfalls)> RunAsync(bool isDeep)
     {
+        LiveCluster? live = DescribeClusterAsync is null ? null : await DescribeClusterAsync().ConfigureAwait(false);
+        if (live is not null)
+        {
+            await UntilSavedAsync(live).ConfigureAwait(false);
+        }
+
         long beganMs = context.NowMs;
         var takeover = new StoreTakeover(
             segments, request with { IsDryRun = true, IsForced = true, AcceptsLoss = true }, context, cancellation);
@@ -33,6 +43,11 @@ internal sealed class BackupCheck(RemoteSegments segments, RestoreRequest reques
             shortfalls.AddRange(await MissingStartsAsync(plan, chosen.List).ConfigureAwait(false));
         }
 
+        if (live is not null)
+        {
+            shortfalls.AddRange(await CompareAsync(live, facts).ConfigureAwait(false));
+        }
+
         if (isDeep)
         {
             await ReadAllAsync(facts).ConfigureAwait(false);
@@ -41,11 +56,53 @@ internal sealed class BackupCheck(RemoteSegments segments, RestoreRequest reques
         return (plan, shortfalls);
     }
 
+    /// <summary>
+    /// Clients choose the timestamps, so those do not tell a record's age. Instead, what the cluster has now gets as long to reach
+    /// the store as the bound allows.
+    /// </summary>
+    private async Task UntilSavedAsync(LiveCluster live)
+    {
+        Guid? id = request.From ?? (await StoreClaims.ReadAsync(segments.Store, cancellation).ConfigureAwait(false))?.Owner.MetadataTopicId;
+        for (int i = 0; id is not null && i < BoundIntervals * PollsPerInterval; i++)
+        {
+            PointList? list = await ReadListAsync(id.Value).ConfigureAwait(false);
+            if (list is null || list.Latest.Cluster.ClusterId != live.Id || (list.Latest.Flaw is null && !live.BeyondOf(list.Latest).Any()))
+            {
+                return;
+            }
+
+            if (i == 0)
+            {
+                context.Tell($"Waiting up to {BoundIntervals} backup intervals for a restore point with all that the cluster has now.");
+            }
+
+            await DelayAsync(list).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<IEnumerable<string>> CompareAsync(LiveCluster live, RestoreFacts facts)
+    {
+        if (live.Id != facts.Cluster.ClusterId)
+        {
+            return [$"The backup is of cluster {facts.Cluster.ClusterId}, but the brokers belong to cluster {live.Id}."];
+        }
+
+        // Some topics may have been deleted during the wait.
+        LiveCluster now = await DescribeClusterAsync!().ConfigureAwait(false);
+        live = live with { Topics = [.. live.Topics.IntersectBy(now.Topics.Select(static topic => topic.Id), static topic => topic.Id)] };
+        return facts.Point is { } chosen ? live.BeyondOf(chosen.Point) : [];
+    }
+
+    private Task<PointList?> ReadListAsync(Guid backup) =>
+        new BackupStore(segments.Store, backup).ReadAsync(PointList.Name, BackupJson.Default.PointList, cancellation);
+
+    private Task DelayAsync(PointList list) =>
+        context.Threads.Delay(TimeSpan.FromMilliseconds(list.IntervalMs) / PollsPerInterval, context.Time, cancellation);
+
     /// <summary>Only a later point tells whether the first segments of a log are lost, or have just expired.</summary>
     private async Task<IEnumerable<string>> MissingStartsAsync(RestorePlan plan, PointList list)
     {
         PlannedLog[] shorter = [.. plan.Logs.Where(static log => log.Start > log.Packed?.Start)];
-        var backup = new BackupStore(segments.Store, plan.Source);
         long surveyedMs = context.NowMs;
         for (int i = 0; shorter.Length > 0 && i < BoundIntervals * PollsPerInterval && !(list.ConsistentAtMs > surveyedMs); i++)
         {
@@ -54,8 +111,8 @@ internal sealed class BackupCheck(RemoteSegments segments, RestoreRequest reques
                 context.Tell("Waiting for the next restore point, which tells whether some segments have only expired.");
             }
 
-            await context.Threads.Delay(TimeSpan.FromMilliseconds(list.IntervalMs) / PollsPerInterval, context.Time, cancellation).ConfigureAwait(false);
-            list = await backup.ReadAsync(PointList.Name, BackupJson.Default.PointList, cancellation).ConfigureAwait(false) ?? list;
+            await DelayAsync(list).ConfigureAwait(false);
+            list = await ReadListAsync(plan.Source).ConfigureAwait(false) ?? list;
         }
 
         return from log in shorter

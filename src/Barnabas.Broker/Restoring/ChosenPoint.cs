@@ -16,6 +16,8 @@ internal sealed record ChosenPoint(PointList List, RestorePoint Point, bool Take
 
     public bool IsConsistent => Point.Flaw is null && !TakesAll;
 
+    public string Name => TakesAll ? Latest : $"{Point.Round}";
+
     /// <summary>Without a wish, it is the newest consistent point. Returns null if the backup has no points.</summary>
     /// <exception cref="RestoreException">There is no such point.</exception>
     public static async Task<ChosenPoint?> ReadAsync(BackupStore backup, ClusterBackup cluster, string? wish, CancellationToken cancellation)

@@ -28,6 +28,9 @@ internal sealed record RestorePlan : BackupDocument
 
     public long MadeAtMs { get; init; }
 
+    /// <summary>The point as <c>--point</c> names it; null if the backup has none.</summary>
+    public string? Point { get; init; }
+
     /// <summary>Null if the backup has no restore points.</summary>
     public PackSource? Packs { get; init; }
 

@@ -94,6 +94,7 @@ internal sealed class RestorePlanner
             OldClusterId = _facts.Cluster.ClusterId,
             BackedUpAtMs = _facts.Point is { TakesAll: false } chosen ? chosen.Point.TakenAtMs : RestoreWarnings.BackedUpAtMs(_facts.Heartbeats),
             MadeAtMs = _target.NowMs,
+            Point = _facts.Point?.Name,
             Packs = _facts.Packs?.Source,
             Cluster = cluster,
             Logs = [.. _partitions.Values.Select(static partition => partition.Log)],

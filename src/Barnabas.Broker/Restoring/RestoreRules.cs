@@ -9,14 +9,14 @@ namespace Barnabas.Broker.Restoring;
 /// <summary>Each method returns why a restore must not go on, or null if it may. Pure.</summary>
 internal static class RestoreRules
 {
+    /// <summary>A restore may lose the records of this many backup intervals.</summary>
+    public const int BoundIntervals = 2;
+
     /// <summary>A broker counts as stopped when it has missed this many heartbeats.</summary>
     private const int MissedHeartbeats = 3;
 
     /// <summary>For slow rounds, and for clocks that differ.</summary>
     private const long SlackMs = 30_000;
-
-    /// <summary>The operator has to choose if consistency costs the records of more than this time.</summary>
-    private const long MaxGivenUpMs = 3_600_000;
 
     public static bool IsRecent(Heartbeat beat, long nowMs) => nowMs < SilentFrom(beat);
 
@@ -57,19 +57,25 @@ internal static class RestoreRules
             + "all brokers of the new cluster with --brokers."
         : null;
 
+    /// <summary>Of what the store has, a restore gives up no more than its bound, unless the operator chooses so.</summary>
     public static string? WhyNoDefaultPoint(RestoreFacts facts)
     {
-        if (facts.Point is not { IsConsistent: true, List: var list, Point: var point })
+        if (facts.Point is not { IsConsistent: true, List: var list, Point: var point } chosen)
         {
             return null;
         }
 
-        var uploads = facts.Stored.Values.SelectMany(static stored => stored.Segments).Select(static segment => segment.EventTimestampMs);
-        long newest = uploads.Append(list.GrewAtMs).Max();
-        return newest - point.TakenAtMs > Math.Max(MaxGivenUpMs, 2 * list.IntervalMs)
+        // Records of the point itself are uploaded again later, as segments or in a new copy.
+        var uploads = from stored in facts.Stored
+                      from segment in stored.Value.Segments
+                      where segment.EndOffset >= chosen.CopyOf(stored.Key, other: null)?.End
+                      select segment.EventTimestampMs;
+        bool hasGrown = list.Latest.Logs.Any(log => log.Copy.End != chosen.CopyOf(log.Key, other: null)?.End);
+        long newest = uploads.Append(hasGrown ? list.GrewAtMs : point.TakenAtMs).Max();
+        return newest - point.TakenAtMs > BoundIntervals * list.IntervalMs
             ? $"The last consistent point is from {RestoreWords.Time(point.TakenAtMs)}, but the store has records up to "
                 + $"{RestoreWords.Time(newest)}. Give those up with --point {point.Round}, or accept partial transactions "
-                + $"with --point {ChosenPoint.Latest}."
+                + $"with --point {ChosenPoint.Latest}. {list.Latest.Flaw}".TrimEnd()
             : null;
     }
 
@@ -78,9 +84,9 @@ internal static class RestoreRules
     {
         const int Shown = 10;
         IReadOnlyList<string> damage = facts.Packs?.Damage ?? [];
-        if (facts is { Point: null, HasPacks: true })
+        if (facts is { Point: null } and ({ HasPacks: true } or { Cluster.Version: BackupDocument.VersionWithPoints }))
         {
-            damage = [$"The backup has packs, but lacks its {PointList.Name}."];
+            damage = [$"The cluster saved the records of all topics, but the backup lacks its {PointList.Name}."];
         }
 
         return damage.Count == 0

@@ -46,18 +46,28 @@ internal static class RestoredRetention
     public static IEnumerable<string> Warnings(RestoreFacts facts, RestorePlan plan, BrokerConfiguration node, long nowMs)
     {
         BrokerConfiguration restored = node.WithDynamic(plan.Cluster.BrokerSettings, ImmutableDictionary<string, string>.Empty);
-        var logs = plan.Logs.Where(static log => log.After is not null).ToLookup(static log => log.TopicId);
-        foreach (SavedTopic topic in plan.Cluster.Topics.Where(topic => logs.Contains(topic.Id)))
+        var logs = plan.Logs.ToLookup(static log => log.TopicId);
+        foreach (SavedTopic topic in plan.Cluster.Topics)
         {
             // A controller's file says nothing about the brokers.
             var retention = SavedRetention.Of(restored.ForTopic(topic.Settings).Log);
             bool isKnown = node.IsBroker || topic.Settings.ContainsKey(TopicConfigs.RetentionMs.Name);
             long ms = isKnown ? retention.Ms : plan.Cluster.DefaultRetention?.Ms ?? -1;
-            if (retention.Deletes && ms >= 0 && logs[topic.Id].Sum(log => OffsetsBefore(log, nowMs - ms)) is > 0 and long expired)
+            if (!retention.Deletes || ms < 0)
             {
-                yield return $"Retention deletes {RestoreWords.Count(expired, "offset")} of {topic.Name} right after the start. "
-                    + $"To prevent that, start the brokers with {TieredStorageConfigs.RemoteLogManagerTaskIntervalMs.Name}=86400000, "
-                    + "raise the topic's retention.ms, and restart them without that setting.";
+                continue;
+            }
+
+            // No index has the timestamps in the packs, but they are older than their point.
+            bool isAllOld = facts.Point?.Point.TakenAtMs < nowMs - ms;
+            long tiered = logs[topic.Id].Where(static log => log.After is not null).Sum(log => OffsetsBefore(log, nowMs - ms));
+            long packed = isAllOld ? logs[topic.Id].Sum(static log => log.End - log.LocalStart) : 0;
+            if (tiered + packed > 0)
+            {
+                string delay = $"{TieredStorageConfigs.RemoteLogManagerTaskIntervalMs.Name}=86400000"
+                    + (packed > 0 ? $" and {LogsConfigs.LogInitialTaskDelayMs.Name}=86400000" : "");
+                yield return $"Retention deletes {RestoreWords.Count(tiered + packed, "offset")} of {topic.Name} right after the start. "
+                    + $"To prevent that, start the brokers with {delay}, raise the topic's retention.ms, and restart them as usual.";
             }
         }
 

@@ -23,6 +23,9 @@ internal sealed record RestoreRequest(BrokerConfiguration Node, string? ClusterI
     /// <summary>The number of a restore point, or <see cref="ChosenPoint.Latest"/>; null for the newest consistent one.</summary>
     public string? Point { get; init; }
 
+    /// <summary>Whether to take the newest consistent point however much the store has beyond it.</summary>
+    public bool AcceptsOldPoint { get; init; }
+
     /// <summary>Whether to go on although packs are missing.</summary>
     public bool AcceptsLoss { get; init; }
 
@@ -180,6 +183,12 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
                 + "To use another, start over with a new --cluster-id, --from and --force.");
         }
 
+        if (request.Point is not null && plan.Point is not null && request.Point != plan.Point)
+        {
+            Refuse($"Cluster {owner.ClusterId} was planned from point {plan.Point}. "
+                + "To use another, start over with a new --cluster-id, --point and --force.");
+        }
+
         bool isPlanned = (request.Brokers ?? plan.Cluster.Brokers).ToHashSet().SetEquals(plan.Cluster.Brokers);
         if (!isPlanned || RestoreRules.WhyNoMember(plan.Cluster, request.Node) is not null)
         {
@@ -225,7 +234,7 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         RestoreFacts facts = await _survey.ReadAsync(new BackupStore(Store, source), request.Point).ConfigureAwait(false)
             ?? throw await ChooseAsync($"{Store.Location} has no backup {KafkaUuid.ToText(source)}.").ConfigureAwait(false);
         Refuse(facts.Cluster.ClusterId == target.ClusterId ? MustBeNew(target.ClusterId) : null);
-        Refuse(request.Point is null ? RestoreRules.WhyNoDefaultPoint(facts) : null);
+        Refuse(request is { Point: null, AcceptsOldPoint: false } ? RestoreRules.WhyNoDefaultPoint(facts) : null);
         Refuse(request.AcceptsLoss ? null : RestoreRules.WhyIncomplete(facts));
         Facts = facts;
         Restoration restoration = RestorePlanner.Plan(facts, target);

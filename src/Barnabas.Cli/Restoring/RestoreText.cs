@@ -38,10 +38,11 @@ internal static class RestoreText
 
     public static void Show(Presenter results, TopicCopy copy)
     {
-        results.Tell($"Point {copy.Point.Round} has {copy.Topic.Name} as of {Time(copy.Point.TakenAtMs)}. {copy.Point.Flaw}".TrimEnd());
+        string flaw = copy.Point.Flaw is { } reason ? $" Partitions may be older than that, and transactions partial. {reason}" : "";
+        results.Tell($"Point {copy.Point.Round} has {copy.Topic.Name} as of {Time(copy.Point.TakenAtMs)}.{flaw}");
         results.Show(Partitions(copy.Partitions), writer => WriteEach(writer, copy.Partitions.Select(Describe)));
         results.Tell(copy.Damage);
-        results.Tell(copy.Others.Select(static other => $"--point {other.Round} has a topic of that name as of {Time(other.TakenAtMs)}."));
+        results.Tell(copy.Others);
     }
 
     private static void WriteEach(TextWriter writer, IEnumerable<string> lines)

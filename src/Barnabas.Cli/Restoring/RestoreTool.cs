@@ -5,6 +5,7 @@ using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Restoring;
 using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
+using Barnabas.Client.Administration;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
@@ -28,7 +29,7 @@ internal sealed class RestoreTool : Tool
 
     internal override string[] Examples =>
     [
-        "--config config/server.properties --verify",
+        "--config config/server.properties --verify --bootstrap-server localhost:9092",
         "--config config/server.properties --topic orders --bootstrap-server localhost:9092",
         "--config config/server.properties --dry-run",
         "--config config/server.properties --cluster-id tUhPDcXgTYqq51kyxS8Cjg",
@@ -37,7 +38,7 @@ internal sealed class RestoreTool : Tool
     internal override IEnumerable<Option> Options =>
     [
         Config, Container, ClusterId, DryRun, Verify, Deep, Force, Brokers, From, Point, AcceptLoss,
-        .. Cluster.Quorums, Cluster.AddScram, .. OneTopic.Options,
+        .. Cluster.Quorums, Cluster.AddScram, .. OneTopic.Options, .. Connection.All,
     ];
 
     /// <summary>Takes the place of the flags that name a configuration.</summary>
@@ -70,12 +71,18 @@ internal sealed class RestoreTool : Tool
 
     private Option<bool> AcceptLoss { get; } = Flags.Switch("--accept-loss", "Goes on although the store has lost some of the records.");
 
-    private Option<bool> Verify { get; } =
-        Flags.Switch("--verify", "Changes nothing, and exits with 1 if the backup is incomplete, or older than two intervals.");
+    private Option<bool> Verify { get; } = Flags.Switch(
+        "--verify", "Changes nothing, and exits with 1 if the backup is damaged or too old, or lacks what --bootstrap-server has.");
 
     private Option<bool> Deep { get; } = Flags.Switch("--deep", "With --verify, also downloads all records and checks their checksums.");
 
     private TopicRestore OneTopic { get; } = new();
+
+    private Connection Connection { get; } = new()
+    {
+        HasDefaults = true,
+        OnlyReads = static parsed => parsed.CommandResult.Command.Options.Any(flag => flag.Name == "--verify" && parsed.Has(flag)),
+    };
 
     internal override async Task<int> RunAsync(Invocation run)
     {
@@ -170,7 +177,7 @@ internal sealed class RestoreTool : Tool
         var segments = new RemoteSegments(store, address.KeyPrefix);
         if (run.Has(OneTopic.Topic))
         {
-            return await OneTopic.RunAsync(run, segments, request).ConfigureAwait(false);
+            return await OneTopic.RunAsync(run, Connection, segments, request).ConfigureAwait(false);
         }
 
         using var progress = new RestoreProgress(run, static bytes => $"{bytes >> 20} MiB");
@@ -181,12 +188,7 @@ internal sealed class RestoreTool : Tool
         };
         if (run.Has(Verify))
         {
-            var (found, shortfalls) = await new BackupCheck(segments, request, context, run.Cancellation)
-                .RunAsync(run.Has(Deep)).ConfigureAwait(false);
-            RestoreText.Show(run.Results, found, []);
-            return shortfalls is []
-                ? Conclude("The backup is complete and up to date.")
-                : throw new ToolException(["A restore would fail or fall short.", .. shortfalls]);
+            return Conclude(await VerifyAsync(run, segments, request, context).ConfigureAwait(false));
         }
 
         var restore = new NodeRestore(segments, request, context, run.Cancellation);
@@ -208,6 +210,26 @@ internal sealed class RestoreTool : Tool
         }
     }
 
+    /// <summary>Returns the conclusion. Only a flag names the cluster, since a default one may have nothing to do with this store.</summary>
+    private async Task<string> VerifyAsync(Invocation run, RemoteSegments segments, RestoreRequest request, RestoreContext context)
+    {
+        await using AdminClient? admin = Connection.All.Any(run.Has) ? await run.OpenAdminAsync(Connection).ConfigureAwait(false) : null;
+        var check = new BackupCheck(segments, request, context, run.Cancellation)
+        {
+            DescribeClusterAsync = admin is null ? null : () => LiveClusterReader.ReadAsync(admin, run.Cancellation),
+        };
+        var (plan, shortfalls) = await check.RunAsync(run.Has(Deep)).ConfigureAwait(false);
+        RestoreText.Show(run.Results, plan, []);
+        if (shortfalls.Count > 0)
+        {
+            throw new ToolException(["A restore would fail or fall short.", .. shortfalls]);
+        }
+
+        return admin is null
+            ? "The store has all of a recent restore point. To compare it with the running cluster, add --bootstrap-server."
+            : "The backup has all that the cluster had when this check began, except for any excluded topics.";
+    }
+
     /// <summary>Refuses flags that the task would ignore, so that a forgotten one never restores the whole cluster.</summary>
     private string? ClusterIdOf(Invocation run)
     {
@@ -223,7 +245,7 @@ internal sealed class RestoreTool : Tool
             return null;
         }
 
-        run.Refuse("a restore of the whole cluster", [Deep, .. OneTopic.Options]);
+        run.Refuse("a restore of the whole cluster", [Deep, .. OneTopic.Options, .. Connection.All]);
         return run.Has(DryRun) ? run.Get(ClusterId) : run.Require(ClusterId);
     }
 

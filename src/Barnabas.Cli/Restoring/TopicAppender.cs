@@ -11,8 +11,18 @@ internal sealed class TopicAppender(ProducerOptions options, string topic, Cance
     private const int MaxPendingBytes = 8 << 20;
     private const int BytesPerRecord = 256;
 
-    // The broker decides how large a record may be.
-    private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(options with { MaxRequestSize = int.MaxValue, BufferMemory = 512 << 20 });
+    // The broker decides how large a record may be, and no profile may let records be lost, repeated or reordered.
+    private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(options with
+    {
+        MaxRequestSize = int.MaxValue,
+        BufferMemory = 512 << 20,
+        Acks = Acks.All,
+        EnableIdempotence = true,
+        Retries = int.MaxValue,
+        MaxInFlightRequestsPerConnection = new ProducerOptions().MaxInFlightRequestsPerConnection,
+        TransactionalId = null,
+    });
+
     private readonly List<Task> _pending = [];
     private long _pendingBytes;
     private CompressionCodec _codec;

@@ -175,7 +175,7 @@ internal sealed class RestoreRun
                 Threads = new DiskThreads(process, "disk", static () => 1),
             };
             var node = new NodeConfiguration(_settings, index + 1).Create(isMigrated: false);
-            var request = new RestoreRequest(node, Node.RestoredClusterId) { IsForced = true };
+            var request = new RestoreRequest(node, Node.RestoredClusterId) { IsForced = true, AcceptsOldPoint = true };
             var restore = new NodeRestore(segments, request, new RestoreContext(storage, random), CancellationToken.None);
             _observer.Start(async () => plans.Add(await restore.RunAsync(static _ => new FirstQuorum(HasMetadata: true, null, []))));
         }

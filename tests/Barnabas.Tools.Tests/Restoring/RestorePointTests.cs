@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Barnabas.Broker.Lifecycle;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
@@ -126,6 +127,19 @@ public sealed class RestorePointTests
         Assert.Equal([(0, "p0"), (1, "p1"), (3, "p3")], await site.ReadAsync(Plain));
     }
 
+    [Fact]
+    public async Task A_store_that_has_lost_all_points_does_not_pass_for_one_that_never_had_any()
+    {
+        await using var site = await StartAsync(1);
+        await site.NextPointAsync(count: 2);
+        await site.LoseDisksAsync();
+        string list = Assert.Single(site.Files("points.json"));
+        File.Delete(list);
+        Directory.Delete(Path.Combine(Path.GetDirectoryName(list)!, "records"), recursive: true);
+
+        Assert.Contains("lacks its points.json", (await site.RestoreAsync(1, "--cluster-id new --force")).Failed().Error);
+    }
+
     [Theory]
     [InlineData("*.pack")]
     [InlineData("*.index")]
@@ -157,12 +171,14 @@ public sealed class RestorePointTests
     }
 
     [Fact]
-    public async Task With_a_partition_offline_the_others_are_still_saved_and_the_last_consistent_point_stays()
+    public async Task With_a_partition_offline_the_others_are_still_saved_and_only_the_operator_gives_them_up()
     {
         await using var site = await StartAsync(3);
         (await site.Kafka.Admin.CreateTopicsAsync([new NewTopic("single") { Assignments = [[3]] }])).EnsureSuccess();
         await site.NextPointAsync();
         await site.Kafka.Node(3).StopAsync();
+        long stoppedAt = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        await site.UntilPromisedAsync("three intervals", now => now.GetProperty("backupTime").GetInt64() > stoppedAt + 1000, "--point latest");
         await using var producer = site.Kafka.CreateProducer<string, string>();
         await LostCluster.SendAsync(producer, Plain, "p2");
 
@@ -171,6 +187,56 @@ public sealed class RestorePointTests
         JsonElement promise = await site.DryRunAsync();
         Assert.True(promise.GetProperty("consistent").GetBoolean());
         Assert.Equal(2, EndOf(promise, "plain"));
+        string verdict = (await VerifyAsync(site, site.Kafka.Node(1).Address)).Failed().Error;
+        Assert.Contains("plain-0 has the offsets 2 to 2, which the restore point lacks", verdict);
+        Assert.Contains("single-0 has no leader that responds", verdict);
+
+        await site.LoseDisksAsync();
+        string[] objects = site.Objects();
+        Assert.Contains("Give those up with --point", (await site.RestoreAsync(1, "--cluster-id new --force")).Failed().Error);
+        await Assert.ThrowsAsync<BrokerStartException>(RestoreAtStartTests.StartOf(site, 1, "new").InContainerAsync);
+        Assert.Equal(objects, site.Objects());
+
+        await RestoreAtStartTests.StartOf(site, 1, "new --point latest").InContainerAsync();
+        Assert.Contains("was planned from point latest", (await site.RestoreAsync(2, "--cluster-id new --point 1")).Failed().Error);
+        Assert.Contains("plain-0: offsets 0 to 2 come back", (await site.RestoreAsync(2, "--cluster-id new")).Succeeded().Out);
+    }
+
+    [Fact]
+    public async Task Verify_compares_the_store_with_the_running_cluster()
+    {
+        await using var site = await StartAsync(1, (Backup + "exclude.topics", "scratch"), (Backup + "interval.ms", "500"));
+        await site.Kafka.CreateTopicAsync("scratch", 1);
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, new TopicPartition("scratch", 0), "s0");
+        string servers = site.Kafka.BootstrapServers;
+        await Poll.UntilAsync(
+            "the verdict", LostCluster.Bound, async () => (await VerifyAsync(site, servers)).ExitCode == 0, everyMilliseconds: 100);
+
+        await using var other = await LostCluster.StartAsync(1);
+        string error = (await VerifyAsync(site, other.Kafka.BootstrapServers)).Failed().Error;
+        Assert.Contains($"the brokers belong to cluster {other.Kafka.Broker.ClusterId}", error);
+
+        // The brokers stop saving records.
+        await SetAsync(site, "records=false");
+        await site.UntilPromisedAsync("the end of the points", static now => !now.GetProperty("consistent").GetBoolean());
+        long endedAt = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        await site.UntilPromisedAsync("further backups", now => now.GetProperty("backupTime").GetInt64() > endedAt + 500);
+        await site.Kafka.CreateTopicAsync("late", 1);
+        Assert.Contains("lacks the topic late", (await VerifyAsync(site, servers)).Failed().Error);
+    }
+
+    [Fact]
+    public async Task Untiered_records_that_expire_at_the_start_are_reported()
+    {
+        await using var site = await StartAsync(1);
+        await site.Kafka.CreateTopicAsync("brief", 1, ("retention.ms", "3600000"));
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, new TopicPartition("brief", 0), "b0");
+        Assert.DoesNotContain("Retention deletes", $"{await site.NextPointAsync()}");
+
+        ToolResult later = await site.RestoreAsync(1, "--dry-run", wait: new SkippedWait { Ahead = TimeSpan.FromHours(2) });
+        Assert.Contains("Retention deletes 1 offset of brief", later.Succeeded().Out);
     }
 
     [Fact]
@@ -193,6 +259,9 @@ public sealed class RestorePointTests
 
     private static long EndOf(JsonElement promise, string topic) =>
         promise.GetProperty("partitions").EnumerateArray().Single(row => row.GetProperty("topic").GetString() == topic).GetProperty("end").GetInt64();
+
+    private static Task<ToolResult> VerifyAsync(LostCluster site, string servers) =>
+        OurTool.RunAsync("restore", ["--config", site.WriteConfiguration(1), "--verify", "--bootstrap-server", servers]);
 
     private static Task UntilVerifyAsync(LostCluster site, Func<ToolResult, bool> isReached) => Poll.UntilAsync(
         "the verdict", LostCluster.Bound, async () => isReached(await site.RestoreAsync(1, "--verify --deep")), everyMilliseconds: 100);

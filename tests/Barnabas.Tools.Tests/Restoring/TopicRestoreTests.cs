@@ -1,0 +1,105 @@
+using Barnabas.Client;
+using Barnabas.Client.Producing;
+using Barnabas.Tools.Tests.Running;
+
+namespace Barnabas.Tools.Tests.Restoring;
+
+/// <summary>The ways in which <c>barnabas restore --topic</c> could bring back the wrong records.</summary>
+public sealed class TopicRestoreTests
+{
+    private static readonly TopicPartition Orders = new("orders", 0);
+
+    [Fact]
+    public async Task A_killed_copy_is_recognized_and_never_taken_for_the_deleted_topic()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await FillAsync(site, [], "a0", "a1");
+        await DeleteAsync(site);
+
+        // This is what the command leaves if it is killed.
+        await FillAsync(site, [("message.timestamp.before.max.ms", $"{long.MaxValue - 1}")], "a0");
+        string advice = (await RestoreAsync(site)).Failed().Error;
+        Assert.Contains("orders is incomplete. Delete it", advice);
+
+        await site.NextPointAsync();
+        (await site.Kafka.Admin.DeleteTopicsAsync(["orders"])).EnsureSuccess();
+        await UntilGoneAsync(site);
+        string choice = (await RestoreAsync(site)).Failed().Error;
+        Assert.Contains("Several topics named orders have been deleted", choice);
+        Assert.Contains("with 2 offsets", choice);
+
+        (await RestoreAsync(site, advice[advice.IndexOf("--point", StringComparison.Ordinal)..].Split('.')[0])).Succeeded();
+        Assert.Equal([(0, "a0"), (1, "a1")], await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task A_compacted_topic_comes_back_with_its_records_without_keys_although_another_point_is_lost()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("other", 1);
+        await DeleteAsync(site, "other");
+        string[] ofOther = [.. site.Files("*.point").Where(static path => File.ReadAllText(path).Contains("\"other\""))];
+        await FillAsync(site, [], null!, "a1");
+        string compact = $"--bootstrap-server {site.Kafka.BootstrapServers} --alter --topic orders --add-config cleanup.policy=compact";
+        (await OurTool.RunAsync("configs", compact)).Succeeded();
+        await UntilCompactedAsync();
+        await DeleteAsync(site);
+        Array.ForEach(ofOther, File.Delete);
+
+        Assert.Contains("It may have orders", (await RestoreAsync(site)).Failed().Error);
+        (await RestoreAsync(site, "--accept-loss")).Succeeded();
+        Assert.Equal([(0, null!), (1, "a1")], await site.ReadAsync(Orders));
+        await UntilCompactedAsync();
+
+        Task UntilCompactedAsync() => Poll.UntilAsync(
+            "the setting", LostCluster.Bound, () => site.Kafka.Broker.Image.Configurations.OfTopic("orders").ContainsValue("compact"));
+    }
+
+    [Fact]
+    public async Task A_transaction_whose_abort_marker_is_lost_does_not_commit_with_the_next()
+    {
+        // The first sweep, which would join the packs, comes after 60 rounds.
+        await using var site = await LostCluster.StartAsync(1, ("barnabas.remote.storage.backup.interval.ms", "1000"));
+        await site.Kafka.CreateTopicAsync("orders", 1);
+        await using var payer = site.Kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "payer" });
+        await payer.InitTransactionsAsync();
+        payer.BeginTransaction();
+        await LostCluster.SendAsync(payer, Orders, "aborted");
+        await site.NextPointAsync();
+        string[] before = site.Files("*.pack");
+        await payer.AbortTransactionAsync();
+        await Poll.UntilAsync("the marker", LostCluster.Bound, async () => await site.EndAsync(Orders) == 2);
+        await site.NextPointAsync();
+        string[] withMarker = [.. site.Files("*.pack").Except(before)];
+        payer.BeginTransaction();
+        await LostCluster.SendAsync(payer, Orders, "committed");
+        await payer.CommitTransactionAsync();
+        await DeleteAsync(site);
+        Array.ForEach(withMarker, File.Delete);
+
+        (await RestoreAsync(site, "--accept-loss")).Succeeded();
+        Assert.Equal([(0, "committed")], await site.ReadAsync(Orders));
+    }
+
+    private static async Task FillAsync(LostCluster site, (string, string)[] settings, params string[] keys)
+    {
+        await site.Kafka.CreateTopicAsync("orders", 1, settings);
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, keys);
+    }
+
+    private static async Task DeleteAsync(LostCluster site, string topic = "orders")
+    {
+        await site.NextPointAsync();
+        (await site.Kafka.Admin.DeleteTopicsAsync([topic])).EnsureSuccess();
+        await UntilGoneAsync(site, topic);
+        await site.NextPointAsync();
+    }
+
+    private static Task UntilGoneAsync(LostCluster site, string topic = "orders") =>
+        Poll.UntilAsync("the deletion", LostCluster.Bound, () => site.Kafka.Broker.Image.Topics.Find(topic) is null);
+
+    private static Task<ToolResult> RestoreAsync(LostCluster site, string flags = "") => OurTool.RunAsync(
+        "restore",
+        ["--config", site.WriteConfiguration(1), .. OurTool.Words($"--topic orders --bootstrap-server {site.Kafka.BootstrapServers} {flags}")]);
+}
