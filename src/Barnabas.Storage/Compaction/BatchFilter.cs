@@ -32,6 +32,9 @@ internal sealed class BatchFilter(
     /// </summary>
     public required long CleanEnd { get; init; }
 
+    /// <summary>Only a delete horizon before this time counts as reached.</summary>
+    public required long ExpiryLimitMs { get; init; }
+
     /// <summary>False while another copy of the log may lack a tombstone or marker.</summary>
     public required bool MayExpire { get; init; }
 
@@ -49,7 +52,8 @@ internal sealed class BatchFilter(
         _startsEpoch = header.PartitionLeaderEpoch > _leaderEpoch;
         _leaderEpoch = Math.Max(_leaderEpoch, header.PartitionLeaderEpoch);
         bool isSpentMarker = attributes.IsControl && transactions.IsSpent(batch, out aborted);
-        bool isExpired = attributes.HasDeleteHorizon && header.BaseTimestamp <= now && header.LastOffset < CleanEnd;
+        bool isExpired = attributes.HasDeleteHorizon && header.LastOffset < CleanEnd
+            && header.BaseTimestamp <= now && header.BaseTimestamp < ExpiryLimitMs;
         if (isSpentMarker ? isExpired && MayExpire : !attributes.IsControl && transactions.IsAborted(header))
         {
             return WithoutRecords(batch);

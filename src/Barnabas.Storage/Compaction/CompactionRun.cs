@@ -51,8 +51,9 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
     public BatchFilter FilterBy(KeyOffsets keys, IReadOnlyDictionary<long, ProducerLastBatch> producers) => new(
         keys, dirty.End, new TransactionTracker(AbortedFrom(segments.First.BaseOffset)), producers, _context.Batches, _context.Now, state.Config.DeleteRetentionMs)
     {
-        CleanEnd = dirty.Start,
-        MayExpire = !state.Hold.IsHeld && options.MayExpire(state.TopicPartition),
+        CleanEnd = Math.Min(dirty.Start, state.Hold.CleanEnd),
+        ExpiryLimitMs = state.Hold.ExpiryLimitMs,
+        MayExpire = options.MayExpire(state.TopicPartition),
     };
 
     /// <summary>

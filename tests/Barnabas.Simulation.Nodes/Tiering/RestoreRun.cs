@@ -1,6 +1,8 @@
 using System.Text;
 using Barnabas.Broker.Backups;
+using Barnabas.Broker.Requests;
 using Barnabas.Broker.Restoring;
+using Barnabas.Protocol.Apis;
 using Barnabas.Simulation.Nodes.Records;
 using Barnabas.Simulation.Nodes.Transactions;
 using Barnabas.Storage;
@@ -36,6 +38,7 @@ internal sealed class RestoreRun
     /// <summary>When a partition's end, or a commit, was first seen acknowledged.</summary>
     private readonly Dictionary<(string Topic, int Partition, long End), long> _endsAtMs = [];
     private readonly Dictionary<Attempt, long> _commitsAtMs = [];
+    private TimeSpan _markerDelay;
 
     private RestoreRun(int seed, TextWriter? log, FeatureDraw draw)
     {
@@ -43,7 +46,7 @@ internal sealed class RestoreRun
         _world = new World(new Trace(log));
         _store = new StoreFaults(_world, new Random(_random.Next()));
         Features features = new FeatureDraw(draw.With | Features.Transactions, draw.Without | Unused).Of(seed);
-        _settings = Settings.Of(_random, features) with { Store = _store.Store, WipesDisks = true };
+        _settings = Settings.Of(_random, features) with { Store = _store.Store, WipesDisks = true, Decorate = Decorate };
         TieringRun.Configure(_settings.Properties, _random);
         _settings.Properties["barnabas.remote.storage.backup.interval.ms"] = $"{Interval.TotalMilliseconds}";
         _settings.Properties["barnabas.remote.storage.sweep.interval.ms"] = "6000";
@@ -79,8 +82,7 @@ internal sealed class RestoreRun
         }
         else if (seed % 4 == 1)
         {
-            // Few points fall between the markers of a commit.
-            _world.Poll(Chaos, () => List()!.Latest is { Flaw: null, Logs: var logs } && logs.Any(static log => log.Copy.Commits is not null));
+            AwaitPointWithinCommit();
         }
 
         if (seed % 8 != 0)
@@ -138,6 +140,19 @@ internal sealed class RestoreRun
         {
             _world.Fail($"Without any trouble, there is no consistent point. {List()?.Latest.Flaw}");
         }
+    }
+
+    private IApiHandler Decorate(Process process, IApiHandler real) =>
+        real.Key == ApiKey.WriteTxnMarkers ? new SlowMarkers(real, process, () => _markerDelay) : real;
+
+    private void AwaitPointWithinCommit()
+    {
+        _markerDelay = 2 * Interval;
+        long slowFromMs = _observer.NowMs + (long)Interval.TotalMilliseconds;
+        _world.Poll(Chaos, () => List()!.Latest is { Flaw: null } point
+            && point.TakenAtMs > slowFromMs
+            && point.Logs.Any(static log => log.Copy.Commits is not null));
+        _markerDelay = TimeSpan.Zero;
     }
 
     /// <summary>A slow message or a preferred election voids a round. With so short an interval, its repetition takes one more.</summary>

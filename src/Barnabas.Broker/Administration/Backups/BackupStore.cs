@@ -45,6 +45,10 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
         where T : BackupDocument =>
         await GetAsync(name, cancellation).ConfigureAwait(false) is { } stored ? Parse(name, stored, type) : null;
 
+    /// <summary>Whether any round has left objects, which it does only after a <see cref="PointList"/> is there.</summary>
+    public async Task<bool> HasRecordsAsync(CancellationToken cancellation) =>
+        await store.ListAllAsync(KeyOf(PackStore.Root), cancellation).AnyAsync(cancellation).ConfigureAwait(false);
+
     public T Parse<T>(string name, StoredObject stored, JsonTypeInfo<T> type)
         where T : BackupDocument
     {

@@ -1,20 +1,17 @@
 using Barnabas.Broker.Background;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Logs;
-using Barnabas.Storage.Segments;
 
 namespace Barnabas.Broker.Backups;
 
 /// <summary>Brings the copies of a broker's logs up to their marks, as far as its time allows. Used once.</summary>
 internal sealed class LogCopier(RoundSetup setup, PackWriter packs, TimeSpan limit, DiskThreads disk, NodeTasks tasks)
 {
-    private const int PageBytes = 512 * 1024;
     private const string Renewing = "it is being saved anew";
 
     private readonly long _began = tasks.Time.GetTimestamp();
+    private readonly PageReader _pages = new(disk, tasks);
 
     /// <summary>The logs for which the time has run out.</summary>
     public HashSet<PartitionLog> Unfinished { get; } = [];
@@ -33,7 +30,7 @@ internal sealed class LogCopier(RoundSetup setup, PackWriter packs, TimeSpan lim
         List<(MarkedLog Log, LogOutcome Outcome)> continued = [];
         foreach (var (log, last) in work)
         {
-            var (copy, shortfall) = await ExtendAsync(log, last.Copy, limit).ConfigureAwait(false);
+            var (copy, shortfall) = await ExtendAsync(log, last.Copy, limit, maySkip: true).ConfigureAwait(false);
             continued.Add((log, new LogOutcome(last with { Copy = copy }) { Shortfall = shortfall }));
         }
 
@@ -41,33 +38,35 @@ internal sealed class LogCopier(RoundSetup setup, PackWriter packs, TimeSpan lim
         foreach (var (log, outcome) in continued)
         {
             SavedLog now = outcome.Log;
-            bool isDue = outcome.Shortfall == Renewing || now.Draft is not null || log.IsBloated(now.Copy);
+            bool isDue = outcome.Shortfall == Renewing || now.Draft is not null || log.IsBloated(now.Copy)
+                || await IsRepairedAsync(log, now.Copy).ConfigureAwait(false);
             outcomes.Add(isDue && now.Copy.Generation < setup.Round ? await RenewAsync(log, outcome).ConfigureAwait(false) : outcome);
         }
 
         return outcomes;
     }
 
-    /// <summary>Returns the offset after the batches, and whether they have every record from the given offset on.</summary>
-    private static (long End, bool IsDense) Scan(ReadOnlySpan<byte> batches, long offset)
+    /// <summary>Whether the log now has records that the copy had to leave out.</summary>
+    private async Task<bool> IsRepairedAsync(MarkedLog log, LogCopy copy)
     {
-        bool isDense = true;
-        for (; BatchFrame.TryParse(batches, out BatchFrame frame); batches = batches[(int)frame.Size..])
+        if (copy.Gap is not { } gap || !HasTime(limit))
         {
-            isDense &= !frame.IsLegacy && frame.BaseOffset <= offset
-                && new RecordBatchHeader(batches).RecordCount > frame.LastOffset - frame.BaseOffset;
-            offset = frame.LastOffset + 1;
+            return false;
         }
 
-        return (offset, isDense);
+        using LogPage page = await _pages.ReadAsync(log, Math.Max(gap.Start, copy.From)).ConfigureAwait(false);
+        return page.Error == ErrorCode.None;
     }
 
-    /// <summary>If the old copy is still of use, the new one gets only spare time.</summary>
+    private bool HasTime(TimeSpan time) => tasks.Time.GetElapsedTime(_began) < time;
+
+    /// <summary>If the old copy is still of use, the new one gets only spare time, and must not lack what the old one has.</summary>
     private async Task<LogOutcome> RenewAsync(MarkedLog log, LogOutcome outcome)
     {
         SavedLog saved = outcome.Log;
         TimeSpan time = outcome.Shortfall is null ? limit / 2 : limit;
-        var (draft, shortfall) = await ExtendAsync(log, saved.Draft ?? log.NewCopy(setup), time).ConfigureAwait(false);
+        bool maySkip = outcome.Shortfall == Renewing;
+        var (draft, shortfall) = await ExtendAsync(log, saved.Draft ?? log.NewCopy(setup), time, maySkip).ConfigureAwait(false);
         if (shortfall is null)
         {
             return outcome with { Log = saved with { Copy = draft, Draft = null }, Shortfall = null, HasLost = log.HasLost(saved.Copy) };
@@ -76,7 +75,7 @@ internal sealed class LogCopier(RoundSetup setup, PackWriter packs, TimeSpan lim
         return outcome with { Log = saved with { Draft = shortfall == Renewing ? null : draft } };
     }
 
-    private async Task<(LogCopy Copy, string? Shortfall)> ExtendAsync(MarkedLog log, LogCopy copy, TimeSpan time)
+    private async Task<(LogCopy Copy, string? Shortfall)> ExtendAsync(MarkedLog log, LogCopy copy, TimeSpan time, bool maySkip)
     {
         if (!log.CanContinue(copy))
         {
@@ -97,13 +96,13 @@ internal sealed class LogCopier(RoundSetup setup, PackWriter packs, TimeSpan lim
                 break;
             }
 
-            if (tasks.Time.GetElapsedTime(_began) >= time)
+            if (!HasTime(time))
             {
                 Unfinished.Add(log.Log);
                 return (copy, "its upload is catching up");
             }
 
-            var (longer, shortfall) = await AddPageAsync(log, copy).ConfigureAwait(false);
+            var (longer, shortfall) = await AddPageAsync(log, copy, maySkip).ConfigureAwait(false);
             if (shortfall is not null)
             {
                 return (copy, shortfall);
@@ -121,39 +120,47 @@ internal sealed class LogCopier(RoundSetup setup, PackWriter packs, TimeSpan lim
         return (copy with { Round = setup.Round, AsOfMs = setup.TakenAtMs }, null);
     }
 
-    private async Task<(LogCopy Copy, string? Shortfall)> AddPageAsync(MarkedLog log, LogCopy copy)
+    private async Task<(LogCopy Copy, string? Shortfall)> AddPageAsync(MarkedLog log, LogCopy copy, bool maySkip)
     {
-        var reading = disk.Run(() => log.Log.Hold.Read(copy.End, PageBytes, log.End));
-        var (error, memory, length) = await tasks.UntilStopping(reading).ConfigureAwait(false);
-        using (memory)
+        using LogPage page = await _pages.ReadAsync(log, copy.End).ConfigureAwait(false);
+        int epoch = log.EpochBefore(page.End);
+        if (page.Error == ErrorCode.CorruptMessage && maySkip)
         {
-            ReadOnlyMemory<byte> batches = memory is null ? default : memory.Memory[..length];
-            FetchedBatches.Check(batches.Span, out int intact);
-            var (end, isDense) = Scan(batches.Span[..intact], copy.End);
-            int epoch = log.EpochBefore(end);
-            if (error != ErrorCode.None || !log.IsReliable)
-            {
-                return (copy, $"offset {copy.End} cannot be read now ({error})");
-            }
-
-            if (memory is null)
-            {
-                return (copy, null);
-            }
-
-            if (end <= copy.End || end > log.End)
-            {
-                return (copy, $"its leader's batch at offset {copy.End} is damaged");
-            }
-
-            if (!isDense && log.MayHaveExpired(copy, setup.TakenAtMs))
-            {
-                return (copy, Renewing);
-            }
-
-            var range = new PackRange(log.Id.TopicId, log.Id.Partition, copy.Generation, copy.End, end);
-            await packs.AddAsync(range, batches[..intact]).ConfigureAwait(false);
-            return (copy with { End = end, LastEpoch = epoch, Bytes = copy.Bytes + intact, Commits = null }, null);
+            return await SkipAsync(log, copy).ConfigureAwait(false);
         }
+
+        if (page.Error != ErrorCode.None || !log.IsReliable)
+        {
+            return (copy, $"offset {copy.End} cannot be read now ({page.Error})");
+        }
+
+        if (page.Batches.IsEmpty)
+        {
+            return (copy, null);
+        }
+
+        if (!page.IsDense && log.MayHaveExpired(copy, setup.TakenAtMs))
+        {
+            return (copy, Renewing);
+        }
+
+        var range = new PackRange(log.Id.TopicId, log.Id.Partition, copy.Generation, copy.End, page.End);
+        await packs.AddAsync(range, page.Batches).ConfigureAwait(false);
+        return (copy with { End = page.End, LastEpoch = epoch, Bytes = copy.Bytes + page.Batches.Length, Commits = null }, null);
+    }
+
+    /// <summary>Damage must not keep later records, or other logs, out of the points. No range covers it, so a restore names it.</summary>
+    private async Task<(LogCopy Copy, string? Shortfall)> SkipAsync(MarkedLog log, LogCopy copy)
+    {
+        log.AskForRepair(copy.End, PageReader.PageBytes);
+        long? intact = await _pages.SkipDamageAsync(log, copy.End).ConfigureAwait(false);
+        int epoch = log.EpochBefore(intact ?? copy.End);
+        if (intact is not { } end || !log.IsReliable)
+        {
+            return (copy, $"its leader's batch at offset {copy.End} is damaged");
+        }
+
+        var gap = new CopyGap(copy.Gap?.Start ?? copy.End, end);
+        return (copy with { End = end, LastEpoch = epoch, Commits = null, Gap = gap }, null);
     }
 }

@@ -50,6 +50,14 @@ internal sealed class MarkedLog(Partition replica, PartitionRole role)
 
     public int EpochBefore(long offset) => offset > Log.LogStartOffset ? Log.Epochs.EpochOf(offset - 1) : -1;
 
+    /// <summary>Returns the mark, or the start of an earlier hole that another replica may still fill.</summary>
+    public long ReadableEnd(long offset) => (Log.Damage.HolesAfter(offset) ?? [])
+        .Where(hole => replica.Repair.Withholds(hole.End - 1))
+        .Aggregate(End, static (end, hole) => Math.Min(end, hole.From));
+
+    /// <summary>Makes the broker check the records, and hand the partition to a replica that has them intact.</summary>
+    public void AskForRepair(long offset, int bytes) => replica.Repair.Verify(offset, bytes);
+
     /// <summary>Returns the copy without what has been deleted, or is in tiered segments that end below the mark.</summary>
     public LogCopy Trim(LogCopy copy)
     {
@@ -71,7 +79,7 @@ internal sealed class MarkedLog(Partition replica, PartitionRole role)
             }
         }
 
-        return copy with { Start = Math.Max(copy.Start, _start) };
+        return copy with { Start = Math.Max(copy.Start, _start), Gap = copy.Gap?.End > copy.From ? copy.Gap : null };
     }
 
     private LogCopy StartingAt(LogCopy copy, long offset, Guid? after) => offset > copy.End

@@ -13,7 +13,9 @@ internal sealed class PackStore(BackupStore backup, Guid series, CancellationTok
 {
     public const string Root = "records/";
 
-    private readonly string _folder = $"{Root}{KafkaUuid.ToText(series)}/";
+    private readonly string _folder = FolderOf(series);
+
+    public static string FolderOf(Guid series) => $"{Root}{KafkaUuid.ToText(series)}/";
 
     public static string NewName(long round, string kind, Random random) => $"{round}-{random.NextInt64():x16}.{kind}";
 

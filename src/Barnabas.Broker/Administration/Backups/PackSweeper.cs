@@ -29,6 +29,9 @@ internal sealed class PackSweeper(PackStore store, PointList list, Random random
     private long _gatheredBytes;
     private string? _firstDamage;
 
+    /// <summary>Why a kept point cannot be read. Then it is unknown which packs are needed, so all stay.</summary>
+    private ObjectStoreException? _lostPoint;
+
     /// <summary>The packs up to this round may belong to a lost index, which somebody may put back.</summary>
     private long _lostRound = -1;
 
@@ -41,7 +44,14 @@ internal sealed class PackSweeper(PackStore store, PointList list, Random random
         foreach (KeptPoint kept in list.Kept)
         {
             _unnamed.Remove(kept.Name);
-            Need(await store.ReadPointAsync(kept).ConfigureAwait(false));
+            try
+            {
+                Need(await store.ReadPointAsync(kept).ConfigureAwait(false));
+            }
+            catch (ObjectStoreException failure) when (failure.Fault == StoreFault.Unreadable)
+            {
+                _lostPoint ??= failure;
+            }
         }
 
         foreach (string name in list.Indexes)
@@ -65,6 +75,11 @@ internal sealed class PackSweeper(PackStore store, PointList list, Random random
                 StoreFault.NoSuchObject,
                 $"{store.KeyOf(_firstDamage)} is missing or damaged, so {_damaged.Count} logs are saved anew. "
                 + "Check that no lifecycle rule deletes objects.");
+        }
+
+        if (_lostPoint is not null)
+        {
+            throw _lostPoint;
         }
 
         ObjectStoreException? refusal = null;
@@ -116,7 +131,8 @@ internal sealed class PackSweeper(PackStore store, PointList list, Random random
         }
 
         bool isAlone = name == list.Indexes[^1] && _packs.Count + _gathered.Count == 0;
-        if ((isAlone || index.Packs.Sum(static pack => pack.Ranges.Count) >= IndexRanges / 2) && !index.Packs.Any(IsWorthRewriting))
+        bool isLarge = index.Packs.Sum(static pack => pack.Ranges.Count) >= IndexRanges / 2;
+        if (_lostPoint is not null || ((isAlone || isLarge) && !index.Packs.Any(IsWorthRewriting)))
         {
             await KeepAsync(name).ConfigureAwait(false);
             return;
@@ -146,7 +162,7 @@ internal sealed class PackSweeper(PackStore store, PointList list, Random random
             OnDamaged(name, log, copy => copy.Generation <= round);
         }
 
-        if (_copies.Values.Any(copies => copies.Exists(copy => copy.Generation <= round)))
+        if (_lostPoint is not null || _copies.Values.Any(copies => copies.Exists(copy => copy.Generation <= round)))
         {
             _lostRound = Math.Max(_lostRound, round);
             await KeepAsync(name).ConfigureAwait(false);

@@ -31,7 +31,8 @@ internal sealed class PointsPart : BackgroundPart
     private readonly PeerLinks _peers;
     private readonly RoundMember _member;
     private readonly RoundLeader _leader;
-    private volatile Tuple<long, HashSet<Guid>>? _kept;
+    private readonly StoreComparison _comparison;
+    private volatile Tuple<long, Predicate<Guid>>? _kept;
     private int _failures;
 
     public PointsPart(
@@ -60,7 +61,9 @@ internal sealed class PointsPart : BackgroundPart
         _peers = new PeerLinks(listener, options, Tasks, node.NewRandom());
         _member = new RoundMember(partitions, commits, shards, tier.Store, disk, Tasks, node.NewRandom());
         var members = new RoundLinks(node.Id, _member, _peers, () => cluster.Image, Tasks);
-        _leader = new RoundLeader(node, members, new MetadataBarrier(cluster, Tasks), tier.Problems, _interval, Tasks);
+        var metadata = new MetadataBarrier(cluster, Tasks);
+        _leader = new RoundLeader(node, members, metadata, new StoredList(Tasks, logger), tier.Problems, _interval, Tasks);
+        _comparison = new StoreComparison(node, tier, members, () => cluster.Image, Tasks, logger);
         Consent = new BackupConsent(node, logger);
         tier.KeepsDeletedAsync = KeepsDeletedAsync;
         node.History.BackupStatus = EventsOf;
@@ -75,7 +78,9 @@ internal sealed class PointsPart : BackgroundPart
 
     private long NowMs => _node.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    private long AgeSeconds => _member.Latest?.ConsistentAtMs is { } at ? Math.Max(0, NowMs - at) / 1000 : -1;
+    private long AgeSeconds => _member.Latest?.Consistent is var (point, receivedAt)
+        ? (point.AgeMs + (long)_node.Time.GetElapsedTime(receivedAt).TotalMilliseconds) / 1000
+        : -1;
 
     private TimeSpan Tick => _interval < MaxTick ? _interval : MaxTick;
 
@@ -86,6 +91,7 @@ internal sealed class PointsPart : BackgroundPart
     public override Task StartAsync(CancellationToken cancellation)
     {
         Tasks.StartLoop("making restore points", LeadAsync);
+        Tasks.StartLoop("comparing the remote store with that of the other brokers", _comparison.RunAsync);
         Tasks.Every("ending abandoned rounds of the backup", RoundLinks.SaveTimeout / 3, _member.EndAbandoned);
         return Task.CompletedTask;
     }
@@ -131,16 +137,22 @@ internal sealed class PointsPart : BackgroundPart
             return Tick;
         }
 
-        var (flaw, hasMore) = await _leader.RunAsync(backup).ConfigureAwait(false);
+        var (flaw, damage, hasMore) = await _leader.RunAsync(backup).ConfigureAwait(false);
         TimeSpan wait = _interval - _node.Time.GetElapsedTime(began);
-        if (flaw is null)
+        if (flaw is not null)
         {
-            _failures = 0;
+            wait = OnFailed(new ObjectStoreException(StoreFault.Unavailable, flaw));
+            return hasMore ? TimeSpan.Zero : wait;
+        }
+
+        _failures = 0;
+        if (damage is null)
+        {
             _tier.Problems.OnSucceeded(TieringWork.Points, partition: null);
         }
         else
         {
-            wait = OnFailed(new ObjectStoreException(StoreFault.Unavailable, flaw));
+            _tier.Problems.OnFailed(TieringWork.Points, partition: null, new ObjectStoreException(StoreFault.Unreadable, damage));
         }
 
         return hasMore ? TimeSpan.Zero : wait;
@@ -179,18 +191,23 @@ internal sealed class PointsPart : BackgroundPart
             return false;
         }
 
-        if (_kept is { } known && known.Item2.Contains(topicId) && _node.Time.GetElapsedTime(known.Item1) < 10 * _interval)
+        if (_kept is { } known && known.Item2(topicId) && _node.Time.GetElapsedTime(known.Item1) < 10 * _interval)
         {
             return true;
         }
 
-        PointList? list = await new BackupStore(_tier.Store, topic.Id)
-            .ReadAsync(PointList.Name, BackupJson.Default.PointList, Tasks.Stopping).ConfigureAwait(false);
-        HashSet<Guid> kept = list is null
-            ? []
-            : [.. list.Latest.Logs.Select(static log => log.TopicId), .. list.Kept.SelectMany(static point => point.Topics)];
-        _kept = Tuple.Create(_node.Time.GetTimestamp(), kept);
-        return kept.Contains(topicId);
+        var backup = new BackupStore(_tier.Store, topic.Id);
+        if (await backup.ReadAsync(PointList.Name, BackupJson.Default.PointList, Tasks.Stopping).ConfigureAwait(false) is not { } list)
+        {
+            // A lost list may have kept any topic, and may be put back.
+            return await backup.HasRecordsAsync(Tasks.Stopping).ConfigureAwait(false);
+        }
+
+        bool keepsAll = NowMs - list.ReplacedLostAtMs < retentionMs;
+        HashSet<Guid> kept = [.. list.Latest.Logs.Select(static log => log.TopicId), .. list.Kept.SelectMany(static point => point.Topics)];
+        Predicate<Guid> keeps = id => keepsAll || kept.Contains(id);
+        _kept = Tuple.Create(_node.Time.GetTimestamp(), keeps);
+        return keeps(topicId);
     }
 
     /// <summary>Only the leader of the rounds answers, so that the sentence comes once.</summary>

@@ -25,6 +25,9 @@ internal sealed record PointList : BackupDocument
     /// <summary>When the last round began that found new records.</summary>
     public long GrewAtMs { get; init; }
 
+    /// <summary>When it took the place of a lost list, which may have kept any topic that was deleted by then.</summary>
+    public long? ReplacedLostAtMs { get; init; }
+
     /// <summary>Null if the latest point is consistent, or none ever was.</summary>
     [JsonIgnore]
     public KeptPoint? LastConsistent => Kept.FirstOrDefault(static kept => kept.Reason == KeptFor.Consistency);
@@ -80,6 +83,9 @@ internal sealed record SavedLog(Guid TopicId, int Partition, LogCopy Copy)
     public IEnumerable<LogCopy> Copies => Draft is null ? [Copy] : [Copy, Draft];
 }
 
+/// <summary><paramref name="End"/> is exclusive.</summary>
+internal sealed record CopyGap(long Start, long End);
+
 /// <summary>A copy of a log, which only grows at its end and shrinks at its start.</summary>
 /// <param name="Generation">The round in which it was begun. Its ranges in the packs carry this number.</param>
 /// <param name="Start">The log start offset.</param>
@@ -108,6 +114,9 @@ internal sealed record LogCopy(long Generation, long Start, long From, long End)
     /// <summary>Whether the store has lost a part of it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDamaged { get; init; }
+
+    /// <summary>Spans the offsets that no pack has, because they were damaged on the leader.</summary>
+    public CopyGap? Gap { get; init; }
 
     public bool Needs(PackRange range) => range.Generation == Generation && Math.Max(range.Start, From) < Math.Min(range.End, End);
 }

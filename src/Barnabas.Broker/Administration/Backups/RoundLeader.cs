@@ -9,12 +9,24 @@ using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.Broker.Backups;
 
+/// <summary>What a round has achieved.</summary>
+/// <param name="Flaw">Why it gave no consistent point.</param>
+/// <param name="Damage">Names records that the point lacks, because they are damaged in the cluster.</param>
+/// <param name="HasMore">Whether it has left records for lack of time.</param>
+internal sealed record RoundResult(string? Flaw, string? Damage = null, bool HasMore = false);
+
 /// <summary>
 /// Leads the rounds on the broker that leads <c>__remote_log_metadata-0</c>. Each continues from the <see cref="PointList"/>
 /// in the store and replaces it conditionally, so a failure or a second leader needs no repair. Owned by one task.
 /// </summary>
 internal sealed class RoundLeader(
-    NodeContext node, RoundLinks links, MetadataBarrier metadata, TieringProblems problems, TimeSpan interval, NodeTasks tasks)
+    NodeContext node,
+    RoundLinks links,
+    MetadataBarrier metadata,
+    StoredList stored,
+    TieringProblems problems,
+    TimeSpan interval,
+    NodeTasks tasks)
 {
     private const int FirstPauseLimitMs = 250;
     private const int MinSaveMs = 10_000;
@@ -23,34 +35,32 @@ internal sealed class RoundLeader(
 
     private readonly Random _random = node.NewRandom();
     private int _pauseLimitMs = FirstPauseLimitMs;
-
-    /// <summary>What this broker last wrote.</summary>
-    private (PointList List, byte[] Bytes)? _written;
     private Sweep? _sweep;
+    private bool _isSweepUrgent;
 
     private long NowMs => node.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Returns why the round gave no consistent point, and whether it has left records for lack of time.</summary>
     /// <exception cref="ObjectStoreException">The store failed.</exception>
-    public async Task<(string? Flaw, bool HasMore)> RunAsync(BackupStore backup)
+    public async Task<RoundResult> RunAsync(BackupStore backup)
     {
-        var (list, version) = await ReadAsync(backup).ConfigureAwait(false);
-        list = _sweep is { IsValid: true, Result: { } swept } && swept.Round > list.SweptRound ? swept.ApplyTo(list) : list;
+        PointList list = await ReadAsync(backup).ConfigureAwait(false);
         MetadataImage image = metadata.Known;
         var setup = new RoundSetup(backup.Id, list.Series, list.Latest.Round + 1, NowMs, ExcludedIn(image));
         var reports = new RoundReports(image.Cluster.Brokers.Where(static one => !one.Value.Fenced).Select(static one => one.Key));
         long token = _random.NextInt64();
-        await AskAsync(reports, _ => new RoundQuery(RoundStep.Prepare, token) { Setup = setup, ConsistentAtMs = list.ConsistentAtMs })
+        await AskAsync(reports, _ => new RoundQuery(RoundStep.Prepare, token) { Setup = setup, Consistent = AgeOf(list) })
             .ConfigureAwait(false);
         await MarkAsync(reports, token).ConfigureAwait(false);
 
-        // Without a controller nobody is elected, and the backup matters most. A leader that is only cut off has a lower epoch.
+        // Without a controller nobody is elected, and the backup matters most. A leader that is only cut off has older metadata.
         MetadataImage? confirmed = await metadata.LatestAsync().ConfigureAwait(false);
         image = confirmed ?? metadata.Known;
+        reports.IsConfirmed = confirmed is not null;
         await tasks.Threads.Yield().ConfigureAwait(false);
-        if (image.Topics.Partition(backup.Id, 0) is not { } first || (confirmed is null && first.LeaderEpoch < list.WriterEpoch))
+        if (image.Topics.Partition(backup.Id, 0) is not { } first
+            || (confirmed is null && image.Provenance.LastOffset < list.Latest.Cluster.MetadataOffset))
         {
-            return ("Another broker leads the backup now.", false);
+            return new RoundResult("This broker's metadata is older than that of the last point, and no controller confirms it.");
         }
 
         var before = list.Latest.Logs.ToDictionary(static log => log.Key);
@@ -63,17 +73,21 @@ internal sealed class RoundLeader(
         RestorePoint point = reports.ToPoint(setup, before, image.Topics, ClusterOf(image, first.LeaderEpoch));
         var packs = new PackStore(backup, list.Series, tasks.Stopping);
         list = await AddAsync(packs, list, point, reports).ConfigureAwait(false);
-        byte[] bytes = backup.Encode(PointList.Name, list, BackupJson.Default.PointList);
-        if (!await backup.Store.TryPutAsync(backup.KeyOf(PointList.Name), bytes, version, tasks.Stopping).ConfigureAwait(false))
+        if (!await stored.TryReplaceAsync(backup, list).ConfigureAwait(false))
         {
-            return ($"{backup.KeyOf(PointList.Name)} cannot be replaced. Check that the store honours If-Match.", false);
+            return new RoundResult($"{backup.KeyOf(PointList.Name)} cannot be replaced. Check that the store honours If-Match.");
         }
 
-        _written = (list, bytes);
-        await AskAsync(reports, _ => new RoundQuery(RoundStep.Finish, token) { ConsistentAtMs = list.ConsistentAtMs }).ConfigureAwait(false);
+        await AskAsync(reports, _ => new RoundQuery(RoundStep.Finish, token) { Consistent = AgeOf(list) }).ConfigureAwait(false);
         SweepIfDue(packs, list);
-        return (point.Flaw, reports.HasMore);
+        return new RoundResult(point.Flaw, DamageOf(point, image.Topics), reports.HasMore);
     }
+
+    private static string? DamageOf(RestorePoint point, TopicsImage topics) =>
+        point.Logs.FirstOrDefault(static log => log.Copy.Gap is not null) is { Copy.Gap: { } gap } log
+            ? $"The points lack records of {topics.Find(log.TopicId)!.Name}-{log.Partition} from offset {gap.Start} to {gap.End - 1}, which "
+                + "are damaged on its leader, so a restore needs --accept-loss. That ends when a replica repairs them, or they are deleted."
+            : null;
 
     private Guid[] ExcludedIn(MetadataImage image)
     {
@@ -87,27 +101,21 @@ internal sealed class RoundLeader(
         DefaultRetention = SavedRetention.Of(node.Current.Value.TopicDefaults.Log),
     };
 
-    /// <summary>Creates the list if there is none, because only a list's own objects are ever swept.</summary>
-    private async Task<(PointList List, string Version)> ReadAsync(BackupStore backup)
+    private async Task<PointList> ReadAsync(BackupStore backup)
     {
-        StoredObject? stored = await backup.GetAsync(PointList.Name, tasks.Stopping).ConfigureAwait(false);
-        if (stored is null)
+        int epoch = metadata.Known.Topics.Partition(backup.Id, 0)?.LeaderEpoch ?? -1;
+        var (list, finding) = await stored.ReadAsync(backup, epoch, NewList).ConfigureAwait(false);
+        _isSweepUrgent |= finding == StoredList.Finding.PutBack;
+        if (finding == StoredList.Finding.Replaced)
         {
-            await backup.GetOrCreateAsync(PointList.Name, NewList(), BackupJson.Default.PointList, tasks.Stopping).ConfigureAwait(false);
-            stored = await backup.GetAsync(PointList.Name, tasks.Stopping).ConfigureAwait(false)
-                ?? throw backup.Unreadable(PointList.Name, "Something deletes it.");
+            // Another leader takes the objects of this one's sweep for garbage.
+            _sweep?.IsValid = false;
         }
 
-        await tasks.Threads.Yield().ConfigureAwait(false);
-        if (_written is var (own, bytes) && stored.Content.Span.SequenceEqual(bytes))
-        {
-            return (own, stored.Version);
-        }
-
-        // Another leader takes the objects of this one's sweep for garbage.
-        _sweep?.IsValid = false;
-        return (backup.Parse(PointList.Name, stored, BackupJson.Default.PointList), stored.Version);
+        return _sweep is { IsValid: true, Result: { } swept } && swept.Round > list.SweptRound ? swept.ApplyTo(list) : list;
     }
+
+    private PointAge? AgeOf(PointList list) => list.ConsistentAtMs is { } at ? new PointAge(at, Math.Max(0, NowMs - at)) : null;
 
     private PointList NewList() => new()
     {
@@ -178,11 +186,12 @@ internal sealed class RoundLeader(
         long wanted = node.Configuration.Get(TieredStorageConfigs.RemoteStorageSweepIntervalMs) / list.IntervalMs;
         long last = Math.Max(list.SweptRound, _sweep is { IsValid: true } ? _sweep.Round : 0);
         bool isPending = _sweep is { Running.IsCompleted: false } || (_sweep is { IsValid: true, Result: not null } && last > list.SweptRound);
-        if (isPending || list.Latest.Round - last < Math.Clamp(wanted, 2, MaxRoundsBetweenSweeps))
+        if (isPending || (!_isSweepUrgent && list.Latest.Round - last < Math.Clamp(wanted, 2, MaxRoundsBetweenSweeps)))
         {
             return;
         }
 
+        _isSweepUrgent = false;
         var sweep = new Sweep(list.Latest.Round);
         var sweeper = new PackSweeper(packs, list, new Random(_random.Next()), tasks.Threads);
         _sweep = sweep;

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.RemoteLogs;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Metadata;
@@ -32,18 +33,17 @@ internal sealed class RoundMember(
 
     public async Task<RoundReply> AnswerAsync(RoundQuery query)
     {
+        if (query.Step == RoundStep.IdentifyStore)
+        {
+            return await RunAsync(IdentifyStoreAsync).ConfigureAwait(false);
+        }
+
         if (Interlocked.Exchange(ref _isBusy, true))
         {
             return new RoundReply { Error = "It is still busy with an earlier round." };
         }
 
-        var reply = new RoundReply { Error = "It is stopping, or its log has the cause." };
-        await tasks.RunAsync("saving records to the remote store", async () =>
-        {
-            await tasks.Threads.Yield().ConfigureAwait(false);
-            tasks.Stopping.ThrowIfCancellationRequested();
-            reply = await StepAsync(query).ConfigureAwait(false);
-        }).ConfigureAwait(false);
+        RoundReply reply = await RunAsync(() => StepAsync(query)).ConfigureAwait(false);
         Volatile.Write(ref _lastStep, tasks.Time.GetTimestamp());
         Volatile.Write(ref _isBusy, false);
         return reply;
@@ -60,17 +60,52 @@ internal sealed class RoundMember(
         }
     }
 
+    private async Task<RoundReply> RunAsync(Func<Task<RoundReply>> step)
+    {
+        var reply = new RoundReply { Error = "It is stopping, or its log has the cause." };
+        await tasks.RunAsync("saving records to the remote store", async () =>
+        {
+            await tasks.Threads.Yield().ConfigureAwait(false);
+            tasks.Stopping.ThrowIfCancellationRequested();
+            try
+            {
+                reply = await step().ConfigureAwait(false);
+            }
+            catch (ObjectStoreException failure)
+            {
+                reply = new RoundReply { Error = failure.Message };
+            }
+        }).ConfigureAwait(false);
+        return reply;
+    }
+
+    private async Task<RoundReply> IdentifyStoreAsync() =>
+        new() { StoreId = await StoreIdentity.ReadAsync(store, tasks.Stopping).ConfigureAwait(false) };
+
+    /// <summary>A point ages by this broker's own timer, so that no wall clock can make it look younger.</summary>
+    private KnownPoint? PointOf(RoundQuery query)
+    {
+        if (query.Consistent is not { } point)
+        {
+            return null;
+        }
+
+        return _news?.Consistent is { } known && known.Point.TakenAtMs == point.TakenAtMs
+            ? known
+            : new KnownPoint(point, tasks.Time.GetTimestamp());
+    }
+
     private async Task<RoundReply> StepAsync(RoundQuery query)
     {
         if (query is { Step: RoundStep.Prepare, Setup: { } setup })
         {
-            _news = new News(query.ConsistentAtMs, setup.Excluded, _news?.SavedAt);
+            _news = new News(PointOf(query), setup.Excluded, _news?.SavedAt);
             return await PrepareAsync(query.Token, setup).ConfigureAwait(false);
         }
 
         if (query.Step == RoundStep.Finish)
         {
-            _news = new News(query.ConsistentAtMs, _news?.Excluded ?? [], tasks.Time.GetTimestamp());
+            _news = new News(PointOf(query), _news?.Excluded ?? [], tasks.Time.GetTimestamp());
             return new RoundReply();
         }
 
@@ -99,6 +134,7 @@ internal sealed class RoundMember(
     private async Task<RoundReply> PrepareAsync(long token, RoundSetup setup)
     {
         End(keep: _attempt is null ? _held.Keys : []);
+        HashSet<LedLog> roles = [.. Roles()];
         HashSet<Guid> excluded = [.. setup.Excluded];
         MarkedLog[] logs =
         [
@@ -109,9 +145,16 @@ internal sealed class RoundMember(
                where role.IsLeader
                select new MarkedLog(replica, role),
         ];
-        _attempt = new Attempt(token, setup, logs, await CoordinatorsAsync().ConfigureAwait(false));
+        _attempt = new Attempt(token, setup, logs, roles, await CoordinatorsAsync().ConfigureAwait(false));
         return new RoundReply { Led = [.. logs.Select(static log => log.Id)] };
     }
+
+    private IEnumerable<LedLog> Roles() =>
+        from topic in partitions.Topics
+        from replica in topic.Hosted
+        let role = replica.Role
+        where role.IsLeader
+        select new LedLog(replica.TopicId, replica.Id.Partition, role.LeaderEpoch);
 
     private void Mark(Attempt attempt, bool ofGroups)
     {
@@ -138,7 +181,13 @@ internal sealed class RoundMember(
 
         // A coordinator that was loaded meanwhile may have commits that the gate did not know yet.
         var steady = attempt.Coordinators.Intersect(await CoordinatorsAsync().ConfigureAwait(false));
-        return new RoundReply { HasTimedOut = !hasHeld, Commits = open, Led = [.. steady.Select(static one => one.Id)] };
+        return new RoundReply
+        {
+            HasTimedOut = !hasHeld,
+            HasNewRoles = !attempt.Roles.IsSupersetOf(Roles()),
+            Commits = open,
+            Led = [.. steady.Select(static one => one.Id)],
+        };
     }
 
     private async Task<RoundReply> SaveAsync(Attempt attempt, RoundQuery query, TimeSpan limit)
@@ -153,12 +202,8 @@ internal sealed class RoundMember(
             var logs = attempt.Logs.ExceptBy(query.Outdated ?? [], static log => log.Id);
             List<LogOutcome> outcomes = await copier.RunAsync(logs, query.Logs ?? []).ConfigureAwait(false);
             List<Pack> written = await packs.FinishAsync().ConfigureAwait(false);
-            unfinished = copier.Unfinished.Where(static log => log.Config.IsCompacted);
+            unfinished = copier.Unfinished.Where(static log => log.Config.IsCompacted && !log.Hold.IsOverdue);
             return new RoundReply { Outcomes = outcomes, Packs = written, HasMore = copier.Unfinished.Count > 0 };
-        }
-        catch (ObjectStoreException failure)
-        {
-            return new RoundReply { Error = failure.Message };
         }
         finally
         {
@@ -167,7 +212,7 @@ internal sealed class RoundMember(
         }
     }
 
-    /// <summary>A compacted log whose copy takes several rounds stays held, so that it keeps its tombstones.</summary>
+    /// <summary>A compacted log whose copy takes several rounds stays held for a limited time, so that it keeps its tombstones.</summary>
     private void End(IEnumerable<PartitionLog> keep)
     {
         if (_attempt?.Closure is { } closure)
@@ -207,11 +252,14 @@ internal sealed class RoundMember(
     }
 
     /// <summary><paramref name="SavedAt"/> is the timestamp at which a point last took in this broker's logs.</summary>
-    internal sealed record News(long? ConsistentAtMs, IReadOnlyList<Guid> Excluded, long? SavedAt);
+    internal sealed record News(KnownPoint? Consistent, IReadOnlyList<Guid> Excluded, long? SavedAt);
+
+    /// <summary><paramref name="ReceivedAt"/> is the timestamp at which the point had its age.</summary>
+    internal sealed record KnownPoint(PointAge Point, long ReceivedAt);
 
     private sealed record Coordinator(LedLog Id, TransactionShard Shard);
 
-    private sealed record Attempt(long Token, RoundSetup Setup, MarkedLog[] Logs, List<Coordinator> Coordinators)
+    private sealed record Attempt(long Token, RoundSetup Setup, MarkedLog[] Logs, HashSet<LedLog> Roles, List<Coordinator> Coordinators)
     {
         public RoundStep Step { get; set; }
 

@@ -20,6 +20,9 @@ internal enum RoundStep
 
     /// <summary>Says that the point is in the store.</summary>
     Finish = 6,
+
+    /// <summary>No part of a round: reads the id of the broker's store.</summary>
+    IdentifyStore = 7,
 }
 
 /// <summary>A step that the leader of a round asks of a broker. <paramref name="Token"/> is new for each attempt. Immutable.</summary>
@@ -36,9 +39,12 @@ internal sealed record RoundQuery(RoundStep Step, long Token)
     /// <summary>For <see cref="RoundStep.Save"/>: the logs to leave out, because their leader may have changed before the mark.</summary>
     public IReadOnlyList<LedLog>? Outdated { get; init; }
 
-    /// <summary>In the first step and the last: the time of the newest consistent point.</summary>
-    public long? ConsistentAtMs { get; init; }
+    /// <summary>In the first step and the last: the newest consistent point.</summary>
+    public PointAge? Consistent { get; init; }
 }
+
+/// <summary>When a point was taken, and how long ago that is by the clock of the round's leader.</summary>
+internal sealed record PointAge(long TakenAtMs, long AgeMs);
 
 internal sealed record RoundSetup(Guid Backup, Guid Series, long Round, long TakenAtMs, IReadOnlyList<Guid> Excluded);
 
@@ -52,6 +58,12 @@ internal sealed record RoundReply
 
     /// <summary>Whether a commit has gone on before the release.</summary>
     public bool HasTimedOut { get; init; }
+
+    /// <summary>Whether the broker has begun to lead a partition between the first step and the release.</summary>
+    public bool HasNewRoles { get; init; }
+
+    /// <summary>For <see cref="RoundStep.IdentifyStore"/>; null if the store has none.</summary>
+    public Guid? StoreId { get; init; }
 
     public IReadOnlyList<OpenCommit>? Commits { get; init; }
 

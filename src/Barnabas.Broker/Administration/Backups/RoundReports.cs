@@ -11,9 +11,13 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
     private readonly HashSet<LedLog> _coordinators = [];
     private readonly List<OpenCommit> _commits = [];
     private readonly List<LogOutcome> _outcomes = [];
+    private bool _hasNewRoles;
 
     /// <summary>The brokers that have done every step so far.</summary>
     public List<int> Members { get; } = [.. brokers.Order()];
+
+    /// <summary>Whether a controller has confirmed, after the marks, the metadata that the point is made from.</summary>
+    public bool IsConfirmed { get; set; }
 
     public List<Pack> Packs { get; } = [];
 
@@ -25,7 +29,7 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
 
     /// <summary>Returns the logs that a broker has marked, although newer metadata has another leader epoch.</summary>
     public IEnumerable<LedLog> OutdatedOf(int broker, TopicsImage topics) =>
-        _led[broker].Where(log => topics.Partition(log.TopicId, log.Partition)?.LeaderEpoch != log.LeaderEpoch);
+        _led[broker].Where(log => IsOutdated(log, topics));
 
     public IEnumerable<(Guid TopicId, int Partition)> LedBy(int broker) => _led[broker].Select(static log => (log.TopicId, log.Partition));
 
@@ -48,6 +52,7 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
             Packs.AddRange(reply.Packs ?? []);
             HasTimedOut |= reply.HasTimedOut;
             HasMore |= reply.HasMore;
+            _hasNewRoles |= reply.HasNewRoles;
         }
     }
 
@@ -62,6 +67,7 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
         var outcomes = _outcomes.ToDictionary(static outcome => outcome.Log.Key);
         var commits = _commits.ToLookup(static open => (open.Topic, open.Partition), static open => open.ProducerId);
         string? flaw = HasTimedOut ? "The brokers responded more slowly than commits may be held." : FlawOfCoordinators(topics);
+        flaw ??= IsConfirmed || HaveAllAgreed(topics) ? null : "No controller confirms who leads the partitions, and not all brokers do.";
         List<SavedLog> logs = [];
         var wanted = cluster.Topics.Where(static topic => SavedTopics.CanSave(topic.Name)).ExceptBy(setup.Excluded, static topic => topic.Id);
         foreach (SavedTopic topic in wanted)
@@ -95,6 +101,13 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
             Flaw = flaw,
         };
     }
+
+    private static bool IsOutdated(LedLog log, TopicsImage topics) =>
+        topics.Partition(log.TopicId, log.Partition)?.LeaderEpoch != log.LeaderEpoch;
+
+    /// <summary>A controller that this broker cannot reach may have elected others, but then one of them knows.</summary>
+    private bool HaveAllAgreed(TopicsImage topics) => _errors.Count == 0 && !_hasNewRoles
+        && !_led.Values.SelectMany(static logs => logs).Concat(_coordinators).Any(log => IsOutdated(log, topics));
 
     private string? FlawOfCoordinators(TopicsImage topics) => topics.Find(TopicName.TransactionState) is { } topic
         ? topic.Partitions.Index()

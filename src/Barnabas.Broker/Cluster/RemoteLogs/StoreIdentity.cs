@@ -21,6 +21,25 @@ internal sealed class StoreIdentity(RemoteSegments segments, RemoteMetadata meta
 
     private IObjectStore Store => segments.Store;
 
+    /// <summary>Returns the id that the catalog records, as far as this broker has read it. Thread-safe.</summary>
+    public static Guid? RecordedIn(RemoteMetadata metadata) => metadata.Image is { } topic
+        ? metadata.Of(new RemotePartition(RemoteMetadataRecords.Topic, topic.Id, 0)).Inspect(static state => state.StoreId)
+        : null;
+
+    /// <summary>Returns null if the store responds that it has no id. Thread-safe.</summary>
+    /// <exception cref="ObjectStoreException">The store failed.</exception>
+    public static async Task<Guid?> ReadAsync(IObjectStore store, CancellationToken cancellation)
+    {
+        StoredObject? stored = await store.GetAsync(Key, MaxBytes, cancellation).ConfigureAwait(false);
+        string text = stored is null ? "" : Encoding.UTF8.GetString(stored.Content.Span).TrimStart('\uFEFF').Trim();
+        return KafkaUuid.TryParse(text, out Guid id) ? id : null;
+    }
+
+    /// <summary>Tells the operator what to do about a store that lacks the cluster's id.</summary>
+    public static string AdviceFor(Guid id) =>
+        "All brokers must share one store: check the URL. To move the cluster here, copy all objects. To go on here "
+        + $"without them, create the object {Key} with the text {KafkaUuid.ToText(id)}.";
+
     /// <param name="catalogId">The id of the metadata topic.</param>
     /// <param name="isClaimed">Whether the store names this cluster as its owner.</param>
     /// <exception cref="ObjectStoreException">This is not the cluster's store, or that cannot be told now.</exception>
@@ -47,12 +66,7 @@ internal sealed class StoreIdentity(RemoteSegments segments, RemoteMetadata meta
         Guid? Recorded() => catalog.Inspect(static state => state.StoreId);
     }
 
-    private async Task<Guid?> ReadAsync()
-    {
-        StoredObject? stored = await Store.GetAsync(Key, MaxBytes, stopping).ConfigureAwait(false);
-        string text = stored is null ? "" : Encoding.UTF8.GetString(stored.Content.Span).TrimStart('\uFEFF').Trim();
-        return KafkaUuid.TryParse(text, out Guid id) ? id : null;
-    }
+    private Task<Guid?> ReadAsync() => ReadAsync(Store, stopping);
 
     private async Task<Guid> CreateAsync(Guid catalogId, bool isClaimed)
     {
@@ -91,7 +105,5 @@ internal sealed class StoreIdentity(RemoteSegments segments, RemoteMetadata meta
 
     private ObjectStoreException WrongStore(Guid id) => new(
         StoreFault.WrongStore,
-        $"{Store.Location} is not the store that this cluster has used, so this broker neither uploads nor deletes. "
-        + "All brokers must share one store: check the URL. To move the cluster here, copy all objects. To go on here "
-        + $"without them, create the object {Key} with the text {KafkaUuid.ToText(id)}.");
+        $"{Store.Location} is not the store that this cluster has used, so this broker neither uploads nor deletes. {AdviceFor(id)}");
 }

@@ -1,0 +1,74 @@
+using Barnabas.Broker.Backups;
+using Barnabas.Broker.Tests.Tiering;
+using static Barnabas.Broker.Tests.Embedding.QuorumSite;
+
+namespace Barnabas.Broker.Tests.Backups;
+
+/// <summary>A store that loses objects of the backup, as to a lifecycle rule.</summary>
+public sealed class DamagedBackupTests
+{
+    [Fact]
+    public async Task Leader_puts_a_lost_list_back()
+    {
+        await using var site = await StartWithDeletedTopicAsync();
+        PointList before = await site.UntilPointAsync(static _ => true);
+
+        // A round that is under way cannot replace it.
+        site.Store[site.ListKey()!] = null;
+
+        PointList after = await site.UntilPointAsync(list => list.Latest.Round > before.Latest.Round + 2);
+        Assert.Equal(before.Series, after.Series);
+        Assert.Contains(after.Kept, static kept => kept.Reason == KeptFor.Deletion);
+        await site.UntilLoggedAsync("has been written again");
+    }
+
+    [Fact]
+    public async Task Nothing_that_a_lost_list_may_have_kept_is_deleted()
+    {
+        await using var site = await StartWithDeletedTopicAsync();
+        await site.StopBrokerAsync(1);
+        string[] kept = [.. site.SegmentKeys, .. site.Store.Keys.Where(static key => key.Contains(PackStore.Root))];
+        site.Store[site.ListKey()!] = null;
+
+        await site.StartBrokerAsync(1);
+        await site.UntilPointAsync(static list => list.SweptRound > 10);
+
+        Assert.Empty(kept.Except(site.Store.Keys));
+        await site.UntilLoggedAsync("put its last version in its place");
+
+        await site.StopBrokerAsync(1);
+        await site.StartBrokerAsync(1, settings: "barnabas.remote.storage.backup.deleted.retention.ms=1");
+        await UntilAsync(() => site.SegmentKeys.Count == 0);
+    }
+
+    [Fact]
+    public async Task Lost_packs_are_saved_anew_although_a_kept_point_is_lost_too()
+    {
+        await using var site = await StartWithDeletedTopicAsync();
+        await site.CreateTopicAsync("plain", "remote.storage.enable=false");
+        await site.ProduceAsync("plain", 2);
+        PointList before = await site.UntilPointAsync(static list => list.CopyOf("plain")?.End == 2);
+        await site.StopBrokerAsync(1);
+        foreach (string key in site.Store.Keys.Where(static key => key.EndsWith(".point") || key.EndsWith(".pack")))
+        {
+            site.Store[key] = null;
+        }
+
+        await site.StartBrokerAsync(1);
+
+        await site.UntilPointAsync(list => list.CopyOf("plain") is { End: 2 } copy && copy.Generation > before.Latest.Round);
+    }
+
+    private static async Task<TieredSite> StartWithDeletedTopicAsync()
+    {
+        TieredSite site = await SavingSite.StartAsync(settings: "barnabas.remote.storage.sweep.interval.ms=100");
+        await site.CreateTopicAsync("orders");
+        await site.ProduceAsync("orders", 4);
+        await site.UntilLocalStartAsync("orders", 3);
+        await site.UntilPointAsync(static list => list.CopyOf("orders") is { From: 3, End: 4 });
+        await using var admin = site.NewAdmin();
+        (await admin.DeleteTopicsAsync(["orders"])).EnsureSuccess();
+        await site.UntilPointAsync(static list => list.Kept.Any(static kept => kept.Reason == KeptFor.Deletion));
+        return site;
+    }
+}
