@@ -27,6 +27,8 @@ internal sealed class CommittedReader : IAsyncDisposable
 
     public int Count => _reading.Exception is { } failure ? throw failure : _seen.Count;
 
+    public IEnumerable<Seen> SoFar => _reading.Exception is { } failure ? throw failure : _seen;
+
     /// <summary>Reads to the end of the log, which no open transaction may hide. A reader that begins now must see the same records at the same offsets.</summary>
     /// <returns>The records by partition, each in the order in which they were read.</returns>
     public async Task<Seen[]> FinishAsync()

@@ -34,7 +34,9 @@ internal sealed class CrashingCluster : IAsyncDisposable
 
     public string Bootstrap { get; }
 
-    public AdminClient Admin { get; }
+    public AdminClient Admin { get; private set; }
+
+    public IReadOnlyList<BrokerProcess> Nodes => _nodes;
 
     /// <summary>Checks that a topic is an exact copy of one that <see cref="WriteAsync"/> has filled with numbers.</summary>
     public static async Task AssertCopyAsync(CommittedReader copy, int records) => Assert.Equal(
@@ -51,6 +53,14 @@ internal sealed class CrashingCluster : IAsyncDisposable
         await Task.WhenAll(_nodes.Select(static node => node.FormatAsync()));
         await Task.WhenAll(_nodes.Select(static node => node.StartAsync()));
         await CreateTopicsAsync(Partitions, topics);
+    }
+
+    /// <summary>Starts nodes that were restored. Their cluster has a new id, so it needs new clients.</summary>
+    public async Task StartRestoredAsync()
+    {
+        await Admin.DisposeAsync();
+        Admin = new AdminClient(new AdminOptions { BootstrapServers = Bootstrap });
+        await Task.WhenAll(_nodes.Select(static node => node.StartAsync()));
     }
 
     /// <summary>A topic may exist already, because the request is sent again if the controller changes meanwhile.</summary>
