@@ -68,7 +68,11 @@ transact.SetAction(async (parsed, _) =>
 var pids = new Option<int[]>("--pid") { Description = "Process ids of the nodes.", Required = true, AllowMultipleArgumentsPerToken = true };
 var created = new Option<int>("--partitions") { Description = "How many are created.", DefaultValueFactory = _ => 3000 };
 var busy = new Option<int>("--busy") { Description = "How many of them get records.", DefaultValueFactory = _ => 300 };
-var service = new Command("service", "Measures a new cluster of three nodes with many quiet partitions.") { bootstrap, pids, created, busy, rate, seconds, warmUpSeconds };
+var noIdle = new Option<bool>("--no-idle") { Description = "Does not measure the cluster before the load." };
+var service = new Command("service", "Measures a new cluster of three nodes with many quiet partitions.")
+{
+    bootstrap, pids, created, busy, rate, seconds, warmUpSeconds, noIdle,
+};
 service.Validators.Add(result =>
 {
     const int Size = ServiceOptions.TopicPartitions;
@@ -80,15 +84,15 @@ service.Validators.Add(result =>
 });
 service.SetAction(async (parsed, _) =>
 {
-    var load = new ServiceLoad(new(
+    var options = new ServiceOptions(
         parsed.GetValue(bootstrap)!,
         parsed.GetValue(pids)!,
         parsed.GetValue(created),
         parsed.GetValue(busy),
         parsed.GetValue(rate),
         TimeSpan.FromSeconds(parsed.GetValue(warmUpSeconds)),
-        TimeSpan.FromSeconds(parsed.GetValue(seconds))));
-    Console.WriteLine(await load.RunAsync());
+        TimeSpan.FromSeconds(parsed.GetValue(seconds)));
+    Console.WriteLine(await new ServiceLoad(options with { MeasuresIdle = !parsed.GetValue(noIdle) }).RunAsync());
     return 0;
 });
 

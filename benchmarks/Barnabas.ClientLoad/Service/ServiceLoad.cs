@@ -20,8 +20,12 @@ internal sealed class ServiceLoad(ServiceOptions options)
     public async Task<string> RunAsync()
     {
         await CreateTopicsAsync();
-        await Task.Delay(options.WarmUp, TimeProvider.System);
-        double idleCpu = await MeasureCpuAsync();
+        string idleCpu = "";
+        if (options.MeasuresIdle)
+        {
+            await Task.Delay(options.WarmUp, TimeProvider.System);
+            idleCpu = (await MeasureCpuAsync()).ToString("0.0", CultureInfo.InvariantCulture) + " %";
+        }
 
         var traffic = new ServiceTraffic(options);
         using CancellationTokenSource sending = new(), reading = new();
@@ -47,7 +51,7 @@ internal sealed class ServiceLoad(ServiceOptions options)
         double[] latencies = traffic.Latencies(from, to);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"| {options.Partitions:N0} | {options.Busy:N0} | {cpu:0} % | {At(0.5):0.0} ms | {At(0.99):0.0} ms | {idleCpu:0.0} % | {megabytes:N0} MB |");
+            $"| {options.Partitions:N0} | {options.Busy:N0} | {cpu:0.0} % | {At(0.5):0.0} ms | {At(0.99):0.0} ms | {idleCpu} | {megabytes:N0} MB |");
 
         double At(double quantile) => latencies[(int)(latencies.Length * quantile)];
     }

@@ -12,6 +12,9 @@ internal sealed record ServiceOptions(string BootstrapServers, int[] ProcessIds,
 {
     public const int TopicPartitions = 30;
 
+    /// <summary>Whether the cluster is measured before the load too.</summary>
+    public bool MeasuresIdle { get; init; } = true;
+
     public string[] Topics => [.. Enumerable.Range(0, Partitions / TopicPartitions).Select(static index => $"service-{index}")];
 
     public string[] BusyTopics => Topics[..(Busy / TopicPartitions)];
