@@ -33,6 +33,7 @@ public sealed class Controller
     private readonly ClusterControl _cluster;
     private readonly HeartbeatControl _heartbeats;
     private readonly AclControl _acls;
+    private readonly ClockEpochs _epochs = new();
     private readonly MetadataReplay _replay = new();
     private long? _tokensCheckedMs;
 
@@ -40,19 +41,19 @@ public sealed class Controller
     {
         var assignment = new ReplicaAssignment(options.MaxReplicationFactor, random);
         var survey = new LogSurvey();
-        var rules = new PartitionRules(options, survey);
+        var rules = new PartitionRules(options, survey, _epochs);
         var leadership = new PartitionLeadership(options, rules);
         _sessions = new BrokerSessions(options.BrokerSessionTimeoutMs);
         _configs = new ConfigControl(validator);
         _topics = new TopicControl(options, _configs, validator, assignment, random);
         _deletion = new TopicDeletion(options);
-        _partitions = new PartitionControl(assignment);
+        _partitions = new PartitionControl(assignment, _epochs);
         _isrs = new IsrControl(rules);
         _elections = new ElectionControl(options, rules);
         _reassignments = new ReassignmentControl(rules, assignment);
         _directories = new DirectoryControl(rules, leadership);
         _features = new FeatureControl(options);
-        _cluster = new ClusterControl(options, _sessions, leadership);
+        _cluster = new ClusterControl(options, _sessions, leadership, _epochs);
         _heartbeats = new HeartbeatControl(options, _sessions, leadership);
         _acls = new AclControl(random);
         Recovery = new RecoveryControl(options, rules, survey);
@@ -99,6 +100,7 @@ public sealed class Controller
     public ControllerResult<bool> Activate(IReadOnlyList<VersionedRecord> bootstrap, ControllerContext context)
     {
         _elections.Restart(context.MonotonicMs);
+        _epochs.OnStart(context.NowMs);
         Recovery.Restart();
         _sessions.Clear();
         foreach (BrokerRegistration broker in Image.Cluster.Brokers.Values.Where(static broker => !broker.Fenced))

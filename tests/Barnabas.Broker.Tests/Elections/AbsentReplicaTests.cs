@@ -17,14 +17,21 @@ public sealed class AbsentReplicaTests
         _disk.Files(QuorumSite.DataDirectory).Any(static name => name.StartsWith("absent-broker-2-", StringComparison.Ordinal));
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Last_replica_leads_again_only_if_it_has_what_the_absent_one_has(bool isWhole)
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public async Task Last_replica_leads_again_only_if_it_has_what_the_absent_one_has(bool isWhole, bool hasCatalog)
     {
         var log = new LogLines();
         await using var site = await QuorumSite.StartAsync(options => options with { Logging = log });
         var last = await StartAsync(site);
         var other = await site.StartBrokerAsync(2);
+        if (hasCatalog)
+        {
+            // Its topic makes leader epochs jump.
+            await QuorumSite.CreateTopicAsync(last, "__remote_log_metadata", 1);
+        }
+
         await QuorumSite.CreateTopicAsync(last, Topic, 1, 2);
         await QuorumSite.UntilWrittenAsync(last, Topic);
         await other.StopAsync();

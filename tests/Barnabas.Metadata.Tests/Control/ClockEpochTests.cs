@@ -1,3 +1,4 @@
+using Barnabas.Metadata.Control.Topics;
 using Barnabas.Metadata.Tests.Support;
 using Barnabas.Protocol.Errors;
 
@@ -33,6 +34,43 @@ public sealed class ClockEpochTests
         controller.Crash(2);
 
         Assert.Equal(0, EpochOf(controller));
+    }
+
+    [Fact]
+    public void Epoch_jumps_with_the_election_and_not_while_the_partition_waits()
+    {
+        TestController controller = Start(brokers: 3);
+        controller.NowMs = Noon.ToUnixTimeMilliseconds();
+        controller.Fence(3);
+        controller.Fence(2);
+
+        controller.Crash(1);
+        Assert.Equal(1, EpochOf(controller));
+
+        controller.Heartbeat(1);
+        controller.Heartbeat(2);
+        controller.Heartbeat(3);
+        Assert.True(controller.Image.Topics.Partition("t", 0)!.Leader > 0);
+        Assert.InRange(EpochOf(controller), ClockEpochs.At(Noon.ToUnixTimeMilliseconds()), int.MaxValue);
+    }
+
+    [Fact]
+    public void Epoch_jumps_if_a_restarted_broker_takes_over_directly_from_a_leader_that_never_returns()
+    {
+        TestController controller = Start(brokers: 2);
+        controller.Apply(controller.Controller.AlterConfigs(new()
+        {
+            Resources = [new() { ResourceType = 2, ResourceName = "t", Configs = [new() { Name = "unclean.leader.election.enable", Value = "true" }] }],
+        }));
+        controller.NowMs = Noon.ToUnixTimeMilliseconds();
+        controller.Apply(controller.Controller.Activate([], controller.Context));
+        Assert.Equal(ErrorCode.None, controller.Register(2, Guid.NewGuid(), controller.Image.Cluster.Broker(2)!.Epoch).ErrorCode);
+        controller.Heartbeat(2);
+
+        controller.LetExpire(1);
+
+        Assert.Equal(2, controller.Image.Topics.Partition("t", 0)!.Leader);
+        Assert.Equal(ClockEpochs.At(Noon.ToUnixTimeMilliseconds()), EpochOf(controller));
     }
 
     [Theory]

@@ -12,7 +12,7 @@ namespace Barnabas.Metadata.Control.Cluster;
 /// <summary>
 /// Decides on broker and controller registrations (KIP-631, KIP-919). The image is the state; the controller's loop owns the sessions.
 /// </summary>
-internal sealed class ClusterControl(ControllerOptions options, BrokerSessions sessions, PartitionLeadership leadership)
+internal sealed class ClusterControl(ControllerOptions options, BrokerSessions sessions, PartitionLeadership leadership, ClockEpochs epochs)
 {
     public ControllerResult<BrokerRegistrationResponse> Register(MetadataImage image, BrokerRegistrationRequest request, ControllerContext context)
     {
@@ -28,12 +28,8 @@ internal sealed class ClusterControl(ControllerOptions options, BrokerSessions s
         bool isSameIncarnation = existing?.IncarnationId == request.IncarnationId;
         if (!isSameIncarnation)
         {
+            epochs.OnStart(context.NowMs);
             leadership.RemoveRestartedBroker(image, request.BrokerId, existing?.Epoch == request.PreviousBrokerEpoch, request.LogDirs, records);
-            if (ClockEpochs.ApplyTo(image))
-            {
-                bool IsRunning(int id) => id != request.BrokerId && sessions.MetadataOffset(id) >= 0;
-                records.AddRange(ClockEpochs.Jumps(image.After(records), request.BrokerId, IsRunning, context.NowMs));
-            }
         }
 
         var record = new RegisterBrokerRecord

@@ -2,7 +2,6 @@ using Barnabas.Metadata.Control.Topics;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Messages;
-using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Control.Recovery;
 
@@ -91,7 +90,7 @@ internal sealed class RecoveryControl(ControllerOptions options, PartitionRules 
             long deadline = _waitingSince[key] + MaxReportWaitMs;
             PartitionChange change = rules.Change(image, topic, index);
             change.IsOverdue = nowMs >= deadline;
-            if (change.Build() is { Message: PartitionChangeRecord { Leader: >= 0 } } election)
+            if (change.Build() is { } election && change.Result.Leader != PartitionRegistration.NoLeader)
             {
                 records.Add(election);
             }

@@ -159,7 +159,7 @@ internal sealed class IsrControl(PartitionRules rules)
         if (change.Build() is { } record)
         {
             records.Add(record);
-            partition = partition.Merge((PartitionChangeRecord)record.Message);
+            partition = change.Result;
         }
 
         // The new ISR can complete a reassignment that removes the leader's replica. The change still takes effect.

@@ -61,6 +61,12 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
     /// <summary>Called with a leader that is not known to have every acknowledged record.</summary>
     public Action<int>? OnUncleanChoice { get; init; }
 
+    /// <inheritdoc cref="ClockEpochs.MinEpoch"/>
+    public int MinEpochFromDisk { get; init; }
+
+    /// <summary>The partition with the record that <see cref="Build"/> has returned.</summary>
+    public PartitionRegistration Result { get => field ?? partition; private set; }
+
     /// <summary>Whether the running replicas have had their time to report.</summary>
     public bool IsOverdue { get; set; }
 
@@ -160,7 +166,21 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             record.LeaderRecoveryState = LeaderRecoveryState;
         }
 
-        return IsEmpty(record) ? null : new VersionedRecord(record, MetadataVersion.PartitionChangeRecordVersion);
+        if (IsEmpty(record))
+        {
+            return null;
+        }
+
+        Result = partition.Merge(record);
+        if (!StartsFromDisk(record.Leader) || Result.LeaderEpoch >= MinEpochFromDisk)
+        {
+            return new VersionedRecord(record, MetadataVersion.PartitionChangeRecordVersion);
+        }
+
+        // A change record can only add one to the epoch. The jump must not come before the election, because the ends
+        // that replicas have recorded count only in the epoch after their leader's.
+        Result = Result with { LeaderEpoch = MinEpochFromDisk };
+        return new VersionedRecord(Result.ToRecord(topicId, partitionId, MetadataVersion), MetadataVersion.PartitionRecordVersion);
     }
 
     /// <summary>
@@ -177,6 +197,10 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         record.Leader == PartitionRegistration.NoLeaderChange && record.Isr is null && record.EligibleLeaderReplicas is null
         && record.LastKnownElr is null && record.LeaderRecoveryState < 0 && record.Replicas is null && record.AddingReplicas is null
         && record.RemovingReplicas is null && record.Directories is null;
+
+    /// <summary>A restart takes a broker out of the ISR or leaves no leader, so any other new leader has kept running.</summary>
+    private bool StartsFromDisk(int leader) =>
+        leader >= 0 && (partition.Leader == PartitionRegistration.NoLeader || !partition.Isr.Contains(leader));
 
     private bool MustNotifyLeader(PartitionChangeRecord record) =>
         (record.Isr is not null && !IsProposal) || (record.Replicas ?? record.AddingReplicas ?? record.RemovingReplicas) is not null;

@@ -8,7 +8,7 @@ namespace Barnabas.Metadata.Control.Topics;
 /// <summary>
 /// Decides on adding partitions to topics. The image is the state; owned by the controller's loop because of the placer's random source.
 /// </summary>
-internal sealed class PartitionControl(ReplicaAssignment assignment)
+internal sealed class PartitionControl(ReplicaAssignment assignment, ClockEpochs epochs)
 {
     public ControllerResult<CreatePartitionsResponse> Create(MetadataImage image, CreatePartitionsRequest request, PartitionAdmission? admit)
     {
@@ -85,7 +85,7 @@ internal sealed class PartitionControl(ReplicaAssignment assignment)
         }
 
         // A history that the cluster has given up may have had these partitions too.
-        int epoch = ClockEpochs.ApplyTo(image) ? topic.Partitions.Max(static partition => partition.LeaderEpoch) : 0;
+        int epoch = epochs.MinEpoch(image);
         for (int i = 0; i < partitions.Count; i++)
         {
             records.Add(new VersionedRecord(

@@ -42,7 +42,8 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
     /// </summary>
     public void RemoveRestartedBroker(MetadataImage image, int brokerId, bool wasCleanShutdown, List<Guid> directories, List<VersionedRecord> records)
     {
-        bool resumes = wasCleanShutdown && IsSingleNode(image, brokerId);
+        // Only an election makes an epoch jump.
+        bool resumes = wasCleanShutdown && IsSingleNode(image, brokerId) && !ClockEpochs.ApplyTo(image);
         Remove(
             image,
             brokerId,

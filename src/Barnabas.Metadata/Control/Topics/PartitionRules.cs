@@ -5,7 +5,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Metadata.Control.Topics;
 
 /// <summary>Prepares the change of a partition: who may lead it, and how many replicas it needs in sync. Stateless: the image is the state.</summary>
-internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey)
+internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey, ClockEpochs epochs)
 {
     private const string MinInSyncReplicas = "min.insync.replicas";
     private const string UncleanLeaderElection = "unclean.leader.election.enable";
@@ -27,6 +27,7 @@ internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey
             ElrEnabled = image.Features.IsElrEnabled,
             MinInSyncReplicas = EffectiveMinInSyncReplicas(image, topic.Name, partition),
             Election = IsUncleanElectionEnabled(image, topic.Name) ? Election.Unclean : Election.Online,
+            MinEpochFromDisk = epochs.MinEpoch(image),
             FindCandidates = () => survey.CanCompare(image, partition) ? survey.CandidatesOf(image, topic, partitionId) : null,
             OnUncleanChoice = partition.Replicas.Length > 1 ? leader => Explain(image, topic, partitionId, leader) : null,
         };
