@@ -41,6 +41,26 @@ public sealed class MemoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_owner_whose_new_work_waits_can_finish_begun_work_but_cannot_shut_out_others()
+    {
+        const int Piece = 16 << 10;
+        Assert.NotNull(_memory.TryReserve("alice", MemoryUse.Requests, _memory.MaxShare(MemoryUse.Requests)));
+        while (_memory.HasRoom("alice", MemoryUse.Requests, Piece))
+        {
+            await _memory.ReserveAsync("alice", MemoryUse.Requests, Piece, CancellationToken.None);
+        }
+
+        long begun = 0;
+        while (_memory.TryReserve("alice", MemoryUse.Requests, Piece) is not null)
+        {
+            begun += Piece;
+        }
+
+        Assert.InRange(begun, MiB, long.MaxValue);
+        Assert.True(_memory.HasRoom("bob", MemoryUse.Requests, MiB));
+    }
+
+    [Fact]
     public void Stored_state_takes_more_than_half_of_the_heap_and_work_makes_way_meanwhile()
     {
         using (MemoryLease? stored = _memory.TryReserve("alice", MemoryUse.Groups, 150 * MiB))
