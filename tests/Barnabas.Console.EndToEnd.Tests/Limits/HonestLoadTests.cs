@@ -29,7 +29,13 @@ public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture
         new("abandoned groups", StateLoads.KeepGroupsAsync, FillsNode: true, IsLong: true),
         new("idle transactional ids", StateLoads.KeepIdsAsync, FillsNode: true, IsLong: true),
         new("the largest topology", StateLoads.JoinWithLargestTopologyAsync, FillsNode: true, IsLong: true),
-        new("delegation tokens", SecurityLoads.CreateTokensAsync, FillsNode: true, IsLong: true)
+
+        // Apache Kafka derives two SCRAM keys for each token, in 4,096 rounds each, so time limits it before memory does.
+        new("delegation tokens", static clients => SecurityLoads.CreateTokensAsync(clients, 1000), FillsNode: true, IsLong: true)
+        {
+            PrepareAsync = SecurityLoads.EnableTokensAsync,
+        },
+        new("many delegation tokens", static clients => SecurityLoads.CreateTokensAsync(clients, 10_000), FillsNode: true, IsLong: true, IsOnlyOurs: true)
         {
             PrepareAsync = SecurityLoads.EnableTokensAsync,
         },

@@ -121,7 +121,9 @@ internal static class RequestLoads
         var acls = Enumerable.Range(0, Acls).Select(static i => new CreateAclsRequest.AclCreation
         {
             ResourceType = Topic,
-            ResourceName = $"{i:D249}",
+
+            // Apache Kafka compares each ACL of a request with all before it, so the names must differ early.
+            ResourceName = $"{i:D4}".PadRight(249, 'x'),
             ResourcePatternType = Literal,
             Principal = $"User:service-{i}",
             Host = "*",
@@ -142,7 +144,7 @@ internal static class RequestLoads
             Operation = Any,
             PermissionType = Any,
         };
-        await Poll.UntilAsync("all ACLs are listed", Bound, async () => (await CallAsync(admin, all, 3)).Resources.Count == Acls);
+        await Poll.UntilAsync("all ACLs are listed", Bound, async () => (await CallAsync(admin, all, 3)).Resources.Count == Acls, 1000);
     }
 
     public static async Task UploadSlowlyAsync(HonestClients clients)

@@ -29,9 +29,8 @@ internal static class SecurityLoads
     }
 
     /// <summary>A scheduler takes a token for each job. Some have the most renewers, with nearly the longest names.</summary>
-    public static async Task CreateTokensAsync(HonestClients clients)
+    public static async Task CreateTokensAsync(HonestClients clients, int tokens)
     {
-        const int Tokens = 10_000;
         var renewers = Enumerable.Range(0, 100).Select(
             static i => new CreateDelegationTokenRequest.CreatableRenewers { PrincipalType = "User", PrincipalName = $"{i:D35}" });
 
@@ -41,7 +40,7 @@ internal static class SecurityLoads
         {
             await using KafkaConnection connection = await clients.Node.ConnectAsync(LoginPort);
             await LogInAsync(connection);
-            for (int i = 0; i < Tokens / Connections; i++)
+            for (int i = 0; i < tokens / Connections; i++)
             {
                 var create = new CreateDelegationTokenRequest { Renewers = [.. renewers.Take(i == 0 ? 100 : 1)], MaxLifetimeMs = -1 };
                 Assert.Equal(ErrorCode.None, (await CallAsync(connection, create, 2)).ErrorCode);
@@ -51,7 +50,7 @@ internal static class SecurityLoads
         await using KafkaConnection admin = await clients.Node.ConnectAsync(LoginPort);
         await LogInAsync(admin);
         var all = new DescribeDelegationTokenRequest { Owners = null };
-        await Poll.UntilAsync("all tokens are listed", Bound, async () => (await CallAsync(admin, all, 2)).Tokens.Count == Tokens, 1000);
+        await Poll.UntilAsync("all tokens are listed", Bound, async () => (await CallAsync(admin, all, 2)).Tokens.Count == tokens, 1000);
     }
 
     /// <summary>No client id becomes idle during the load, and a byte a second allows a burst of 1,000 bytes.</summary>
