@@ -74,6 +74,12 @@ internal sealed class LogLoader
         OpenFiles();
         int firstUnsealed = Recover();
         long end = FindEnd();
+        if (_recovery.CheckStart(NewSegment) is { } empty)
+        {
+            _segments.Insert(0, empty);
+            firstUnsealed++;
+        }
+
         long localStart = Math.Max(_options.LogStartOffset, _segments[0].BaseOffset);
         long start = _options.Config.MayBeTiered ? _options.LogStartOffset : localStart;
         var segments = new SegmentSet([.. _segments]);
@@ -302,6 +308,7 @@ internal sealed class LogLoader
             return end;
         }
 
+        _notes.ReleaseFirst();
         LogSegment first = NewSegment(_options.LogStartOffset);
         void Create() => first.Create(_options.Config.Preallocate ? _options.Config.SegmentBytes : 0);
         if (_isNew)

@@ -82,6 +82,35 @@ internal sealed class LogRecovery(
         }
     }
 
+    /// <summary>
+    /// Notices the loss of the first segments, and returns an empty one that keeps the log's start below the hole. A tiered
+    /// log may have those records in its store, and its leader reports the gap otherwise.
+    /// </summary>
+    public LogSegment? CheckStart(Func<long, LogSegment> newSegment)
+    {
+        LogSegment next = segments[0];
+        bool isTiered = notes.Start is not null || options.Config.Tiering is not null;
+        if (isTiered || notes.First is not { } first || Math.Max(first.Offset, options.LogStartOffset) >= next.BaseOffset)
+        {
+            return null;
+        }
+
+        LogSegment empty = newSegment(first.Offset);
+        if (NoteHole(first.Offset, next.BaseOffset))
+        {
+            options.UnlessDiskFull(() =>
+            {
+                empty.Create(preallocate: 0);
+                empty.BecomeInactive();
+
+                // A young segment would keep retention from all later ones.
+                _context.Disk.SetLastModified(empty.Log.Path, next.LargestTimestamp);
+            });
+        }
+
+        return empty;
+    }
+
     /// <summary>Notices the loss of segments, or of their last batches, in the middle of the log.</summary>
     public SegmentChain CheckChain(SegmentSet found, long localStart)
     {
@@ -89,11 +118,9 @@ internal sealed class LogRecovery(
         bool areNoted = true;
         foreach ((long from, long end) in chain.Load(found))
         {
-            if (end > localStart && !notes.All.Contains(new LogNote(NoteKind.Hole, end, From: from)))
+            if (end > localStart)
             {
-                IsDamaged = true;
-                areNoted &= options.UnlessDiskFull(() => notes.NoteHole(from, end));
-                _context.Report(new LogEvent.Damaged(options.TopicPartition, from, "a segment is missing or too short", KeptIn: null) { ResumesAt = end });
+                areNoted &= NoteHole(from, end);
             }
         }
 
@@ -130,6 +157,19 @@ internal sealed class LogRecovery(
     }
 
     private static long FlushedBy(LogNotes notes) => notes.Find(static note => note.Kind == NoteKind.Flushed)?.Offset ?? 0;
+
+    /// <summary>Reports a hole that is new. Returns false if the disk has no room for its note.</summary>
+    private bool NoteHole(long from, long end)
+    {
+        if (notes.Find(note => note.Kind == NoteKind.Hole && note.Offset == end && note.From <= from) is not null)
+        {
+            return true;
+        }
+
+        IsDamaged = true;
+        _context.Report(new LogEvent.Damaged(options.TopicPartition, from, "a segment is missing or too short", KeptIn: null) { ResumesAt = end });
+        return options.UnlessDiskFull(() => notes.NoteHole(from, end));
+    }
 
     private void Save(LogSegment segment)
     {

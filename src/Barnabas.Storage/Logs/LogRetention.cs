@@ -160,6 +160,7 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
 
     private int Remove(int count)
     {
+        state.Notes.ReleaseFirst();
         SegmentSet segments = state.Segments;
         state.Segments = segments.WithoutFirst(count);
         long due = state.Context.UptimeAfter(state.Config.FileDeleteDelayMs);

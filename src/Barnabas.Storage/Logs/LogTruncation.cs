@@ -211,6 +211,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
 
     private void DropAll(long start, long end)
     {
+        state.Notes.ReleaseFirst();
         DeleteFrom(state.Segments, 0);
         state.Notes.Remove(static other => other.Kind is NoteKind.After or NoteKind.Flushed or NoteKind.Hole or NoteKind.Chain);
         state.Snapshots.DeleteAll();

@@ -23,6 +23,7 @@ internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes =
         NoteKind.Reset => LogFileNames.Of(Offset, ".reset"),
         NoteKind.Void => LogFileNames.Of(Offset, ".void"),
         NoteKind.Start => LogFileNames.Of(Offset, ".start"),
+        NoteKind.First => LogFileNames.Of(Offset, ".first"),
         NoteKind.Lost => LogFileNames.Of(Offset, ".lost"),
         _ => LogFileNames.Of(Offset, ".flushed"),
     } + LogFileNames.Deleted;
@@ -82,6 +83,7 @@ internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes =
             "void" => new LogNote(NoteKind.Void, offset),
             "flushed" => new LogNote(NoteKind.Flushed, offset),
             "start" => new LogNote(NoteKind.Start, offset),
+            "first" => new LogNote(NoteKind.First, offset),
             "lost" => new LogNote(NoteKind.Lost, offset),
             _ => null,
         };

@@ -21,6 +21,9 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
     /// <summary>The note of the log start. A log gets it when it becomes tiered, and keeps it true from then on.</summary>
     public LogNote? Start => Find(static note => note.Kind == NoteKind.Start);
 
+    /// <inheritdoc cref="NoteKind.First"/>
+    public LogNote? First => Find(static note => note.Kind == NoteKind.First);
+
     /// <inheritdoc cref="NoteKind.Lost"/>
     public bool IsLost => Find(static note => note.Kind == NoteKind.Lost) is not null;
 
@@ -132,6 +135,10 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
         Remember(hole);
         Add(hole);
     }
+
+    /// <summary>Called before the first segment is removed or replaced by a later one.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void ReleaseFirst() => Remove(static note => note.Kind == NoteKind.First);
 
     /// <summary>Removes the notes with the lowest offsets first. Returns whether there were any.</summary>
     /// <exception cref="IOException">The disk failed.</exception>

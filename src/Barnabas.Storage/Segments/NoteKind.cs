@@ -32,4 +32,7 @@ internal enum NoteKind
 
     /// <summary><c>N.chain-FROM-BYTES.deleted</c>: the segments from FROM to N have no gaps between them, and BYTES below N.</summary>
     Chain,
+
+    /// <summary><c>N.first.deleted</c>: nothing has removed segment N on purpose.</summary>
+    First,
 }

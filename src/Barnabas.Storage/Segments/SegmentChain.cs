@@ -3,8 +3,9 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Storage.Segments;
 
 /// <summary>
-/// Notes which segments of a log follow each other without a gap, so that a start can tell a lost segment from compaction.
-/// The note also has their size, so the start reads none unless bytes are missing. Guarded by the log's append lock.
+/// Notes a log's first segment, and which ones follow each other without a gap, so that a start can tell a lost segment
+/// from retention and compaction. The chain's note also has their size, so the start reads none unless bytes are missing.
+/// Guarded by the log's append lock.
 /// </summary>
 internal sealed class SegmentChain(LogNotes notes)
 {
@@ -65,6 +66,12 @@ internal sealed class SegmentChain(LogNotes notes)
         ReadOnlySpan<LogSegment> chain = segments.All[(segments.Floor(_from - 1) + 1)..];
         try
         {
+            // The loss of an only segment shows at the log's end.
+            if (segments.Count > 1 || notes.First is not null)
+            {
+                notes.Replace(notes.First, new LogNote(NoteKind.First, segments.First.BaseOffset));
+            }
+
             if (chain.Length < MinCount)
             {
                 notes.Remove(static note => note.Kind == NoteKind.Chain);
@@ -78,8 +85,8 @@ internal sealed class SegmentChain(LogNotes notes)
         }
         catch (FileNotFoundException)
         {
-            // Somebody has cleaned up the .deleted files. The next change writes the note anew.
-            notes.Remove(static note => note.Kind == NoteKind.Chain);
+            // Somebody has cleaned up the .deleted files. The next change writes the notes anew.
+            notes.Remove(static note => note.Kind is NoteKind.Chain or NoteKind.First);
         }
         catch (IOException failure) when (failure.IsTransient())
         {

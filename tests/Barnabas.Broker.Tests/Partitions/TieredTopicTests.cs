@@ -30,6 +30,7 @@ public sealed class TieredTopicTests
         // The first record is deleted. The second is only in the remote store, where Apache Kafka finds it by its leader epoch.
         await site[1].StopAsync();
         string directory = site.DirectoryOf($"1/{Topic}-0");
+        Array.ForEach(Directory.GetFiles(directory, "*.deleted"), File.Delete);
         Array.ForEach(Directory.GetFiles(directory, "00000000000000000000.*"), File.Delete);
         await site.SetAsync(Settings, """{"config":{"remote.storage.enable":"true","retention.ms":"1"}}""");
         string starts = site.DirectoryOf("1/log-start-offset-checkpoint");

@@ -304,8 +304,10 @@ public sealed class UnhealthyLeaderTests
         Assert.Equal(last + 2, await site.ProduceAsync(1, Topic));
     }
 
-    [Fact]
-    public async Task Last_leader_gets_a_deleted_segment_back()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Last_leader_gets_a_deleted_segment_back(int baseOffset)
     {
         await using var site = await QuorumSite.StartAsync();
         var otherDisk = new MemoryDisk(TimeProvider.System);
@@ -320,7 +322,7 @@ public sealed class UnhealthyLeaderTests
 
         await other.StopAsync();
         await last.StopAsync();
-        _disk.DeleteFile($"{Folder}/{1:D20}.log");
+        _disk.DeleteFile($"{Folder}/{baseOffset:D20}.log");
         await StartAsync(site, 1, _disk);
         await StartAsync(site, 2, otherDisk);
         await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);

@@ -182,7 +182,7 @@ public sealed class FaultyDirectoryTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(5)]
-    public void Clean_stop_leaves_no_notes(int records)
+    public void Clean_stop_leaves_no_notes_of_unfinished_work(int records)
     {
         using LogManager manager = Open();
         PartitionLog log = Create(manager, TwoBatches, records);
@@ -192,7 +192,7 @@ public sealed class FaultyDirectoryTests : IDisposable
 
         manager.Shutdown(brokerEpoch: 9);
 
-        Assert.Empty(Directory.GetFiles(log.DirectoryPath, "*.deleted"));
+        Assert.Equal(Directory.GetFiles(log.DirectoryPath, "*.first.deleted"), Directory.GetFiles(log.DirectoryPath, "*.deleted"));
     }
 
     [Theory]

@@ -1,0 +1,166 @@
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Tests.Support;
+using Barnabas.Storage.Tests.Tiering;
+
+namespace Barnabas.Storage.Tests;
+
+/// <summary>A start tells the loss of a log's first segments from their removal.</summary>
+public sealed class FirstSegmentTests : IDisposable
+{
+    private const long Hour = 3600_000;
+
+    private static readonly Guid TopicId = new("01234567-89ab-cdef-0123-456789abcdef");
+    private static readonly LogConfig Config = new() { SegmentBytes = Batch.Of(1).Length, RetentionMs = Hour };
+
+    private readonly TemporaryDirectory _root = new();
+
+    private string Checkpoint => _root.Combine("log-start-offset-checkpoint");
+
+    public void Dispose() => _root.Dispose();
+
+    [Theory]
+    [InlineData(2, 1, true)]
+    [InlineData(5, 1, true)]
+    [InlineData(5, 3, true)]
+    [InlineData(5, 1, false)]
+    public void Missing_first_segments_are_a_hole_that_outlasts_a_restart(int segments, int missing, bool isClean)
+    {
+        using (LogManager first = Open())
+        {
+            Fill(first, segments);
+            if (isClean)
+            {
+                first.Shutdown(1);
+            }
+        }
+
+        for (int offset = 0; offset < missing; offset++)
+        {
+            Delete($"{offset:D20}.log");
+        }
+
+        for (int start = 0; start < 2; start++)
+        {
+            using LogManager manager = Open();
+            PartitionLog log = manager.Logs.Single();
+            Assert.Equal([(0L, missing)], log.Damage.HolesAfter(0));
+            Assert.Equal((0L, segments, start == 0), (log.LogStartOffset, log.LogEndOffset, log.WasDamaged));
+            manager.Shutdown(1);
+        }
+    }
+
+    [Fact]
+    public void Retention_is_no_loss_without_its_checkpoint_but_the_next_segment_is_missed()
+    {
+        using (LogManager first = Open())
+        {
+            PartitionLog log = Fill(first, 5);
+            log.UpdateHighWatermark(2);
+            Assert.Equal(2, log.DeleteOldSegments(Batch.Time + (2 * Hour)));
+        }
+
+        File.Delete(Checkpoint);
+        RequireIntactFrom(2);
+
+        Delete($"{2:D20}.log");
+        using LogManager manager = Open();
+        Assert.Equal([(2L, 3L)], manager.Logs.Single().Damage.HolesAfter(0));
+    }
+
+    [Fact]
+    public void Retention_by_other_software_is_no_loss()
+    {
+        using (LogManager first = Open())
+        {
+            Fill(first, 3);
+            first.Shutdown(1);
+        }
+
+        Delete("*.deleted");
+        Delete($"{0:D20}.*");
+
+        RequireIntactFrom(1);
+    }
+
+    [Fact]
+    public void Segment_below_the_log_start_is_no_loss()
+    {
+        using (LogManager first = Open())
+        {
+            Fill(first, 3);
+            first.Shutdown(1);
+        }
+
+        File.WriteAllText(Checkpoint, "0\n1\nt 0 1\n");
+        Delete($"{0:D20}.log");
+
+        RequireIntactFrom(1);
+        File.Delete(Checkpoint);
+        RequireIntactFrom(1);
+    }
+
+    [Fact]
+    public void Tiered_log_gets_no_hole_that_would_hide_its_remote_records()
+    {
+        using (LogManager first = Open())
+        {
+            Fill(first, 3).UpdateConfig(TieredLogSteps.Config);
+            first.Shutdown(1);
+        }
+
+        Delete($"{0:D20}.log");
+        using LogManager manager = Open();
+
+        Assert.False(manager.Logs.Single().WasDamaged);
+    }
+
+    [Fact]
+    public void Hole_expires_with_the_segment_after_it()
+    {
+        using (LogManager first = Open())
+        {
+            Fill(first, 3);
+            first.Shutdown(1);
+        }
+
+        Delete($"{0:D20}.log");
+        using LogManager manager = Open();
+        PartitionLog log = manager.Logs.Single();
+        log.UpdateHighWatermark(2);
+
+        Assert.Equal(0, log.DeleteOldSegments(Batch.Time));
+        Assert.Equal(2, log.DeleteOldSegments(Batch.Time + (2 * Hour)));
+        Assert.Null(log.Damage.From);
+    }
+
+    private static PartitionLog Fill(LogManager manager, int segments)
+    {
+        PartitionLog log = manager.GetOrCreate(new TopicPartition("t", 0), TopicId, Config);
+        for (int i = 0; i < segments; i++)
+        {
+            Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(1), 0).ErrorCode);
+        }
+
+        Assert.Equal(ErrorCode.None, log.Flush());
+        return log;
+    }
+
+    private void RequireIntactFrom(long start)
+    {
+        using LogManager manager = Open();
+        PartitionLog log = manager.Logs.Single();
+        Assert.Equal((start, false), (log.LogStartOffset, log.WasDamaged));
+        Assert.Null(log.Damage.From);
+        manager.Shutdown(1);
+    }
+
+    private void Delete(string pattern) => Array.ForEach(Directory.GetFiles(_root.Combine("t-0"), pattern), File.Delete);
+
+    private LogManager Open() => LogManager.Open(new LogManagerOptions
+    {
+        LogDirectories = [_root.Path],
+        ConfigOf = static _ => Config,
+        Context = new StorageContext(TimeProvider.System, new Random(7)) { Background = static _ => { } },
+        RecoveryThreadsPerDirectory = 1,
+    });
+}
