@@ -15,7 +15,16 @@ public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture
         new("a burst of producers", RequestLoads.SendBurstAsync),
         new("connections with long polls", RequestLoads.PollAsync),
         new("a request with many elements", RequestLoads.AskForManyOffsetsAsync),
-        new("the most ACLs", RequestLoads.CreateAclsAsync, FillsNode: true, IsLong: true) { PrepareAsync = RequestLoads.AuthorizeAsync },
+
+        // Apache Kafka compares the ACLs of a request pairwise, and gives a forwarded request only a minute.
+        new("many ACLs", static clients => RequestLoads.CreateAclsAsync(clients, 500), FillsNode: true, IsLong: true)
+        {
+            PrepareAsync = RequestLoads.AuthorizeAsync,
+        },
+        new("the most ACLs at once", static clients => RequestLoads.CreateAclsAsync(clients, 10_000), FillsNode: true, IsLong: true, IsOnlyOurs: true)
+        {
+            PrepareAsync = RequestLoads.AuthorizeAsync,
+        },
         new("consumers of format v1", RequestLoads.ConvertAsync, IsLong: true, IsOnlyOurs: true),
         new("dead letters", RequestLoads.RejectAsync, IsLong: true),
         new("slow uploads", RequestLoads.UploadSlowlyAsync, IsLong: true),
@@ -85,6 +94,9 @@ public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture
 
         // Otherwise each of Java's threads keeps a buffer outside the heap for the largest request of earlier loads.
         node.Process.JavaFlags.Add("-Djdk.nio.maxCachedBufferSize=1048576");
+
+        // Other tests do without the optimizing compiler for a quick start, but these loads would take many times as long.
+        node.Process.JavaFlags.Add("-XX:TieredStopAtLevel=4");
         return node;
     }
 

@@ -114,16 +114,14 @@ internal static class RequestLoads
         return Task.CompletedTask;
     }
 
-    public static async Task CreateAclsAsync(HonestClients clients)
+    public static async Task CreateAclsAsync(HonestClients clients, int perRequest)
     {
         const int Acls = 10_000;
         const sbyte Any = 1, Topic = 2, Literal = 3, Read = 3, Allow = 3;
         var acls = Enumerable.Range(0, Acls).Select(static i => new CreateAclsRequest.AclCreation
         {
             ResourceType = Topic,
-
-            // Apache Kafka compares each ACL of a request with all before it, so the names must differ early.
-            ResourceName = $"{i:D4}".PadRight(249, 'x'),
+            ResourceName = $"{i:D249}",
             ResourcePatternType = Literal,
             Principal = $"User:service-{i}",
             Host = "*",
@@ -131,8 +129,11 @@ internal static class RequestLoads
             PermissionType = Allow,
         });
         KafkaConnection admin = await clients.ConnectAsync();
-        var created = await CallAsync(admin, new CreateAclsRequest { Creations = [.. acls] }, 3);
-        Assert.Equal([ErrorCode.None], created.Results.Select(static result => result.ErrorCode).Distinct());
+        foreach (var some in acls.Chunk(perRequest))
+        {
+            var created = await CallAsync(admin, new CreateAclsRequest { Creations = [.. some] }, 3);
+            Assert.Equal([ErrorCode.None], created.Results.Select(static result => result.ErrorCode).Distinct());
+        }
 
         var all = new DescribeAclsRequest
         {

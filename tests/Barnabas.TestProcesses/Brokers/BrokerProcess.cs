@@ -306,6 +306,10 @@ public sealed class BrokerProcess : IAsyncDisposable
             await ApacheFormat.FormatAsync(version, configuration, node, DataDirectory);
         }
 
-        return new ProcessStartInfo("java", [.. JavaFlags, .. await JavaCommand.DescribeAsync(version, JavaHeap, "kafka.Kafka", configuration)]);
+        List<string> command = [.. await JavaCommand.DescribeAsync(version, JavaHeap, "kafka.Kafka", configuration)];
+
+        // The last of two flags counts.
+        command.InsertRange(command.IndexOf("-cp"), JavaFlags);
+        return new ProcessStartInfo("java", command);
     }
 }
