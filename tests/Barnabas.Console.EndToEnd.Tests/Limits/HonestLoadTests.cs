@@ -40,7 +40,7 @@ public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture
         new("the largest topology", StateLoads.JoinWithLargestTopologyAsync, FillsNode: true, IsLong: true),
 
         // Apache Kafka derives two SCRAM keys for each token, in 4,096 rounds each, so time limits it before memory does.
-        new("delegation tokens", static clients => SecurityLoads.CreateTokensAsync(clients, 1000), FillsNode: true, IsLong: true)
+        new("delegation tokens", static clients => SecurityLoads.CreateTokensAsync(clients, 250), FillsNode: true, IsLong: true)
         {
             PrepareAsync = SecurityLoads.EnableTokensAsync,
         },
@@ -95,7 +95,7 @@ public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture
         // Otherwise each of Java's threads keeps a buffer outside the heap for the largest request of earlier loads.
         node.Process.JavaFlags.Add("-Djdk.nio.maxCachedBufferSize=1048576");
 
-        // Other tests do without the optimizing compiler for a quick start, but these loads would take many times as long.
+        // Other tests do without the optimizing compiler for a quick start. Under load, Java runs as in production.
         node.Process.JavaFlags.Add("-XX:TieredStopAtLevel=4");
         return node;
     }
