@@ -59,6 +59,21 @@ public sealed class DamagedBackupTests
         await site.UntilPointAsync(list => list.CopyOf("plain") is { End: 2 } copy && copy.Generation > before.Latest.Round);
     }
 
+    [Fact]
+    public async Task Kept_point_is_read_once_but_missed_when_it_is_lost()
+    {
+        await using var site = await StartWithDeletedTopicAsync();
+        await site.UntilPointAsync(static list => list.Kept.All(kept => list.SweptRound > kept.Round));
+        site.Store.Outcome = static (_, key) => key.EndsWith(".point") ? StoreOutcome.Fail : StoreOutcome.Succeed;
+        PointList before = await site.UntilPointAsync(static _ => true);
+
+        await site.UntilPointAsync(list => list.SweptRound > before.Latest.Round);
+
+        site.Store.Heal();
+        site.Store[site.Store.Keys.Single(key => key.EndsWith(before.Kept.Single(static kept => kept.Reason == KeptFor.Deletion).Name))] = null;
+        await UntilAsync(() => site.Broker.Monitor.Impairment?.Contains("sweeping the backup fails (unreadable data)") == true);
+    }
+
     private static async Task<TieredSite> StartWithDeletedTopicAsync()
     {
         TieredSite site = await SavingSite.StartAsync(settings: "barnabas.remote.storage.sweep.interval.ms=100");

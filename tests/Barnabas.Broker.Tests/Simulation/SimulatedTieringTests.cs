@@ -27,6 +27,19 @@ public sealed class SimulatedTieringTests
     }
 
     [Fact]
+    public void Point_that_forgets_its_open_commits_is_noticed()
+    {
+        Tier.RequireAll();
+
+        // These seeds stop within a commit, but its producer may not know yet that it has succeeded.
+        int[] seeds = [1, 5, 9, 13];
+        string? failure = seeds.Select(static seed => RestoreRun.Run(seed, TieringMistake.ForgottenCommits).Failure)
+            .FirstOrDefault(static failure => failure is not null);
+
+        Assert.Matches("LostCommit|TornTransaction", failure);
+    }
+
+    [Fact]
     public void Lost_object_is_noticed()
     {
         Tier.RequireAll();

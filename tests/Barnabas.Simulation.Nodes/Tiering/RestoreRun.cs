@@ -149,10 +149,19 @@ internal sealed class RestoreRun
     {
         _markerDelay = 2 * Interval;
         long slowFromMs = _observer.NowMs + (long)Interval.TotalMilliseconds;
-        _world.Poll(Chaos, () => List()!.Latest is { Flaw: null } point
-            && point.TakenAtMs > slowFromMs
-            && point.Logs.Any(static log => log.Copy.Commits is not null));
+        if (!_world.Poll(4 * Interval, IsWithinCommit))
+        {
+            // Under faults, few points are consistent.
+            _machines.Heal();
+            _store.Heal();
+            _world.Poll(Chaos, IsWithinCommit);
+        }
+
         _markerDelay = TimeSpan.Zero;
+
+        bool IsWithinCommit() => List()!.Latest is { Flaw: null } point
+            && point.TakenAtMs > slowFromMs
+            && point.Logs.Any(static log => log.Copy.Commits is not null);
     }
 
     /// <summary>A slow message or a preferred election voids a round. With so short an interval, its repetition takes one more.</summary>

@@ -56,6 +56,42 @@ public sealed class HeldTombstonesTests
         Assert.Equal([(1, "deleted", null), (2, "filler", "x")], away.Log.Committed());
     }
 
+    /// <summary>With a slow store, one hold follows the other.</summary>
+    [Fact]
+    public void Backup_keeps_only_the_tombstones_that_had_not_expired_when_its_hold_began()
+    {
+        using var fixture = new LogFixture(s_config);
+        fixture.Log.Put(Batch.Time, ("early", "1"), ("late", "1"));
+        fixture.Log.Put(Batch.Time, ("early", null));
+        Compact(fixture, CompactionOptions.Default);
+        fixture.Clock.Advance(TimeSpan.FromSeconds(1));
+
+        fixture.Log.Hold.Take();
+        fixture.Log.Put(Batch.Time, ("late", null));
+        NextRound();
+        NextRound();
+        NextRound();
+        Assert.Equal(["late"], Tombstones());
+        Assert.False(fixture.Log.Hold.IsOverdue);
+
+        fixture.Clock.Advance(TimeSpan.FromHours(1));
+        Assert.True(fixture.Log.Hold.IsOverdue);
+        fixture.Log.Hold.Release();
+        NextRound();
+        Assert.Empty(Tombstones());
+
+        void NextRound()
+        {
+            fixture.Log.Put(Batch.Time, ("filler", "x"));
+            fixture.Clock.Advance(TimeSpan.FromSeconds(1));
+            fixture.Log.UpdateHighWatermark(fixture.Log.LogEndOffset);
+            fixture.Log.Hold.Take();
+            Assert.True(fixture.Log.RollAndCompact(fixture.Now));
+        }
+
+        IEnumerable<string> Tombstones() => from record in fixture.Log.Committed() where record.Value is null select record.Key;
+    }
+
     private static void Compact(LogFixture fixture, CompactionOptions options)
     {
         fixture.Log.Put(Batch.Time, ("filler", "x"));

@@ -8,7 +8,9 @@ namespace Barnabas.Broker.Backups;
 /// which never need a range again. It deletes only what the list no longer names, so what one sweep drops stays until
 /// the next, for readers that are under way. Used once.
 /// </summary>
-internal sealed class PackSweeper(PackStore store, PointList list, Random random, Threads threads)
+/// <remarks>Each sweep leaves <c>keptLogs</c> to the next, so that a kept point is read only once.</remarks>
+internal sealed class PackSweeper(
+    PackStore store, PointList list, Dictionary<string, IReadOnlyList<SavedLog>> keptLogs, Random random, Threads threads)
 {
     private const int IndexRanges = 20_000;
     private const int SmallPackBytes = 1 << 20;
@@ -40,13 +42,19 @@ internal sealed class PackSweeper(PackStore store, PointList list, Random random
     public async Task<SweepResult> CompactAsync()
     {
         _unnamed = await store.ListAsync().ConfigureAwait(false);
-        Need(list.Latest);
+        Need(list.Latest.Logs);
+        foreach (string name in keptLogs.Keys.Except(list.Kept.Select(static kept => kept.Name).Where(_unnamed.ContainsKey)).ToList())
+        {
+            keptLogs.Remove(name);
+        }
+
         foreach (KeptPoint kept in list.Kept)
         {
             _unnamed.Remove(kept.Name);
             try
             {
-                Need(await store.ReadPointAsync(kept).ConfigureAwait(false));
+                keptLogs[kept.Name] = keptLogs.GetValueOrDefault(kept.Name) ?? (await store.ReadPointAsync(kept).ConfigureAwait(false)).Logs;
+                Need(keptLogs[kept.Name]);
             }
             catch (ObjectStoreException failure) when (failure.Fault == StoreFault.Unreadable)
             {
@@ -103,9 +111,9 @@ internal sealed class PackSweeper(PackStore store, PointList list, Random random
         }
     }
 
-    private void Need(RestorePoint point)
+    private void Need(IReadOnlyList<SavedLog> logs)
     {
-        foreach (SavedLog log in point.Logs)
+        foreach (SavedLog log in logs)
         {
             _copies.TryAdd(log.Key, []);
             _copies[log.Key].AddRange(log.Copies);

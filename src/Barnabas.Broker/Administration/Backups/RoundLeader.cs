@@ -34,6 +34,7 @@ internal sealed class RoundLeader(
     private const int MaxRoundsBetweenSweeps = 60;
 
     private readonly Random _random = node.NewRandom();
+    private readonly Dictionary<string, IReadOnlyList<SavedLog>> _keptLogs = [];
     private int _pauseLimitMs = FirstPauseLimitMs;
     private Sweep? _sweep;
     private bool _isSweepUrgent;
@@ -193,7 +194,7 @@ internal sealed class RoundLeader(
 
         _isSweepUrgent = false;
         var sweep = new Sweep(list.Latest.Round);
-        var sweeper = new PackSweeper(packs, list, new Random(_random.Next()), tasks.Threads);
+        var sweeper = new PackSweeper(packs, list, _keptLogs, new Random(_random.Next()), tasks.Threads);
         _sweep = sweep;
         sweep.Running = tasks.RunAsync("sweeping the backup", async () =>
         {

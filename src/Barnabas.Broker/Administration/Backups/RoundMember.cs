@@ -24,6 +24,7 @@ internal sealed class RoundMember(
     /// <summary>The logs that are held, each with the round since which it has been.</summary>
     private readonly Dictionary<PartitionLog, long> _held = [];
     private Attempt? _attempt;
+    private Guid _series;
     private bool _isBusy;
     private long _lastStep;
     private volatile News? _news;
@@ -133,7 +134,9 @@ internal sealed class RoundMember(
 
     private async Task<RoundReply> PrepareAsync(long token, RoundSetup setup)
     {
-        End(keep: _attempt is null ? _held.Keys : []);
+        // The rounds of another series say nothing about how long a log has been held.
+        End(keep: _attempt is null && setup.Series == _series ? _held.Keys : []);
+        _series = setup.Series;
         HashSet<LedLog> roles = [.. Roles()];
         HashSet<Guid> excluded = [.. setup.Excluded];
         MarkedLog[] logs =
