@@ -63,7 +63,7 @@ internal sealed class BalanceApi
     {
         var drain = new Drain(await BrokerToDrainAsync(call));
         await using var work = call.Session.OpenBalancer(call.Aborted);
-        return drain.PlanReachable(await work.ReadVisibleAsync()).Moves.Select(static move =>
+        return drain.Plan(await work.ReadVisibleAsync()).Moves.Select(static move =>
             new Move(move.Partition.Topic.Name, move.Partition.Index, move.Target, move.Partition.Replicas, move.Bytes));
     }
 
@@ -73,8 +73,10 @@ internal sealed class BalanceApi
         await using var work = call.Session.OpenBalancer(call.Aborted);
         ClusterSnapshot cluster = await work.ReadAsync();
         var drain = Drain.Find(cluster, broker);
-        var (warning, _) = await drain.PrepareAsync(work, cluster, drain.PlanReachable(cluster));
-        await Jobs.StartAsync(call.Session, $"Draining broker {broker}", drain.GoalsIn(cluster), warning is null ? [] : [warning]);
+        BalancePlan plan = drain.Plan(cluster);
+        var (warning, _) = await drain.PrepareAsync(work, cluster, plan);
+        string[] warnings = [.. BalanceText.Few(plan.Notes)];
+        await Jobs.StartAsync(call.Session, $"Draining broker {broker}", drain.GoalsIn(cluster), warning is null ? warnings : [warning, .. warnings]);
     }
 
     public Task DismissAsync(ApiCall call)

@@ -27,14 +27,7 @@ internal sealed class Admission
             _pause = new Remark(cause.Name, $"{state}, so nothing is evened out for now");
         }
 
-        foreach (MoveEntry move in round.Running)
-        {
-            if (round.Cluster.Partitions.TryGetValue(move.Partition, out var partition))
-            {
-                var logs = move.Receivers.Select(broker => partition.LogOn(broker, move.Disk is not null));
-                Count(move, partition, logs.OfType<LogSnapshot>());
-            }
-        }
+        CountRunning();
     }
 
     /// <summary>The throttle, halved while replicas that are not moving fall behind.</summary>
@@ -69,7 +62,8 @@ internal sealed class Admission
             return false;
         }
 
-        Count(step, partition, disks.Select(static disk => new LogSnapshot(disk, 0)));
+        Occupy(step, partition);
+        Reserve(partition, disks.Select(static disk => new LogSnapshot(disk, 0)));
         return true;
 
         bool IsOccupied(int broker) => _loads.TryGetValue(broker, out var load)
@@ -99,23 +93,73 @@ internal sealed class Admission
 
         if (step.Receivers.Length > 0 && TrafficOf(step, partition) >= Rate)
         {
-            // Rounded up, so that the message stays the same while the rate wavers.
-            long needed = 2L << (int)long.Log2(TrafficOf(step, partition) * (_round.Throttle / Rate));
-            return $"is written faster than it could be copied. It needs a throttle of {BalanceText.Size(needed)}/s";
+            return TooFast(TrafficOf(step, partition));
         }
 
-        return Array.Find(disks, d => !Volume.Fits(d.TotalBytes, d.FreeBytes, _incoming.GetValueOrDefault(d) + partition.Bytes))
-            is { } full ? $"does not fit into {full.Path} of broker {full.Broker} now" : null;
+        return Array.Find(disks, IsFull) is { } full ? $"does not fit into {full.Path} of broker {full.Broker} now" : null;
+
+        bool IsFull(DiskSnapshot disk) =>
+            !Volume.HasRoom(disk.TotalBytes, disk.FreeBytes, _incoming.GetValueOrDefault(disk) + partition.Bytes, step.Goal);
     }
 
-    private void Count(MoveEntry step, PartitionSnapshot partition, IEnumerable<LogSnapshot> copies)
+    private string TooFast(long traffic)
+    {
+        // Rounded up, so that the message stays the same while the rate wavers.
+        long needed = 2L << (int)long.Log2(traffic * (_round.Throttle / Rate));
+        return $"is written faster than it could be copied. It needs a throttle of {BalanceText.Size(needed)}/s";
+    }
+
+    /// <summary>Writes may have risen since a move was admitted, so one that has stopped gaining is checked again.</summary>
+    private void CountRunning()
+    {
+        List<(MoveEntry Move, PartitionSnapshot Partition)> behind = [];
+        foreach (MoveEntry move in _round.Running)
+        {
+            if (!_round.Cluster.Partitions.TryGetValue(move.Partition, out var partition))
+            {
+                continue;
+            }
+
+            if (move.Receivers.Length > 0 && _round.Behind.TryGetValue(move.Partition, out long written))
+            {
+                partition = partition with { BytesPerSecond = written };
+                behind.Add((move, partition));
+            }
+
+            Occupy(move, partition);
+            Reserve(partition, move.Receivers.Select(id => partition.LogOn(id, move.Disk is not null)).OfType<LogSnapshot>());
+        }
+
+        foreach (var (move, partition) in behind)
+        {
+            long traffic = BrokersOf(move, partition).Max(broker => _loads[broker].BytesPerSecond);
+            if (traffic >= Rate)
+            {
+                // This replaces the report of a stall, which does not know the cause.
+                _round.Refusals.RemoveAll(remark => remark.Partition == move.Partition);
+                string text = $"{TooFast(traffic)}, which 'barnabas balance --status --throttle' sets";
+                _round.Refusals.Add(new Remark(move.Partition, text));
+            }
+        }
+
+        // A move that could not end even alone must not make the others wait for its end.
+        foreach (var (move, partition) in behind.Where(pair => TrafficOf(pair.Move, pair.Partition) >= Rate))
+        {
+            Occupy(move, partition, sign: -1);
+        }
+    }
+
+    private void Occupy(MoveEntry step, PartitionSnapshot partition, int sign = 1)
     {
         foreach (int broker in BrokersOf(step, partition))
         {
             var (slots, traffic) = _loads.GetValueOrDefault(broker);
-            _loads[broker] = (slots + SlotsOf(partition), traffic + TrafficOf(step, partition));
+            _loads[broker] = (slots + (sign * SlotsOf(partition)), traffic + (sign * TrafficOf(step, partition)));
         }
+    }
 
+    private void Reserve(PartitionSnapshot partition, IEnumerable<LogSnapshot> copies)
+    {
         foreach (LogSnapshot copy in copies)
         {
             _incoming[copy.Disk] = _incoming.GetValueOrDefault(copy.Disk) + partition.Bytes - copy.Bytes;

@@ -36,6 +36,27 @@ internal sealed class Autopilot
         return cluster.Journal.OfType<RequestEntry>().Any() ? goals with { UpTo = Goal.Leaders } : goals with { DelayMs = UnevenMs };
     }
 
+    /// <summary>The mode <c>heal</c> evens nothing out, so a broker that returns after it was replaced stays empty.</summary>
+    public static IEnumerable<Remark> Advice(Round round)
+    {
+        if (round.Goals.UpTo != Goal.Room || round.IsBusy)
+        {
+            return [];
+        }
+
+        var replicas = round.Cluster.Partitions.Values.SelectMany(static p => p.Replicas).CountBy(static id => id).ToDictionary();
+        if (!replicas.Values.Any(static count => count > 1))
+        {
+            return [];
+        }
+
+        return
+            from broker in round.Cluster.Brokers.Values
+            where !replicas.ContainsKey(broker.Id) && broker.Disks.Any(static disk => !disk.IsCordoned && !disk.IsOffline)
+            select new Remark(
+                null, $"Broker {broker.Id} has no replicas, and the mode heal evens nothing out. Run 'barnabas balance --execute'");
+    }
+
     /// <summary>The entries of work that is over, and those of a command that has moved nothing for a long time.</summary>
     public IEnumerable<JournalEntry> Obsolete(Round round)
     {

@@ -16,6 +16,9 @@ internal sealed record BalancePlan(IReadOnlyList<PlannedMove> Moves, IReadOnlyLi
     public long BusiestBytes { get; init; }
 
     public long Bytes => Moves.Sum(static move => move.Bytes);
+
+    /// <summary>Whether all that was asked for is refused. Otherwise the refusals hold up nothing else.</summary>
+    public bool IsImpossible => Refusals.Count > 0 && Moves.Count + Deferred.Count == 0;
 }
 
 /// <summary>Where a partition ends up. <c>Copies</c> has the disk of each replica that is copied.</summary>

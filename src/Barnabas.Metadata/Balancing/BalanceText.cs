@@ -15,7 +15,7 @@ internal static class BalanceText
         Goal.Heal => "to replace lost replicas",
         Goal.Drain => "to empty a broker or a disk",
         Goal.Factor => "to change the replication factor",
-        Goal.Racks => "to use more racks",
+        Goal.Racks => "to even out the racks",
         Goal.Room => $"to relieve disks that are more than {Volume.MaxPercent} % full",
         Goal.Disks => "to fill the disks evenly",
         Goal.Replicas => "to spread the replicas",
@@ -44,6 +44,11 @@ internal static class BalanceText
         foreach (var moves in plan.Moves.GroupBy(static move => move.Goal))
         {
             yield return $"Changes {Count(moves.Count(), "partition")} {Reason(moves.Key)}.";
+        }
+
+        if (plan.Refusals.Count(static remark => remark.Partition is not null) is > 0 and var refused)
+        {
+            yield return $"{Count(refused, "partition")} cannot be changed as asked.";
         }
 
         string copies = Count(plan.Moves.Sum(static move => move.Copies.Length), "replica");

@@ -125,7 +125,7 @@ internal sealed class Evening(Layout layout, Goals goals)
         && !_givers.Contains(to);
 
     private static bool MayMove(Placement p, int slot, Volume to) =>
-        p.Allows(to.Host, slot) && p.KeepsRacks(to.Host, slot) && to.IsRoomyWith(p.Needed);
+        p.Allows(to.Host, slot) && p.RackGain(to.Host, slot) >= 0 && to.IsRoomyWith(p.Needed);
 
     private double DiskGain(Volume from, Volume to, long bytes)
     {

@@ -14,6 +14,7 @@ internal sealed class Executor
     private string? _premises;
     private long? _unevenSinceMs;
     private long? _relievedMs;
+    private long _plannedMs;
     private bool _wasBusy;
 
     public MoveWatch Moves { get; } = new();
@@ -27,7 +28,10 @@ internal sealed class Executor
         if (!goals.IsCancelling)
         {
             string premises = PremisesOf(cluster, goals);
-            bool isCurrent = premises == _premises && _wasBusy;
+
+            // A move that never ends must not keep new work from being planned.
+            bool isStuck = round.Behind.Count > 0 && nowMs - _plannedMs >= MoveTrend.StallMs;
+            bool isCurrent = premises == _premises && _wasBusy && !isStuck;
             if (isCurrent)
             {
                 Advance(round, admission);
@@ -36,6 +40,7 @@ internal sealed class Executor
             if (!isCurrent || !round.IsBusy)
             {
                 _premises = premises;
+                _plannedMs = nowMs;
                 Plan(round);
                 Advance(round, admission);
             }
@@ -109,7 +114,7 @@ internal sealed class Executor
 
         if (partition.IsMoving || partition.Leader < 0 || !partition.Replicas.SequenceEqual(move.Partition.Replicas)
             || (move.Goal is not (Goal.Drain or Goal.Factor) && round.Goals.IsExcluded(name.Topic))
-            || NextStep(move, partition) is not { } step)
+            || NextStep(round.Cluster, move, partition) is not { } step)
         {
             return null;
         }
@@ -144,17 +149,20 @@ internal sealed class Executor
     /// Replaces one replica at a time, those that are out of sync first. Offline ones go together: a controller refuses a
     /// target with an unregistered broker, and on ZooKeeper it waits for all of the target to be in sync.
     /// </summary>
-    private static MoveEntry? NextStep(PlannedMove move, PartitionSnapshot partition)
+    private static MoveEntry? NextStep(ClusterSnapshot cluster, PlannedMove move, PartitionSnapshot partition)
     {
         int[] present = partition.Replicas;
-        int[] adding = [.. move.Target.Except(present)];
-        int[] removing = [.. present.Except(move.Target).OrderBy(id => (partition.Isr.Contains(id), !partition.Offline.Contains(id)))];
         var step = new MoveEntry(partition.Name, present, move.Target, move.Goal);
-        int atOnce = Math.Max(1, removing.Intersect(partition.Offline).Count());
-        var successors = removing.Zip(adding).Take(atOnce).ToDictionary();
-        if (successors.Count > 0 && adding.Length + removing.Length > 2 * successors.Count)
+        int[] next = present;
+        int atOnce = Math.Max(1, present.Except(move.Target).Intersect(partition.Offline).Count());
+        for (int count = 0; count < atOnce; count++)
         {
-            return step with { To = Array.ConvertAll(present, id => successors.GetValueOrDefault(id, id)) };
+            next = ReplaceOne(cluster, partition, next, move.Target);
+        }
+
+        if (!next.SequenceEqual(present) && !next.Order().SequenceEqual(move.Target.Order()))
+        {
+            return step with { To = next };
         }
 
         if (!present.SequenceEqual(move.Target))
@@ -168,5 +176,20 @@ internal sealed class Executor
         }
 
         return move.Partition.Leader == present[0] ? null : step;
+    }
+
+    /// <summary>Chooses the pair that is best for the racks, because the work may stop after any step.</summary>
+    private static int[] ReplaceOne(ClusterSnapshot cluster, PartitionSnapshot partition, int[] replicas, int[] target)
+    {
+        var pairs =
+            from old in replicas.Except(target)
+            from successor in target.Except(replicas)
+            orderby partition.Isr.Contains(old), !partition.Offline.Contains(old), InRackOf(successor, old) - InRackOf(old, old)
+            select Array.ConvertAll(replicas, id => id == old ? successor : id);
+        return pairs.FirstOrDefault(replicas);
+
+        int InRackOf(int broker, int except) => replicas.Count(id => id != except && RackOf(id) == RackOf(broker));
+
+        string? RackOf(int broker) => cluster.Brokers.GetValueOrDefault(broker)?.Rack;
     }
 }

@@ -6,6 +6,12 @@ internal sealed class Layout
     public Layout(ClusterSnapshot cluster, Goals goals)
     {
         Hosts = [.. cluster.Brokers.Values.OrderBy(static b => b.Id).Select((b, index) => new Host(b, index, goals))];
+        foreach (Host host in Hosts.Where(static host => host.Broker.Rack is not null))
+        {
+            host.Rack = Array.FindIndex(Hosts, first => first.Broker.Rack == host.Broker.Rack);
+        }
+
+        OpenRacks = [.. Hosts.Where(static host => host.IsOpen).GroupBy(static host => host.Rack, static (_, all) => all.ToArray())];
         Open = [.. Hosts.SelectMany(static host => host.Volumes).Where(static volume => volume.IsOpen)];
         if (Array.TrueForAll(Open, static volume => volume.Total > 0))
         {
@@ -29,8 +35,47 @@ internal sealed class Layout
     /// <summary>The volumes that may get replicas.</summary>
     public Volume[] Open { get; }
 
+    /// <summary>The brokers that may get replicas, by rack.</summary>
+    public Host[][] OpenRacks { get; }
+
     /// <summary>The largest first, since they are the hardest to place, and then by name.</summary>
     public Placement[] Partitions { get; }
+
+    /// <summary>
+    /// The volume with room for the replica in the slot, or for a further one if the slot is -1, that suits the goals
+    /// best, in their order.
+    /// </summary>
+    public Volume? BestFor(Placement p, int slot, Goal goal, Func<Placement, int, Volume, bool> helps, Host? preferred = null)
+    {
+        Volume? best = null;
+        (int, int, bool, bool, double, int, int, double) bestRank = default;
+        foreach (Volume to in Open)
+        {
+            if (!Volume.HasRoom(to.Total, to.Free, p.Needed, goal) || !helps(p, slot, to) || !p.Allows(to.Host, slot))
+            {
+                continue;
+            }
+
+            // A replica that is too small to matter to a disk goes where the counts are lowest.
+            double load = p.Bytes < Evening.NoiseBytes / 100 ? 0 : to.Bytes / Evening.NoiseBytes / to.Weight;
+            var rank = (
+                p.InRackOf(to.Host, slot, onlyLive: true),
+                p.InRackOf(to.Host, slot),
+                !to.IsRoomyWith(p.Needed),
+                to.Host != preferred,
+                load,
+                p.Topic.On[to.Host.Index],
+                to.Host.Replicas,
+                to.Load);
+            if (best is null || rank.CompareTo(bestRank) < 0)
+            {
+                best = to;
+                bestRank = rank;
+            }
+        }
+
+        return best;
+    }
 }
 
 /// <summary>A broker in a <see cref="Layout"/>.</summary>
@@ -40,6 +85,7 @@ internal sealed class Host
     {
         Broker = broker;
         Index = index;
+        Rack = index;
         foreach (DiskSnapshot disk in broker.Disks.Where(static disk => !disk.IsOffline))
         {
             Volume? volume = Volumes.Find(known => known.Holds(disk));
@@ -66,6 +112,9 @@ internal sealed class Host
     public int Id => Broker.Id;
 
     public int Index { get; }
+
+    /// <summary>The index of the first broker in its rack. A broker without a rack is alone in one.</summary>
+    public int Rack { get; set; }
 
     public bool IsOpen { get; }
 
@@ -123,15 +172,25 @@ internal sealed class Volume(Host host, DiskSnapshot first)
 
     public int? Percent => Total > 0 ? (int)Math.Round(100.0 * (Total - Free) / Total) : null;
 
-    /// <summary>Whether so many bytes fit at all, with a small reserve.</summary>
-    public static bool Fits(long total, long free, long bytes) => total <= 0 || free - bytes >= Math.Min(total / 20, 1 << 30);
+    /// <summary>Whether the plan adds to it and leaves it above the limit.</summary>
+    public bool IsOverfilled => Free < first.FreeBytes && !IsRoomyWith(0);
 
-    public bool IsRoomyWith(long bytes) => Total <= 0 || Total - Free + bytes <= Total / 100.0 * MaxPercent;
+    /// <summary>
+    /// Whether a move for this goal may add so many bytes. Only an operator's order may pass <see cref="MaxPercent"/>,
+    /// and even that leaves a small reserve.
+    /// </summary>
+    public static bool HasRoom(long total, long free, long bytes, Goal goal) => goal is Goal.Drain or Goal.Factor
+        ? total <= 0 || free - bytes >= Math.Min(total / 20, 1 << 30)
+        : IsRoomy(total, free - bytes);
+
+    public bool IsRoomyWith(long bytes) => IsRoomy(Total, Free - bytes);
 
     public bool Holds(DiskSnapshot disk) =>
         Total > 0 && disk.TotalBytes == Total && Math.Abs(disk.FreeBytes - first.FreeBytes) <= MaxDrift;
 
     public Site NextSite() => OpenSites.Count == 1 ? OpenSites[0] : OpenSites.MinBy(static site => site.Replicas)!;
+
+    private static bool IsRoomy(long total, long free) => total <= 0 || total - free <= total / 100.0 * MaxPercent;
 }
 
 /// <summary>Where a replica is: in a log directory, or somewhere on a broker that has not said where.</summary>
@@ -146,12 +205,17 @@ internal sealed class Site(Host host, Volume? volume, DiskSnapshot? disk)
     public int Replicas { get; set; }
 }
 
-/// <summary>The number of a topic's replicas, in all and by <see cref="Host.Index"/>.</summary>
+/// <summary>The number of a topic's replicas and leaders, in all and by <see cref="Host.Index"/>.</summary>
 internal sealed class TopicSpread(int hosts, bool isExcluded)
 {
     public int[] On { get; } = new int[hosts];
 
     public int Replicas { get; set; }
+
+    /// <summary>Counted by <see cref="LeaderSpread"/>, like <see cref="Partitions"/>.</summary>
+    public int[] Leaders => field ??= new int[On.Length];
+
+    public int Partitions { get; set; }
 
     public bool IsExcluded => isExcluded;
 }

@@ -5,7 +5,6 @@ internal sealed class MoveWatch
 {
     /// <summary>How long an entry may match nothing: its request may be on the way, or the metadata behind.</summary>
     private const long GraceMs = 10_000;
-    private const long StallMs = 600_000;
     private const long BackoffMs = 600_000;
     private const long RestMs = 6 * 3_600_000;
     private const long MinFreeBytes = 16 << 20;
@@ -150,11 +149,13 @@ internal sealed class MoveWatch
         if (copied != watched.Copied)
         {
             watched.Copied = copied;
-            watched.ProgressMs = round.NowMs;
+            watched.CopiedMs = round.NowMs;
         }
 
-        round.BytesLeft += Math.Max(0, (move.Receivers.Length * partition.Bytes) - copied);
-        if (ReasonToCancel(round, move, partition, isIdle: round.NowMs - watched.ProgressMs >= GraceMs) is { } reason)
+        long left = Math.Max(0, (move.Receivers.Length * partition.Bytes) - copied);
+        round.BytesLeft += left;
+        watched.Trend.Add(round.NowMs, left, partition.BytesPerSecond);
+        if (ReasonToCancel(round, move, partition, isIdle: round.NowMs - watched.CopiedMs >= GraceMs) is { } reason)
         {
             if (move.Disk is null && !CanMoveBack(partition, move.From))
             {
@@ -165,8 +166,15 @@ internal sealed class MoveWatch
             watched.IsWithdrawn = true;
             round.Cancellations.Add(move);
             round.Events.Add(new Remark(move.Partition, $"no longer moves {move.Route}, because {reason}"));
+            return;
         }
-        else if (round.NowMs - watched.ProgressMs >= StallMs)
+
+        if (watched.Trend.IsBehind)
+        {
+            round.Behind[move.Partition] = watched.Trend.BytesPerSecond;
+        }
+
+        if (watched.Trend.IsStalled)
         {
             string cause = partition.Leader < 0
                 ? "it has no leader"
@@ -214,7 +222,9 @@ internal sealed class MoveWatch
 
         public long SeenMs { get; set; } = nowMs;
 
-        public long ProgressMs { get; set; } = nowMs;
+        public long CopiedMs { get; set; } = nowMs;
+
+        public MoveTrend Trend { get; } = new();
 
         /// <summary>-1 until the move has been seen running.</summary>
         public long Copied { get; set; } = -1;

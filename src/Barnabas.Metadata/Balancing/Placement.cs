@@ -43,6 +43,8 @@ internal sealed class Placement
     /// <summary>Whether it may move although nobody has asked for it.</summary>
     public bool IsMovable => IsFree && Sites.TrueForAll(static site => site.Volume is not null);
 
+    public int MostInOneRack => Sites.Max(site => InRackOf(site.Host, -1));
+
     private bool IsFree { get; }
 
     /// <summary>Whether the broker may hold the replica in this slot, or a further one if the slot is -1.</summary>
@@ -59,21 +61,23 @@ internal sealed class Placement
         return (host.Broker.HasTieredStorage || !Partition.Topic.IsTiered) && !Partition.Offline.Contains(host.Id);
     }
 
-    /// <summary>Whether a replica other than that in the slot is in the broker's rack.</summary>
-    public bool SharesRack(Host host, int slot)
+    /// <summary>How many replicas other than that in the slot are in the broker's rack.</summary>
+    public int InRackOf(Host host, int slot, bool onlyLive = false)
     {
-        for (int other = 0; other < Sites.Count && host.Broker.Rack is not null; other++)
+        int count = 0;
+        for (int other = 0; other < Sites.Count; other++)
         {
-            if (other != slot && Sites[other].Host.Broker.Rack == host.Broker.Rack)
+            if (other != slot && Sites[other].Host.Rack == host.Rack && (!onlyLive || Sites[other].Host.Broker.IsUp))
             {
-                return true;
+                count++;
             }
         }
 
-        return false;
+        return count;
     }
 
-    public bool KeepsRacks(Host host, int slot) => !SharesRack(host, slot) || SharesRack(Sites[slot].Host, slot);
+    /// <summary>Positive if moving the replica to the broker evens out the racks, and negative if it does the opposite.</summary>
+    public int RackGain(Host host, int slot) => InRackOf(Sites[slot].Host, slot) - InRackOf(host, slot);
 
     public void Move(int slot, Volume target, Goal goal)
     {
@@ -95,7 +99,16 @@ internal sealed class Placement
         Mark(goal);
     }
 
-    public void Mark(Goal goal) => Reason = Reason < goal ? Reason : goal;
+    public void Restore(Site[] sites, Goal? reason)
+    {
+        Sites.ForEach(site => Count(site, -1));
+        Sites.Clear();
+        Sites.AddRange(sites);
+        Sites.ForEach(site => Count(site, 1));
+        Reason = reason;
+    }
+
+    private void Mark(Goal goal) => Reason = Reason < goal ? Reason : goal;
 
     private void Count(Site site, int sign)
     {

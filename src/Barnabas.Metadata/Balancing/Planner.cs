@@ -10,29 +10,8 @@ internal static class Planner
     {
         var layout = new Layout(cluster, goals);
         BrokerLoad[] before = Loads(layout);
-        var repairs = new Repairs(cluster, goals, layout);
-        List<Remark> notes = [];
-        if (repairs.CheckRacks())
-        {
-            repairs.PlaceRequired();
-            Remark? pause = goals.UpTo > Goal.Room ? ReasonToPause(layout) : null;
-            Evening? evening = goals.UpTo > Goal.Room && pause is null ? new Evening(layout, goals) : null;
-            bool hasGained = goals.UpTo >= Goal.Room;
-            while (hasGained)
-            {
-                hasGained = repairs.SpreadOverRacks() || repairs.MakeRoom() || evening?.Improve() == true;
-            }
-
-            if (evening is not null)
-            {
-                new LeaderSpread(layout, goals).Run();
-            }
-
-            notes.AddRange(pause is null ? [] : [pause]);
-            notes.AddRange(goals.UpTo >= Goal.Room ? repairs.Notes() : []);
-            notes.AddRange(evening?.Notes() ?? []);
-        }
-
+        var replacements = new Replacements(cluster, goals, layout);
+        List<Remark> notes = replacements.CheckRacks() ? Pursue(cluster, goals, layout, replacements) : [];
         BrokerLoad[] after = Loads(layout);
         PlannedMove[] moves =
         [
@@ -42,12 +21,55 @@ internal static class Planner
         var brokers = layout.Hosts.Select(host => new BrokerChange(host.Broker, before[host.Index], after[host.Index]));
         return new BalancePlan(moves, [.. brokers])
         {
-            Refusals = repairs.Refusals,
-            Deferred = repairs.Deferred,
+            Refusals = [.. replacements.Refusals],
+            Deferred = replacements.Deferred,
             Notes = notes,
             BusiestBytes = Busiest(moves),
         };
     }
+
+    /// <summary>Changes the layout, and returns the notes.</summary>
+    private static List<Remark> Pursue(ClusterSnapshot cluster, Goals goals, Layout layout, Replacements replacements)
+    {
+        replacements.FindNeeds();
+        Repairs? repairs = goals.UpTo >= Goal.Room ? new Repairs(cluster, layout) : null;
+        Evening? evening = null;
+        Remark? pause = null;
+        bool hasGained = true;
+        while (hasGained)
+        {
+            hasGained = replacements.Place() || repairs?.SpreadOverRacks() == true || repairs?.MakeRoom() == true || EvenOut();
+        }
+
+        if (evening is not null)
+        {
+            new LeaderSpread(layout, goals).Run();
+        }
+
+        bool isOrder = goals.DrainedBroker is not null || goals.Factors.Count > 0;
+        List<Remark> notes = [.. layout.Open.Where(volume => isOrder && volume.IsOverfilled).Select(Overfilled)];
+        notes.AddRange(replacements.Warnings);
+        notes.AddRange(pause is null ? [] : [pause]);
+        notes.AddRange(repairs?.Notes() ?? []);
+        notes.AddRange(evening?.Notes() ?? []);
+        return notes;
+
+        bool EvenOut()
+        {
+            if (goals.UpTo > Goal.Room && evening is null)
+            {
+                pause = ReasonToPause(layout);
+                evening = pause is null ? new Evening(layout, goals) : null;
+            }
+
+            return evening?.Improve() == true;
+        }
+    }
+
+    private static Remark Overfilled(Volume volume) => new(
+        null,
+        $"{volume.Path} of broker {volume.Host.Id} becomes {volume.Percent} % full: "
+        + $"the disks that stay below {Volume.MaxPercent} % lack room, or are in the wrong rack");
 
     /// <summary>A broker that is away may only be restarting, and the means would be wrong without it.</summary>
     private static Remark? ReasonToPause(Layout layout) =>

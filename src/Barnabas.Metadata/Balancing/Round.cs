@@ -16,6 +16,9 @@ internal sealed class Round(ClusterSnapshot cluster, Goals goals, long nowMs)
     /// <summary>The moves of earlier rounds that stay in the journal.</summary>
     public List<MoveEntry> Running { get; } = [];
 
+    /// <summary>The running moves that have stopped gaining, with the bytes per second that their partitions get.</summary>
+    public Dictionary<PartitionName, long> Behind { get; } = [];
+
     public List<MoveEntry> Starts { get; } = [];
 
     /// <summary>The directories in which brokers with several should create the new replicas.</summary>

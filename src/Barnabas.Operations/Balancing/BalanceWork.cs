@@ -100,7 +100,7 @@ internal class BalanceWork : IAsyncDisposable
         await ChangeAsync(new SettingChanges().Erase(command).Erase(last.Cluster.Journal.OfType<ThrottleEntry>())).ConfigureAwait(false);
         if (last.Refusals.Count > 0)
         {
-            throw new OperationException(["Not everything could be done:", .. BalanceText.Few(last.Refusals)]);
+            throw new OperationException(["Not everything could be done:", .. BalanceText.Few([.. last.Refusals, .. last.Waits])]);
         }
 
         return last;

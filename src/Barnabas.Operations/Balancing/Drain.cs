@@ -34,15 +34,12 @@ internal sealed record Drain(int Broker, string? Directory = null)
     public Goals GoalsIn(ClusterSnapshot cluster, long? throttle = null) =>
         Goals.Of(cluster, throttle) with { UpTo = Goal.Factor, DrainedBroker = Broker, DrainedDirectory = Directory };
 
-    /// <summary>Plans a drain that may leave behind offline partitions, and topics that the user may not describe.</summary>
-    /// <exception cref="OperationException">Another partition cannot leave.</exception>
-    public BalancePlan PlanReachable(ClusterSnapshot cluster)
+    /// <summary>Plans the drain. It leaves behind the partitions that the plan refuses.</summary>
+    /// <exception cref="OperationException">No partition can leave.</exception>
+    public BalancePlan Plan(ClusterSnapshot cluster)
     {
         BalancePlan plan = Planner.Plan(cluster, GoalsIn(cluster));
-        Remark[] errors = [.. plan.Refusals.Where(IsReachable)];
-        return errors is [] ? plan : throw new OperationException([BalanceText.Impossible, .. BalanceText.Few(errors)]);
-
-        bool IsReachable(Remark remark) => remark.Partition is { } name ? cluster.Partitions[name].Leader >= 0 : !remark.IsAboutHidden;
+        return plan.IsImpossible ? throw new OperationException([BalanceText.Impossible, .. BalanceText.Few(plan.Refusals)]) : plan;
     }
 
     /// <summary>Checks the user's rights, and keeps new replicas away.</summary>

@@ -53,17 +53,19 @@ internal sealed class DrainTool : Tool
         BalancePlan plan = PlanReport.Show(run, cluster, goals);
         if (run.Has(DryRun))
         {
-            return 0;
+            return plan.Refusals.Count == 0
+                ? 0
+                : throw new ToolException(["Not everything can be done:", .. BalanceText.Few(plan.Refusals)]);
         }
 
         var (warning, metadataDirectory) = await drain.PrepareAsync(work, cluster, plan).ConfigureAwait(false);
-        if (warning is not null)
-        {
-            run.Results.Tell(warning);
-        }
 
+        // Said first, because the cordon also stays if the drain fails or is interrupted.
+        string subject = path is null ? $"Broker {id}" : $"{path} of broker {id}";
+        string lifting = $"barnabas configs --alter --entity-type brokers --entity-name {id} --delete-config {Drain.Cordon}";
+        run.Results.Tell(warning ?? $"{subject} stays cordoned until: {lifting}");
         await work.ExecuteAsync(cluster, goals).ConfigureAwait(false);
-        run.Results.Tell(path is null ? $"Broker {id} has no replicas left." : $"{path} of broker {id} has no replicas left.");
+        run.Results.Tell($"{subject} has no replicas left.");
         if (path is null)
         {
             await RetireAsync(run, work, id).ConfigureAwait(false);
@@ -73,12 +75,6 @@ internal sealed class DrainTool : Tool
             run.Results.Tell(
                 "It still holds the metadata log. While the node is stopped, move __cluster_metadata-0 and meta.properties "
                 + "to a new directory, and set metadata.log.dir to that.");
-        }
-
-        if (warning is null)
-        {
-            run.Results.Tell(
-                $"It stays cordoned until: barnabas configs --alter --entity-type brokers --entity-name {id} --delete-config {Drain.Cordon}");
         }
 
         return 0;

@@ -12,11 +12,11 @@ namespace Barnabas.Tools.Balancing;
 /// <summary>Makes a plan and prints it; as JSON, in the format of <c>kafka-reassign-partitions</c>. Stateless.</summary>
 internal static class PlanReport
 {
-    /// <exception cref="ToolException">The goals are impossible.</exception>
+    /// <exception cref="ToolException">Nothing of the goals is possible. If a part is, carrying it out reports the rest.</exception>
     public static BalancePlan Show(Invocation run, ClusterSnapshot cluster, Goals goals)
     {
         BalancePlan plan = Planner.Plan(cluster, goals);
-        if (plan.Refusals.Count > 0)
+        if (plan.IsImpossible)
         {
             throw new ToolException([BalanceText.Impossible, .. BalanceText.Few(plan.Refusals)]);
         }

@@ -70,6 +70,57 @@ public sealed class ExecutorTests
         Assert.Contains("throttle of 128 MiB/s", Assert.Single(round.Refusals).Text);
     }
 
+    [Theory]
+    [InlineData(1, 60, "throttle of 64 MiB/s")]
+    [InlineData(2, 40, "throttle of 128 MiB/s")]
+    [InlineData(1, 40, null)]
+    public void Moves_that_the_writes_outrun_are_reported_within_a_minute(int partitions, int mebibytes, string? refusal)
+    {
+        var sketch = new Sketch(3) { Capacities = { [0] = 1 } };
+        Enumerable.Range(0, partitions).ToList().ForEach(index => sketch.Add("a", index, Sketch.GiB, 1));
+        Assert.Equal(partitions, _executor.Decide(sketch.Snapshot(), Drain, 0).Starts.Count);
+
+        Round[] rounds = [.. Enumerable.Range(1, 30).Select(step => Copying(sketch, 2 * step, mebibytes, 50 / partitions))];
+
+        Assert.Empty(rounds[5].Refusals);
+        Assert.Equal(refusal is null ? 0 : partitions, rounds[^1].Refusals.Count);
+        Assert.All(rounds[^1].Refusals, remark => Assert.Contains(refusal!, remark.Text));
+    }
+
+    [Fact]
+    public void Move_that_copies_but_never_gains_is_reported()
+    {
+        var sketch = new Sketch(3) { Capacities = { [0] = 1 } }.Add("a", 0, Sketch.GiB, 1);
+        Assert.Single(_executor.Decide(sketch.Snapshot(), Drain, 0).Starts);
+        Round[] rounds = [.. Enumerable.Range(1, 62).Select(step => Copying(sketch, 10 * step, written: 2, copied: 1))];
+        Assert.Empty(rounds[50].Refusals);
+        Assert.Contains("broker 2 is not catching up", Assert.Single(rounds[^1].Refusals).Text);
+    }
+
+    [Fact]
+    public void Move_that_the_writes_outrun_does_not_hold_up_the_others()
+    {
+        var sketch = new Sketch(3) { Capacities = { [0] = 1 } };
+        sketch.Add("a", 0, 3 * Sketch.GiB, 1).Add("a", 1, 2 * Sketch.GiB, 1).Add("b", 0, Sketch.GiB, 1);
+        Assert.Equal(2, _executor.Decide(sketch.Snapshot(), Drain, 0).Starts.Count);
+        var starts = Enumerable.Range(1, 30).SelectMany(step => Copying(sketch, 2 * step, written: 60, copied: 25).Starts);
+        Assert.Equal("b", starts.FirstOrDefault()?.Partition.Topic);
+    }
+
+    [Fact]
+    public void Heal_does_not_start_if_the_disk_has_filled_since_the_plan()
+    {
+        var sketch = new Sketch(3) { Down = { 1 }, Capacities = { [2] = 10 * Sketch.GiB } };
+        Enumerable.Range(0, 3).ToList().ForEach(index => sketch.Add("a", index, Sketch.GiB, 0, 1));
+        var heal = new Goals(Goal.Room) { Lost = [1] };
+        _executor.Decide(sketch.Snapshot(), heal, 0).Starts.ForEach(step => sketch.Move(step.Partition, step.To));
+
+        Round round = _executor.Decide(sketch.Add("b", 0, 6 * Sketch.GiB, 2).Snapshot(), heal, 1);
+
+        Assert.Empty(round.Starts);
+        Assert.Contains("does not fit into /data of broker 2", Assert.Single(round.Refusals).Text);
+    }
+
     [Fact]
     public void Lagging_replica_halves_the_rate_and_stops_optional_moves()
     {
@@ -141,6 +192,22 @@ public sealed class ExecutorTests
         Assert.Empty(pilot.GoalsFor(cluster, new Goals(), 100, 1000).Lost);
         Assert.Equal(refusal is null ? 1 : 0, pilot.GoalsFor(cluster, new Goals(), 100, 1100).Lost.Length);
         Assert.Contains(refusal ?? "none", pilot.Refusal?.Text ?? "none");
+    }
+
+    /// <summary>A round while topic a moves from broker 1 to 2. The rates are in MiB/s for each partition.</summary>
+    private Round Copying(Sketch sketch, long seconds, long written, long copied)
+    {
+        ClusterSnapshot cluster = sketch.Snapshot();
+        var copy = new LogSnapshot(cluster.Brokers[2].Disks[0], (seconds * copied) << 20);
+        var partitions = cluster.Partitions.Values.Select(p => p.Topic.Name != "a" ? p : p with
+        {
+            Replicas = [2, 1],
+            Target = [2],
+            Logs = [.. p.Logs, copy],
+            Bytes = p.Bytes + ((seconds * written) << 20),
+            BytesPerSecond = written << 20,
+        });
+        return _executor.Decide(cluster with { Partitions = partitions.ToDictionary(static p => p.Name) }, Drain, seconds * 1000);
     }
 
     private static Sketch OnTwo(int partitions, long bytes = 1000) =>

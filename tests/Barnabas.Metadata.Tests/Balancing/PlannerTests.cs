@@ -42,6 +42,69 @@ public sealed class PlannerTests
         Assert.All(plan.Brokers, broker => Assert.InRange(broker.After.Replicas, topics * 9, topics * 11));
     }
 
+    /// <summary>From the second tier on, these are 100,000 replicas. The output is for comparing two commits.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Hundred_brokers_are_evened_out_by_one_plan(int racks)
+    {
+        Sketch sketch = Grown(new Random(1), old: 80, added: 20, Tier.Choose(20, 334, 334), partitions: 100, factor: 3, racks);
+        ClusterSnapshot cluster = sketch.Snapshot();
+        TimeSpan cpu = Enumerable.Range(0, Tier.Choose(1, 1, 5)).Min(_ =>
+        {
+            TimeSpan before = Environment.CpuUsage.TotalTime;
+            Planner.Plan(cluster, new Goals());
+            return Environment.CpuUsage.TotalTime - before;
+        });
+        BalancePlan plan = sketch.Follow(new Goals());
+        TestContext.Current.TestOutputHelper!.WriteLine($"{racks} racks: {plan.Moves.Count} moves, {cpu.TotalSeconds:F3} s of CPU.");
+        double leaders = plan.Brokers.Average(static broker => broker.After.Leaders);
+        Assert.All(plan.Brokers, broker => Assert.InRange(broker.After.Leaders / leaders, 0.75, 1.25));
+        Assert.Empty(sketch.Follow(new Goals()).Moves);
+    }
+
+    [Fact]
+    public void Leaders_of_each_topic_are_spread()
+    {
+        var sketch = new Sketch(3);
+        for (int index = 0; index < 60; index++)
+        {
+            sketch.Add(index < 48 ? "archive" : "orders", index, 0, 0, 1, 2);
+        }
+
+        sketch.Follow(new Goals());
+        var leaders = sketch.Partitions.Values.CountBy(static p => (p.Topic.Name, p.Replicas[0]));
+        Assert.Equal([4, 4, 4, 16, 16, 16], leaders.Select(static pair => pair.Value).Order());
+    }
+
+    [Fact]
+    public void Three_of_four_replicas_in_one_rack_become_two()
+    {
+        var sketch = new Sketch("a", "a", "b", "b", "b").Add("a", 0, GiB, 0, 2, 3, 4);
+        Assert.Equal([0, 2, 3, 1], Assert.Single(sketch.Follow(new Goals(Goal.Room)).Moves).Target);
+    }
+
+    [Fact]
+    public void Scarce_room_heals_the_partition_with_the_fewest_copies()
+    {
+        var sketch = new Sketch(4) { Down = { 3 }, Capacities = { [1] = 11 * GiB, [2] = 20 * GiB } };
+        sketch.Add("large", 0, 9 * GiB, 0, 1, 3).Add("lonely", 0, (8 * GiB) + 1, 0, 3);
+        BalancePlan plan = sketch.Follow(new Goals(Goal.Room) { Lost = [3] });
+        Assert.Equal("lonely", Assert.Single(plan.Moves).Partition.Topic.Name);
+        Assert.Contains("large-0 is not healed", $"{Assert.Single(plan.Refusals)}");
+    }
+
+    [Fact]
+    public void Drain_passes_the_limit_only_if_no_other_disk_has_room()
+    {
+        var sketch = new Sketch(3) { Capacities = { [1] = 10 * GiB, [2] = 100 * GiB } };
+        sketch.Add("a", 0, 9 * GiB, 0).Add("a", 1, 9 * GiB, 0).Add("b", 0, 70 * GiB, 2);
+        BalancePlan plan = sketch.Follow(new Goals(Goal.Factor) { DrainedBroker = 0 });
+        Assert.Equal([2, 1], plan.Moves.Select(static move => move.Target[0]));
+        Assert.Contains("of broker 1 becomes 90 % full", Assert.Single(plan.Notes).Text);
+    }
+
     [Fact]
     public void Impossible_goals_name_the_partition_and_the_reason()
     {
@@ -49,6 +112,7 @@ public sealed class PlannerTests
         var lower = new Goals(Goal.Factor) { Factors = new Dictionary<string, int> { ["a"] = 1 } };
         Refused("a-0 needs 2 brokers", new Sketch(2).Add("a", 0, GiB, 0, 1), drain);
         Refused("a-0 needs 5 GiB", new Sketch(2) { Capacities = { [1] = GiB } }.Add("a", 0, 5 * GiB, 0), drain);
+        Refused("a-0 needs 3 brokers", new Sketch(2).Add("a", 0, GiB, 0), lower with { Factors = new Dictionary<string, int> { ["a"] = 3 } });
         Refused("a-0 has no leader", new Sketch(2) { Down = { 0 } }.Add("a", 0, GiB, 0), drain);
         Refused("Broker 1 has no rack", new Sketch("x", null).Add("a", 0, GiB, 0), new Goals());
         Refused("tiered", new Sketch(2).Add("a", 0, GiB, 0).Change(static p => p with { Topic = p.Topic with { IsTiered = true } }), drain);
@@ -94,9 +158,9 @@ public sealed class PlannerTests
     }
 
     /// <summary>Topics whose sizes differ by up to thirty times, placed in turn on the old brokers.</summary>
-    private static Sketch Grown(Random random, int old, int added, int topics, int partitions, int factor)
+    private static Sketch Grown(Random random, int old, int added, int topics, int partitions, int factor, int racks = 0)
     {
-        var sketch = new Sketch(old + added);
+        var sketch = new Sketch([.. Enumerable.Range(0, old + added).Select(id => racks == 0 ? null : $"r{id % racks}")]);
         for (int topic = 0; topic < topics; topic++)
         {
             double bytes = Math.Pow(30, random.NextDouble()) * GiB / 4;
@@ -144,12 +208,12 @@ public sealed class PlannerTests
             {
                 int[] chosen = sketch.Partitions[partition.Name].Replicas;
                 Assert.Contains(valid, set => set.SequenceEqual(chosen.Order()));
-                Assert.Equal(valid.Max(RacksOf), RacksOf(chosen));
+                Assert.Equal(valid.Min(CrowdingOf), CrowdingOf(chosen));
             }
         }
 
         Assert.Empty(sketch.Follow(goals).Moves);
 
-        int RacksOf(int[] set) => set.DistinctBy(id => racks[id]).Count();
+        int CrowdingOf(int[] set) => set.CountBy(id => racks[id] ?? "").Sum(static rack => rack.Value * rack.Value);
     }
 }

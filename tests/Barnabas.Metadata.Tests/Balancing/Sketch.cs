@@ -57,9 +57,16 @@ internal sealed class Sketch(params string?[] racks)
         BalancePlan plan = Planner.Plan(Snapshot(), goals);
         foreach (PlannedMove move in plan.Moves)
         {
-            Partitions[move.Partition.Name] = move.Partition with { Replicas = move.Target, Isr = move.Target };
+            Move(move.Partition.Name, move.Target);
         }
 
         return plan;
+    }
+
+    /// <summary>New replicas are in sync at once, and those that lag go on lagging.</summary>
+    public void Move(PartitionName name, int[] target)
+    {
+        PartitionSnapshot old = Partitions[name];
+        Partitions[name] = old with { Replicas = target, Isr = [.. target.Except(old.Replicas.Except(old.Isr))] };
     }
 }

@@ -138,6 +138,43 @@ public sealed class BalanceToolsTests
     }
 
     [Fact]
+    public async Task Mode_heal_suggests_balancing_for_an_empty_broker()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = 2, InMemoryDisk = true });
+        (await kafka.Admin.CreateTopicsAsync([new NewTopic("a") { Assignments = [[1], [1]] }])).EnsureSuccess();
+        await RunAsync(kafka, "configs", $"{Defaults} barnabas.balancer.mode=heal");
+        const string Advice = "Broker 2 has no replicas, and the mode heal evens nothing out. Run 'barnabas balance --execute'";
+        await Poll.UntilAsync(Advice, Bound, async () => (await RunAsync(kafka, "why", "balancer")).Contains(Advice), 500);
+    }
+
+    [Fact]
+    public async Task Drain_of_a_dead_broker_moves_what_it_can_and_says_how_to_give_up_the_rest()
+    {
+        Tier.RequireAll();
+        await using var kafka = await ThreeBrokers.StartAsync("a");
+        NewTopic[] topics = [new("orders") { Assignments = [[1, 3], [3, 2]] }, new("scratch") { Assignments = [[3]] }];
+        (await kafka.Admin.CreateTopicsAsync(topics)).EnsureSuccess();
+        await kafka.Node(3).StopAsync();
+        await Poll.UntilAsync("broker 3 is fenced", Bound, () => kafka.Node(1).Broker.Image.Cluster.Broker(3)!.Fenced
+            && kafka.Node(2).Broker.Image.Cluster.Broker(3)!.Fenced);
+
+        Assert.Contains("1 partition cannot be changed", await FailAsync(kafka, "drain", "--broker 3 --dry-run"));
+        Assert.Equal(3, ReplicasOn(kafka, 3));
+        Assert.Matches("scratch-0 has no leader.*give up its records", await FailAsync(kafka, "drain", "--broker 3 --unregister"));
+        await Poll.UntilAsync("only scratch is left", Bound, () => ReplicasOn(kafka, 3) == 1 && Leftovers(kafka) is []);
+        Assert.NotNull(kafka.Broker.Image.Cluster.Broker(3));
+
+        using var directory = new TemporaryDirectory();
+        string file = Path.Combine(directory.Path, "move.json");
+        File.WriteAllText(file, """{"version":1,"partitions":[{"topic":"scratch","partition":0,"replicas":[1]}]}""");
+        await RunAsync(kafka, "reassign-partitions", $"--execute --reassignment-json-file {file}");
+        await RunAsync(kafka, "leader-election", "--election-type unclean --topic scratch --partition 0");
+        await RunAsync(kafka, "reassign-partitions", $"--execute --additional --reassignment-json-file {file}");
+        await Poll.UntilAsync("scratch has moved", Bound, () => ReplicasOn(kafka, 3) == 0);
+        Assert.Contains("Broker 3 is unregistered", await RunAsync(kafka, "drain", "--broker 3 --unregister"));
+    }
+
+    [Fact]
     public async Task Missing_rights_stop_a_drain_before_it_changes_anything()
     {
         Tier.RequireAll();

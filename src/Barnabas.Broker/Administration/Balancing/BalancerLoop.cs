@@ -93,6 +93,7 @@ internal sealed class BalancerLoop(NodeContext node, Func<MetadataImage> image, 
         };
         Round round = await balancer.StepAsync(cluster, pilot.GoalsFor(cluster, settings, healAfterMs, NowMs)).ConfigureAwait(false);
         round.Refusals.InsertRange(0, pilot.Refusal is { } refusal ? [refusal] : []);
+        round.Notes = [.. Autopilot.Advice(round), .. round.Notes];
         report.OnRound(mode, round);
         await new SettingChanges().Erase(pilot.Obsolete(round)).SendAsync(brokers, cluster.Controller).ConfigureAwait(false);
         if (round.IsBusy || cluster.Journal.OfType<RequestEntry>().Any())
