@@ -10,7 +10,12 @@ public sealed class FirstSegmentTests : IDisposable
     private const long Hour = 3600_000;
 
     private static readonly Guid TopicId = new("01234567-89ab-cdef-0123-456789abcdef");
-    private static readonly LogConfig Config = new() { SegmentBytes = Batch.Of(1).Length, RetentionMs = Hour };
+    private static readonly LogConfig Config = new()
+    {
+        SegmentBytes = Batch.Of(1).Length,
+        RetentionMs = Hour,
+        MessageTimestampAfterMaxMs = long.MaxValue,
+    };
 
     private readonly TemporaryDirectory _root = new();
 
@@ -133,12 +138,27 @@ public sealed class FirstSegmentTests : IDisposable
         Assert.Null(log.Damage.From);
     }
 
-    private static PartitionLog Fill(LogManager manager, int segments)
+    [Fact]
+    public void Log_with_timestamps_in_microseconds_opens_with_its_hole()
+    {
+        using (LogManager first = Open())
+        {
+            Fill(first, 3, timestamp: Batch.Time * 1000);
+            first.Shutdown(1);
+        }
+
+        Delete($"{0:D20}.log");
+        using LogManager manager = Open();
+
+        Assert.Equal([(0L, 1L)], manager.Logs.Single().Damage.HolesAfter(0));
+    }
+
+    private static PartitionLog Fill(LogManager manager, int segments, long timestamp = Batch.Time)
     {
         PartitionLog log = manager.GetOrCreate(new TopicPartition("t", 0), TopicId, Config);
         for (int i = 0; i < segments; i++)
         {
-            Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(1), 0).ErrorCode);
+            Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(1, timestamp), 0).ErrorCode);
         }
 
         Assert.Equal(ErrorCode.None, log.Flush());

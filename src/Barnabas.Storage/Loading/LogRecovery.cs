@@ -103,8 +103,8 @@ internal sealed class LogRecovery(
                 empty.Create(preallocate: 0);
                 empty.BecomeInactive();
 
-                // A young segment would keep retention from all later ones.
-                _context.Disk.SetLastModified(empty.Log.Path, next.LargestTimestamp);
+                // A young segment would keep retention from all later ones. A record's timestamp may be no time that a file can have.
+                _context.Disk.SetLastModified(empty.Log.Path, Math.Min(next.LargestTimestamp, _context.Now));
             });
         }
 
