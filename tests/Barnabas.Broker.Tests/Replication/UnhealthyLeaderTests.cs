@@ -330,6 +330,31 @@ public sealed class UnhealthyLeaderTests
         Assert.Equal(otherDisk.ReadFile(Segment), _disk.ReadFile(Segment));
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(0, true)]
+    public async Task Follower_without_its_first_segment_copies_its_log_again_only_if_the_leader_has_that(long leaderStart, bool copies)
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var leader = await site.StartBrokerAsync(1);
+        var follower = await StartAsync(site, 2, _disk);
+        await CreateAndWriteAsync(leader);
+        follower.Partitions.FindReplica(Topic, 0, out var replica);
+        replica!.Log.Roll();
+        await QuorumSite.UntilWrittenAsync(leader, Topic);
+        await QuorumSite.UntilWrittenAsync(leader, Topic);
+        await follower.StopAsync();
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 1);
+        Assert.Equal(ErrorCode.None, leader.Partitions.FindTopic(Topic, Guid.Empty)!.Find(0)!.Log.DeleteRecords(leaderStart));
+
+        _disk.DeleteFile(Segment);
+        await StartAsync(site, 2, _disk);
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);
+
+        Assert.Equal(copies, _disk.Directories(QuorumSite.DataDirectory).Any(static name => name.EndsWith("-stray", StringComparison.Ordinal)));
+    }
+
     private static void SpoilLastBatch(MemoryDisk disk)
     {
         using var file = disk.Open(Segment, create: false);

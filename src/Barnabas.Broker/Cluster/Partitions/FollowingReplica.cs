@@ -109,6 +109,21 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     public ErrorCode Restart(RemoteSegment segment, SegmentEndState endState, long logStart, int leaderEpoch) =>
         Truncated(Log.Tiering.RestartAfter(segment, endState, logStart, leaderEpoch));
 
+    /// <summary>
+    /// Moves the log start past a hole that begins there and ends by the leader's start. It passes no records, because they
+    /// have not been compared with the leader's yet.
+    /// </summary>
+    public void SkipDeletedHole(long leaderStart)
+    {
+        foreach ((long from, long end) in (Log.Damage.HolesAfter(0) ?? []).Order())
+        {
+            if (from <= Log.LogStartOffset && end <= leaderStart)
+            {
+                FollowLogStart(end);
+            }
+        }
+    }
+
     private void FollowLogStart(long logStart)
     {
         if (logStart > Log.LogStartOffset)

@@ -142,6 +142,12 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
         var log = partition.Log;
         if (log.Damage.From is not { } from || !_followsFromDamage)
         {
+            lock (_gate)
+            {
+                // The leader is about to hear of all records.
+                _followsFromDamage &= _state?.LeaderEpoch != leaderEpoch;
+            }
+
             return ErrorCode.None;
         }
 
