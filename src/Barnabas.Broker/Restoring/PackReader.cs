@@ -101,7 +101,9 @@ internal sealed class PackReader(IObjectStore store, PackSource source, Cancella
                     continue;
                 }
 
-                byte[] buffer = spare.Length < pack.Size ? new byte[pack.Size] : spare;
+                // Full packs differ a little in size, and each larger one would need a new buffer.
+                int size = pack.Size > PackWriter.PackBytes / 2 ? Math.Max(pack.Size, PackWriter.PackBytes) : pack.Size;
+                byte[] buffer = spare.Length < pack.Size ? new byte[size] : spare;
                 ahead.Enqueue(new Download(pack.Name, ranges, buffer, _packs.TryReadAsync(pack, ranges, buffer)));
                 if (ahead.Count == MaxDownloads)
                 {
@@ -120,7 +122,8 @@ internal sealed class PackReader(IObjectStore store, PackSource source, Cancella
     private ObjectStoreException Damaged(string name) => new(
         StoreFault.Unreadable,
         $"{_packs.KeyOf(name)} in {store.Location} is missing or damaged. Put an intact copy in its place. If you have none, delete "
-        + "it: a running cluster then saves those logs anew, and a restore that you start over with --accept-loss does without it.");
+        + "it. A running cluster then saves those logs anew. To restore a lost one without it, empty the directories of all "
+        + "nodes, and start over with a new --cluster-id, --force and --accept-loss.");
 
     private sealed record Download(string Name, PackRange[] Ranges, byte[] Buffer, Task<bool> IsIntact);
 }

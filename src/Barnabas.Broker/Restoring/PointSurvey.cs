@@ -48,7 +48,7 @@ internal static class PointSurvey
         var own = audit.Copies.Where(one => states.ContainsKey(one.Key)).ToDictionary();
         await foreach (var (range, batches) in new PackReader(store, audit.Source, cancellation).ReadAsync(own).ConfigureAwait(false))
         {
-            states[range.Key].Add(batches);
+            states[range.Key].Add(range, batches);
         }
 
         return facts with

@@ -18,8 +18,9 @@ internal sealed class StateReplay(string topic)
     private readonly Dictionary<long, Dictionary<OffsetKey, CommittedOffset>> _pending = [];
     private readonly ShareStateTable _queues = new();
     private readonly ArrayBufferWriter<byte> _schemas = new();
+    private long _end;
 
-    public void Add(ReadOnlyMemory<byte> batches)
+    public void Add(PackRange range, ReadOnlyMemory<byte> batches)
     {
         if (topic == InternalTopicSettings.Schemas)
         {
@@ -27,6 +28,13 @@ internal sealed class StateReplay(string topic)
             return;
         }
 
+        if (range.Start > _end)
+        {
+            // Their markers may be among the missing offsets, and they must not take the outcome of a later transaction.
+            _pending.Clear();
+        }
+
+        _end = range.End;
         foreach (ReadOnlyMemory<byte> batch in SavedBatches.Each(batches))
         {
             var header = new RecordBatchHeader(batch.Span);

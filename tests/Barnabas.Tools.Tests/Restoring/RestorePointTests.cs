@@ -178,7 +178,8 @@ public sealed class RestorePointTests
         await site.NextPointAsync();
         await site.Kafka.Node(3).StopAsync();
         long stoppedAt = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        await site.UntilPromisedAsync("three intervals", now => now.GetProperty("backupTime").GetInt64() > stoppedAt + 1000, "--point latest");
+        string list = Assert.Single(site.Files("points.json"));
+        await Poll.UntilAsync("a round five intervals later", LostCluster.Bound, () => LastRoundOf(list) > stoppedAt + 1000);
         await using var producer = site.Kafka.CreateProducer<string, string>();
         await LostCluster.SendAsync(producer, Plain, "p2");
 
@@ -259,6 +260,14 @@ public sealed class RestorePointTests
 
     private static long EndOf(JsonElement promise, string topic) =>
         promise.GetProperty("partitions").EnumerateArray().Single(row => row.GetProperty("topic").GetString() == topic).GetProperty("end").GetInt64();
+
+    /// <summary>A dry run does not tell it: for 30 seconds, it gives the time of a stopped broker's last heartbeat.</summary>
+    private static long LastRoundOf(string list)
+    {
+        using var file = new FileStream(list, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var json = JsonDocument.Parse(file);
+        return json.RootElement.GetProperty("latest").GetProperty("takenAtMs").GetInt64();
+    }
 
     private static Task<ToolResult> VerifyAsync(LostCluster site, string servers) =>
         OurTool.RunAsync("restore", ["--config", site.WriteConfiguration(1), "--verify", "--bootstrap-server", servers]);
