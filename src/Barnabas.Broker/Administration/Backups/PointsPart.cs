@@ -11,6 +11,7 @@ using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.History;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tiering.Stores;
+using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Backups;
@@ -179,7 +180,9 @@ internal sealed class PointsPart : BackgroundPart
         }
 
         _tier.Problems.OnFailed(TieringWork.Points, partition: null, failure);
-        return _interval;
+
+        // A whole interval would let the last point outgrow the bound after an outage of half a minute.
+        return ExponentialBackoff.After(_failures - QuickRetries, 2 * Tick, _interval);
     }
 
     /// <summary>Only a yes is remembered, because a no leads to a deletion.</summary>
