@@ -59,6 +59,19 @@ internal sealed class LogProducers(LogState state, LogAppends appends)
         return isKnown;
     }
 
+    /// <summary>Whether this sequence is the next of a known producer. Also false if finding out would mean waiting for the disk.</summary>
+    public bool Expects(long producerId, short epoch, int sequence)
+    {
+        if (appends.Activity.WritesHang || !state.AppendLock.TryEnter(LogAppends.LockTimeoutMs))
+        {
+            return false;
+        }
+
+        bool isExpected = state.Producers.Expects(producerId, epoch, sequence);
+        state.AppendLock.Exit();
+        return isExpected;
+    }
+
     /// <summary>Does nothing while a write hangs.</summary>
     public void Evict(int count)
     {

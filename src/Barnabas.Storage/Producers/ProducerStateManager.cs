@@ -63,6 +63,10 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
         return Admissions.Ask(producerId, epoch, firstSequence, now);
     }
 
+    /// <summary>Whether this sequence is the next of a known producer.</summary>
+    public bool Expects(long producerId, short epoch, int sequence) =>
+        _producers.TryGetValue(producerId, out ProducerStateEntry? entry) && IsInSequence(entry, epoch, sequence);
+
     /// <summary>Checks whether a batch with a producer id may be appended. It does not need its offsets yet.</summary>
     public ProducerCheck Check(ReadOnlyMemory<byte> batch, AppendOrigin origin)
     {

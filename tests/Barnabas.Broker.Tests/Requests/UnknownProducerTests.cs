@@ -87,6 +87,29 @@ public sealed class UnknownProducerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_known_producer_is_told_to_retry_the_batches_behind_a_refused_one()
+    {
+        KafkaBroker follower = await StartAsync(2);
+        await CreateAsync("orders", 1, 2);
+        Assert.Equal(ErrorCode.None, await SendAsync("orders", 7, 0));
+        await follower.StopAsync();
+        Partition partition = PartitionOf(_broker, "orders");
+        await QuorumSite.UntilAsync(() => !partition.IsInSync(2));
+        partition.Configure(partition.Log.Config, minInSyncReplicas: 2);
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, await SendAsync("orders", 7, 1, acks: -1));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, await SendAsync("orders", 7, 2));
+        Assert.Equal(ErrorCode.None, await SendAsync("orders", 7, 1));
+
+        // An outdated note delays no batch that is in order, and hides a real gap only once.
+        Assert.Equal(ErrorCode.NotEnoughReplicas, await SendAsync("orders", 7, 1, acks: -1));
+        Assert.Equal(ErrorCode.None, await SendAsync("orders", 7, 2));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, await SendAsync("orders", 7, 3, acks: -1));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, await SendAsync("orders", 7, 4));
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, await SendAsync("orders", 7, 4));
+    }
+
+    [Fact]
     public async Task A_batch_that_grows_when_it_is_recompressed_waits_for_room_and_is_not_overtaken()
     {
         await CreateAsync("orders", 1);

@@ -164,7 +164,8 @@ internal sealed class LoadedCluster : IAsyncDisposable
         Assert.DoesNotContain(created.Failures, static failure => failure.Value.Code != ErrorCode.TopicAlreadyExists);
         SentRecords ours = new(Partitions), theirs = new(Partitions);
         _loads.Add(new(new BarnabasClient(_bootstrap, "ours", ours), ours, _isHeavy, groups));
-        _loads.Add(new(new LibrdkafkaClient(_bootstrap, "theirs", theirs), theirs, _isHeavy, "librdkafka"));
+        bool hasApache = Nodes.Any(static node => node.Kind != BrokerKind.Barnabas);
+        _loads.Add(new(new LibrdkafkaClient(_bootstrap, "theirs", theirs, hasApache), theirs, _isHeavy, "librdkafka"));
         await GoOnAsync();
         await AwaitInSyncAsync();
     }

@@ -5,6 +5,7 @@ internal sealed class GroupProgress(SentRecords records, string name)
 {
     private readonly Lock _lock = new();
     private readonly long[] _read = new long[records.Partitions];
+    private readonly long[] _distinct = new long[records.Partitions];
     private readonly long[] _committed = new long[records.Partitions];
 
     public string Name => name;
@@ -13,9 +14,11 @@ internal sealed class GroupProgress(SentRecords records, string name)
     {
         lock (_lock)
         {
-            if (value != records.ValueAt(partition, offset))
+            long number = value / records.Partitions;
+            long expected = records.MayRepeat ? Math.Min(number, _distinct[partition]) : offset;
+            if (value != records.ValueAt(partition, expected))
             {
-                records.Failures.Add($"{name}: offset {offset} of partition {partition} has record {value} instead of {records.ValueAt(partition, offset)}");
+                records.Failures.Add($"{name}: offset {offset} of partition {partition} has record {value} instead of {records.ValueAt(partition, expected)}");
             }
             else if (offset < _committed[partition] || offset > _read[partition])
             {
@@ -23,6 +26,7 @@ internal sealed class GroupProgress(SentRecords records, string name)
             }
 
             _read[partition] = Math.Max(_read[partition], offset + 1);
+            _distinct[partition] = Math.Max(_distinct[partition], number + 1);
         }
     }
 
@@ -35,12 +39,12 @@ internal sealed class GroupProgress(SentRecords records, string name)
         }
     }
 
-    /// <summary>Whether the group has read each partition up to this offset.</summary>
+    /// <summary>Whether the group has read this many different records of each partition.</summary>
     public bool HasReached(long[] ends)
     {
         lock (_lock)
         {
-            return ends.Zip(_read).All(static pair => pair.Second >= pair.First);
+            return ends.Zip(_distinct).All(static pair => pair.Second >= pair.First);
         }
     }
 

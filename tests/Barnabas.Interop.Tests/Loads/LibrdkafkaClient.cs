@@ -12,10 +12,12 @@ internal sealed class LibrdkafkaClient : ILoadClient
     private readonly string _bootstrap;
     private readonly string _topic;
     private readonly SentRecords _records;
+    private readonly bool _meetsApache;
     private readonly IProducer<Null, long> _producer;
 
-    public LibrdkafkaClient(string bootstrap, string topic, SentRecords records)
+    public LibrdkafkaClient(string bootstrap, string topic, SentRecords records, bool meetsApache)
     {
+        _meetsApache = meetsApache;
         _bootstrap = bootstrap;
         _topic = topic;
         _records = records;
@@ -89,12 +91,16 @@ internal sealed class LibrdkafkaClient : ILoadClient
         }
     }
 
-    /// <summary>librdkafka sends its unacknowledged records again in a new epoch, where no broker can recognize them (its issue 4953).</summary>
+    /// <summary>
+    /// librdkafka sends its unacknowledged records again in a new epoch, where no broker can recognize them (its issue 4953).
+    /// A new leader of Apache Kafka can cause that. Ours must not.
+    /// </summary>
     private void NoteEpochBump(object client, LogMessage message)
     {
         if (message.Message.Contains("epoch bump", StringComparison.Ordinal))
         {
             _records.Failures.AddClue($"librdkafka may have doubled records itself: {message.Message}");
+            _records.MayRepeat = _meetsApache;
         }
     }
 

@@ -9,8 +9,12 @@ internal sealed class SentRecords(int partitions)
     private readonly Lock _lock = new();
     private readonly long[] _sent = new long[partitions];
     private readonly long[] _acknowledged = new long[partitions];
+    private volatile bool _mayRepeat;
 
     public int Partitions => partitions;
+
+    /// <summary>Whether the producer has said that it sends records again as new ones. They must still all be there, and in order.</summary>
+    public bool MayRepeat { get => _mayRepeat; set => _mayRepeat = value; }
 
     public long Sent => Sum(_sent);
 
@@ -51,7 +55,7 @@ internal sealed class SentRecords(int partitions)
         {
             long reported = _acknowledged[partition]++;
             long expected = value / partitions ?? reported;
-            if (offset != expected && offset != -1)
+            if (offset != -1 && (MayRepeat ? offset < expected : offset != expected))
             {
                 Failures.Add($"Record {expected} of partition {partition} was acknowledged at offset {offset}");
             }

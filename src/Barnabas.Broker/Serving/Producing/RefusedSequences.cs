@@ -75,7 +75,11 @@ internal sealed class RefusedSequences(MemoryBudget memory)
 
             // Sequences wrap around.
             int ahead = (batch.Sequence - refused.Sequence) & int.MaxValue;
-            return batch.Epoch == refused.Epoch && ahead is > 0 and < int.MaxValue / 2 && !log.Producers.Knows(batch.ProducerId);
+            bool isBehindRefused = batch.Epoch == refused.Epoch && ahead is > 0 and < int.MaxValue / 2;
+
+            // A log that knows the producer would answer OUT_OF_ORDER_SEQUENCE_NUMBER. At that, librdkafka sends all its open
+            // batches again in a new epoch, and so doubles those that an earlier leader has written.
+            return isBehindRefused && !log.Producers.Expects(batch.ProducerId, batch.Epoch, batch.Sequence);
         }
     }
 
