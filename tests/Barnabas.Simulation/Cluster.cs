@@ -23,7 +23,7 @@ internal sealed class Cluster
         Nodes = [.. Enumerable.Range(0, Settings.Voters + Settings.Observers).Select(id => new SimulatedNode(id, VotersOf(id), this, new Random(_random.Next())))];
         Network = new SimulatedNetwork(this, new Random(_random.Next()));
         _operator = new Operator(this, new Random(_random.Next()));
-        Ledger = new Ledger(Nodes, VotersOf(0));
+        Ledger = new Ledger(Nodes, VotersOf(0), 0, ReplayedState.Empty);
     }
 
     public EventQueue Events { get; } = new();
@@ -40,6 +40,9 @@ internal sealed class Cluster
 
     public Ledger Ledger { get; }
 
+    /// <summary>Null until the quorum is recovered from one node.</summary>
+    public LostMajority? Loss { get; private set; }
+
     /// <summary>Runs a seed from beginning to end, or to the first broken promise.</summary>
     /// <param name="seed">Decides everything that happens.</param>
     /// <param name="sabotage">A mistake that the nodes make.</param>
@@ -49,7 +52,7 @@ internal sealed class Cluster
         var cluster = new Cluster(seed, sabotage, log);
         try
         {
-            cluster.Live();
+            cluster.Live(losesMajority: seed % 5 == 0);
             return new Outcome(seed, cluster.Trace.Hash, null);
         }
         catch (Exception e) when (e is InvariantException or InvalidOperationException)
@@ -84,7 +87,32 @@ internal sealed class Cluster
         return cluster.Events.Now - died;
     }
 
-    private void Live()
+    public Ledger LedgerAt(long offset) => offset >= Loss?.Start ? Loss.Ledger : Ledger;
+
+    public void AppendSomewhere()
+    {
+        foreach (SimulatedNode leader in Nodes.Where(n => n.IsLeader))
+        {
+            leader.Append(1 + _random.Next(5));
+        }
+    }
+
+    /// <summary>Ends all faults of the network and of these nodes, and starts them.</summary>
+    public void HealAll(IEnumerable<SimulatedNode> nodes)
+    {
+        Network.Heal();
+        foreach (SimulatedNode node in nodes)
+        {
+            node.CrashAfter(-1);
+            node.Disk.IsFull = false;
+            if (!node.IsRunning)
+            {
+                node.Start();
+            }
+        }
+    }
+
+    private void Live(bool losesMajority)
     {
         foreach (SimulatedNode node in Nodes)
         {
@@ -95,8 +123,21 @@ internal sealed class Cluster
         Every(() => 1 + _random.Next(5000), () => Pick(Nodes).Snapshot());
         Every(() => 1 + _random.Next(2 * Settings.MeanTimeBetweenFaults), Fail);
         Every(() => 1 + _random.Next(2 * Settings.MeanTimeBetweenVoterChanges), _operator.ChangeVoters);
+        Events.RunUntil(Chaos / 2);
+        if (losesMajority && Nodes.Where(static node => node.Disk.SyncedEndOffset > 0).ToArray() is [_, ..] survivors)
+        {
+            Loss = new LostMajority(this, Pick(survivors));
+        }
+
         Events.RunUntil(Chaos);
-        Recover();
+        if (Loss is null)
+        {
+            Recover();
+        }
+        else
+        {
+            Loss.Settle();
+        }
     }
 
     private void Every(Func<long> pause, Action action) => Events.In(pause(), () =>
@@ -107,14 +148,6 @@ internal sealed class Cluster
             Every(pause, action);
         }
     });
-
-    private void AppendSomewhere()
-    {
-        foreach (SimulatedNode leader in Nodes.Where(n => n.IsLeader))
-        {
-            leader.Append(1 + _random.Next(5));
-        }
-    }
 
     private void Fail()
     {
@@ -148,7 +181,7 @@ internal sealed class Cluster
             case 6 when node.IsRunning:
                 node.Do((machine, now) => machine.Resign(now));
                 break;
-            case 7:
+            case 7 when Loss is null:
                 _operator.ReplaceDisk(node);
                 break;
             case 8 when node.IsRunning:
@@ -189,16 +222,7 @@ internal sealed class Cluster
         }
 
         SimulatedNode[] alive = [.. Nodes.Except(dead)];
-        foreach (SimulatedNode node in alive)
-        {
-            node.CrashAfter(-1);
-            node.Disk.IsFull = false;
-            if (!node.IsRunning)
-            {
-                node.Start();
-            }
-        }
-
+        HealAll(alive);
         long before = Ledger.EndOffset;
         for (long time = Chaos; time < Chaos + Recovery; time += 1000)
         {

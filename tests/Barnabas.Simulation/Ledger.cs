@@ -5,18 +5,18 @@ using Barnabas.Raft.Voters;
 namespace Barnabas.Simulation;
 
 /// <summary>Everything that was ever committed, and who led when. Every node has to agree with it, whatever happens.</summary>
-internal sealed class Ledger(IReadOnlyList<SimulatedNode> nodes, VoterState formatted)
+internal sealed class Ledger(IReadOnlyList<SimulatedNode> nodes, VoterState formatted, long start, ReplayedState initial)
 {
     private readonly List<ReplicatedBatch> _committed = [];
 
     /// <summary>The epoch of the leader that committed each batch. A leader commits up to a batch of its own.</summary>
     private readonly List<int> _committedIn = [];
 
-    private readonly Dictionary<long, ReplayedState> _states = new() { [0] = ReplayedState.Empty };
+    private readonly Dictionary<long, ReplayedState> _states = new() { [start] = initial };
     private readonly Dictionary<int, int> _leaders = [];
     private readonly Dictionary<int, long> _epochStarts = [];
 
-    public long EndOffset => _committed.Count == 0 ? 0 : _committed[^1].EndOffset;
+    public long EndOffset => _committed.Count == 0 ? start : _committed[^1].EndOffset;
 
     /// <summary>A node says that everything below <paramref name="highWatermark"/> is committed. What it has there must be what others have.</summary>
     public void OnCommit(SimulatedNode node, long from, long highWatermark)

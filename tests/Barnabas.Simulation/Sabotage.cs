@@ -31,4 +31,7 @@ internal enum Sabotage
 
     /// <summary>Makes a node a voter that may have nothing yet.</summary>
     AddVoterAtOnce,
+
+    /// <summary>Recovers the quorum in an epoch that the other nodes cannot tell from an ordinary one.</summary>
+    RecoverInTheNextEpoch,
 }

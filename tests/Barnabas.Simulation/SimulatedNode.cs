@@ -43,6 +43,8 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
 
     public string State => _machine is null ? "down" : $"{_machine.Role} {_machine.Leader} end {_machine.Log.End} committed {_highWatermark}";
 
+    private Ledger Ledger => cluster.LedgerAt(Disk.Start.Offset);
+
     public void Start()
     {
         Life++;
@@ -124,7 +126,16 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
             return;
         }
 
-        input(machine, cluster.Events.Now);
+        try
+        {
+            input(machine, cluster.Events.Now);
+        }
+        catch (OutdatedLogException) when (cluster.Loss?.Includes(this) == false)
+        {
+            Kill();
+            return;
+        }
+
         foreach (QuorumEffect effect in machine.TakeEffects())
         {
             if (_crashIn >= 0 && _crashIn-- == 0)
@@ -227,14 +238,15 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
                     throw new InvariantException($"node {id} went back from epoch {Disk.Election.LeaderEpoch} to {save.State.LeaderEpoch}");
                 }
 
+                cluster.Loss?.OnElection(this, save.State.LeaderEpoch);
                 Disk.Save(save.State);
                 break;
             case AppendLeaderChange change:
-                cluster.Ledger.OnEpoch(change);
+                Ledger.OnEpoch(change);
                 Disk.Append(Batches.Of(change, id));
                 break;
             case AppendVoters change:
-                cluster.Ledger.OnVoters(this, change);
+                Ledger.OnVoters(this, change);
                 Disk.Append(Batches.Of(change));
                 break;
             case AppendFetched fetched:
@@ -266,8 +278,9 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
             case InstallSnapshot install:
                 byte[] content = [.. _fetching[install.Snapshot]];
                 _state = ReplayedState.FromSnapshot(content);
-                cluster.Ledger.OnReplayed(this, install.Snapshot.Offset, _state);
-                VoterState voters = cluster.Ledger.VotersAt(install.Snapshot.Offset);
+                Ledger ledger = cluster.LedgerAt(install.Snapshot.Offset);
+                ledger.OnReplayed(this, install.Snapshot.Offset, _state);
+                VoterState voters = ledger.VotersAt(install.Snapshot.Offset);
                 Disk.RestartAfter(install.Snapshot, content, voters);
                 _machine!.Voters.RestartAfter(install.Snapshot, voters);
                 break;
@@ -290,11 +303,12 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
                     throw new InvariantException($"the high watermark of node {id} went back from {_highWatermark} to {commit.HighWatermark}");
                 }
 
-                cluster.Ledger.OnCommit(this, _highWatermark, commit.HighWatermark);
+                Ledger.OnCommit(this, _highWatermark, commit.HighWatermark);
                 Replay(commit.HighWatermark);
                 break;
             case ChangeLeader change:
-                cluster.Ledger.OnLeader(this, change.Leader);
+                // An empty node follows a leader of either history.
+                (cluster.Loss?.Began(change.Leader.Epoch) == true ? cluster.Loss.Ledger : Ledger).OnLeader(this, change.Leader);
                 break;
         }
     }
@@ -309,7 +323,7 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
         }
 
         _highWatermark = highWatermark;
-        cluster.Ledger.OnReplayed(this, highWatermark, _state);
+        Ledger.OnReplayed(this, highWatermark, _state);
     }
 
     private FetchSnapshotResponse ReadSnapshot(AnswerWithSnapshot answer)

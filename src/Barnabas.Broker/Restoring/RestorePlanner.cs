@@ -26,7 +26,7 @@ internal sealed record Restoration(
 internal sealed class RestorePlanner
 {
     /// <summary>The old cluster may have given out more ids after the backup, and its records have them.</summary>
-    private const long ProducerIdGap = 1_000_000_000;
+    public const long ProducerIdGap = 1_000_000_000;
 
     /// <summary>Every broker's epoch is higher, so it replaces the first backup.</summary>
     private const long FirstWriter = -1;

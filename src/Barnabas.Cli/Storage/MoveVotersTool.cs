@@ -45,8 +45,7 @@ internal sealed class MoveVotersTool : Tool
         }
 
         string directory = LogDirectory.FullPath(configuration.MetadataLogDir);
-        using IDisposable stopped = (Directory.Exists(directory) ? FileDisk.Instance.TryLock(Path.Combine(directory, ".lock")) : throw new ToolException($"{directory} does not exist."))
-            ?? throw new ToolException($"Node {configuration.NodeId} is running: {directory} is locked. Stop it first.");
+        using IDisposable stopped = NodeConfiguration.LockMetadata(configuration);
         Show(run, Move(directory, addresses, configuration.ControllerListenerNames[0]), addresses.Keys);
         return Task.FromResult(0);
     }

@@ -1,4 +1,6 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
@@ -18,6 +20,20 @@ internal static class NodeConfiguration
         {
             throw new ToolException(OutputLines.Of($"--config: {path} cannot be used: {e.Message}"), e);
         }
+    }
+
+    /// <summary>Keeps the node from starting while a tool works on its metadata.</summary>
+    /// <exception cref="ToolException">The node is running, or has no metadata directory.</exception>
+    public static IDisposable LockMetadata(BrokerConfiguration configuration)
+    {
+        string directory = LogDirectory.FullPath(configuration.MetadataLogDir);
+        if (!Directory.Exists(directory))
+        {
+            throw new ToolException($"{directory} does not exist.");
+        }
+
+        return FileDisk.Instance.TryLock(Path.Combine(directory, ".lock"))
+            ?? throw new ToolException($"Node {configuration.NodeId} is running: {directory} is locked. Stop it first.");
     }
 
     /// <summary>All log directories in order, including the metadata directory.</summary>

@@ -16,7 +16,11 @@ internal sealed class StorageTool : Tool
 
     internal override IEnumerable<Option> Options => [];
 
-    internal override IEnumerable<Tool> Subtools => [new InfoTool(), new FormatTool(), new MoveVotersTool(), new VersionMappingTool(), new FeatureDependenciesTool(), new RandomUuidTool()];
+    internal override IEnumerable<Tool> Subtools =>
+    [
+        new InfoTool(), new FormatTool(), new MoveVotersTool(), new RecoverQuorumTool(), new VersionMappingTool(),
+        new FeatureDependenciesTool(), new RandomUuidTool(),
+    ];
 
     internal override Task<int> RunAsync(Invocation run) => throw new UsageException($"Specify a command: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");
 }

@@ -40,6 +40,42 @@ public sealed class MetadataReplay
         _transaction = other.InTransaction ? new MetadataDelta(Image) : null;
     }
 
+    /// <summary>Starts over from the records of a snapshot.</summary>
+    internal void Load(IEnumerable<ReadOnlyMemory<byte>> records, MetadataProvenance provenance)
+    {
+        var delta = new MetadataDelta(MetadataImage.Empty);
+        foreach (ReadOnlyMemory<byte> record in records)
+        {
+            delta.Replay(MetadataRecordCodec.Decode(record).Message);
+        }
+
+        Reset(delta.Apply(provenance));
+    }
+
+    /// <summary>
+    /// Applies a batch into which Apache Kafka's controller may have merged decisions. The records before a transaction take
+    /// effect even if it is aborted.
+    /// </summary>
+    internal void ReplayMerged(IReadOnlyList<VersionedRecord> records, long baseOffset, int epoch, long timestamp, Action<MetadataChange> onChange)
+    {
+        int start = 0;
+        for (int end = 1; end <= records.Count; end++)
+        {
+            if (end < records.Count && records[end].Message is not BeginTransactionRecord)
+            {
+                continue;
+            }
+
+            IReadOnlyList<VersionedRecord> part = end - start == records.Count ? records : [.. records.Take(start..end)];
+            if (Replay(part, baseOffset + start, epoch, timestamp) is { } change)
+            {
+                onChange(change);
+            }
+
+            start = end;
+        }
+    }
+
     /// <summary>Applies a batch. <paramref name="timestamp"/> is when it was appended (ms).</summary>
     /// <returns>The change to publish, or null while a transaction is open.</returns>
     /// <exception cref="MetadataRecordException">A record contradicts the state. The image is unchanged.</exception>

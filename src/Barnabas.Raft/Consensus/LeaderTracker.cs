@@ -5,13 +5,19 @@ using Barnabas.Raft.Voters;
 namespace Barnabas.Raft.Consensus;
 
 /// <summary>Tracks the leader and epoch that other nodes report in their requests and responses. Owned by <see cref="QuorumMachine"/>.</summary>
-internal sealed class LeaderTracker(ReplicaKey self, QuorumTimes times, RoleState state)
+internal sealed class LeaderTracker(ReplicaKey self, QuorumTimes times, LogOutline log, RoleState state)
 {
     /// <summary>Adopts a newer epoch, or the leader of the current one.</summary>
     /// <exception cref="InvalidOperationException">There are two leaders in one epoch. Continuing would lose records.</exception>
+    /// <exception cref="OutdatedLogException">The quorum was recovered without this node.</exception>
     public void Learn(long now, LeaderAndEpoch reported)
     {
         LeaderAndEpoch known = state.Leader;
+        if (log.EndOffset > 0 && QuorumRecovery.Separates(known.Epoch, reported.Epoch))
+        {
+            throw new OutdatedLogException(known.Epoch, reported.Epoch);
+        }
+
         if (reported.Epoch < known.Epoch || (reported.Epoch == known.Epoch && reported.LeaderId == self.Id))
         {
             return;

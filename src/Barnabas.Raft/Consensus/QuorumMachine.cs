@@ -36,7 +36,7 @@ internal sealed class QuorumMachine
         Voters = voters;
         _requests = new PendingRequests(times, _effects);
         _state = new RoleState(node, voters, times, random, log, _requests, _effects);
-        _leaderTracker = new LeaderTracker(node.Key, times, _state);
+        _leaderTracker = new LeaderTracker(node.Key, times, log, _state);
         _elections = new Elections(node.Key, times, random, log, _state, _leaderTracker, _requests);
         _report = new SelfReport(node, voters, times);
         _invariants = Invariants.AreChecked ? new QuorumInvariants(node.Id, _state, log) : null;

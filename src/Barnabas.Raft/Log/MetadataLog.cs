@@ -34,6 +34,7 @@ public sealed class MetadataLog : IDisposable
 
     /// <summary>The snapshot that last failed its check, so that it is read and reported only once.</summary>
     private OffsetAndEpoch? _damaged;
+    private bool _isGivenUp;
 
     private MetadataLog(MetadataLogOptions options)
     {
@@ -289,10 +290,28 @@ public sealed class MetadataLog : IDisposable
         Check(_log.DeleteDueFiles(now));
     }
 
+    /// <summary>
+    /// Called if the quorum was recovered without this log. A mere copy is set aside when it is closed. That of a controller
+    /// stays, because the recovery may have been a mistake.
+    /// </summary>
+    /// <returns>What the operator has to do.</returns>
+    internal string GiveUp()
+    {
+        _isGivenUp = !_options.MayVote;
+        return _isGivenUp
+            ? "Start it again. It sets its copy of the metadata log aside, and fetches the new one."
+            : $"To let it join as a new controller, move {Directory} out of the log directories, and start it. Its partitions stay.";
+    }
+
     public void Dispose()
     {
         _log.Flusher.NoteFlushed();
         _log.Close();
+        if (_isGivenUp)
+        {
+            _isGivenUp = false;
+            MetadataStrays.SetAside(_options.Storage, Directory);
+        }
     }
 
     private static long NextOffset(ReadOnlySpan<byte> batches)

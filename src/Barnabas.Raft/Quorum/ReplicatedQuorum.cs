@@ -239,7 +239,15 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private void Drive(Action<QuorumMachine, long> input)
     {
         long now = Now;
-        input(Machine, now);
+        try
+        {
+            input(Machine, now);
+        }
+        catch (OutdatedLogException outdated)
+        {
+            throw new RaftStorageException($"{outdated.Message} {_log.GiveUp()}", outdated);
+        }
+
         IReadOnlyList<QuorumEffect> effects = Machine.TakeEffects();
         for (int i = 0; i < effects.Count; i++)
         {

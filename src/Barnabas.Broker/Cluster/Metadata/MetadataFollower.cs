@@ -2,7 +2,6 @@ using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Network.Brokers;
-using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Raft;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
@@ -43,13 +42,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     /// <summary>Starts over from a snapshot, which replaces everything replayed so far.</summary>
     public void Load(Snapshot snapshot)
     {
-        var delta = new MetadataDelta(MetadataImage.Empty);
-        foreach (ReadOnlyMemory<byte> record in snapshot.Records)
-        {
-            delta.Replay(MetadataRecordCodec.Decode(record).Message);
-        }
-
-        _replay.Reset(delta.Apply(new MetadataProvenance(snapshot.Id.Offset - 1, snapshot.Id.Epoch, snapshot.Timestamp)));
+        _replay.Load(snapshot.Records, new MetadataProvenance(snapshot.Id.Offset - 1, snapshot.Id.Epoch, snapshot.Timestamp));
         _bytesSinceSnapshot = 0;
         if (IsPublishing)
         {
@@ -77,19 +70,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     public void Replay(IReadOnlyList<VersionedRecord> records, long baseOffset, int epoch, long timestamp, long bytes)
     {
         _bytesSinceSnapshot += bytes;
-
-        // Apache Kafka's controller merges decisions into one batch. The records before a transaction take effect even if it is aborted.
-        int start = 0;
-        for (int i = 1; i < records.Count; i++)
-        {
-            if (records[i].Message is BeginTransactionRecord)
-            {
-                ReplayPart([.. records.Take(start..i)], baseOffset + start, epoch, timestamp);
-                start = i;
-            }
-        }
-
-        ReplayPart(start == 0 ? records : [.. records.Skip(start)], baseOffset + start, epoch, timestamp);
+        _replay.ReplayMerged(records, baseOffset, epoch, timestamp, Publish);
     }
 
     /// <summary>Publishes everything that is committed as one change from the empty image, and every later change as it happens.</summary>
@@ -114,14 +95,6 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
             _lastSnapshotMs = Now;
             MetadataImage image = _image;
             Snapshots = options.Threads.Run("metadata snapshot", () => WriteSnapshot(image));
-        }
-    }
-
-    private void ReplayPart(IReadOnlyList<VersionedRecord> records, long baseOffset, int epoch, long timestamp)
-    {
-        if (_replay.Replay(records, baseOffset, epoch, timestamp) is { } change)
-        {
-            Publish(change);
         }
     }
 

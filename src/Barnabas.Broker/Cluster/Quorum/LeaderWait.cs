@@ -21,7 +21,8 @@ internal sealed partial class LeaderWait(BrokerConfiguration configuration, Quor
     private string Diagnosis => $"{string.Join("; ", member.Problems.DefaultIfEmpty("the controllers have elected none"))}. " + (configuration.QuorumVoters.Count > 0
         ? "A majority of the nodes in controller.quorum.voters must be running"
         : "A majority of the controllers must be running, and controller.quorum.bootstrap.servers must name one. To create a new cluster, set controller.quorum.voters "
-            + "on every node, or format its first controllers with --standalone or --initial-controllers");
+            + "on every node, or format its first controllers with --standalone or --initial-controllers")
+        + ". If that majority is lost for good, see barnabas storage recover-quorum --help";
 
     /// <exception cref="BrokerStartException">No leader responded in time.</exception>
     public async Task UntilAsync(Task started)

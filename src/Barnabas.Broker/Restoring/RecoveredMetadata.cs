@@ -1,0 +1,65 @@
+using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Records;
+using Barnabas.Protocol.MetadataRecords;
+
+namespace Barnabas.Broker.Restoring;
+
+/// <summary>
+/// Makes the metadata with which a survivor continues. Its copy may be outdated, so it must not decide who has a partition's
+/// records: every broker counts as crashed, and the elections compare the logs. Pure.
+/// </summary>
+internal static class RecoveredMetadata
+{
+    public static IEnumerable<VersionedRecord> Of(MetadataImage image)
+    {
+        // The lost records may have given out further producer ids.
+        var producerIds = new ProducerIdsImage(Math.Max(image.ProducerIds.NextProducerId, 0) + RestorePlanner.ProducerIdGap);
+        foreach (VersionedRecord record in ImageWriter.Write(image with { ProducerIds = producerIds }))
+        {
+            // The writer makes these two kinds anew, so the image does not change.
+            if (record.Message is RegisterBrokerRecord broker)
+            {
+                broker.Fenced = true;
+            }
+            else if (record.Message is PartitionRecord partition)
+            {
+                Doubt(partition, image.Features.IsElrEnabled);
+            }
+
+            yield return record;
+        }
+    }
+
+    /// <summary>The partitions whose complete replicas were all on these nodes.</summary>
+    public static IEnumerable<PartitionAtRisk> AtRisk(MetadataImage image, IReadOnlyCollection<int> lost) =>
+        from topic in image.Topics.ById.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal)
+        from partition in topic.Partitions.Index()
+        let complete = partition.Item.Isr.Concat(partition.Item.EligibleLeaderReplicas)
+        where complete.All(lost.Contains)
+        select new PartitionAtRisk(topic.Name, partition.Index, [.. partition.Item.Replicas.Except(lost)]);
+
+    private static void Doubt(PartitionRecord partition, bool hasElr)
+    {
+        int[] known = [partition.Leader, .. partition.LastKnownElr ?? [], .. partition.Isr, .. partition.Replicas];
+        int lastLeader = known.First(partition.Replicas.Contains);
+        partition.Leader = PartitionRegistration.NoLeader;
+        partition.LeaderEpoch += PartitionPlanner.EpochGap;
+        partition.PartitionEpoch += PartitionPlanner.EpochGap;
+        partition.EligibleLeaderReplicas = null;
+        if (hasElr)
+        {
+            partition.Isr = [];
+            partition.LastKnownElr = [lastLeader];
+        }
+        else
+        {
+            partition.Isr = [lastLeader];
+            partition.LeaderRecoveryState = PartitionRegistration.Recovering;
+        }
+    }
+}
+
+/// <param name="Topic">The topic's name.</param>
+/// <param name="Partition">The partition's index.</param>
+/// <param name="OtherReplicas">Those on the remaining nodes, none of which is known to be complete.</param>
+internal sealed record PartitionAtRisk(string Topic, int Partition, int[] OtherReplicas);

@@ -1,0 +1,150 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Quorum;
+using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Records;
+using Barnabas.Raft;
+using Barnabas.Raft.Consensus;
+using Barnabas.Raft.Log;
+using Barnabas.Raft.Quorum;
+using Barnabas.Raft.Snapshots;
+using Barnabas.Raft.Voters;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+
+namespace Barnabas.Broker.Restoring;
+
+/// <summary>
+/// The metadata of a stopped controller, from which a quorum that has lost its majority can continue (decision 45). The caller
+/// holds the lock of the directory. For one thread.
+/// </summary>
+internal sealed class SurvivingController : IDisposable
+{
+    /// <summary>3.9-IV0, which kraft.version 1 needs.</summary>
+    private const short MinMetadataVersion = 21;
+
+    private readonly StorageContext _storage;
+    private readonly MetadataLog _log;
+    private readonly Voter _self;
+
+    private SurvivingController(BrokerConfiguration node, StorageContext storage, MetadataLog log, Voter self)
+    {
+        _storage = storage;
+        _log = log;
+        _self = self;
+        Snapshot? snapshot = log.LatestSnapshot is { } latest ? log.ReadSnapshot(latest) : null;
+        Image = Replay(log, snapshot);
+        var configured = new VoterSet(node.QuorumVoters.Select(voter => new Voter(new ReplicaKey(voter.Id, Guid.Empty))
+        {
+            Endpoints = [new VoterEndpoint(self.Endpoints[0].Listener, new NodeAddress(voter.Host, voter.Port))],
+        }));
+        VoterHistory history = log.ReadVoters(configured, snapshot);
+        Others = history.Current.Voters.Without(self.Id).Voters;
+        IsOnlyVoter = Others.Count == 0 && history.Current.Voters.Contains(self.Key);
+    }
+
+    /// <summary>Everything in the log, committed or not: the node cannot know which records the others have confirmed.</summary>
+    public MetadataImage Image { get; }
+
+    public OffsetAndEpoch End => new(_log.EndOffset, _log.LastEpoch);
+
+    /// <summary>The voters that a recovery gives up.</summary>
+    public IReadOnlyList<Voter> Others { get; }
+
+    /// <summary>Whether the node leads without a recovery, for example after one.</summary>
+    public bool IsOnlyVoter { get; }
+
+    /// <exception cref="RestoreException">The quorum cannot continue from this node.</exception>
+    /// <exception cref="RaftStorageException">The metadata log is damaged.</exception>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static SurvivingController Open(BrokerConfiguration node, StorageContext storage)
+    {
+        string directory = LogDirectory.FullPath(node.MetadataLogDir);
+        if (QuorumEndpoints.OfSelf(node) is not [_, ..] endpoints)
+        {
+            throw new RestoreException(
+                $"Node {node.NodeId} is no controller. Choose one that is. If none is left, give this broker the role and a controller listener.");
+        }
+
+        if (MetaProperties.Read(storage.Disk, directory) is not { } identity
+            || QuorumDirectory.Read(storage.Disk, directory) is not { HasRecords: true })
+        {
+            throw new RestoreException($"{directory} has no metadata. Choose a controller that has kept its disk.");
+        }
+
+        if (identity.NodeId != node.NodeId)
+        {
+            throw new RestoreException($"{directory} belongs to node {identity.NodeId}, but node.id is {node.NodeId}.");
+        }
+
+        Guid directoryId = identity.DirectoryId
+            ?? throw new RestoreException($"{directory} has no directory.id. Start the node once, which adds it, and stop it again.");
+        var self = new Voter(new ReplicaKey(node.NodeId, directoryId)) { Endpoints = endpoints, MaxKRaftVersion = Voter.HighestKRaftVersion };
+        MetadataLog log = MetadataLog.Open(new MetadataLogOptions { LogDirectory = directory, Storage = storage });
+        try
+        {
+            var survivor = new SurvivingController(node, storage, log, self);
+            return survivor.WhyUnfit() is { } reason ? throw new RestoreException(reason) : survivor;
+        }
+        catch
+        {
+            log.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Makes this node the only voter. One file does that, so an interrupted recovery has changed nothing.</summary>
+    /// <returns>The directory with a copy of the metadata log as it was.</returns>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public string Recover()
+    {
+        string copy = MetadataStrays.Copy(_storage, _log.Directory);
+        int electionEpoch = new QuorumStateFile(_storage.Disk, _log.Directory).Read()?.LeaderEpoch ?? 0;
+        _log.WriteSnapshot(
+            QuorumRecovery.SnapshotAfter(End, electionEpoch),
+            _storage.Now,
+            QuorumRecovery.VotersOf(_self).ToRecords(),
+            RecoveredMetadata.Of(Image).Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record)));
+        return copy;
+    }
+
+    public void Dispose() => _log.Dispose();
+
+    private static MetadataImage Replay(MetadataLog log, Snapshot? snapshot)
+    {
+        var replay = new MetadataReplay();
+
+        // A snapshot at offset 0 has no state.
+        if (snapshot is { Id.Offset: > 0 })
+        {
+            replay.Load(snapshot.Records, new MetadataProvenance(snapshot.Id.Offset - 1, snapshot.Id.Epoch, snapshot.Timestamp));
+        }
+
+        long start = snapshot?.Id.Offset ?? log.StartOffset;
+        foreach (QuorumBatch batch in log.Read(start, VoterSetState.Static, static _ => { }))
+        {
+            int known = (int)Math.Clamp(start - batch.BaseOffset, 0, batch.Records.Count);
+            VersionedRecord[] records = [.. batch.Records.Skip(known).Select(MetadataRecordCodec.Decode)];
+            replay.ReplayMerged(records, batch.BaseOffset + known, batch.Epoch, batch.Timestamp, static _ => { });
+        }
+
+        return replay.Image;
+    }
+
+    private string? WhyUnfit()
+    {
+        if (Image.IsEmpty)
+        {
+            return $"{_log.Directory} has no metadata. Choose a controller that has kept its disk.";
+        }
+
+        if (Image.Features.UsesZooKeeper)
+        {
+            return "The cluster is migrating from ZooKeeper, which has the metadata too. Revert the migration instead.";
+        }
+
+        return Image.Features.MetadataVersion.Level < MinMetadataVersion
+            ? $"A recovery needs metadata.version 3.9-IV0, and this cluster has {Image.Features.MetadataVersion.Name}. "
+                + "docs/operate/controllers.md says how to go on with configured voters."
+            : null;
+    }
+}

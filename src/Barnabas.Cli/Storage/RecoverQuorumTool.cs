@@ -1,0 +1,150 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Net.Sockets;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Restoring;
+using Barnabas.Metadata.Records;
+using Barnabas.Raft;
+using Barnabas.Raft.Consensus;
+using Barnabas.Raft.Voters;
+using Barnabas.Storage;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Presenting;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Cli.Storage;
+
+/// <summary><c>storage recover-quorum</c>: makes a stopped controller the only voter. Kafka has no such command.</summary>
+internal sealed class RecoverQuorumTool : Tool
+{
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
+
+    public RecoverQuorumTool() => Config.Aliases.Add("-c");
+
+    internal override string Name => "recover-quorum";
+
+    internal override string Summary =>
+        "Makes a stopped controller the only voter, after the majority of the controllers is lost for good. Shows what may be lost.";
+
+    internal override string[] Examples => ["--config config/server.properties", "--config config/server.properties --execute"];
+
+    internal override IEnumerable<Option> Options => [Config, Execute];
+
+    private Option<string?> Config { get; } = Flags.Text("--config", "file", "The surviving controller's server.properties file.");
+
+    private Option<bool> Execute { get; } = Flags.Switch("--execute", "Recover the quorum. Give this on one node only.");
+
+    internal override async Task<int> RunAsync(Invocation run)
+    {
+        BrokerConfiguration node = NodeConfiguration.Load(run.Require(Config));
+        using IDisposable stopped = NodeConfiguration.LockMetadata(node);
+        try
+        {
+            using SurvivingController survivor = SurvivingController.Open(node, new StorageContext(TimeProvider.System, Random.Shared));
+            if (survivor.IsOnlyVoter)
+            {
+                run.Results.Show(NoPartitions(), writer => writer.WriteLine($"Node {node.NodeId} is the only voter already. Start it."));
+                return 0;
+            }
+
+            string? copy = null;
+            if (run.Has(Execute))
+            {
+                await RequireStoppedAsync(survivor.Others, run.Cancellation);
+                copy = survivor.Recover();
+            }
+
+            Show(run, node, survivor, copy);
+            return 0;
+        }
+        catch (RestoreException failure)
+        {
+            throw new ToolException(failure.Message, failure);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException
+            or RaftStorageException or MetadataRecordException)
+        {
+            throw new ToolException($"The quorum cannot be recovered from {node.MetadataLogDir}: {failure.Message}", failure);
+        }
+    }
+
+    private static Listing NoPartitions() => new("Partitions at risk", "Topic", "Partition", "Other Replicas");
+
+    /// <summary>A recovery would stop a quorum that still works. Silence proves no loss, so that stays the operator's decision.</summary>
+    private static async Task RequireStoppedAsync(IReadOnlyList<Voter> others, CancellationToken cancellation)
+    {
+        string?[] answers = await Task.WhenAll(
+            from voter in others
+            from endpoint in voter.Endpoints.Take(1)
+            select DescribeIfRunningAsync(voter.Id, endpoint.Address, cancellation));
+        if (answers.OfType<string>().ToArray() is [_, ..] running)
+        {
+            throw new ToolException(
+                $"Nothing was changed, because other controllers are running: {string.Join(", ", running)}. If they have their disks, "
+                + "start this node instead: together they may be a majority. Otherwise stop them, and repeat the command.");
+        }
+    }
+
+    private static async Task<string?> DescribeIfRunningAsync(int id, NodeAddress address, CancellationToken cancellation)
+    {
+        using var client = new TcpClient();
+        try
+        {
+            await client.ConnectAsync(address.Host, address.Port, cancellation).AsTask().WaitAsync(ConnectTimeout, cancellation);
+            return $"{id} at {address.Host}:{address.Port}";
+        }
+        catch (Exception failure) when (failure is SocketException or TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private static void Show(Invocation run, BrokerConfiguration node, SurvivingController survivor, string? copy)
+    {
+        int[] others = [.. survivor.Others.Select(static voter => voter.Id)];
+        PartitionAtRisk[] risks = [.. RecoveredMetadata.AtRisk(survivor.Image, others)];
+        Listing listing = NoPartitions();
+        foreach (PartitionAtRisk risk in risks)
+        {
+            listing.Add(risk.Topic, risk.Partition, risk.OtherReplicas);
+        }
+
+        DateTimeOffset changed = DateTimeOffset.FromUnixTimeMilliseconds(survivor.Image.Provenance.LastTimestamp);
+        run.Results.Show(listing, writer =>
+        {
+            writer.WriteLines(
+                $"Node {node.NodeId} has the metadata up to epoch {survivor.End.Epoch}, offset {survivor.End.Offset}. "
+                + $"Its last record is from {changed.ToString("u", CultureInfo.InvariantCulture)}.",
+                "Any later changes of topics, assignments, settings, users and ACLs are lost.",
+                $"These nodes lose their vote: {string.Join(", ", others)}.",
+                risks.Length == 0
+                    ? "By this metadata, every partition has a complete replica on another node."
+                    : "If their disks are gone, these partitions lose records:");
+            foreach (PartitionAtRisk risk in risks)
+            {
+                writer.WriteLine(risk.OtherReplicas.Length == 0
+                    ? $"  {risk.Topic}-{risk.Partition}: all, because it has no other replica"
+                    : $"  {risk.Topic}-{risk.Partition}: those that are missing on {string.Join(" and ", risk.OtherReplicas)}");
+            }
+
+            writer.WriteLines(["", .. NextSteps(node, copy)]);
+        });
+    }
+
+    private static IEnumerable<string> NextSteps(BrokerConfiguration node, string? copy)
+    {
+        if (copy is null)
+        {
+            yield return "Nothing was changed. Choose the survivor with the highest epoch and offset, and add --execute there.";
+            yield break;
+        }
+
+        yield return $"Node {node.NodeId} is now the only voter. Its metadata log as it was is kept in {copy}.";
+        if (node.QuorumVoters.Count > 0)
+        {
+            yield return "On every node, remove controller.quorum.voters, and list the addresses in controller.quorum.bootstrap.servers.";
+        }
+
+        yield return "Start this node, restart the brokers, and replace the lost nodes: see docs/operate/controllers.md.";
+    }
+}

@@ -1,0 +1,45 @@
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Raft.Log;
+
+/// <summary>Keeps a whole metadata log in a <c>-stray</c> directory beside it, which no node opens or deletes. Stateless.</summary>
+internal static class MetadataStrays
+{
+    private const int CopyBytes = 1 << 20;
+
+    /// <returns>The stray, which is synced.</returns>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static string Copy(StorageContext storage, string log)
+    {
+        IDisk disk = storage.Disk;
+        string stray = NewPath(storage, log);
+        LogSyncer syncer = LogSyncer.Beside(disk, log);
+        byte[] buffer = new byte[CopyBytes];
+        disk.CreateDirectory(stray);
+        foreach (string name in disk.Files(log).Where(static name => !name.EndsWith("index", StringComparison.Ordinal)))
+        {
+            using IDiskFile from = disk.Open(Path.Combine(log, name), create: false);
+            using IDiskFile to = disk.Open(Path.Combine(stray, name), create: true);
+            from.CopyTo(to, 0, from.Length, buffer);
+            syncer.Sync(to, Path.Combine(stray, name));
+        }
+
+        syncer.SyncDirectory(stray);
+        syncer.SyncDirectory(Path.GetDirectoryName(log)!);
+        return stray;
+    }
+
+    /// <summary>Renames a closed log, so that the next start has none.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static void SetAside(StorageContext storage, string log)
+    {
+        storage.Disk.MoveDirectory(log, NewPath(storage, log));
+        LogSyncer.Beside(storage.Disk, log).SyncDirectory(Path.GetDirectoryName(log)!);
+    }
+
+    private static string NewPath(StorageContext storage, string log) => Path.Combine(
+        Path.GetDirectoryName(log)!,
+        PartitionDirectoryName.Of(new TopicPartition(DirectoryNames.MetadataTopic, 0), storage.NewId(), PartitionDirectoryName.Stray));
+}

@@ -1,0 +1,118 @@
+namespace Barnabas.Interop.Tests.Clusters;
+
+/// <summary>Two of three controllers are given up, by the steps of docs/operate/controllers.md.</summary>
+public sealed class LostMajorityTests
+{
+    private static readonly TimeSpan Bound = TimeSpan.FromSeconds(90);
+
+    [Fact]
+    public async Task The_survivor_keeps_all_records_and_an_old_voter_returns_only_as_a_new_one()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(BrokerKind.Barnabas, BrokerKind.Barnabas, BrokerKind.Barnabas);
+        BrokerProcess survivor = cluster.Controllers[0];
+        BrokerProcess emptied = cluster.Controllers[1];
+        BrokerProcess returning = cluster.Controllers[2];
+        await CreateAsync(survivor, "orders", "2:3:1");
+        await CreateAsync(survivor, "scratch", "2");
+        await WriteAsync(cluster, "orders", 0, 1000);
+
+        Assert.Contains("Node 1 is running", (await RecoverAsync(survivor)).Failed().Error);
+        await survivor.KillAsync();
+        Assert.Contains("other controllers are running: 2 at", (await RecoverAsync(survivor, "--execute")).Failed().Error);
+        await Task.WhenAll(emptied.KillAsync(), returning.KillAsync());
+        Directory.Delete(emptied.DataDirectory, recursive: true);
+
+        string preview = (await RecoverAsync(survivor)).Succeeded().Out;
+        Assert.Contains("These nodes lose their vote: 2, 3.", preview);
+        Assert.Contains("scratch-0: all, because it has no other replica", preview);
+        Assert.DoesNotContain("orders-0", preview);
+        Assert.Empty(StraysOf(survivor));
+
+        byte[] before = await File.ReadAllBytesAsync(FirstSegmentIn(MetadataOf(survivor)));
+        (await RecoverAsync(survivor, "--execute")).Succeeded();
+        Assert.Equal(before, await File.ReadAllBytesAsync(FirstSegmentIn(StraysOf(survivor).Single())));
+        Assert.Contains("the only voter already", (await RecoverAsync(survivor, "--execute")).Succeeded().Out);
+        UseBootstrapServers(cluster);
+        await survivor.StartAsync();
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(returning.StartAsync);
+        Assert.Contains($"move {MetadataOf(returning)} out of the log directories", returning.Log + refusal.Message);
+        Directory.Move(MetadataOf(returning), Path.Combine(returning.Directory, "old-metadata"));
+        await emptied.FormatAsync("--no-initial-controllers");
+        await Task.WhenAll(emptied.StartAsync(), returning.StartAsync());
+
+        await Poll.UntilAsync("three nodes vote", Bound, async () =>
+            (await survivor.ToolAsync("metadata-quorum", "--bootstrap-server", survivor.Bootstrap, "describe", "--status")).Lines
+                .Any(static line => line.StartsWith("CurrentVoters:", StringComparison.Ordinal) && line.Split("\"id\"").Length == 4));
+        await WriteAsync(cluster, "orders", 1000, 10);
+        await AssertRecordsAsync(cluster, "orders", 1010);
+    }
+
+    [Fact]
+    public async Task Brokers_that_are_ahead_of_the_survivor_keep_their_records()
+    {
+        await using Cluster cluster = await Cluster.StartSeparateAsync(BrokerKind.Barnabas, BrokerKind.Barnabas);
+        BrokerProcess survivor = cluster.Controllers[0];
+        BrokerProcess behind = cluster.Brokers[0];
+        BrokerProcess ahead = cluster.Brokers[1];
+        await CreateAsync(ahead, "orders", "4:5");
+        await WriteAsync(cluster, "orders", 0, 100);
+        await Poll.UntilAsync("the survivor has the topic", Bound, () =>
+            File.ReadAllBytes(FirstSegmentIn(MetadataOf(survivor))).AsSpan().IndexOf("orders"u8) >= 0);
+
+        // The survivor goes on believing that broker 4 leads, and has every record.
+        await survivor.KillAsync();
+        await behind.StopAsync();
+        await WriteAsync(cluster, "orders", 100, 100);
+        await CreateAsync(ahead, "late", "5");
+        await WriteAsync(cluster, "late", 0, 1);
+        await Task.WhenAll(cluster.Controllers[1..].Select(static controller => controller.KillAsync()));
+
+        (await RecoverAsync(survivor, "--execute")).Succeeded();
+        UseBootstrapServers(cluster);
+        await survivor.StartAsync();
+        await Poll.UntilAsync("the running broker has stopped", Bound, () => !ahead.IsAlive);
+        await Assert.ThrowsAsync<InvalidOperationException>(behind.StartAsync);
+        Assert.All(cluster.Brokers, static broker => Assert.Single(StraysOf(broker)));
+        await behind.StartAsync();
+        await ahead.StartAsync();
+
+        await WriteAsync(cluster, "orders", 200, 10);
+        await AssertRecordsAsync(cluster, "orders", 210);
+        Assert.NotEqual(0, new FileInfo(FirstSegmentIn(Directory.GetDirectories(ahead.DataDirectory, "late-0.*-stray").Single())).Length);
+    }
+
+    private static string MetadataOf(BrokerProcess node) => node.PartitionDirectory("__cluster_metadata", 0);
+
+    private static string FirstSegmentIn(string directory) => Path.Combine(directory, "00000000000000000000.log");
+
+    private static string[] StraysOf(BrokerProcess node) => Directory.GetDirectories(node.DataDirectory, "__cluster_metadata-0.*-stray");
+
+    private static Task<ToolResult> RecoverAsync(BrokerProcess node, params string[] flags) =>
+        Tool.RunAsync(BrokerProcess.Executable(), ["storage", "recover-quorum", "--config", node.WriteConfiguration(), .. flags]);
+
+    private static void UseBootstrapServers(Cluster cluster)
+    {
+        string servers = string.Join(',', cluster.Controllers.Select(static controller => $"127.0.0.1:{controller.ControllerPort}"));
+        foreach (BrokerProcess node in cluster.Nodes)
+        {
+            node.Unset("controller.quorum.voters");
+            node.Set("controller.quorum.bootstrap.servers", servers);
+            node.Set("controller.quorum.auto.join.enable", cluster.Controllers.Contains(node) ? "true" : "false");
+        }
+    }
+
+    private static async Task CreateAsync(BrokerProcess broker, string topic, string replicas)
+    {
+        string[] create = ["--bootstrap-server", broker.Bootstrap, "--create", "--if-not-exists", "--topic", topic, "--replica-assignment", replicas];
+        await Poll.UntilAsync($"{topic} is created", Bound, async () => (await broker.ToolAsync("topics", create)).ExitCode == 0);
+    }
+
+    private static IEnumerable<string> Numbers(int first, int count) => Enumerable.Range(first, count).Select(static number => $"{number}");
+
+    private static async Task WriteAsync(Cluster cluster, string topic, int first, int count) =>
+        (await Tool.KcatAsync(cluster.Bootstrap, $"-P -t {topic} -X acks=all", string.Join('\n', Numbers(first, count)) + "\n")).Succeeded();
+
+    private static async Task AssertRecordsAsync(Cluster cluster, string topic, int count) =>
+        Assert.Equal(Numbers(0, count), (await Tool.KcatAsync(cluster.Bootstrap, $"-C -t {topic} -e -q")).Succeeded().Lines.Distinct());
+}
