@@ -57,6 +57,8 @@ public sealed class KafkaBroker : IAsyncDisposable
     /// <summary>The metadata that the broker has applied so far.</summary>
     internal MetadataImage Image => _parts.Metadata.Image;
 
+    internal Raft.Quorum.QuorumDescription Quorum => _parts.Metadata.Quorum;
+
     /// <summary>How many of this broker's heartbeats a controller has accepted.</summary>
     internal long? Heartbeats => _parts.Metadata.Heartbeats;
 

@@ -13,11 +13,13 @@ internal sealed class LostMajority
     private const long Settling = 60_000;
 
     private readonly Cluster _cluster;
+    private readonly int _survivor;
     private readonly int _epoch;
 
     public LostMajority(Cluster cluster, SimulatedNode survivor)
     {
         _cluster = cluster;
+        _survivor = survivor.Id;
         survivor.Crash();
         SimulatedDisk disk = survivor.Disk;
         OffsetAndEpoch snapshot = QuorumRecovery.SnapshotAfter(disk.End, disk.Election?.LeaderEpoch ?? 0);
@@ -58,10 +60,11 @@ internal sealed class LostMajority
         _cluster.HealAll(_cluster.Nodes);
         RunUntil("an outdated node goes on", () => !_cluster.Nodes.Any(node => node.IsRunning && IsOutdated(node)), () =>
         {
-            // A leader of the old history need not count the survivor among its voters, and then never hears of it.
-            foreach (SimulatedNode leader in _cluster.Nodes.Where(node => node.IsLeader && IsOutdated(node)))
+            // A leader, and a node with configured voters, talks only to its voters. The survivor need not be among them.
+            foreach (SimulatedNode node in _cluster.Nodes.Where(node => IsOutdated(node)
+                && (node.IsLeader || (!node.Disk.Voters.IsDynamic && node.Disk.Voters.Voters.Find(_survivor) is null))))
             {
-                leader.Kill();
+                node.Kill();
             }
         });
         foreach (SimulatedNode node in _cluster.Nodes.Where(node => !Includes(node)))

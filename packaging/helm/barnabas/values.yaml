@@ -12,6 +12,8 @@ storage:
   size: 100Gi
   controllerSize: 10Gi    # for dedicated controllers
   class: ""
+  annotations: {}         # of the claims; only at the installation
+  deleteWhenScaled: false # true: deletes the claims of removed nodes, also after kubectl scale, which drains nothing
 config: {}                # keys of server.properties, such as log.retention.hours: 72
 
 tls:
@@ -26,8 +28,16 @@ external:
   host: ""                # such as kafka-{id}.example.com
   port: 0                 # default: 9094, or 31000 for NodePort, to which each broker adds its id
   annotations: {}         # of the Services; {id} is replaced here too
+  sourceRanges: []        # who may reach the load balancers, such as 203.0.113.0/24
   allowPlaintext: false   # true: allowed even without both tls and auth
 networkPolicy: true       # opens the internal ports only to this release's pods
+allowFrom: []             # the policy's peers for the clients' port and the console, Prometheus among them; default: everybody
+serviceAnnotations: {}
+metrics:
+  podMonitor: false       # for the Prometheus Operator
+  labels: {}              # by which your Prometheus selects it
+  interval: 30s
+  tokenSecret: ""         # has the key "token"; needed with tls or auth
 
 topics: []                # { name: orders, partitions: 12, replicas: 3, config: { retention.ms: 86400000 } }
 acls: []                  # { user: alice, topic: orders, operations: [Read, Write], prefixed: false, deny: false }
@@ -35,11 +45,14 @@ acls: []                  # { user: alice, topic: orders, operations: [Read, Wri
 resources:
   requests: { cpu: 500m, memory: 2Gi }
   limits: { memory: 2Gi }
+controllerPods: {}        # resources, nodeSelector, tolerations and affinity of dedicated controllers, if they differ
+hookResources: {}         # default: small amounts of the same kinds as in resources
 podSecurityContext: { runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654 }
-stopTimeoutSeconds: 604800   # how long a pod waits for its turn to stop: a week
+stopTimeoutSeconds: 3600  # how long a pod waits for its turn to stop
 restartGapSeconds: 60     # from the start of one node to the stop of the next, so that DNS caches expire
+commonLabels: {}          # of all objects
 podLabels: {}
-podAnnotations: {}
+podAnnotations: {}        # also of the hooks
 nodeSelector: {}
 tolerations: []
 affinity: {}
@@ -47,6 +60,9 @@ topologySpreadConstraints: []   # default: over hosts and zones, as far as possi
 priorityClassName: ""
 serviceAccountName: ""    # an existing one, such as one with a cloud role for the remote store
 env: []
+envFrom: []
+initContainers: []
+sidecars: []
 extraVolumes: []
 extraVolumeMounts: []
 

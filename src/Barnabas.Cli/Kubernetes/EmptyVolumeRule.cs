@@ -19,7 +19,7 @@ internal static class EmptyVolumeRule
     /// <param name="others">All other nodes of the release, whether they have responded or not.</param>
     public static (FirstStep Step, string Reason) Decide(int id, IReadOnlyCollection<PodStatus> others)
     {
-        PodStatus? used = others.Where(static other => other.HasData == true).MinBy(static other => other.Id);
+        PodStatus? used = others.Where(other => other.HasData == true && !others.Any(other.IsEarlierThan)).MinBy(static other => other.Id);
         if (used is not null && Release.IsController(used.Id))
         {
             return (FirstStep.Join, $"it joins the cluster of node {used.Id}");

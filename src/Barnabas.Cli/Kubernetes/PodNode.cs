@@ -1,6 +1,9 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
+using Barnabas.Broker;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.LogDirs;
+using Barnabas.Broker.Restoring;
 using Barnabas.Cli.Restoring;
 using Barnabas.Cli.Storage;
 using Barnabas.Metadata.Records;
@@ -17,9 +20,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Cli.Kubernetes;
 
-/// <summary>What <c>server start --kubernetes</c> adds to a node: its settings, its status, and formatting its volume.</summary>
+/// <summary>What <c>server start --kubernetes</c> adds to a node: its settings, its status, and preparing its volume.</summary>
 internal sealed partial class PodNode
 {
+    private const string FoundingFile = ".founding";
+    private const int MaxMistakesShown = 20;
+
     private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(1);
 
     private readonly PodFiles _files;
@@ -29,6 +35,11 @@ internal sealed partial class PodNode
     private readonly TimeProvider _time;
     private readonly long _startedAt;
     private volatile bool _hasData;
+    private volatile bool _isAdmitted;
+    private volatile KafkaBroker? _broker;
+    private volatile DeclarationLoop? _declarations;
+    private volatile string? _refusal;
+    private long _founding;
 
     /// <exception cref="BrokerStartException">This is no pod of the chart, or its files cannot be read.</exception>
     public PodNode(PodFiles files, Func<string, string?> variable, TimeProvider time)
@@ -42,8 +53,15 @@ internal sealed partial class PodNode
             _release = files.ReadRelease();
             _id = _release.IdOf(variable("POD_NAME") ?? "");
             Properties = PodProperties.Of(_release, _id, variable("POD_ZONE"), files);
+            if (variable("POD_METRICS_TOKEN") is { Length: > 0 } token)
+            {
+                Properties["barnabas.metrics.token"] = token.TrimEnd('\r', '\n');
+            }
+
+            files.RememberSecrets(_release);
             bool repeatsRestore = _release.Restore && File.Exists(Path.Combine(files.Data, DirectoryContents.RestoreFile));
             _hasData = !repeatsRestore && HoldsData(files.Data);
+            _founding = _hasData ? ReadFounding(files.Data) : 0;
 
             // These files outlast a restart of the container.
             File.Delete(files.StopRequest);
@@ -61,16 +79,37 @@ internal sealed partial class PodNode
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static PodNode OfThisProcess() => new(new PodFiles(), Environment.GetEnvironmentVariable, TimeProvider.System);
 
+    private PodStatus Volume => new(_id, _release.ClusterId) { HasData = _hasData, Founding = Volatile.Read(ref _founding) };
+
     /// <summary>Thread-safe.</summary>
-    public string Status(string? whyNotCaughtUp) => new PodStatus(_id, _release.ClusterId)
+    public string Status(string? whyNotCaughtUp) => (Volume with
     {
-        HasData = _hasData,
         Revision = _revision,
         UptimeMs = (long)_time.GetElapsedTime(_startedAt).TotalMilliseconds,
         IsTerminating = File.Exists(_files.StopRequest),
         ClaimsStop = File.Exists(_files.StopClaim),
-        Error = whyNotCaughtUp,
-    }.ToJson();
+        IsAdmitted = _isAdmitted,
+        HasQuorum = _broker?.Quorum.CommittedVoters > 0,
+        ReleaseHash = File.Exists(_files.ReleaseFile) ? Release.HashOf(_files.ReadReleaseText()) : null,
+        AppliedHash = _declarations?.Applied.Hash,
+        Mistakes = _declarations?.Applied.Mistakes is [_, ..] mistakes ? Describe(mistakes) : null,
+        Error = _refusal ?? whyNotCaughtUp,
+    }).ToJson();
+
+    /// <summary>Called when the node has started.</summary>
+    public void Attach(KafkaBroker broker, BrokerOptions options)
+    {
+        _broker = broker;
+        _declarations = new DeclarationLoop(broker, _id, _files, options);
+    }
+
+    /// <summary>Applies the declarations, if the node has started and that is its turn.</summary>
+    public Task DeclareAsync(CancellationToken cancellation) => _declarations?.StepAsync(cancellation) ?? Task.CompletedTask;
+
+    /// <summary>Why the node has to stop, so that its next start can deal with it. Null if it need not.</summary>
+    public async Task<string?> WhyRestartAsync(CancellationToken cancellation) => new PodRecovery(_files).IsRequested
+        ? "a recovery of the quorum was requested"
+        : FoundingRule.WhyOutdated(_release, Volume, await AskControllersAsync(cancellation));
 
     /// <summary>Formats or restores an empty volume as soon as <see cref="EmptyVolumeRule"/> allows, and returns the node's options.</summary>
     public async Task<BrokerOptions> PrepareAsync(BrokerOptions options, CancellationToken cancellation)
@@ -80,6 +119,8 @@ internal sealed partial class PodNode
         options = wish?.ApplyTo(options) ?? options;
         if (_hasData)
         {
+            RecoverIfRequested(options);
+            await AwaitAdmissionAsync(options, cancellation);
             return options;
         }
 
@@ -98,6 +139,7 @@ internal sealed partial class PodNode
 
         // A new cluster gets no clients before its quorum can survive the loss of a volume.
         _hasData = true;
+        await AwaitAdmissionAsync(options, cancellation);
         return options with { MinVoters = Math.Min(_release.Controllers, Release.SafeCount) };
     }
 
@@ -108,6 +150,68 @@ internal sealed partial class PodNode
     private static bool HoldsData(string directory) => File.Exists(Path.Combine(directory, MetaProperties.FileName))
         || DirectoryContents.Read(FileDisk.Instance, directory, null).HasOtherData
         || QuorumDirectory.Read(FileDisk.Instance, directory) is { HasRecords: true };
+
+    private static long ReadFounding(string directory)
+    {
+        string path = Path.Combine(directory, FoundingFile);
+        if (!File.Exists(path))
+        {
+            return 0;
+        }
+
+        return long.TryParse(File.ReadAllText(path), CultureInfo.InvariantCulture, out long founding)
+            ? founding
+            : throw new InvalidDataException($"{path} is damaged. Copy it from another pod of this cluster.");
+    }
+
+    /// <summary>The page needs no login, so it names topics only if everybody may list them.</summary>
+    private string Describe(string[] mistakes) => _release.Auth
+        ? $"There are {mistakes.Length}, and the log of {_release.PodOf(_id)} names them."
+        : string.Join(' ', mistakes.Take(MaxMistakesShown));
+
+    private void RecordFounding(long founding)
+    {
+        FileDisk.Instance.EnsureDirectory(_files.Data);
+        FileDisk.Instance.ReplaceFile(Path.Combine(_files.Data, FoundingFile), founding.ToString(CultureInfo.InvariantCulture));
+        Volatile.Write(ref _founding, founding);
+    }
+
+    private Task<PodStatus[]> AskControllersAsync(CancellationToken cancellation) =>
+        PodStatus.AskAsync(_release, _files, Enumerable.Range(0, _release.Controllers).Except([_id]), cancellation);
+
+    private async Task AwaitAdmissionAsync(BrokerOptions options, CancellationToken cancellation)
+    {
+        while (FoundingRule.WhyWaiting(_release, Volume, await AskControllersAsync(cancellation)) is { } reason)
+        {
+            if (reason != _refusal)
+            {
+                LogRefused(options.Logging.CreateLogger<PodNode>(), reason);
+                _refusal = reason;
+            }
+
+            await Task.Delay(Backoff, options.Time, cancellation);
+        }
+
+        _refusal = null;
+        _isAdmitted = true;
+    }
+
+    private void RecoverIfRequested(BrokerOptions options)
+    {
+        var recovery = new PodRecovery(_files);
+        try
+        {
+            if (recovery.IsRequested)
+            {
+                string outcome = recovery.Fulfil(options.Configuration, new StorageContext(options.Time, new Random(options.Seed)));
+                LogRecovery(options.Logging.CreateLogger<PodNode>(), outcome);
+            }
+        }
+        catch (Exception failure) when (IsOfFiles(failure) || failure is RestoreException)
+        {
+            throw new BrokerStartException($"The quorum cannot be recovered: {failure.Message}", failure);
+        }
+    }
 
     private async Task<FirstStep> DecideAsync(BrokerOptions options, CancellationToken cancellation)
     {
@@ -127,6 +231,8 @@ internal sealed partial class PodNode
 
             if (step != FirstStep.Wait)
             {
+                long joined = others.Where(static other => other.HasData == true).Max(static other => other.Founding) ?? 0;
+                RecordFounding(step == FirstStep.Join ? joined : _time.GetUtcNow().ToUnixTimeMilliseconds());
                 return step;
             }
 
@@ -157,6 +263,12 @@ internal sealed partial class PodNode
             InitialVoters = step == FirstStep.Create ? InitialControllers.Standalone(options.Configuration, random) : null,
         });
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "This node does not start, because {Reason}")]
+    private static partial void LogRefused(ILogger logger, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Outcome}")]
+    private static partial void LogRecovery(ILogger logger, string outcome);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "This node's volume is empty: {Reason}")]
     private static partial void LogEmpty(ILogger logger, string reason);

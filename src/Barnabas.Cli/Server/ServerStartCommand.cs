@@ -69,7 +69,9 @@ internal static class ServerStartCommand
                 options = await new RestoreAtStart(options, RestoreAs.Parse(wish), stop.Token).InContainerAsync();
             }
 
+            await using var watch = pod is null ? null : new PodWatch(pod, options, stop);
             await using var broker = await KafkaBroker.StartAsync(options, stop.Token);
+            pod?.Attach(broker, options);
             await using var otlp = configuration.Monitoring.OtlpEndpoint is "" ? null : PushMetrics(broker, logging);
             if (http is not null)
             {

@@ -3,12 +3,14 @@ using System.Globalization;
 using System.Net.Sockets;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Restoring;
-using Barnabas.Metadata.Records;
+using Barnabas.Cli.Kubernetes;
+using Barnabas.Metadata;
 using Barnabas.Raft;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Voters;
 using Barnabas.Storage;
 using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Kubernetes;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
@@ -28,33 +30,21 @@ internal sealed class RecoverQuorumTool : Tool
 
     internal override string[] Examples => ["--config config/server.properties", "--config config/server.properties --execute"];
 
-    internal override IEnumerable<Option> Options => [Config, Execute];
+    internal override IEnumerable<Option> Options => [Config, Kubernetes, Execute];
 
     private Option<string?> Config { get; } = Flags.Text("--config", "file", "The surviving controller's server.properties file.");
+
+    private Option<bool> Kubernetes { get; } =
+        Flags.Switch("--kubernetes", "In place of --config, in a pod of the Helm chart. Its node restarts by itself.");
 
     private Option<bool> Execute { get; } = Flags.Switch("--execute", "Recover the quorum. Give this on one node only.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {
-        BrokerConfiguration node = NodeConfiguration.Load(run.Require(Config));
-        using IDisposable stopped = NodeConfiguration.LockMetadata(node);
+        run.RequireOneOf(Config, Kubernetes);
         try
         {
-            using SurvivingController survivor = SurvivingController.Open(node, new StorageContext(TimeProvider.System, Random.Shared));
-            if (survivor.IsOnlyVoter)
-            {
-                run.Results.Show(NoPartitions(), writer => writer.WriteLine($"Node {node.NodeId} is the only voter already. Start it."));
-                return 0;
-            }
-
-            string? copy = null;
-            if (run.Has(Execute))
-            {
-                await RequireStoppedAsync(survivor.Others, run.Cancellation);
-                copy = survivor.Recover();
-            }
-
-            Show(run, node, survivor, copy);
+            await (run.Has(Kubernetes) ? RunInPodAsync(run) : RunOnMachineAsync(run));
             return 0;
         }
         catch (RestoreException failure)
@@ -64,8 +54,55 @@ internal sealed class RecoverQuorumTool : Tool
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException
             or RaftStorageException or MetadataRecordException)
         {
-            throw new ToolException($"The quorum cannot be recovered from {node.MetadataLogDir}: {failure.Message}", failure);
+            throw new ToolException($"The quorum cannot be recovered from this node: {failure.Message}", failure);
         }
+    }
+
+    private async Task RunOnMachineAsync(Invocation run)
+    {
+        BrokerConfiguration node = NodeConfiguration.Load(run.Require(Config));
+        using IDisposable stopped = NodeConfiguration.LockMetadata(node);
+        await ShowAndRecoverAsync(run, node, async survivor =>
+        {
+            await RequireStoppedAsync(survivor.Others, run.Cancellation);
+            return [.. NextSteps(node, survivor.Recover())];
+        });
+    }
+
+    private async Task RunInPodAsync(Invocation run)
+    {
+        var recovery = new PodRecovery(new PodFiles());
+        DirectoryInfo scratch = Directory.CreateTempSubdirectory("barnabas-recovery-");
+        try
+        {
+            await ShowAndRecoverAsync(run, recovery.CopyTo(scratch.FullName), async survivor =>
+            {
+                await recovery.RequestAsync(survivor, run.Cancellation);
+                return ["The node restarts as the only voter, and its log names a copy of its metadata. The empty pods then join."];
+            });
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+    }
+
+    /// <param name="run">The command.</param>
+    /// <param name="node">The survivor's settings.</param>
+    /// <param name="recover">Returns what has happened, and what to do next.</param>
+    private async Task ShowAndRecoverAsync(Invocation run, BrokerConfiguration node, Func<SurvivingController, Task<string[]>> recover)
+    {
+        using SurvivingController survivor = SurvivingController.Open(node, new StorageContext(TimeProvider.System, Random.Shared));
+        if (survivor.IsOnlyVoter)
+        {
+            run.Results.Show(NoPartitions(), writer => writer.WriteLine($"Node {node.NodeId} is the only voter already."));
+            return;
+        }
+
+        string[] outcome = run.Has(Execute)
+            ? await recover(survivor)
+            : ["Nothing was changed. Choose the survivor with the highest epoch and offset, and add --execute there."];
+        Show(run, node, survivor, outcome);
     }
 
     private static Listing NoPartitions() => new("Partitions at risk", "Topic", "Partition", "Other Replicas");
@@ -99,7 +136,7 @@ internal sealed class RecoverQuorumTool : Tool
         }
     }
 
-    private static void Show(Invocation run, BrokerConfiguration node, SurvivingController survivor, string? copy)
+    private static void Show(Invocation run, BrokerConfiguration node, SurvivingController survivor, string[] outcome)
     {
         int[] others = [.. survivor.Others.Select(static voter => voter.Id)];
         PartitionAtRisk[] risks = [.. RecoveredMetadata.AtRisk(survivor.Image, others)];
@@ -127,18 +164,12 @@ internal sealed class RecoverQuorumTool : Tool
                     : $"  {risk.Topic}-{risk.Partition}: those that are missing on {string.Join(" and ", risk.OtherReplicas)}");
             }
 
-            writer.WriteLines(["", .. NextSteps(node, copy)]);
+            writer.WriteLines(["", .. outcome]);
         });
     }
 
-    private static IEnumerable<string> NextSteps(BrokerConfiguration node, string? copy)
+    private static IEnumerable<string> NextSteps(BrokerConfiguration node, string copy)
     {
-        if (copy is null)
-        {
-            yield return "Nothing was changed. Choose the survivor with the highest epoch and offset, and add --execute there.";
-            yield break;
-        }
-
         yield return $"Node {node.NodeId} is now the only voter. Its metadata log as it was is kept in {copy}.";
         if (node.QuorumVoters.Count > 0)
         {

@@ -1,119 +1,246 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
+using Barnabas.Metadata.Images;
 using Barnabas.Operations.Access;
 using Barnabas.Operations.Settings;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Running;
+using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
 
 namespace Barnabas.Tools.Kubernetes;
 
-/// <summary>Creates and updates the topics, users and ACLs of a release. It deletes nothing, and can be repeated.</summary>
-internal sealed class Declarations(Invocation run, AdminClient admin)
+/// <summary>
+/// One attempt to give a cluster the topics, settings, ACLs and users of a release. It deletes no topic or user. A declaration
+/// that fails holds up no other. Used once.
+/// </summary>
+/// <param name="admin">A super user's client.</param>
+/// <param name="image">The cluster before the attempt.</param>
+/// <param name="release">What is declared.</param>
+/// <param name="cancellation">Ends the attempt, which the next one continues.</param>
+internal sealed class Declarations(IAdminClient admin, MetadataImage image, Release release, CancellationToken cancellation)
 {
-    private static readonly AclMistakes Mistakes = new("set prefixed: true");
+    private static readonly AclMistakes OddRules = new("set prefixed: true");
+
+    private readonly List<string> _mistakes = [];
+    private IReadOnlyDictionary<string, string> _stored = ClusterSettingsOf(image);
+
+    /// <summary>Is told of each change, and of each declaration that has no effect.</summary>
+    public required Action<string> Tell { get; init; }
+
+    /// <summary>What cannot be done yet, for example for lack of brokers. Another attempt has to follow.</summary>
+    public List<string> Postponed { get; } = [];
+
+    public static IReadOnlyDictionary<string, string> ClusterSettingsOf(MetadataImage image) =>
+        image.Configurations.Of(Metadata.Images.ConfigResource.ClusterDefault);
 
     /// <summary>Needs no cluster, because declared ACLs name no hosts.</summary>
     /// <exception cref="ToolException">A deny rule would not apply to what it seems to name.</exception>
-    public static void Check(Release release) =>
-        Mistakes.Report(release.Acls.Where(static acl => acl.Deny).SelectMany(static acl => acl.ToBindings()), matchesRanges: false, Refuse);
-
-    public async Task ApplyAsync(Release release, PodFiles files)
+    public static void Check(Release release)
     {
-        Check(release);
-
-        // The ACLs come first, so that a new user never has what a new rule denies.
-        AclBinding[] acls = [.. release.Acls.OrderBy(static acl => !acl.Deny).SelectMany(static acl => acl.ToBindings()).Distinct()];
-        if (acls.Length > 0)
+        if (FindUselessDenial(release) is { } mistake)
         {
-            await new AccessChanges(admin, run.Cancellation).AddAclsAsync(acls, Mistakes, Warn).ConfigureAwait(false);
-        }
-
-        foreach (DeclaredTopic topic in release.Topics)
-        {
-            await ApplyAsync(topic).ConfigureAwait(false);
-        }
-
-        if (release.Auth)
-        {
-            ScramAlteration[] users = [.. files.Users.Select(user => ScramAlteration.Upsert(user, ScramMechanism.Sha512, files.PasswordOf(user)))];
-            (await admin.AlterUserScramCredentialsAsync(users, null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+            throw new ToolException(mistake);
         }
     }
 
-    public async Task ApplyAsync(DeclaredTopic topic)
+    /// <param name="hash">Recorded when nothing is postponed.</param>
+    /// <param name="topicDefaults">Cluster-wide settings that stand in for those of pods that have yet to restart; null if none has to.</param>
+    /// <param name="passwords">The users to create or update.</param>
+    /// <exception cref="KafkaException">The cluster does not respond.</exception>
+    public async Task ApplyAsync(string hash, Dictionary<string, string>? topicDefaults, Dictionary<string, string> passwords)
     {
-        Dictionary<string, string> settings = Release.AsText(topic.Config ?? []);
-        var wanted = new NewTopic(topic.Name, topic.Partitions, topic.Replicas) { Configs = settings.ToImmutableDictionary() };
-        var created = await admin.CreateTopicsAsync([wanted], null, run.Cancellation).ConfigureAwait(false);
-        if (created[topic.Name].Error?.Code != ErrorCode.TopicAlreadyExists)
+        AppliedDeclarations before = AppliedDeclarations.Read(_stored);
+        SettingsPlan plan = PlanSettings(before.Settings, topicDefaults ?? []);
+        string? uselessDenial = FindUselessDenial(release);
+        AclBinding[] declared = uselessDenial is null ? [.. release.Acls.SelectMany(static acl => acl.ToBindings()).Distinct()] : before.Acls;
+        AclBinding[] missing = uselessDenial is null ? await FindMissingAsync(declared).ConfigureAwait(false) : [];
+
+        // Recorded first, because afterwards nothing would tell these from what was made by hand.
+        var owned = new AppliedDeclarations { Settings = [.. plan.Declared, .. plan.Withdrawn], Acls = [.. before.Acls.Union(missing)] };
+        if (!owned.Settings.ToHashSet().IsSubsetOf(before.Settings) || owned.Acls.Length > before.Acls.Length)
         {
-            created.EnsureSuccess();
-            run.Results.Tell($"Created the topic {topic.Name}.");
+            await RecordAsync(owned).ConfigureAwait(false);
+        }
+
+        // Settings come first, because they may be what makes room on the disks.
+        HashSet<string> unchanged = await ChangeSettingsAsync(plan).ConfigureAwait(false);
+        await CreateAndGrowTopicsAsync().ConfigureAwait(false);
+        bool hasAcls = uselessDenial is null
+            && await TryAsync("The ACLs", () => ChangeAclsAsync(missing, [.. before.Acls.Except(declared)])).ConfigureAwait(false);
+        if (hasAcls)
+        {
+            // After the ACLs, so that a new user never has what a new rule denies.
+            await ChangeUsersAsync(passwords).ConfigureAwait(false);
+        }
+        else if (uselessDenial is not null)
+        {
+            _mistakes.Add(uselessDenial);
+        }
+
+        if (Postponed.Count == 0)
+        {
+            await RecordAsync(new AppliedDeclarations
+            {
+                Hash = hash,
+                IsRollingOut = topicDefaults is not null,
+                Settings = [.. plan.Declared, .. plan.Withdrawn.Where(setting => unchanged.Contains(setting.Topic))],
+                Acls = hasAcls ? [.. owned.Acls.Intersect(declared)] : owned.Acls,
+                Mistakes = [.. _mistakes],
+            }).ConfigureAwait(false);
+        }
+    }
+
+    private static string? FindUselessDenial(Release release) => (
+        from acl in release.Acls.Where(static acl => acl.Deny).SelectMany(static acl => acl.ToBindings())
+        let mistake = OddRules.Find(acl, matchesRanges: false)
+        where mistake is not null
+        select $"Correct the rule in acls for {acl.Principal} and '{acl.ResourceName}'. {mistake} No ACL or user was changed.").FirstOrDefault();
+
+    private static AclFilter FilterOf(AclBinding acl) => new()
+    {
+        ResourceType = acl.ResourceType,
+        ResourceName = acl.ResourceName,
+        PatternType = acl.PatternType,
+        Principal = acl.Principal,
+        Host = acl.Host,
+        Operation = acl.Operation,
+        Permission = acl.Permission,
+    };
+
+    private SettingsPlan PlanSettings(OwnedSetting[] owned, Dictionary<string, string> topicDefaults)
+    {
+        // A cluster-wide setting that was made by hand has always overridden the nodes' own.
+        Dictionary<string, string> cluster = topicDefaults
+            .Where(pair => !_stored.ContainsKey(pair.Key) || owned.Any(one => one.Topic == SettingsPlan.Cluster && one.Key == pair.Key))
+            .ToDictionary();
+
+        // A cluster stores the minimum that it was created with. While it grows, the minimum has to wait for the new replicas.
+        string minimum = $"{new ReplicaRules(release).ClusterMinimum}";
+        cluster.Remove(ReplicaRules.MinIsr);
+        if (Release.AsText(release.Config).ContainsKey(ReplicaRules.MinIsr) && Resizing.ReplicasBefore(_stored) >= release.Replicas)
+        {
+            cluster[ReplicaRules.MinIsr] = minimum;
+        }
+
+        var declared = release.Topics.ToDictionary(static topic => topic.Name, static topic => Release.AsText(topic.Config ?? []));
+        declared[SettingsPlan.Cluster] = cluster;
+        OwnedSetting[] current = Array.ConvertAll(
+            owned, one => one is { Topic: SettingsPlan.Cluster, Key: ReplicaRules.MinIsr } ? one with { Before = minimum } : one);
+        return new SettingsPlan(image, current, declared);
+    }
+
+    /// <returns>The topics whose changes have failed.</returns>
+    private async Task<HashSet<string>> ChangeSettingsAsync(SettingsPlan plan)
+    {
+        HashSet<string> unchanged = [];
+        foreach (var (topic, values) in plan.Changes)
+        {
+            bool isCluster = topic == SettingsPlan.Cluster;
+            var change = new SettingsChange(isCluster ? ConfigResource.AllBrokers : ConfigResource.Topic(topic), values);
+            if (!await TryAsync(isCluster ? "config" : $"The topic {topic}", () => change.ApplyAsync(admin, cancellation)).ConfigureAwait(false))
+            {
+                unchanged.Add(topic);
+            }
+        }
+
+        return unchanged;
+    }
+
+    private async Task CreateAndGrowTopicsAsync()
+    {
+        foreach (DeclaredTopic topic in release.Topics)
+        {
+            TopicImage? present = image.Topics.Find(topic.Name);
+            await TryAsync($"The topic {topic.Name}", () => present is null ? CreateAsync(topic) : GrowAsync(topic, present)).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CreateAsync(DeclaredTopic topic)
+    {
+        var wanted = new NewTopic(topic.Name, topic.Partitions, topic.Replicas) { Configs = Release.AsText(topic.Config ?? []).ToImmutableDictionary() };
+        (await admin.CreateTopicsAsync([wanted], null, cancellation).ConfigureAwait(false)).EnsureSuccess();
+        Tell($"Created the topic {topic.Name}.");
+    }
+
+    private async Task GrowAsync(DeclaredTopic topic, TopicImage present)
+    {
+        if (topic.Partitions < present.Partitions.Length || topic.Replicas < present.Partitions[0].Replicas.Length)
+        {
+            // No mistake, or a rollback to earlier values would fail.
+            Tell($"{topic.Name} has more partitions or replicas than the values say, and keeps them.");
+        }
+
+        if (topic.Partitions > present.Partitions.Length)
+        {
+            Dictionary<string, NewPartitions> more = new() { [topic.Name] = new NewPartitions(topic.Partitions.Value) };
+            (await admin.CreatePartitionsAsync(more, null, cancellation).ConfigureAwait(false)).EnsureSuccess();
+        }
+    }
+
+    private async Task<AclBinding[]> FindMissingAsync(AclBinding[] declared) => declared.Length == 0
+        ? []
+        : [.. declared.Except(await admin.DescribeAclsAsync(new AclFilter(), null, cancellation).ConfigureAwait(false))];
+
+    private async Task ChangeAclsAsync(AclBinding[] missing, AclBinding[] withdrawn)
+    {
+        if (missing.Length > 0)
+        {
+            // An allow rule that matches nothing grants nothing, and its odd name may be meant.
+            await new AccessChanges(admin, cancellation).AddAclsAsync(
+                [.. missing.OrderBy(static acl => acl.Permission != AclPermission.Deny)],
+                OddRules,
+                (acl, mistake) => Tell($"Check the rule in acls for {acl.Principal} and '{acl.ResourceName}'. {mistake}")).ConfigureAwait(false);
+        }
+
+        if (withdrawn.Length > 0)
+        {
+            (await admin.DeleteAclsAsync(withdrawn.Select(FilterOf), null, cancellation).ConfigureAwait(false)).EnsureSuccess();
+        }
+    }
+
+    private async Task ChangeUsersAsync(Dictionary<string, string> passwords)
+    {
+        if (passwords.Count == 0)
+        {
             return;
         }
 
-        var described = await admin.DescribeTopicsAsync([topic.Name], null, run.Cancellation).ConfigureAwait(false);
-        var partitions = described.EnsureSuccess()[topic.Name].Partitions;
-        if (topic.Partitions < partitions.Length || topic.Replicas < partitions[0].Replicas.Length)
+        ScramAlteration[] users = [.. passwords.Select(static user => ScramAlteration.Upsert(user.Key, ScramMechanism.Sha512, user.Value))];
+        foreach (var (user, failure) in (await admin.AlterUserScramCredentialsAsync(users, null, cancellation).ConfigureAwait(false)).Failures)
         {
-            // No error, or a rollback to earlier values would fail.
-            run.Results.Tell($"{topic.Name} has more partitions or replicas than the values say, and keeps them.");
-        }
-
-        if (topic.Partitions > partitions.Length)
-        {
-            Dictionary<string, NewPartitions> more = new() { [topic.Name] = new NewPartitions(topic.Partitions.Value) };
-            (await admin.CreatePartitionsAsync(more, null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
-        }
-
-        if (settings.Count > 0)
-        {
-            var values = settings.ToDictionary(static pair => pair.Key, static pair => (string?)pair.Value);
-            try
-            {
-                await new SettingsChange(ConfigResource.Topic(topic.Name), values).ApplyAsync(admin, run.Cancellation).ConfigureAwait(false);
-            }
-            catch (KafkaException failure)
-            {
-                throw failure.Told($"{topic.Name}: {failure.Message}");
-            }
+            Note($"The user {user}", failure);
         }
     }
 
-    /// <summary>An allow rule that matches nothing grants nothing, and its odd name may be meant, so it blocks no upgrade.</summary>
-    private void Warn(AclBinding acl, string mistake) =>
-        run.Context.Error.WriteLine($"WARN Check the rule in acls for {acl.Principal} and '{acl.ResourceName}'. {mistake}");
-
-    private static void Refuse(AclBinding acl, string mistake) => throw new ToolException(
-        $"Correct the rule in acls for {acl.Principal} and '{acl.ResourceName}'. {mistake} No ACL, topic or user was changed.");
-}
-
-internal sealed record DeclaredTopic(
-    string Name, int? Partitions = null, short? Replicas = null, Dictionary<string, JsonElement>? Config = null);
-
-/// <summary>Rights on one resource. The chart's schema makes sure that exactly one is named.</summary>
-internal sealed record DeclaredAcl(
-    string User, AclOperation[] Operations, string? Topic, string? Group, string? TransactionalId, bool Cluster, bool Prefixed, bool Deny)
-{
-    public IEnumerable<AclBinding> ToBindings()
+    private async Task RecordAsync(AppliedDeclarations applied)
     {
-        var (type, name) = this switch
+        Dictionary<string, string?> changes = applied.ToChanges(_stored);
+        await new SettingsChange(ConfigResource.AllBrokers, changes).ApplyAsync(admin, cancellation).ConfigureAwait(false);
+        _stored = changes.ToDictionary(static pair => pair.Key, static pair => pair.Value ?? "");
+    }
+
+    private async Task<bool> TryAsync(string subject, Func<Task> change)
+    {
+        try
         {
-            { Topic: { } topic } => (AclResourceType.Topic, topic),
-            { Group: { } group } => (AclResourceType.Group, group),
-            { TransactionalId: { } id } => (AclResourceType.TransactionalId, id),
-            { Cluster: true } => (AclResourceType.Cluster, "kafka-cluster"),
-            _ => throw new ToolException($"An ACL of {User} needs one of topic, group, transactionalId and cluster."),
-        };
-        return Operations.Select(operation => new AclBinding(type, name, $"User:{User}", operation)
+            await change().ConfigureAwait(false);
+            return true;
+        }
+        catch (KafkaException failure) when (failure.Code != ErrorCode.RequestTimedOut)
         {
-            PatternType = Prefixed ? AclPatternType.Prefixed : AclPatternType.Literal,
-            Permission = Deny ? AclPermission.Deny : AclPermission.Allow,
-        });
+            Note(subject, failure);
+            return false;
+        }
+    }
+
+    /// <summary>The chart allows no more replicas than brokers, so those that are missing will come.</summary>
+    private void Note(string subject, KafkaException failure)
+    {
+        bool willPass = failure.IsRetriable || failure.Code is ErrorCode.InvalidReplicationFactor or ErrorCode.ReassignmentInProgress
+            or ErrorCode.TopicAlreadyExists or ErrorCode.InvalidPartitions;
+        (willPass ? Postponed : _mistakes).Add($"{subject}: {failure.Message}");
     }
 }

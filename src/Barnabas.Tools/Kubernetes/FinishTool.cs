@@ -11,7 +11,7 @@ internal sealed class FinishTool : Tool
 {
     internal override string Name => "finish";
 
-    internal override string Summary => "Waits for all pods, unregisters removed nodes, and applies topics, users and ACLs.";
+    internal override string Summary => "Waits for all pods, unregisters removed nodes, and reports the declarations that were refused.";
 
     internal override string[] Examples => [""];
 
@@ -22,14 +22,20 @@ internal sealed class FinishTool : Tool
         var files = new PodFiles();
         string text = files.ReadReleaseText();
         var release = Release.Parse(text);
+        Declarations.Check(release);
         var hook = new HookRun(run) { Check = RequireSameRelease };
         await AwaitPodsAsync(hook, release).ConfigureAwait(false);
 
         await using var work = new BalanceRun(run, hook.OptionsOf(release));
         var resizing = new Resizing(hook, work, release);
         await hook.RetryAsync(resizing.FinishAsync).ConfigureAwait(false);
-        await hook.RetryAsync(() => new Declarations(run, work.Admin).ApplyAsync(release, files)).ConfigureAwait(false);
+        string? mistakes = await AwaitDeclarationsAsync(hook, release, Release.HashOf(text)).ConfigureAwait(false);
         await hook.RetryAsync(resizing.SpreadAsync).ConfigureAwait(false);
+        if (mistakes is not null)
+        {
+            throw new ToolException($"All other declarations are applied, but the cluster has refused these. {mistakes}");
+        }
+
         hook.Tell("The cluster is as the values describe it.");
         return 0;
 
@@ -40,6 +46,21 @@ internal sealed class FinishTool : Tool
             {
                 throw new ToolException("Stopped, because a later upgrade has changed the release.");
             }
+        }
+    }
+
+    /// <returns>The mistakes in the declarations, or null.</returns>
+    private static async Task<string?> AwaitDeclarationsAsync(HookRun hook, Release release, string hash)
+    {
+        while (true)
+        {
+            PodStatus[] pods = await hook.AskAsync(release, release.NodeIds).ConfigureAwait(false);
+            if (pods.All(pod => pod.AppliedHash == hash))
+            {
+                return pods[0].Mistakes;
+            }
+
+            await hook.WaitAsync("The declarations are not applied yet. The log of the active controller says why").ConfigureAwait(false);
         }
     }
 
@@ -74,6 +95,14 @@ internal sealed class FinishTool : Tool
 
     private static string? WhyUnfinished(Release release, PodStatus[] pods)
     {
+        // Kubernetes replaces no further pod before the first is ready, and an empty volume waits for all others.
+        string[] silent = [.. pods.Where(pod => release.NodeIds.Contains(pod.Id) && pod.HasData is null).Select(pod => release.PodOf(pod.Id))];
+        if (silent.Length > 0 && pods.Any(static pod => pod.HasData == false) && !pods.Any(static pod => pod.HasData == true))
+        {
+            return "No cluster can be created before all pods run. If some keep the image or the settings of an earlier attempt, run "
+                + $"kubectl delete pod --namespace {release.Namespace} {string.Join(' ', silent)}";
+        }
+
         foreach (PodStatus pod in pods.OrderBy(static pod => pod.Error is null))
         {
             string? reason = pod switch

@@ -3,6 +3,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Running;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Tools.Kubernetes;
 
@@ -22,12 +23,15 @@ internal sealed class HookRun(Invocation run)
     /// <summary>Called after every wait. It throws if the hook must not go on.</summary>
     public Action? Check { get; init; }
 
-    public AdminOptions OptionsOf(Release release) => AdminOptions.FromProperties(Files.ClientProperties(release), run.Context.Logging) with
-    {
-        Time = run.Context.Time,
-        RequestTimeoutMs = CallTimeoutMs,
-        DefaultApiTimeoutMs = CallTimeoutMs,
-    };
+    public static AdminOptions OptionsOf(PodFiles files, Release release, ILoggerFactory logging, TimeProvider time) =>
+        AdminOptions.FromProperties(files.ClientProperties(release), logging) with
+        {
+            Time = time,
+            RequestTimeoutMs = CallTimeoutMs,
+            DefaultApiTimeoutMs = CallTimeoutMs,
+        };
+
+    public AdminOptions OptionsOf(Release release) => OptionsOf(Files, release, run.Context.Logging, run.Context.Time);
 
     public Task<PodStatus[]> AskAsync(Release release, IEnumerable<int> ids) => PodStatus.AskAsync(release, Files, ids, run.Cancellation);
 

@@ -3,11 +3,14 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Kubernetes;
 
-/// <summary>What the chart mounts in its pods. <paramref name="root"/> comes before the fixed paths. Immutable.</summary>
+/// <summary>What the chart mounts in its pods. <paramref name="root"/> comes before the fixed paths. Thread-safe.</summary>
 internal sealed class PodFiles(string root = "")
 {
     /// <summary>The super user as which nodes and hooks log in.</summary>
     public const string NodeUser = "node";
+
+    /// <summary>Null outside the node's process.</summary>
+    private string? _firstPassword;
 
     public static string PodName => Environment.GetEnvironmentVariable("POD_NAME") ?? "";
 
@@ -34,6 +37,38 @@ internal sealed class PodFiles(string root = "")
 
     private string UsersDirectory => $"{root}/etc/barnabas/users";
 
+    private string FirstAuthority => $"{root}/tmp/barnabas-first-ca.crt";
+
+    /// <summary>A node keeps its password and its certificate's authority until it restarts, whatever happens to the Secrets.</summary>
+    public void RememberSecrets(Release release)
+    {
+        _firstPassword = release.Auth ? PasswordOf(NodeUser) : null;
+        if (release.Tls)
+        {
+            File.WriteAllText(FirstAuthority, ReadAuthority());
+        }
+    }
+
+    /// <summary>A file with the Secret's authorities, and with those that this pod's node has started with.</summary>
+    public string TrustedAuthorities()
+    {
+        string present = ReadAuthority();
+        string first = File.Exists(FirstAuthority) ? File.ReadAllText(FirstAuthority) : present;
+        if (first == present)
+        {
+            return Authority;
+        }
+
+        // The node and its hook may both be reading the file.
+        string both = $"{root}/tmp/barnabas-ca.crt";
+        string next = $"{both}.{Path.GetRandomFileName()}";
+        File.WriteAllText(next, $"{first}\n{present}");
+        File.Move(next, both, overwrite: true);
+        return both;
+    }
+
+    public string ReadAuthority() => Read(Authority, "The Secret in tls.secret needs the keys tls.crt, tls.key and ca.crt.");
+
     public string ReadReleaseText() => Read(ReleaseFile, "This command runs only in the pods of the Helm chart.");
 
     public Release ReadRelease() => Release.Parse(ReadReleaseText());
@@ -55,13 +90,14 @@ internal sealed class PodFiles(string root = "")
         Dictionary<string, string> properties = new() { ["bootstrap.servers"] = servers, ["security.protocol"] = release.Protocol };
         if (release.Tls)
         {
-            properties["ssl.truststore.location"] = Authority;
+            properties["ssl.truststore.location"] = TrustedAuthorities();
         }
 
         if (release.Auth)
         {
+            string password = _firstPassword ?? PasswordOf(NodeUser);
             properties["sasl.mechanism"] = mechanism;
-            properties["sasl.jaas.config"] = JaasEntry.Format(mechanism, ("username", NodeUser), ("password", PasswordOf(NodeUser)));
+            properties["sasl.jaas.config"] = JaasEntry.Format(mechanism, ("username", NodeUser), ("password", password));
         }
 
         return properties;

@@ -1,6 +1,10 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Barnabas.Network.Security;
 using Barnabas.Network.Tls;
+using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Kubernetes;
 
@@ -23,26 +27,71 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
 
     public bool ClaimsStop { get; init; }
 
+    /// <summary>When the volume's cluster was founded, in ms; 0 if 0.4.0 founded it. Null, like the next fields, from a node of 0.4.0.</summary>
+    public long? Founding { get; init; }
+
+    /// <summary>Whether the node has found no pod with a later founding, and goes on to start.</summary>
+    public bool IsAdmitted { get; init; }
+
+    /// <summary>Whether the node leads the quorum, or keeps up with a leader.</summary>
+    public bool? HasQuorum { get; init; }
+
+    /// <summary>The hash of the release that the pod has mounted.</summary>
+    public string? ReleaseHash { get; init; }
+
+    /// <summary>The hash of the release whose declarations the cluster has applied.</summary>
+    public string? AppliedHash { get; init; }
+
+    /// <summary>Why the cluster has refused some of those.</summary>
+    public string? Mistakes { get; init; }
+
+    /// <summary>Whether the pod is there, but has a certificate that the caller does not accept.</summary>
+    [JsonIgnore]
+    public bool IsDistrusted { get; init; }
+
     /// <summary>Why the pod has not responded or not caught up; null if it has.</summary>
     public string? Error { get; init; }
 
     /// <summary>Asks over new connections, because the pods' addresses and the trusted authorities change.</summary>
     public static Task<PodStatus[]> AskAsync(Release release, PodFiles files, IEnumerable<int> ids, CancellationToken cancellation) =>
-        Task.WhenAll(ids.Select(id => AskAsync(release, files, id, cancellation)));
+        Task.WhenAll(ids.Select(id => AskAsync(release, files, id, isOwn: false, cancellation)));
+
+    /// <summary>Asks the node of this pod, without DNS.</summary>
+    public static Task<PodStatus> AskOwnAsync(Release release, PodFiles files, int id, CancellationToken cancellation) =>
+        AskAsync(release, files, id, isOwn: true, cancellation);
+
+    /// <summary>Whether this pod's volume is left from a cluster that the other's has replaced.</summary>
+    public bool IsEarlierThan(PodStatus other) => HasData == true && other.HasData == true && Founding < other.Founding;
 
     public string ToJson() => JsonSerializer.Serialize(this, Release.Json.Default.PodStatus);
 
-    private static async Task<PodStatus> AskAsync(Release release, PodFiles files, int id, CancellationToken cancellation)
+    private static async ValueTask<Stream> ConnectToLoopbackAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            await socket.ConnectAsync(IPAddress.Loopback, context.DnsEndPoint.Port, cancellation).ConfigureAwait(false);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static async Task<PodStatus> AskAsync(Release release, PodFiles files, int id, bool isOwn, CancellationToken cancellation)
     {
         string host = release.HostOf(id);
         string? refusal = null;
         try
         {
             var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
+            handler.ConnectCallback = isOwn ? ConnectToLoopbackAsync : null;
             using var http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = 64 << 10 };
             if (release.Tls)
             {
-                Dictionary<string, string> keys = new() { [TlsSettings.TrustStore] = files.Authority, [TlsSettings.HostCheck] = "https" };
+                Dictionary<string, string> keys = new() { [TlsSettings.TrustStore] = files.TrustedAuthorities(), [TlsSettings.HostCheck] = "https" };
                 var settings = new TlsSettings(keys.GetValueOrDefault, static key => key);
                 var client = new TlsClient(settings, identity: null, TlsTrust.Load(settings));
                 handler.SslOptions = client.CreateOptions(host, error => refusal = $"its certificate {error}");
@@ -57,10 +106,11 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
                 ? status
                 : new PodStatus(id) { Error = "another node responds at its address" };
         }
-        catch (Exception failure) when (failure is HttpRequestException or JsonException or SettingException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or JsonException or SettingException or ToolException
+            or OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
-            return new PodStatus(id) { Error = refusal ?? failure.Message.TrimEnd('.') };
+            return new PodStatus(id) { Error = refusal ?? failure.Message.TrimEnd('.'), IsDistrusted = refusal is not null };
         }
     }
 }

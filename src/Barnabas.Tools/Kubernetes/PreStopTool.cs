@@ -1,6 +1,4 @@
 using System.CommandLine;
-using System.Net;
-using System.Net.Sockets;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Operations;
@@ -16,10 +14,10 @@ internal sealed class PreStopTool : Tool
     /// <summary>Longer than an election, and than a request to a machine that has died.</summary>
     private const int MaxUnknownMs = 45_000;
 
-    /// <summary>Look-ups in a row that find no pod. A single one may come from a DNS server that has just started.</summary>
-    private const int DenialsOfUninstall = 10;
+    /// <summary>How long a pod that has stopped may take to return, before the others conclude that all are to stop.</summary>
+    private static readonly TimeSpan MaxReturn = TimeSpan.FromMinutes(1);
 
-    private static readonly TimeSpan LookupInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
 
     internal override string Name => "pre-stop";
 
@@ -42,7 +40,7 @@ internal sealed class PreStopTool : Tool
         try
         {
             // The wait that loses ends with the process.
-            await Task.WhenAny(AwaitTurnAsync(hook, release, id), AwaitUninstallAsync(run, release, id)).Unwrap()
+            await Task.WhenAny(AwaitTurnAsync(hook, release, id), AwaitEndOfAllAsync(hook, release, id)).Unwrap()
                 .WaitAsync(limit, run.Context.Time, run.Cancellation).ConfigureAwait(false);
             return 0;
         }
@@ -55,7 +53,8 @@ internal sealed class PreStopTool : Tool
     private static async Task AwaitTurnAsync(HookRun hook, Release release, int id)
     {
         var options = hook.OptionsOf(release);
-        if (await BrokerProbe.FindErrorAsync(options, hook.Run.Cancellation).ConfigureAwait(false) is { } error)
+        if (await BrokerProbe.FindErrorAsync(options, hook.Run.Cancellation).ConfigureAwait(false) is { } error
+            && (!release.IsBroker(id) || await AskOwnAsync(hook, release, id).ConfigureAwait(false) is { Error: not null }))
         {
             hook.Tell($"No broker is running ({error}), so there is nothing to wait for.");
             return;
@@ -91,9 +90,18 @@ internal sealed class PreStopTool : Tool
         }
     }
 
-    /// <summary>A healthy broker serves its partitions even without a quorum, and its restart would repair nothing.</summary>
-    private static async Task<bool> MayBeTheCauseAsync(HookRun hook, Release release, int id) =>
-        Release.IsController(id) || await hook.AskAsync(release, [id]).ConfigureAwait(false) is [{ Error: not null }];
+    /// <summary>
+    /// Only the node can tell its cluster's failure from the hook's own. A healthy broker serves its partitions even without a
+    /// quorum, and its restart would repair nothing.
+    /// </summary>
+    private static async Task<bool> MayBeTheCauseAsync(HookRun hook, Release release, int id)
+    {
+        PodStatus own = await AskOwnAsync(hook, release, id).ConfigureAwait(false);
+        return own.Error is not null || (Release.IsController(id) && own.HasQuorum == false);
+    }
+
+    private static Task<PodStatus> AskOwnAsync(HookRun hook, Release release, int id) =>
+        PodStatus.AskOwnAsync(release, hook.Files, id, hook.Run.Cancellation);
 
     private static async Task<string?> WhyNotNowAsync(HookRun hook, BalanceRun work, Release release, int id)
     {
@@ -109,14 +117,16 @@ internal sealed class PreStopTool : Tool
 
         string? harm = StopCheck.Of(id, cluster, quorum).Errors is [var first, ..] ? $"{first}" : null;
         PodStatus[] pods = await hook.AskAsync(release, needed.Union(Enumerable.Range(0, release.Controllers))).ConfigureAwait(false);
-        if (pods.Single(pod => pod.Id == id).Error is not null)
+        PodStatus own = await AskOwnAsync(hook, release, id).ConfigureAwait(false);
+        if (own.Error is not null)
         {
             // The others are waiting for this node, so it must not wait for them.
             return harm;
         }
 
         // A controller that replaces its lost volume has no vote for a moment, but counts all the same.
-        PodStatus[] others = Array.FindAll(pods, pod => pod.Id != id && (needed.Contains(pod.Id) || pod.HasData is not null));
+        PodStatus[] others = Array.FindAll(
+            pods, pod => pod.Id != id && (needed.Contains(pod.Id) || (pod.HasData is not null && !pod.IsEarlierThan(own))));
         var second = quorum.Voters.OrderBy(static voter => voter.Id).ToArray() is [{ Id: 0 }, var last] ? last : null;
         if (id == 0 && others.Any(pod => pod.Id == second?.Id && pod.IsTerminating))
         {
@@ -146,28 +156,22 @@ internal sealed class PreStopTool : Tool
             : "another node may want to stop too";
     }
 
-    /// <summary>No pod will return once the headless Service is deleted, and with it the pods' names.</summary>
-    private static async Task AwaitUninstallAsync(Invocation run, Release release, int id)
+    /// <summary>After an uninstallation, or scaling to zero, no pod returns to take over.</summary>
+    private static async Task AwaitEndOfAllAsync(HookRun hook, Release release, int id)
     {
-        var hosts = Enumerable.Range(0, release.Controllers).Union([id]).Select(release.HostOf);
-        int denials = 0;
-        while (denials < DenialsOfUninstall)
+        TimeProvider time = hook.Run.Context.Time;
+        long lastStaying = time.GetTimestamp();
+        while (time.GetElapsedTime(lastStaying) < MaxReturn)
         {
-            bool[] mayExist = await Task.WhenAll(hosts.Select(MayExistAsync)).ConfigureAwait(false);
-            denials = mayExist.Contains(true) ? 0 : denials + 1;
-            await Task.Delay(LookupInterval, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+            PodStatus[] others = await hook.AskAsync(release, release.NodeIds.Except([id])).ConfigureAwait(false);
+            if (others.Any(static pod => pod.IsDistrusted || (pod.HasData is not null && !pod.IsTerminating)))
+            {
+                lastStaying = time.GetTimestamp();
+            }
+
+            await Task.Delay(AskInterval, time, hook.Run.Cancellation).ConfigureAwait(false);
         }
 
-        async Task<bool> MayExistAsync(string host)
-        {
-            try
-            {
-                return (await Dns.GetHostAddressesAsync(host, run.Cancellation).ConfigureAwait(false)).Length > 0;
-            }
-            catch (SocketException failure)
-            {
-                return failure.SocketErrorCode is not (SocketError.HostNotFound or SocketError.NoData);
-            }
-        }
+        hook.Tell("All pods are stopping, and none has returned.");
     }
 }

@@ -26,7 +26,7 @@ internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : 
         var hook = new HookRun(run);
         if (!File.Exists(hook.Files.ReleaseFile))
         {
-            // Argo CD runs this hook before an installation too.
+            // Before an installation, the hook only shows that the image runs.
             hook.Tell("There is no earlier release.");
             return 0;
         }
@@ -37,6 +37,12 @@ internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : 
             throw new ToolException(
                 $"An upgrade cannot change {string.Join(" or ", values)}, so nothing was changed. "
                 + "To turn tls or auth on or off, uninstall the release and install it again: the volumes are kept.");
+        }
+
+        if (next.Tls)
+        {
+            // The Secrets are optional for this pod, because an installation may create them after it.
+            hook.Files.ReadAuthority();
         }
 
         if (findError(next, hook.Files) is { } invalid)
@@ -53,9 +59,22 @@ internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : 
         }
 
         await using var work = new BalanceRun(run, hook.OptionsOf(present));
-        await hook.RetryAsync(new Resizing(hook, work, next).PrepareAsync).ConfigureAwait(false);
+        var resizing = new Resizing(hook, work, next);
+        await hook.RetryAsync(shrinks ? resizing.PrepareAsync : () => PrepareIfHealthyAsync(hook, present, resizing)).ConfigureAwait(false);
         hook.Tell("The cluster is ready for the upgrade.");
         return 0;
+    }
+
+    /// <summary>Undoes what an abandoned upgrade has left. That must not hold up one that repairs the cluster.</summary>
+    private static async Task PrepareIfHealthyAsync(HookRun hook, Release present, Resizing resizing)
+    {
+        if (Array.Find(await hook.AskAsync(present, present.NodeIds).ConfigureAwait(false), static pod => pod.Error is not null) is { } sick)
+        {
+            hook.Tell($"No node is removed, so the upgrade goes on although {present.PodOf(sick.Id)} is not ready: {sick.Error}");
+            return;
+        }
+
+        await resizing.PrepareAsync().ConfigureAwait(false);
     }
 
     private static async Task<string?> WhySilentAsync(HookRun hook, Release present)

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Barnabas.Tools.Running;
@@ -52,6 +54,9 @@ internal sealed partial record Release
     /// <summary>A hash of everything whose change restarts the pods.</summary>
     public string Revision { get; set; } = "";
 
+    /// <summary>Helm's number of the upgrade, so that one with the same values declares them again. 0 in the chart of 0.4.0.</summary>
+    public int Upgrade { get; set; }
+
     public string[] SuperUsers { get; set; } = [];
 
     public ExternalAccess? External { get; set; }
@@ -85,6 +90,9 @@ internal sealed partial record Release
             throw new ToolException($"The description of the Helm release is invalid: {failure.Message}", failure);
         }
     }
+
+    /// <summary>Tells the versions of the ConfigMap apart.</summary>
+    public static string HashOf(string json) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)), 0, 8);
 
     public static bool IsController(int id) => id < FirstBrokerId;
 
@@ -128,6 +136,7 @@ internal sealed partial record Release
     [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]
     [JsonSerializable(typeof(Release))]
     [JsonSerializable(typeof(PodStatus))]
+    [JsonSerializable(typeof(AppliedDeclarations))]
     internal sealed partial class Json : JsonSerializerContext;
 }
 

@@ -26,6 +26,10 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
 
     private CancellationToken Cancellation => hook.Run.Cancellation;
 
+    /// <summary>The <see cref="Release.Replicas"/> that the topics were last fitted to.</summary>
+    public static int ReplicasBefore<TValue>(IReadOnlyDictionary<string, TValue> clusterSettings) => Enumerable.Range(1, Release.SafeCount - 1)
+        .FirstOrDefault(count => clusterSettings.ContainsKey($"{SmallMark}{count}"), Release.SafeCount);
+
     /// <summary>Before the pods change: takes replicas and votes from the nodes that will go.</summary>
     public async Task PrepareAsync()
     {
@@ -207,8 +211,7 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
     {
         var rules = new ReplicaRules(release);
         ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
-        int before = Enumerable.Range(1, Release.SafeCount - 1)
-            .FirstOrDefault(count => cluster.Settings.ContainsKey($"{SmallMark}{count}"), Release.SafeCount);
+        int before = ReplicasBefore(cluster.Settings);
         while (rules.Raises(cluster, before) is { Count: > 0 } factors)
         {
             hook.Tell($"Adding replicas to {BalanceText.Count(factors.Count, "topic")}.");
@@ -224,7 +227,7 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
         }
 
         // A cluster stores the minimum that it was created with, which then overrides the nodes' own.
-        if (before != release.Replicas || release.Config.ContainsKey(ReplicaRules.MinIsr))
+        if (before != release.Replicas)
         {
             changes.Add(ConfigResource.ClusterDefault, ReplicaRules.MinIsr, Operation.Set, $"{rules.ClusterMinimum}");
             changes.Add(ConfigResource.ClusterDefault, $"{SmallMark}{before}", Operation.Delete);

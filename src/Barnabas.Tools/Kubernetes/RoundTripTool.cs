@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
+using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Measuring;
 using Barnabas.Tools.Running;
 
@@ -26,7 +28,11 @@ internal sealed class RoundTripTool : Tool
         Release release = files.ReadRelease();
         var properties = files.ClientProperties(release, $"{release.ServiceHost}:{Release.ClientPort}", "SCRAM-SHA-512");
         await using var admin = new AdminClient(AdminOptions.FromProperties(properties, run.Context.Logging));
-        await new Declarations(run, admin).ApplyAsync(new DeclaredTopic(Topic, Partitions: 1)).ConfigureAwait(false);
+        var created = await admin.CreateTopicsAsync([new NewTopic(Topic, 1)], null, run.Cancellation).ConfigureAwait(false);
+        if (created[Topic].Error?.Code != ErrorCode.TopicAlreadyExists)
+        {
+            created.EnsureSuccess();
+        }
 
         var producer = ProducerOptions.FromProperties(properties, run.Context.Logging);
         var consumer = ConsumerOptions.FromProperties(properties, run.Context.Logging);

@@ -12,9 +12,9 @@ public sealed class LostMajorityTests
         BrokerProcess survivor = cluster.Controllers[0];
         BrokerProcess emptied = cluster.Controllers[1];
         BrokerProcess returning = cluster.Controllers[2];
-        await CreateAsync(survivor, "orders", "2:3:1");
-        await CreateAsync(survivor, "scratch", "2");
-        await WriteAsync(cluster, "orders", 0, 1000);
+        await NumberedRecords.CreateAsync(survivor, "orders", "2:3:1");
+        await NumberedRecords.CreateAsync(survivor, "scratch", "2");
+        await cluster.WriteAsync("orders", 0, 1000);
 
         Assert.Contains("Node 1 is running", (await RecoverAsync(survivor)).Failed().Error);
         await survivor.KillAsync();
@@ -44,8 +44,8 @@ public sealed class LostMajorityTests
         await Poll.UntilAsync("three nodes vote", Bound, async () =>
             (await survivor.ToolAsync("metadata-quorum", "--bootstrap-server", survivor.Bootstrap, "describe", "--status")).Lines
                 .Any(static line => line.StartsWith("CurrentVoters:", StringComparison.Ordinal) && line.Split("\"id\"").Length == 4));
-        await WriteAsync(cluster, "orders", 1000, 10);
-        await AssertRecordsAsync(cluster, "orders", 1010);
+        await cluster.WriteAsync("orders", 1000, 10);
+        await cluster.AssertRecordsAsync("orders", 1010);
     }
 
     [Fact]
@@ -55,17 +55,17 @@ public sealed class LostMajorityTests
         BrokerProcess survivor = cluster.Controllers[0];
         BrokerProcess behind = cluster.Brokers[0];
         BrokerProcess ahead = cluster.Brokers[1];
-        await CreateAsync(ahead, "orders", "4:5");
-        await WriteAsync(cluster, "orders", 0, 100);
+        await NumberedRecords.CreateAsync(ahead, "orders", "4:5");
+        await cluster.WriteAsync("orders", 0, 100);
         await Poll.UntilAsync("the survivor has the topic", Bound, () =>
             File.ReadAllBytes(FirstSegmentIn(MetadataOf(survivor))).AsSpan().IndexOf("orders"u8) >= 0);
 
         // The survivor goes on believing that broker 4 leads, and has every record.
         await survivor.KillAsync();
         await behind.StopAsync();
-        await WriteAsync(cluster, "orders", 100, 100);
-        await CreateAsync(ahead, "late", "5");
-        await WriteAsync(cluster, "late", 0, 1);
+        await cluster.WriteAsync("orders", 100, 100);
+        await NumberedRecords.CreateAsync(ahead, "late", "5");
+        await cluster.WriteAsync("late", 0, 1);
         await Task.WhenAll(cluster.Controllers[1..].Select(static controller => controller.KillAsync()));
 
         (await RecoverAsync(survivor, "--execute")).Succeeded();
@@ -77,8 +77,8 @@ public sealed class LostMajorityTests
         await behind.StartAsync();
         await ahead.StartAsync();
 
-        await WriteAsync(cluster, "orders", 200, 10);
-        await AssertRecordsAsync(cluster, "orders", 210);
+        await cluster.WriteAsync("orders", 200, 10);
+        await cluster.AssertRecordsAsync("orders", 210);
         Assert.NotEqual(0, new FileInfo(FirstSegmentIn(Directory.GetDirectories(ahead.DataDirectory, "late-0.*-stray").Single())).Length);
     }
 
@@ -101,18 +101,4 @@ public sealed class LostMajorityTests
             node.Set("controller.quorum.auto.join.enable", cluster.Controllers.Contains(node) ? "true" : "false");
         }
     }
-
-    private static async Task CreateAsync(BrokerProcess broker, string topic, string replicas)
-    {
-        string[] create = ["--bootstrap-server", broker.Bootstrap, "--create", "--if-not-exists", "--topic", topic, "--replica-assignment", replicas];
-        await Poll.UntilAsync($"{topic} is created", Bound, async () => (await broker.ToolAsync("topics", create)).ExitCode == 0);
-    }
-
-    private static IEnumerable<string> Numbers(int first, int count) => Enumerable.Range(first, count).Select(static number => $"{number}");
-
-    private static async Task WriteAsync(Cluster cluster, string topic, int first, int count) =>
-        (await Tool.KcatAsync(cluster.Bootstrap, $"-P -t {topic} -X acks=all", string.Join('\n', Numbers(first, count)) + "\n")).Succeeded();
-
-    private static async Task AssertRecordsAsync(Cluster cluster, string topic, int count) =>
-        Assert.Equal(Numbers(0, count), (await Tool.KcatAsync(cluster.Bootstrap, $"-C -t {topic} -e -q")).Succeeded().Lines.Distinct());
 }

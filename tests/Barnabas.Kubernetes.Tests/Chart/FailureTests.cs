@@ -79,7 +79,7 @@ public sealed class FailureTests : IAsyncLifetime
         Task<ToolResult> installing = UpgradeAsync(values);
         await EvictAsync(await HookThatLogsAsync("finish", "Waiting"));
         (await installing).Succeeded();
-        await HookThatLogsAsync("finish", $"Created the topic t{Count - 1}.");
+        await HookThatLogsAsync("node", $"Created the topic t{Count - 1}.");
 
         await Cluster.SetSecretAsync("users", new() { ["node"] = "second" });
         (await UpgradeAsync($"{values},image.tag=next")).Failed();
@@ -101,7 +101,7 @@ public sealed class FailureTests : IAsyncLifetime
         var clients = new ApacheClients(Cluster);
         string before = await WriteAsync();
 
-        // The pods go on backing up for the ten seconds that they need to notice this.
+        // The pods go on backing up for the minute that they need to notice this.
         (await Cluster.HelmAsync("uninstall", "kafka")).Succeeded();
         await Task.WhenAll(Kubelet.Nodes.Select(static pod => pod.Running)).WaitAsync(TestCluster.Bound);
         foreach (string pod in (string[])["node-0", "node-1", "node-2", "broker-0"])
@@ -129,6 +129,68 @@ public sealed class FailureTests : IAsyncLifetime
             await clients.RunAsync("verifiable-producer", "--topic orders --max-messages 100");
             return await EndsAsync();
         }
+    }
+
+    [Fact]
+    public async Task A_wrong_image_is_corrected_under_a_quota_and_with_wait()
+    {
+        _cluster = await TestCluster.StartAsync("quota");
+        var hard = new Dictionary<string, string> { ["limits.cpu"] = "20", ["limits.memory"] = "20Gi", ["requests.cpu"] = "20" };
+        await Cluster.Api.SendAsync(HttpMethod.Post, ControlPlane.PathOf("resourcequotas"), new { metadata = new { name = "all" }, spec = new { hard } });
+        string[] install = ["upgrade", "--install", "kafka", TestCluster.Chart, $"--set=image.repository=barnabas,resources.limits.cpu=2,{Orders}"];
+
+        (await Cluster.HelmAsync([.. install, $"--set=image.tag={Pod.MissingTag}", "--timeout=20s"])).Failed();
+        Assert.Empty(Kubelet.Nodes);
+        (await Cluster.HelmAsync([.. install, "--wait"])).Succeeded();
+
+        await HookThatLogsAsync("node", "Created the topic orders.");
+        (await Cluster.HelmAsync("test", "kafka")).Succeeded();
+    }
+
+    [Fact]
+    public async Task The_chart_of_the_last_release_is_upgraded_with_its_values_under_load()
+    {
+        Storm.Require();
+        ApacheKafka.Require(ApacheClients.Version);
+        _cluster = await TestCluster.StartAsync("released");
+        string released = Directory.CreateDirectory($"{Cluster.Root}/released").FullName;
+        await Release.Last.ExportAsync(released, "packaging/helm");
+        (await UpgradeAsync(Orders, $"{released}/packaging/helm/barnabas")).Succeeded();
+        await using var load = await VerifiedLoad.StartAsync(Cluster, new ApacheClients(Cluster));
+
+        (await Cluster.HelmAsync("upgrade", "kafka", TestCluster.Chart, "--reuse-values", "--set=image.tag=next")).Succeeded();
+
+        Assert.Equal(3, Kubelet.Stops.Count);
+        await load.CheckAsync("upgrade", VerifiedLoad.Failover);
+        await load.VerifyAsync();
+    }
+
+    [Fact]
+    public async Task Two_lost_volumes_are_repaired_from_the_third()
+    {
+        ApacheClients clients = await InstallAsync("majority", Orders);
+        await clients.RunAsync("verifiable-producer", "--topic orders --max-messages 100");
+        await clients.UntilSpreadOverAsync(0, 1, 2);
+        Pod survivor = PodOf("node-0");
+        string[] recover = ["/opt/kafka/libs/barnabas", "storage", "recover-quorum", "--kubernetes", "--execute"];
+        Assert.Contains("has a quorum that works", (await survivor.ExecuteAsync(recover)).Failed().Error);
+
+        Pod[] lost = [PodOf("node-1"), PodOf("node-2")];
+        await Task.WhenAll(lost.Select(static pod => pod.SignalAsync(Signal.SendStop)));
+        foreach (Pod pod in lost)
+        {
+            await Cluster.DestroyAsync($"persistentvolumeclaims/data-{pod.Name}");
+            await Cluster.DestroyAsync($"pods/{pod.Name}");
+        }
+
+        await Task.WhenAll(lost.Select(static pod => pod.Running)).WaitAsync(TestCluster.Bound);
+        await Poll.UntilAsync("the request is accepted", TestCluster.Bound, async () => (await survivor.ExecuteAsync(recover)).ExitCode == 0, 2000);
+        await HookThatLogsAsync("node", "now the only voter");
+        await UntilReadyAsync(3);
+
+        Assert.Equal([0, 1, 2], (await clients.VotersAsync()).Keys.Order());
+        await clients.UntilSpreadOverAsync(0, 1, 2);
+        Assert.Equal(100, (await clients.RunAsync("console-consumer", "--topic orders --from-beginning --max-messages 100 --timeout-ms 60000")).Lines.Length);
     }
 
     private async Task<ApacheClients> InstallAsync(string name, string values)

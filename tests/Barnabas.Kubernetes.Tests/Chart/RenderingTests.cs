@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Barnabas.Kubernetes.Tests.Rig;
 
 namespace Barnabas.Kubernetes.Tests.Chart;
@@ -6,12 +7,14 @@ namespace Barnabas.Kubernetes.Tests.Chart;
 public sealed class RenderingTests
 {
     private const string External = "external.type=NodePort,external.host=kafka.test";
+    private const string Monitored = "tls.secret=tls,auth.secret=users,metrics.podMonitor=true,metrics.tokenSecret=token";
 
     [Theory]
     [InlineData("controllers=1")]
     [InlineData("controllers=5,dedicated=true,brokers=3")]
     [InlineData($"{External},external.allowPlaintext=true")]
     [InlineData($"{External},tls.secret=tls,auth.secret=users,topics[0].name=orders")]
+    [InlineData($"{Monitored},dedicated=true,brokers=3,controllerPods.nodeSelector.pool=small,commonLabels.team=data,sidecars[0].name=proxy")]
     public async Task Chart_passes_the_linter_and_renders_the_same_twice(string values)
     {
         (await HelmAsync(values, "lint", "--strict")).Succeeded();
@@ -32,7 +35,36 @@ public sealed class RenderingTests
         Assert.Contains("\"restoreFlags\": \"--point 7\"", manifests);
     }
 
+    [Fact]
+    public async Task Every_pod_has_the_kinds_of_limits_and_the_annotations_of_the_nodes()
+    {
+        string manifests = (await HelmAsync("resources.limits.cpu=2,podAnnotations.mesh=off", "template")).Succeeded().Out;
+
+        // Two sets of nodes, two hooks and the test.
+        Assert.Equal(5, Regex.Count(manifests, "\"limits\":{\"cpu\":2,"));
+        Assert.Equal(5, Regex.Count(manifests, "\"mesh\": ?\"off\""));
+    }
+
+    [Fact]
+    public async Task Nodes_and_their_monitor_share_the_token()
+    {
+        string manifests = (await HelmAsync(Monitored, "template")).Succeeded().Out;
+
+        Assert.Contains("POD_METRICS_TOKEN, valueFrom: { secretKeyRef: { name: \"token\", key: token } }", manifests);
+        Assert.Contains("authorization: { credentials: { name: \"token\", key: token } }", manifests);
+    }
+
+    [Fact]
+    public async Task Only_dedicated_controllers_get_their_own_placement()
+    {
+        string manifests = (await HelmAsync("dedicated=true,brokers=1,controllerPods.nodeSelector.pool=small", "template")).Succeeded().Out;
+
+        Assert.Contains("name: \"release-name-node\"", Assert.Single(manifests.Split("\n---\n"), static manifest => manifest.Contains("small")));
+    }
+
     [Theory]
+    [InlineData("auth.secret=users,metrics.podMonitor=true", "metrics.tokenSecret")]
+    [InlineData("controllerPods.nodeSelector.pool=small", "needs dedicated")]
     [InlineData("controlers=3", "controlers")]
     [InlineData("tls.secrets=tls", "secrets")]
     [InlineData("controllers=2", "controllers")]

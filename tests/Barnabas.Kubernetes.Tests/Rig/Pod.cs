@@ -5,6 +5,9 @@ namespace Barnabas.Kubernetes.Tests.Rig;
 /// <summary>Runs one pod, from its scheduling to its deletion, and reports its status. No address is used twice.</summary>
 internal sealed class Pod
 {
+    /// <summary>An image with this tag cannot be pulled.</summary>
+    public const string MissingTag = "mistyped";
+
     private static readonly TimeSpan RestartBackoff = TimeSpan.FromSeconds(10);
     private const int TicksPerRefresh = 6;
     private const int Killed = 137;
@@ -16,6 +19,7 @@ internal sealed class Pod
     private readonly int _number;
     private int _restarts;
     private Daemon? _process;
+    private Container? _container;
 
     public Pod(Kubelet kubelet, JsonNode manifest, int number)
     {
@@ -54,6 +58,9 @@ internal sealed class Pod
 
     public Task SignalAsync(Action<int> send) => Container.SignalAsync(_process!, send);
 
+    /// <summary>As <c>kubectl exec</c> does.</summary>
+    public Task<ToolResult> ExecuteAsync(params string[] command) => Programs.RunAsync(_container!.Enter(command));
+
     private static async Task WaitAsync(Func<bool> reached)
     {
         using var timer = new PeriodicTimer(Kubelet.Tick / 5);
@@ -71,6 +78,8 @@ internal sealed class Pod
             Network = network;
             await _kubelet.ConnectAsync(network, _number);
             Container container = await PodContainer.CreateAsync(_kubelet, _manifest, network, _volumes);
+            _container = container;
+            await WaitAsync(() => IsDeleted || !$"{_spec["image"]}".EndsWith(MissingTag, StringComparison.Ordinal));
             await Poll.UntilAsync($"{Name} has its volumes", TestCluster.Bound, async () => IsDeleted || await _volumes.RefreshAsync(), 500);
             while (!IsDeleted)
             {

@@ -1,4 +1,4 @@
-{{/* What the pods of nodes and hooks have in common. */}}
+{{/* What the pods of nodes and hooks have in common. Takes the context, which may say that the Secrets are optional. */}}
 {{- define "barnabas.podSpec" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
@@ -19,10 +19,10 @@ volumes:
   - { name: tmp, emptyDir: {} }
   - { name: release, configMap: { name: {{ include "barnabas.name" . | quote }}, optional: true } }
   {{- with .Values.tls.secret }}
-  - { name: tls, secret: { secretName: {{ quote . }} } }
+  - { name: tls, secret: { secretName: {{ quote . }}{{ if $.optionalSecrets }}, optional: true{{ end }} } }
   {{- end }}
   {{- with .Values.auth.secret }}
-  - { name: users, secret: { secretName: {{ quote . }} } }
+  - { name: users, secret: { secretName: {{ quote . }}{{ if $.optionalSecrets }}, optional: true{{ end }} } }
   {{- end }}
 {{- end }}
 
@@ -45,27 +45,40 @@ volumeMounts:
 
 {{/* Takes the context, followed by the arguments of "barnabas kubernetes". */}}
 {{- define "barnabas.hookSpec" -}}
+{{- $root := first . -}}
+{{- /* A quota demands the same kinds of requests and limits from every pod. */ -}}
+{{- $resources := dict "requests" (dict "cpu" "100m" "memory" "128Mi") "limits" (dict "memory" "1Gi") -}}
+{{- range $kind, $amounts := $root.Values.resources }}
+{{- $_ := merge (get $resources $kind) (pick $amounts "cpu" "ephemeral-storage") }}
+{{- end -}}
 restartPolicy: Never
-{{ include "barnabas.podSpec" (first .) }}
+{{ include "barnabas.podSpec" (set (pick $root "Values" "Release" "Template") "optionalSecrets" (eq (index . 1) "prepare")) }}
 containers:
   - command: {{ concat (list "/opt/kafka/libs/barnabas" "kubernetes") (rest .) | toJson }}
-    resources: { requests: { cpu: 100m, memory: 128Mi }, limits: { memory: 1Gi } }
+    resources: {{ $root.Values.hookResources | default $resources | toJson }}
     {{- include "barnabas.container" (first .) | nindent 4 }}
 {{- end }}
 
 {{- define "barnabas.nodePod" -}}
 {{- $values := .root.Values -}}
+{{- if and $values.dedicated (eq .set "node") }}
+{{- $values = omit $values }}
+{{- range $key, $value := $values.controllerPods }}{{ $_ := set $values $key $value }}{{ end }}
+{{- end }}
+{{- $root := pick .root "Release" "Template" "Chart" }}
+{{- $_ := set $root "Values" $values -}}
+{{- $wait := ge (int $values.restartGapSeconds) (int $values.stopTimeoutSeconds) | ternary $values.restartGapSeconds 0 | add $values.stopTimeoutSeconds -}}
 {{- $scheme := empty $values.tls.secret | ternary "HTTP" "HTTPS" -}}
 {{- $labels := include "barnabas.nodeLabels" .root | fromYaml -}}
 {{- $_ := set $labels "barnabas/broker" (or (eq .set "broker") (not $values.dedicated) | toString) -}}
 metadata:
-  labels: {{ merge (dict "barnabas/set" .set) $labels ($values.podLabels | default dict) | toJson }}
+  labels: {{ merge (dict "barnabas/set" .set) $labels ($values.podLabels | default dict) ($values.commonLabels | default dict) | toJson }}
   {{- with $values.podAnnotations }}
   annotations: {{ toJson . }}
   {{- end }}
 spec:
   # Ten more minutes are for the controlled shutdown.
-  terminationGracePeriodSeconds: {{ add $values.stopTimeoutSeconds 600 }}
+  terminationGracePeriodSeconds: {{ add $wait 600 }}
   {{- with $values.affinity }}
   affinity: {{ toJson . }}
   {{- end }}
@@ -80,10 +93,13 @@ spec:
       labelSelector: { matchLabels: {{ eq $.set "node" | ternary (merge (dict "barnabas/set" "node") $labels) $labels | toJson }} }
     {{- end }}
     {{- end }}
-  {{- include "barnabas.podSpec" .root | nindent 2 }}
+  {{- include "barnabas.podSpec" $root | nindent 2 }}
     {{- range $values.extraVolumes }}
     - {{ toJson . }}
     {{- end }}
+  {{- with $values.initContainers }}
+  initContainers: {{ toJson . }}
+  {{- end }}
   containers:
     - command: [/opt/kafka/libs/barnabas, server, start, --kubernetes]
       {{- include "barnabas.container" .root | nindent 6 }}
@@ -95,9 +111,15 @@ spec:
         - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
         - { name: POD_ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }
         - { name: POD_REVISION, value: {{ quote .revision }} }
+        {{- with ($values.metrics).tokenSecret }}
+        - { name: POD_METRICS_TOKEN, valueFrom: { secretKeyRef: { name: {{ quote . }}, key: token } } }
+        {{- end }}
         {{- range $values.env }}
         - {{ toJson . }}
         {{- end }}
+      {{- with $values.envFrom }}
+      envFrom: {{ toJson . }}
+      {{- end }}
       ports:
         - { name: clients, containerPort: 9092 }
         - { name: web, containerPort: 9080 }
@@ -113,5 +135,8 @@ spec:
         timeoutSeconds: 5
       lifecycle:
         preStop:
-          exec: { command: [/opt/kafka/libs/barnabas, kubernetes, pre-stop, --wait, {{ int $values.stopTimeoutSeconds }}s] }
+          exec: { command: [/opt/kafka/libs/barnabas, kubernetes, pre-stop, --wait, {{ $wait }}s] }
+    {{- range $values.sidecars }}
+    - {{ toJson . }}
+    {{- end }}
 {{- end }}

@@ -18,7 +18,7 @@ app.kubernetes.io/component: server
 {{- define "barnabas.metadata" -}}
 name: {{ print (include "barnabas.name" (first .)) (last .) | quote }}
 namespace: {{ (first .).Release.Namespace | quote }}
-labels: {{- include "barnabas.labels" (first .) | nindent 2 }}
+labels: {{ merge (include "barnabas.labels" (first .) | fromYaml) ((first .).Values.commonLabels | default dict) | toJson }}
 {{- end }}
 
 {{- define "barnabas.brokerCount" -}}
@@ -50,12 +50,16 @@ external: { type: {{ . }}, host: {{ quote $.Values.external.host }}, port: {{ in
 {{/* Changes if, and only if, the pods have to restart. No setting depends on a size above three. */}}
 {{- define "barnabas.revision" -}}
 {{- $pod := include "barnabas.nodePod" (dict "root" . "set" "node" "revision" "") -}}
+{{- if and .Values.dedicated .Values.controllerPods }}
+{{- $pod = print $pod (pick .Values "resources" "nodeSelector" "tolerations" "affinity" | toJson) }}
+{{- end -}}
 {{ list $pod (include "barnabas.settings" .) (min 3 .Values.controllers) (min 3 (include "barnabas.brokerCount" .)) | toJson | sha256sum | trunc 16 }}
 {{- end }}
 
 {{- define "barnabas.release" -}}
 {{ include "barnabas.settings" . }}
 revision: {{ include "barnabas.revision" . | quote }}
+upgrade: {{ .Release.Revision }}
 restore: {{ not (empty .Values.restoreAs) }}
 restoreFlags: {{ .Values.restoreAs | default "" | splitList " " | rest | join " " | quote }}
 controllers: {{ .Values.controllers }}

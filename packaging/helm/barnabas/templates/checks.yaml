@@ -7,13 +7,22 @@
 {{- if eq $brokers 0 }}
   {{- fail "Dedicated controllers are not brokers: set brokers to 1 or more." }}
 {{- end }}
-{{- if ge (int .Values.restartGapSeconds) (int .Values.stopTimeoutSeconds) }}
-  {{- fail "stopTimeoutSeconds must be above restartGapSeconds." }}
-{{- end }}
 {{- if and .Values.acls (not .Values.auth.secret) }}
   {{- fail "acls need logins: set auth.secret." }}
 {{- end }}
+{{- if and (.Values.metrics).podMonitor (or .Values.tls.secret .Values.auth.secret) (not .Values.metrics.tokenSecret) }}
+  {{- fail "With tls or auth, the nodes serve metrics only for a token: set metrics.tokenSecret." }}
+{{- end }}
+{{- if and .Values.controllerPods (not .Values.dedicated) }}
+  {{- fail "controllerPods needs dedicated: true." }}
+{{- end }}
+{{- if and .Values.allowFrom (not .Values.networkPolicy) }}
+  {{- fail "allowFrom needs networkPolicy: true." }}
+{{- end }}
 {{- with .Values.external }}
+  {{- if and .sourceRanges (ne .type "LoadBalancer") }}
+    {{- fail "external.sourceRanges needs external.type: LoadBalancer." }}
+  {{- end }}
   {{- if ne (empty .type) (empty .host) }}
     {{- fail "Set both external.type and external.host, or neither." }}
   {{- end }}

@@ -1,6 +1,9 @@
 {{- /* The ConfigMap changes only after "prepare", which therefore gets the next release as an argument. */ -}}
 {{- $next := omit (include "barnabas.release" . | fromYaml) "topics" "acls" | toJson }}
-{{- $hooks := dict "pre-upgrade,pre-rollback" (list "prepare" "--next" $next) "post-install,post-upgrade,post-rollback" (list "finish") }}
+{{- /* A pod with a wrong image is never replaced, so an installation tries it first. A parent chart may yet have to create the pull Secret. */}}
+{{- $before := print "pre-upgrade,pre-rollback" (contains "/charts/" .Template.BasePath | ternary "" ",pre-install") }}
+{{- $labels := merge (include "barnabas.labels" . | fromYaml) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) }}
+{{- $hooks := dict $before (list "prepare" "--next" $next) "post-install,post-upgrade,post-rollback" (list "finish") }}
 {{- range $events, $arguments := $hooks }}
 ---
 apiVersion: batch/v1
@@ -18,7 +21,8 @@ spec:
   ttlSecondsAfterFinished: 86400
   template:
     metadata:
-      labels: {{ merge (include "barnabas.labels" $ | fromYaml) ($.Values.podLabels | default dict) | toJson }}
+      labels: {{ toJson $labels }}
+      annotations: {{ $.Values.podAnnotations | default dict | toJson }}
     spec: {{- include "barnabas.hookSpec" (prepend $arguments $) | nindent 6 }}
 {{- end }}
 ---
@@ -28,6 +32,9 @@ metadata: {{- include "barnabas.metadata" (list . "-test") | nindent 2 }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
+    {{- range $key, $value := .Values.podAnnotations }}
+    {{ quote $key }}: {{ quote $value }}
+    {{- end }}
 spec:
   activeDeadlineSeconds: 240
   {{- include "barnabas.hookSpec" (list . "test") | nindent 2 }}

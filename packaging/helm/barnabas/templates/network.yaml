@@ -1,6 +1,9 @@
 apiVersion: v1
 kind: Service
 metadata: {{- include "barnabas.metadata" (list . "") | nindent 2 }}
+  {{- with .Values.serviceAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
   selector: {{- include "barnabas.nodeLabels" . | nindent 4 }}
     barnabas/broker: "true"
@@ -33,6 +36,9 @@ metadata: {{- include "barnabas.metadata" (list $ (print "-external-" $id)) | ni
   annotations: {{ toJson $.Values.external.annotations | replace "{id}" (toString $id) }}
 spec:
   type: {{ $.Values.external.type }}
+  {{- with $.Values.external.sourceRanges }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
   # A broker may lead partitions before it has caught up with all others, and while it waits to stop.
   publishNotReadyAddresses: true
   selector:
@@ -56,8 +62,14 @@ spec:
     matchLabels: {{- include "barnabas.nodeLabels" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
+    {{- with .Values.allowFrom }}
+    - ports: [{ port: 9094 }]
+    - ports: [{ port: 9092 }, { port: 9080 }]
+      from: {{ toJson . }}
+    {{- else }}
     - ports: [{ port: 9092 }, { port: 9094 }, { port: 9080 }]
-    - ports: [{ port: 9091 }, { port: 9093 }]
+    {{- end }}
+    - ports: [{ port: 9091 }, { port: 9092 }, { port: 9093 }, { port: 9080 }]
       from:
         - podSelector:
             matchLabels: {{- include "barnabas.labels" . | nindent 14 }}

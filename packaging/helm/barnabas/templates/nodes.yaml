@@ -13,6 +13,9 @@ spec:
   serviceName: {{ include "barnabas.name" $ }}-pods
   # The first pod is not ready before the others run.
   podManagementPolicy: Parallel
+  {{- if $.Values.storage.deleteWhenScaled }}
+  persistentVolumeClaimRetentionPolicy: { whenScaled: Delete, whenDeleted: Retain }
+  {{- end }}
   selector:
     matchLabels: {{- include "barnabas.nodeLabels" $ | nindent 6 }}
       barnabas/set: {{ $set }}
@@ -20,7 +23,7 @@ spec:
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
-      metadata: { name: data }
+      metadata: { name: data{{ with $.Values.storage.annotations }}, annotations: {{ toJson . }}{{ end }} }
       spec:
         accessModes: [ReadWriteOnce]
         resources:

@@ -1,0 +1,129 @@
+using Barnabas.Broker;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Errors;
+using Barnabas.Metadata.Images;
+using Barnabas.Tools.Kubernetes;
+using Barnabas.Tools.Running;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Cli.Kubernetes;
+
+/// <summary>
+/// Applies the mounted release and the users' Secret whenever they change, while this node is the active controller. That needs a
+/// quorum and one broker, but no healthy cluster. Owned by one loop.
+/// </summary>
+internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFiles files, BrokerOptions options)
+{
+    private readonly ILogger _logger = options.Logging.CreateLogger<DeclarationLoop>();
+
+    /// <summary>What the active controller has applied, or what this node found at its start.</summary>
+    private Dictionary<string, string>? _passwords;
+    private IReadOnlyDictionary<string, string>? _followed;
+    private volatile AppliedDeclarations _applied = new();
+    private string? _lastWait;
+
+    /// <summary>As of the last step. Thread-safe.</summary>
+    public AppliedDeclarations Applied => _applied;
+
+    public async Task StepAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            Wait(await ApplyIfDueAsync(cancellation));
+        }
+        catch (Exception failure) when (failure is KafkaException or ToolException or IOException or InvalidDataException)
+        {
+            Wait(failure.Message);
+        }
+    }
+
+    /// <summary>The keys of <c>config</c> that topics inherit. Any other could harm all nodes at once, which a rollout prevents.</summary>
+    private static Dictionary<string, string> TopicDefaultsOf(Release release) => Release.AsText(release.Config)
+        .Where(static pair => ConfigTable.Topic.Definitions.Any(key => key.BrokerKey == pair.Key)
+            && ConfigTable.Broker.TryFind(pair.Key, out ConfigDefinition? definition)
+            && definition.UpdateMode == ConfigUpdateMode.ClusterWide
+            && !pair.Value.Contains("${", StringComparison.Ordinal))
+        .ToDictionary();
+
+    /// <returns>What the declarations wait for, or null.</returns>
+    private async Task<string?> ApplyIfDueAsync(CancellationToken cancellation)
+    {
+        MetadataImage image = broker.Image;
+        AppliedDeclarations applied = Follow(image);
+        string text = files.ReadReleaseText();
+        var release = Release.Parse(text);
+        string hash = Release.HashOf(text);
+        Dictionary<string, string> passwords = release.Auth ? files.Users.ToDictionary(static user => user, files.PasswordOf) : [];
+        _passwords ??= passwords;
+        bool isApplied = applied.Hash == hash && passwords.All(_passwords.Contains);
+        if (!broker.Quorum.Leader.IsLeader(id) || (isApplied && !applied.IsRollingOut))
+        {
+            return null;
+        }
+
+        // Each kubelet updates its files in its own time. An outdated release must not undo a newer one.
+        PodStatus[] pods = await PodStatus.AskAsync(release, files, release.NodeIds, cancellation);
+        if (Array.Find(pods, pod => pod.ReleaseHash is not null && pod.ReleaseHash != hash) is { } other)
+        {
+            return $"{release.PodOf(other.Id)} sees other values than this pod";
+        }
+
+        // A rollback to the chart of 0.4.0 ends with nodes that would never take the stand-ins back.
+        bool isRollingOut = release.Upgrade > 0 && pods.Any(pod => pod.Revision is not null && pod.Revision != release.Revision);
+        if (isApplied && isRollingOut)
+        {
+            return null;
+        }
+
+        await using var admin = new AdminClient(HookRun.OptionsOf(files, release, options.Logging, options.Time));
+        var attempt = new Declarations(admin, image, release, cancellation) { Tell = line => LogChange(line) };
+        await attempt.ApplyAsync(hash, isRollingOut ? TopicDefaultsOf(release) : null, passwords);
+        if (attempt.Postponed is [var reason, ..])
+        {
+            return reason;
+        }
+
+        _passwords = passwords;
+        return null;
+    }
+
+    /// <summary>Every node logs the mistakes, because the one that found them may be replaced a moment later.</summary>
+    private AppliedDeclarations Follow(MetadataImage image)
+    {
+        IReadOnlyDictionary<string, string> settings = Declarations.ClusterSettingsOf(image);
+        if (!ReferenceEquals(settings, _followed))
+        {
+            AppliedDeclarations applied = AppliedDeclarations.Read(settings);
+            foreach (string mistake in applied.Mistakes.Except(_applied.Mistakes))
+            {
+                LogMistake(mistake);
+            }
+
+            _applied = applied;
+            _followed = settings;
+        }
+
+        return _applied;
+    }
+
+    private void Wait(string? reason)
+    {
+        if (reason is not null && reason != _lastWait)
+        {
+            LogWaiting(reason);
+        }
+
+        _lastWait = reason;
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Change}")]
+    private partial void LogChange(string change);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Not all of the release's declarations are applied yet: {Reason}")]
+    private partial void LogWaiting(string reason);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The cluster has refused a declaration of the release. {Mistake}")]
+    private partial void LogMistake(string mistake);
+}

@@ -1,0 +1,73 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Restoring;
+using Barnabas.Raft.Log;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+using Barnabas.Tools.Kubernetes;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Cli.Kubernetes;
+
+/// <summary>
+/// <c>storage recover-quorum</c> in a pod, whose node cannot be stopped beside the command. The command reads a copy of the
+/// metadata, and leaves a request on the volume. The node restarts for it.
+/// </summary>
+internal sealed class PodRecovery(PodFiles files)
+{
+    private const string RequestName = ".recover-quorum";
+
+    private string Request => Path.Combine(files.Data, RequestName);
+
+    public bool IsRequested => File.Exists(Request);
+
+    /// <summary>Copies the metadata to an empty directory, and returns the node's settings with that directory.</summary>
+    /// <exception cref="ToolException">This is no pod of the chart, or it has no metadata.</exception>
+    public BrokerConfiguration CopyTo(string directory)
+    {
+        Release release = files.ReadRelease();
+        string log = MetadataLog.PathIn(files.Data);
+        if (!Directory.Exists(log))
+        {
+            throw new ToolException("This pod has no metadata. Choose a controller that has kept its volume.");
+        }
+
+        string copy = Directory.CreateDirectory(MetadataLog.PathIn(directory)).FullName;
+        File.Copy(Path.Combine(files.Data, MetaProperties.FileName), Path.Combine(directory, MetaProperties.FileName));
+        foreach (string file in Directory.GetFiles(log))
+        {
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+        }
+
+        Dictionary<string, string> properties = PodProperties.Of(release, release.IdOf(PodFiles.PodName), zone: null, files);
+        properties["log.dirs"] = directory;
+        return BrokerConfiguration.Parse(properties);
+    }
+
+    /// <exception cref="ToolException">A pod reports that the quorum works.</exception>
+    public async Task RequestAsync(SurvivingController survivor, CancellationToken cancellation)
+    {
+        Release release = files.ReadRelease();
+        PodStatus[] pods = await PodStatus.AskAsync(release, files, Enumerable.Range(0, Release.MaxControllers), cancellation);
+        if (Array.Find(pods, static pod => pod.HasQuorum == true) is { } working)
+        {
+            throw new ToolException($"Nothing was changed, because {release.PodOf(working.Id)} has a quorum that works.");
+        }
+
+        FileDisk.Instance.ReplaceFile(Request, $"{survivor.End}");
+    }
+
+    /// <summary>Carries out the request, unless the log has grown since: then the quorum has worked again.</summary>
+    /// <returns>What has happened.</returns>
+    public string Fulfil(BrokerConfiguration node, StorageContext storage)
+    {
+        string requested = File.ReadAllText(Request);
+
+        // A recovery that fails must not keep the node from starting.
+        File.Delete(Request);
+        using SurvivingController survivor = SurvivingController.Open(node, storage);
+        return requested == $"{survivor.End}"
+            ? $"This node is now the only voter. Its metadata log as it was is kept in {survivor.Recover()}"
+            : "The quorum is not recovered, because its log has changed since the command";
+    }
+}

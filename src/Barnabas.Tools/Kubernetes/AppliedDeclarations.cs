@@ -1,0 +1,80 @@
+using System.IO.Compression;
+using System.Text.Json;
+using Barnabas.Client.Administration.Security;
+
+namespace Barnabas.Tools.Kubernetes;
+
+/// <summary>
+/// What the nodes have made of a release's declarations, so that they can take it back. It is kept in cluster-wide settings,
+/// which can be written while the partitions' disks are full. Not changed once made.
+/// </summary>
+internal sealed record AppliedDeclarations
+{
+    private const string KeyPrefix = "barnabas.kubernetes.declared.";
+
+    /// <summary>A setting's value may have 32,767 bytes.</summary>
+    private const int PartLength = 30_000;
+
+    /// <summary>The <see cref="Release.HashOf">hash</see> of the release; null while it is being applied.</summary>
+    public string? Hash { get; set; }
+
+    /// <summary>Whether some pods had yet to restart with that release.</summary>
+    public bool IsRollingOut { get; set; }
+
+    public OwnedSetting[] Settings { get; set; } = [];
+
+    /// <summary>Those that did not exist before they were declared.</summary>
+    public AclBinding[] Acls { get; set; } = [];
+
+    /// <summary>The declarations that the cluster has refused, and why.</summary>
+    public string[] Mistakes { get; set; } = [];
+
+    /// <exception cref="InvalidDataException">Somebody has changed the settings that hold it.</exception>
+    public static AppliedDeclarations Read(IReadOnlyDictionary<string, string> clusterSettings)
+    {
+        string text = string.Concat(PartsIn(clusterSettings).Select(key => clusterSettings[key]));
+        if (text.Length == 0)
+        {
+            return new AppliedDeclarations();
+        }
+
+        try
+        {
+            using var json = new GZipStream(new MemoryStream(Convert.FromBase64String(text)), CompressionMode.Decompress);
+            return JsonSerializer.Deserialize(json, Release.Json.Default.AppliedDeclarations) ?? throw new JsonException("It is null.");
+        }
+        catch (Exception failure) when (failure is FormatException or JsonException or InvalidDataException)
+        {
+            throw new InvalidDataException(
+                $"The cluster-wide settings {KeyPrefix}* are damaged. Delete them; what was declared so far then stays as it is.", failure);
+        }
+    }
+
+    /// <summary>The changes of the cluster-wide settings that store this. Null deletes a key.</summary>
+    public Dictionary<string, string?> ToChanges(IReadOnlyDictionary<string, string> clusterSettings)
+    {
+        using var bytes = new MemoryStream();
+        using (var json = new GZipStream(bytes, CompressionLevel.Optimal, leaveOpen: true))
+        {
+            JsonSerializer.Serialize(json, this, Release.Json.Default.AppliedDeclarations);
+        }
+
+        Dictionary<string, string?> changes = PartsIn(clusterSettings).ToDictionary(static key => key, static _ => (string?)null);
+        foreach (var (index, part) in Convert.ToBase64String(bytes.ToArray()).Chunk(PartLength).Index())
+        {
+            changes[$"{KeyPrefix}{index:D3}"] = new string(part);
+        }
+
+        return changes;
+    }
+
+    private static IEnumerable<string> PartsIn(IReadOnlyDictionary<string, string> clusterSettings) =>
+        clusterSettings.Keys.Where(static key => key.StartsWith(KeyPrefix, StringComparison.Ordinal)).Order(StringComparer.Ordinal);
+}
+
+/// <summary>A setting that a release has declared.</summary>
+/// <param name="Topic">Empty for a cluster-wide setting.</param>
+/// <param name="Key">The setting's name.</param>
+/// <param name="Before">Its value before it was declared; null if it had none.</param>
+/// <param name="IsOriginal">Whether the topic was created with it.</param>
+internal sealed record OwnedSetting(string Topic, string Key, string? Before, bool IsOriginal);

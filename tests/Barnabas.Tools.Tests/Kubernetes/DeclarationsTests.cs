@@ -1,0 +1,150 @@
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Security;
+using Barnabas.Metadata.Images;
+using Barnabas.Network.Serving;
+using Barnabas.Operations.Settings;
+using Barnabas.Testing;
+using Barnabas.Tools.Kubernetes;
+using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
+
+namespace Barnabas.Tools.Tests.Kubernetes;
+
+public sealed class DeclarationsTests : IAsyncLifetime
+{
+    private KafkaCluster _kafka = null!;
+    private AdminClient _admin = null!;
+    private int _upgrades;
+
+    private MetadataImage Image => _kafka.Nodes[0].Broker.Image;
+
+    private IReadOnlyDictionary<string, string> ClusterSettings => Declarations.ClusterSettingsOf(Image);
+
+    private AppliedDeclarations Applied => AppliedDeclarations.Read(ClusterSettings);
+
+    public async ValueTask InitializeAsync()
+    {
+        _kafka = await KafkaCluster.StartAsync(
+            new KafkaClusterOptions { SecurityProtocol = SecurityProtocol.SaslPlaintext, Users = [new TestUser("reports").Reads("by-hand")] });
+        _admin = new AdminClient(AdminOptions.FromProperties(_kafka.ClientProperties()));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _admin.DisposeAsync();
+        await _kafka.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_rollback_gives_back_what_was_there_before()
+    {
+        const string Good = """ "topics": [{"name": "orders"}] """;
+        await ApplyAsync(Good);
+        await SetByHandAsync(ConfigResource.Topic("orders"), new() { ["retention.ms"] = "-1", ["max.message.bytes"] = "2000000" });
+
+        await ApplyAsync(""" "topics": [{"name": "orders", "partitions": 2, "config": {"retention.ms": 60000, "segment.ms": 70000}}] """);
+        Assert.Equal("max.message.bytes=2000000 retention.ms=60000 segment.ms=70000", SettingsOf("orders"));
+        await ApplyAsync(""" "topics": [{"name": "orders", "config": {"retention.ms": 90000, "segment.ms": 70000}}] """);
+        await ApplyAsync(Good);
+
+        Assert.Equal("max.message.bytes=2000000 retention.ms=-1", SettingsOf("orders"));
+        Assert.Equal(2, Image.Topics.Find("orders")!.Partitions.Length);
+    }
+
+    [Fact]
+    public async Task A_topic_that_is_no_longer_declared_keeps_what_it_was_created_with()
+    {
+        await ApplyAsync(""" "topics": [{"name": "state", "config": {"cleanup.policy": "compact", "segment.ms": 70000}}] """);
+        await ApplyAsync(""" "topics": [{"name": "state", "config": {"cleanup.policy": "compact"}}] """);
+        await ApplyAsync(""" "topics": [] """);
+
+        Assert.Equal("cleanup.policy=compact", SettingsOf("state"));
+    }
+
+    [Fact]
+    public async Task A_bad_declaration_is_named_and_the_others_apply()
+    {
+        await ApplyAsync("""
+            "topics": [{"name": "bad", "config": {"retention.ms": "soon"}}, {"name": "good"}],
+            "acls": [{"user": "a", "topic": "*", "operations": ["Read"]}, {"user": "a", "topic": "pay*", "operations": ["Read"], "deny": true}]
+            """);
+
+        Assert.NotNull(Image.Topics.Find("good"));
+        Assert.Collection(Applied.Mistakes, static first => Assert.StartsWith("The topic bad: ", first), static second => Assert.Contains("'pay*'", second));
+        Assert.Empty(await AclsOfAsync("a"));
+    }
+
+    [Fact]
+    public async Task A_topic_that_lacks_brokers_is_postponed_and_holds_up_no_other()
+    {
+        Declarations attempt = await AttemptAsync(""" "topics": [{"name": "wide", "replicas": 3}, {"name": "narrow"}] """);
+
+        Assert.StartsWith("The topic wide: ", Assert.Single(attempt.Postponed));
+        await Wait.UntilAsync(() => Task.FromResult(Image.Topics.Find("narrow") is not null));
+        Assert.Null(Applied.Hash);
+    }
+
+    [Fact]
+    public async Task Only_the_rules_that_a_release_has_added_are_taken_back()
+    {
+        await ApplyAsync(""" "acls": [{"user": "reports", "topic": "by-hand", "operations": ["Read", "Write"]}] """);
+        Assert.Contains(AclOperation.Write, await AclsOfAsync("reports"));
+        await ApplyAsync(""" "acls": [] """);
+
+        AclOperation[] left = await AclsOfAsync("reports");
+        Assert.Contains(AclOperation.Read, left);
+        Assert.DoesNotContain(AclOperation.Write, left);
+    }
+
+    [Fact]
+    public async Task Defaults_for_topics_hold_only_during_the_rollout_and_override_nothing_made_by_hand()
+    {
+        await SetByHandAsync(ConfigResource.AllBrokers, new() { ["log.retention.bytes"] = "-1" });
+        await ApplyAsync(""" "config": {"min.insync.replicas": 3} """, new() { ["log.retention.ms"] = "60000", ["log.retention.bytes"] = "5" });
+        Assert.Equal(("60000", "-1", "3"), (ClusterSettings["log.retention.ms"], ClusterSettings["log.retention.bytes"], ClusterSettings["min.insync.replicas"]));
+
+        await ApplyAsync(""" "config": {} """);
+
+        Assert.False(ClusterSettings.ContainsKey("log.retention.ms"));
+        Assert.Equal(("-1", "2"), (ClusterSettings["log.retention.bytes"], ClusterSettings["min.insync.replicas"]));
+    }
+
+    [Fact]
+    public async Task The_record_of_many_topics_is_split_and_shrinks_again()
+    {
+        var random = new Random(1);
+        OwnedSetting[] many = [.. Enumerable.Range(0, 5000).Select(_ => new OwnedSetting(random.GetHexString(30), "retention.ms", null, true))];
+        Dictionary<string, string?> parts = new AppliedDeclarations { Settings = many }.ToChanges(ClusterSettings);
+        await SetByHandAsync(ConfigResource.AllBrokers, parts);
+        Assert.True(parts.Count > 1);
+        Assert.Equal(many, Applied.Settings);
+
+        await ApplyAsync(""" "topics": [] """);
+        Assert.Single(parts.Keys, ClusterSettings.ContainsKey);
+    }
+
+    private string SettingsOf(string topic) => string.Join(' ', Image.Configurations.OfTopic(topic).Select(static pair => $"{pair.Key}={pair.Value}"));
+
+    private async Task<AclOperation[]> AclsOfAsync(string user) =>
+        [.. (await _admin.DescribeAclsAsync(new AclFilter { Principal = $"User:{user}" })).Select(static acl => acl.Operation)];
+
+    private async Task SetByHandAsync(ConfigResource resource, Dictionary<string, string?> values)
+    {
+        await new SettingsChange(resource, values).ApplyAsync(_admin, CancellationToken.None);
+        await Wait.UntilAsync(() => Task.FromResult(values.All(pair =>
+            (resource.Name == "" ? ClusterSettings : Image.Configurations.OfTopic(resource.Name)).GetValueOrDefault(pair.Key) == pair.Value)));
+    }
+
+    private async Task ApplyAsync(string values, Dictionary<string, string>? topicDefaults = null)
+    {
+        Assert.Empty((await AttemptAsync(values, topicDefaults)).Postponed);
+        await Wait.UntilAsync(() => Task.FromResult(Applied.Hash == $"{_upgrades}"));
+    }
+
+    private async Task<Declarations> AttemptAsync(string values, Dictionary<string, string>? topicDefaults = null)
+    {
+        var release = Release.Parse($$"""{"name": "kafka", "namespace": "shop", "clusterDomain": "invalid", "clusterId": "x", "controllers": 3, {{values}} }""");
+        var attempt = new Declarations(_admin, Image, release, CancellationToken.None) { Tell = static _ => { } };
+        await attempt.ApplyAsync($"{++_upgrades}", topicDefaults, []);
+        return attempt;
+    }
+}
