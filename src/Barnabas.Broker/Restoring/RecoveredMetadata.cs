@@ -10,7 +10,9 @@ namespace Barnabas.Broker.Restoring;
 /// </summary>
 internal static class RecoveredMetadata
 {
-    public static IEnumerable<VersionedRecord> Of(MetadataImage image)
+    /// <param name="image">The survivor's metadata.</param>
+    /// <param name="lost">The voters that are given up.</param>
+    public static IEnumerable<VersionedRecord> Of(MetadataImage image, IReadOnlyCollection<int> lost)
     {
         // The lost records may have given out further producer ids.
         var producerIds = new ProducerIdsImage(Math.Max(image.ProducerIds.NextProducerId, 0) + RestorePlanner.ProducerIdGap);
@@ -23,7 +25,7 @@ internal static class RecoveredMetadata
             }
             else if (record.Message is PartitionRecord partition)
             {
-                Doubt(partition, image.Features.IsElrEnabled);
+                Doubt(partition, image.Features.IsElrEnabled, lost);
             }
 
             yield return record;
@@ -38,9 +40,11 @@ internal static class RecoveredMetadata
         where complete.All(lost.Contains)
         select new PartitionAtRisk(topic.Name, partition.Index, [.. partition.Item.Replicas.Except(lost)]);
 
-    private static void Doubt(PartitionRecord partition, bool hasElr)
+    private static void Doubt(PartitionRecord partition, bool hasElr, IReadOnlyCollection<int> lost)
     {
-        int[] known = [partition.Leader, .. partition.LastKnownElr ?? [], .. partition.Isr, .. partition.Replicas];
+        // An election never gives up the last leader's disk, so a complete replica that is not lost takes that place.
+        int[] complete = [partition.Leader, .. partition.Isr, .. partition.EligibleLeaderReplicas ?? []];
+        int[] known = [.. complete.Except(lost), .. complete, .. partition.LastKnownElr ?? [], .. partition.Replicas];
         int lastLeader = known.First(partition.Replicas.Contains);
         partition.Leader = PartitionRegistration.NoLeader;
         partition.LeaderEpoch += PartitionPlanner.EpochGap;

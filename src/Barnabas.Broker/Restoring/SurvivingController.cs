@@ -99,11 +99,12 @@ internal sealed class SurvivingController : IDisposable
     {
         string copy = MetadataStrays.Copy(_storage, _log.Directory);
         int electionEpoch = new QuorumStateFile(_storage.Disk, _log.Directory).Read()?.LeaderEpoch ?? 0;
+        IEnumerable<VersionedRecord> records = RecoveredMetadata.Of(Image, [.. Others.Select(static voter => voter.Id)]);
         _log.WriteSnapshot(
             QuorumRecovery.SnapshotAfter(End, electionEpoch),
             _storage.Now,
             QuorumRecovery.VotersOf(_self).ToRecords(),
-            RecoveredMetadata.Of(Image).Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record)));
+            records.Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record)));
         return copy;
     }
 
