@@ -52,7 +52,7 @@ stopTimeoutSeconds: 3600  # how long a pod waits for its turn to stop
 restartGapSeconds: 60     # from the start of one node to the stop of the next, so that DNS caches expire
 commonLabels: {}          # of all objects
 podLabels: {}
-podAnnotations: {}        # also of the hooks
+podAnnotations: {}        # also of the hooks, except for those that inject a sidecar
 nodeSelector: {}
 tolerations: []
 affinity: {}

@@ -1,3 +1,4 @@
+using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.MetadataRecords;
@@ -16,6 +17,8 @@ internal static class RecoveredMetadata
     {
         // The lost records may have given out further producer ids.
         var producerIds = new ProducerIdsImage(Math.Max(image.ProducerIds.NextProducerId, 0) + RestorePlanner.ProducerIdGap);
+        int epoch = PartitionPlanner.EpochGap
+            + (image.Topics.ById.Values.SelectMany(static topic => topic.Partitions).Max(static partition => (int?)partition.LeaderEpoch) ?? 0);
         foreach (VersionedRecord record in ImageWriter.Write(image with { ProducerIds = producerIds }))
         {
             // The writer makes these two kinds anew, so the image does not change.
@@ -25,11 +28,21 @@ internal static class RecoveredMetadata
             }
             else if (record.Message is PartitionRecord partition)
             {
+                partition.LeaderEpoch = epoch;
                 Doubt(partition, image.Features.IsElrEnabled, lost);
             }
 
             yield return record;
         }
+
+        var mark = new ConfigRecord
+        {
+            ResourceType = (sbyte)ConfigResourceType.Broker,
+            ResourceName = "",
+            Name = Candidates.RecoveredEpochKey,
+            Value = $"{epoch}",
+        };
+        yield return new VersionedRecord(mark, 0);
     }
 
     /// <summary>The partitions whose complete replicas were all on these nodes.</summary>
@@ -47,7 +60,6 @@ internal static class RecoveredMetadata
         int[] known = [.. complete.Except(lost), .. complete, .. partition.LastKnownElr ?? [], .. partition.Replicas];
         int lastLeader = known.First(partition.Replicas.Contains);
         partition.Leader = PartitionRegistration.NoLeader;
-        partition.LeaderEpoch += PartitionPlanner.EpochGap;
         partition.PartitionEpoch += PartitionPlanner.EpochGap;
         partition.EligibleLeaderReplicas = null;
         if (hasElr)

@@ -16,10 +16,12 @@ namespace Barnabas.Cli.Kubernetes;
 /// </summary>
 internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFiles files, BrokerOptions options)
 {
+    private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(3);
+
     private readonly ILogger _logger = options.Logging.CreateLogger<DeclarationLoop>();
 
-    /// <summary>What the active controller has applied, or what this node found at its start.</summary>
-    private Dictionary<string, string>? _passwords;
+    /// <summary>What this process has applied. The Secret may have changed while none was running.</summary>
+    private Dictionary<string, string> _passwords = [];
     private IReadOnlyDictionary<string, string>? _followed;
     private volatile AppliedDeclarations _applied = new();
     private string? _lastWait;
@@ -56,9 +58,8 @@ internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFil
         var release = Release.Parse(text);
         string hash = Release.HashOf(text);
         Dictionary<string, string> passwords = release.Auth ? files.Users.ToDictionary(static user => user, files.PasswordOf) : [];
-        _passwords ??= passwords;
-        bool isApplied = applied.Hash == hash && passwords.All(_passwords.Contains);
-        if (!broker.Quorum.Leader.IsLeader(id) || (isApplied && !applied.IsRollingOut))
+        bool hasUsers = passwords.All(_passwords.Contains);
+        if (!broker.Quorum.Leader.IsLeader(id) || (applied.Hash == hash && !applied.IsRollingOut && hasUsers))
         {
             return null;
         }
@@ -70,18 +71,23 @@ internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFil
             return $"{release.PodOf(other.Id)} sees other values than this pod";
         }
 
-        // A rollback to the chart of 0.4.0 ends with nodes that would never take the stand-ins back.
-        bool isRollingOut = release.Upgrade > 0 && pods.Any(pod => pod.Revision is not null && pod.Revision != release.Revision);
-        if (isApplied && isRollingOut)
+        // Nodes of 0.4.0 would never take the stand-ins back.
+        PodStatus[] running = Array.FindAll(pods, static pod => pod.Revision is not null);
+        bool isRollingOut = release.Upgrade > 0
+            && running.All(static pod => pod.ReleaseHash is not null)
+            && running.Any(pod => pod.Revision != release.Revision);
+        bool isApplied = applied.Hash == hash && (isRollingOut || !applied.IsRollingOut);
+        if (isApplied && hasUsers)
         {
             return null;
         }
 
         await using var admin = new AdminClient(HookRun.OptionsOf(files, release, options.Logging, options.Time));
         var attempt = new Declarations(admin, image, release, cancellation) { Tell = line => LogChange(line) };
-        await attempt.ApplyAsync(hash, isRollingOut ? TopicDefaultsOf(release) : null, passwords);
+        await (isApplied ? attempt.ChangeUsersAsync(passwords) : attempt.ApplyAsync(hash, isRollingOut ? TopicDefaultsOf(release) : null, passwords));
         if (attempt.Postponed is [var reason, ..])
         {
+            await Task.Delay(Backoff, options.Time, cancellation);
             return reason;
         }
 

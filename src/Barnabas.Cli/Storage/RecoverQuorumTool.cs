@@ -92,7 +92,7 @@ internal sealed class RecoverQuorumTool : Tool
     /// <param name="recover">Returns what has happened, and what to do next.</param>
     private async Task ShowAndRecoverAsync(Invocation run, BrokerConfiguration node, Func<SurvivingController, Task<string[]>> recover)
     {
-        using SurvivingController survivor = SurvivingController.Open(node, new StorageContext(TimeProvider.System, Random.Shared));
+        using SurvivingController survivor = SurvivingController.Open(node, new StorageContext(run.Context.Time, run.Context.Random));
         if (survivor.IsOnlyVoter)
         {
             run.Results.Show(NoPartitions(), writer => writer.WriteLine($"Node {node.NodeId} is the only voter already."));
@@ -153,9 +153,10 @@ internal sealed class RecoverQuorumTool : Tool
                 $"Node {node.NodeId} has the metadata up to epoch {survivor.End.Epoch}, offset {survivor.End.Offset}. "
                 + $"Its last record is from {changed.ToString("u", CultureInfo.InvariantCulture)}.",
                 "Any later changes of topics, assignments, settings, users and ACLs are lost.",
+                "If there were any, the old retention applies again, and logs that were set aside may be the only copies.",
                 $"These nodes lose their vote: {string.Join(", ", others)}.",
                 risks.Length == 0
-                    ? "By this metadata, every partition has a complete replica on another node."
+                    ? "At that time, every partition had a complete replica on another node."
                     : "If their disks are gone, these partitions lose records:");
             foreach (PartitionAtRisk risk in risks)
             {

@@ -14,19 +14,28 @@ internal static class MetadataStrays
     public static string Copy(StorageContext storage, string log)
     {
         IDisk disk = storage.Disk;
-        string stray = NewPath(storage, log);
         LogSyncer syncer = LogSyncer.Beside(disk, log);
         byte[] buffer = new byte[CopyBytes];
-        disk.CreateDirectory(stray);
+
+        // An interrupted copy must not look like a whole one.
+        string partial = Path.Combine(log, "copy.unfinished");
+        if (disk.DirectoryExists(partial))
+        {
+            disk.DeleteDirectory(partial);
+        }
+
+        disk.CreateDirectory(partial);
         foreach (string name in disk.Files(log).Where(static name => !name.EndsWith("index", StringComparison.Ordinal)))
         {
             using IDiskFile from = disk.Open(Path.Combine(log, name), create: false);
-            using IDiskFile to = disk.Open(Path.Combine(stray, name), create: true);
+            using IDiskFile to = disk.Open(Path.Combine(partial, name), create: true);
             from.CopyTo(to, 0, from.Length, buffer);
-            syncer.Sync(to, Path.Combine(stray, name));
+            syncer.Sync(to, Path.Combine(partial, name));
         }
 
-        syncer.SyncDirectory(stray);
+        syncer.SyncDirectory(partial);
+        string stray = NewPath(storage, log);
+        disk.MoveDirectory(partial, stray);
         syncer.SyncDirectory(Path.GetDirectoryName(log)!);
         return stray;
     }

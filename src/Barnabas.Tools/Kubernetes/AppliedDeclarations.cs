@@ -76,5 +76,10 @@ internal sealed record AppliedDeclarations
 /// <param name="Topic">Empty for a cluster-wide setting.</param>
 /// <param name="Key">The setting's name.</param>
 /// <param name="Before">Its value before it was declared; null if it had none.</param>
-/// <param name="IsOriginal">Whether the topic was created with it.</param>
-internal sealed record OwnedSetting(string Topic, string Key, string? Before, bool IsOriginal);
+/// <param name="Value">The declared value.</param>
+/// <param name="Replaced">What was declared before that, which stays if the change fails.</param>
+internal sealed record OwnedSetting(string Topic, string Key, string? Before, string Value, string? Replaced)
+{
+    /// <summary>Any other value was set by hand.</summary>
+    public bool Explains(string? present) => present is not null && (present == Value || present == Replaced);
+}

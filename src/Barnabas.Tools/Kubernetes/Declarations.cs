@@ -58,12 +58,18 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         AclBinding[] declared = uselessDenial is null ? [.. release.Acls.SelectMany(static acl => acl.ToBindings()).Distinct()] : before.Acls;
         AclBinding[] missing = uselessDenial is null ? await FindMissingAsync(declared).ConfigureAwait(false) : [];
 
-        // Recorded first, because afterwards nothing would tell these from what was made by hand.
-        var owned = new AppliedDeclarations { Settings = [.. plan.Declared, .. plan.Withdrawn], Acls = [.. before.Acls.Union(missing)] };
-        if (!owned.Settings.ToHashSet().IsSubsetOf(before.Settings) || owned.Acls.Length > before.Acls.Length)
+        // Without a record, the hook of 0.4.0 may have added the declared rules.
+        AclBinding[] added = before is { Hash: null, Settings: [], Acls: [] } ? declared : missing;
+
+        // Recorded first, because afterwards nothing would tell these from what was made by hand, or a rollback from no change.
+        var owned = new AppliedDeclarations { Settings = [.. plan.Declared, .. plan.Withdrawn], Acls = [.. before.Acls.Union(added)] };
+        if (before.Hash is not null || !owned.Settings.ToHashSet().IsSubsetOf(before.Settings) || owned.Acls.Length > before.Acls.Length)
         {
             await RecordAsync(owned).ConfigureAwait(false);
         }
+
+        plan.Abandoned.ForEach(one => Tell($"{one.Topic} is no longer declared, and keeps {one.Key}={one.Value}."));
+        plan.Withdrawn.ForEach(one => Tell($"{one.Key} of {SubjectOf(one.Topic)} returns to {one.Before ?? "its default"}."));
 
         // Settings come first, because they may be what makes room on the disks.
         HashSet<string> unchanged = await ChangeSettingsAsync(plan).ConfigureAwait(false);
@@ -93,11 +99,28 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         }
     }
 
+    /// <summary>Does nothing while a deny rule is wrong, because a new user could have what it is meant to deny.</summary>
+    public async Task ChangeUsersAsync(Dictionary<string, string> passwords)
+    {
+        if (passwords.Count == 0 || FindUselessDenial(release) is not null)
+        {
+            return;
+        }
+
+        ScramAlteration[] users = [.. passwords.Select(static user => ScramAlteration.Upsert(user.Key, ScramMechanism.Sha512, user.Value))];
+        foreach (var (user, failure) in (await admin.AlterUserScramCredentialsAsync(users, null, cancellation).ConfigureAwait(false)).Failures)
+        {
+            Note($"The user {user}", failure);
+        }
+    }
+
     private static string? FindUselessDenial(Release release) => (
         from acl in release.Acls.Where(static acl => acl.Deny).SelectMany(static acl => acl.ToBindings())
         let mistake = OddRules.Find(acl, matchesRanges: false)
         where mistake is not null
         select $"Correct the rule in acls for {acl.Principal} and '{acl.ResourceName}'. {mistake} No ACL or user was changed.").FirstOrDefault();
+
+    private static string SubjectOf(string topic) => topic == SettingsPlan.Cluster ? "the cluster" : topic;
 
     private static AclFilter FilterOf(AclBinding acl) => new()
     {
@@ -120,7 +143,11 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         // A cluster stores the minimum that it was created with. While it grows, the minimum has to wait for the new replicas.
         string minimum = $"{new ReplicaRules(release).ClusterMinimum}";
         cluster.Remove(ReplicaRules.MinIsr);
-        if (Release.AsText(release.Config).ContainsKey(ReplicaRules.MinIsr) && Resizing.ReplicasBefore(_stored) >= release.Replicas)
+        if (Resizing.ReplicasBefore(_stored) < release.Replicas)
+        {
+            minimum = _stored.GetValueOrDefault(ReplicaRules.MinIsr, "1");
+        }
+        else if (Release.AsText(release.Config).ContainsKey(ReplicaRules.MinIsr))
         {
             cluster[ReplicaRules.MinIsr] = minimum;
         }
@@ -198,20 +225,6 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         if (withdrawn.Length > 0)
         {
             (await admin.DeleteAclsAsync(withdrawn.Select(FilterOf), null, cancellation).ConfigureAwait(false)).EnsureSuccess();
-        }
-    }
-
-    private async Task ChangeUsersAsync(Dictionary<string, string> passwords)
-    {
-        if (passwords.Count == 0)
-        {
-            return;
-        }
-
-        ScramAlteration[] users = [.. passwords.Select(static user => ScramAlteration.Upsert(user.Key, ScramMechanism.Sha512, user.Value))];
-        foreach (var (user, failure) in (await admin.AlterUserScramCredentialsAsync(users, null, cancellation).ConfigureAwait(false)).Failures)
-        {
-            Note($"The user {user}", failure);
         }
     }
 

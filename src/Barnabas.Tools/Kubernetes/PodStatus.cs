@@ -45,9 +45,9 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
     /// <summary>Why the cluster has refused some of those.</summary>
     public string? Mistakes { get; init; }
 
-    /// <summary>Whether the pod is there, but has a certificate that the caller does not accept.</summary>
+    /// <summary>Whether DNS has denied the pod's name, or the pod has refused the connection. A timeout says neither.</summary>
     [JsonIgnore]
-    public bool IsDistrusted { get; init; }
+    public bool IsGone { get; init; }
 
     /// <summary>Why the pod has not responded or not caught up; null if it has.</summary>
     public string? Error { get; init; }
@@ -110,7 +110,9 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
             or OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
-            return new PodStatus(id) { Error = refusal ?? failure.Message.TrimEnd('.'), IsDistrusted = refusal is not null };
+            bool isGone = failure.InnerException
+                is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.ConnectionRefused };
+            return new PodStatus(id) { Error = refusal ?? failure.Message.TrimEnd('.'), IsGone = isGone };
         }
     }
 }

@@ -164,7 +164,7 @@ internal sealed class PreStopTool : Tool
         while (time.GetElapsedTime(lastStaying) < MaxReturn)
         {
             PodStatus[] others = await hook.AskAsync(release, release.NodeIds.Except([id])).ConfigureAwait(false);
-            if (others.Any(static pod => pod.IsDistrusted || (pod.HasData is not null && !pod.IsTerminating)))
+            if (others.Any(static pod => !pod.IsGone && !pod.IsTerminating))
             {
                 lastStaying = time.GetTimestamp();
             }

@@ -4,7 +4,7 @@ namespace Barnabas.Tools.Kubernetes;
 
 /// <summary>
 /// Which settings a release changes: those that it declares get its values, and those that it no longer declares get back what
-/// they had before. All others were made by hand, and stay. Pure.
+/// they had before. What was set by hand stays. Pure.
 /// </summary>
 internal sealed class SettingsPlan
 {
@@ -22,14 +22,23 @@ internal sealed class SettingsPlan
             foreach (var (key, value) in settings)
             {
                 earlier.Remove((topic, key), out OwnedSetting? known);
-                Declared.Add(known ?? new OwnedSetting(topic, key, ValueOf(topic, key), IsOriginal: !Exists(topic)));
+                string? present = ValueOf(topic, key);
+                Declared.Add(known is not null && known.Explains(present)
+                    ? known with { Value = value, Replaced = present == value ? null : present }
+                    : new OwnedSetting(topic, key, present, value, Replaced: null));
                 Change(topic, key, value);
             }
         }
 
-        // A topic outlives its declaration, and so must the retention and the cleanup policy that it was created with.
-        foreach (OwnedSetting setting in earlier.Values.Where(setting => !setting.IsOriginal || declared.ContainsKey(setting.Topic)))
+        foreach (OwnedSetting setting in earlier.Values.Where(setting => setting.Explains(ValueOf(setting.Topic, setting.Key))))
         {
+            // A topic outlives its declaration, and so must its retention and its cleanup policy.
+            if (!declared.ContainsKey(setting.Topic))
+            {
+                Abandoned.Add(setting);
+                continue;
+            }
+
             Withdrawn.Add(setting);
             Change(setting.Topic, setting.Key, setting.Before);
         }
@@ -53,6 +62,9 @@ internal sealed class SettingsPlan
 
     /// <summary>Owned until they have been taken back.</summary>
     public List<OwnedSetting> Withdrawn { get; } = [];
+
+    /// <summary>Those of topics that are no longer declared, which stay.</summary>
+    public List<OwnedSetting> Abandoned { get; } = [];
 
     /// <summary>For each topic that exists, the values to set. Null deletes one.</summary>
     public Dictionary<string, Dictionary<string, string?>> Changes { get; } = [];

@@ -1,3 +1,5 @@
+using Barnabas.Protocol.Records;
+
 namespace Barnabas.Interop.Tests.Clusters;
 
 /// <summary>Two of three controllers are given up, by the steps of docs/operate/controllers.md.</summary>
@@ -60,9 +62,10 @@ public sealed class LostMajorityTests
         await Poll.UntilAsync("the survivor has the topic", Bound, () =>
             File.ReadAllBytes(FirstSegmentIn(MetadataOf(survivor))).AsSpan().IndexOf("orders"u8) >= 0);
 
-        // The survivor goes on believing that broker 4 leads, and has every record.
+        // The survivor goes on believing that broker 4 leads, which alone has a last batch.
         await survivor.KillAsync();
         await behind.StopAsync();
+        await AppendUnconfirmedAsync(behind);
         await cluster.WriteAsync("orders", 100, 100);
         await NumberedRecords.CreateAsync(ahead, "late", "5");
         await cluster.WriteAsync("late", 0, 1);
@@ -80,6 +83,14 @@ public sealed class LostMajorityTests
         await cluster.WriteAsync("orders", 200, 10);
         await cluster.AssertRecordsAsync("orders", 210);
         Assert.NotEqual(0, new FileInfo(FirstSegmentIn(Directory.GetDirectories(ahead.DataDirectory, "late-0.*-stray").Single())).Length);
+    }
+
+    private static async Task AppendUnconfirmedAsync(BrokerProcess stopped)
+    {
+        using var batch = new RecordBatchBuilder(new RecordBatchOptions { BaseOffset = 100, PartitionLeaderEpoch = 0 });
+        batch.Append(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), new byte[1], "unconfirmed"u8.ToArray());
+        await File.AppendAllBytesAsync(FirstSegmentIn(stopped.PartitionDirectory("orders", 0)), batch.ToArray());
+        File.Delete(Path.Combine(stopped.DataDirectory, ".kafka_cleanshutdown"));
     }
 
     private static string MetadataOf(BrokerProcess node) => node.PartitionDirectory("__cluster_metadata", 0);

@@ -38,11 +38,12 @@ public sealed class RenderingTests
     [Fact]
     public async Task Every_pod_has_the_kinds_of_limits_and_the_annotations_of_the_nodes()
     {
-        string manifests = (await HelmAsync("resources.limits.cpu=2,podAnnotations.mesh=off", "template")).Succeeded().Out;
+        string manifests = (await HelmAsync("resources.limits.cpu=2,podAnnotations.mesh=off,podAnnotations.inject=enabled", "template")).Succeeded().Out;
 
         // Two sets of nodes, two hooks and the test.
         Assert.Equal(5, Regex.Count(manifests, "\"limits\":{\"cpu\":2,"));
         Assert.Equal(5, Regex.Count(manifests, "\"mesh\": ?\"off\""));
+        Assert.Equal(2, Regex.Count(manifests, "inject"));
     }
 
     [Fact]

@@ -51,13 +51,32 @@ public sealed class DeclarationsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_topic_that_is_no_longer_declared_keeps_what_it_was_created_with()
+    public async Task A_topic_that_is_no_longer_declared_keeps_its_settings()
     {
         await ApplyAsync(""" "topics": [{"name": "state", "config": {"cleanup.policy": "compact", "segment.ms": 70000}}] """);
         await ApplyAsync(""" "topics": [{"name": "state", "config": {"cleanup.policy": "compact"}}] """);
         await ApplyAsync(""" "topics": [] """);
 
         Assert.Equal("cleanup.policy=compact", SettingsOf("state"));
+    }
+
+    [Fact]
+    public async Task A_value_that_was_set_by_hand_outlasts_the_declaration()
+    {
+        await ApplyAsync(""" "topics": [{"name": "orders", "config": {"retention.ms": 60000}}] """);
+        await SetByHandAsync(ConfigResource.Topic("orders"), new() { ["retention.ms"] = "-1" });
+        await ApplyAsync(""" "topics": [{"name": "orders"}] """);
+
+        Assert.Equal("retention.ms=-1", SettingsOf("orders"));
+    }
+
+    [Fact]
+    public async Task An_unfinished_upgrade_does_not_pass_for_the_release_before()
+    {
+        await ApplyAsync(""" "topics": [{"name": "orders"}] """);
+        await AttemptAsync(""" "topics": [{"name": "orders"}, {"name": "wide", "replicas": 3}] """);
+
+        await Wait.UntilAsync(() => Task.FromResult(Applied.Hash is null));
     }
 
     [Fact]
@@ -86,6 +105,7 @@ public sealed class DeclarationsTests : IAsyncLifetime
     [Fact]
     public async Task Only_the_rules_that_a_release_has_added_are_taken_back()
     {
+        await ApplyAsync(""" "acls": [] """);
         await ApplyAsync(""" "acls": [{"user": "reports", "topic": "by-hand", "operations": ["Read", "Write"]}] """);
         Assert.Contains(AclOperation.Write, await AclsOfAsync("reports"));
         await ApplyAsync(""" "acls": [] """);
@@ -112,7 +132,7 @@ public sealed class DeclarationsTests : IAsyncLifetime
     public async Task The_record_of_many_topics_is_split_and_shrinks_again()
     {
         var random = new Random(1);
-        OwnedSetting[] many = [.. Enumerable.Range(0, 5000).Select(_ => new OwnedSetting(random.GetHexString(30), "retention.ms", null, true))];
+        OwnedSetting[] many = [.. Enumerable.Range(0, 5000).Select(_ => new OwnedSetting(random.GetHexString(30), "retention.ms", null, "1", null))];
         Dictionary<string, string?> parts = new AppliedDeclarations { Settings = many }.ToChanges(ClusterSettings);
         await SetByHandAsync(ConfigResource.AllBrokers, parts);
         Assert.True(parts.Count > 1);

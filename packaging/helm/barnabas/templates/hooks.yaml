@@ -3,6 +3,13 @@
 {{- /* A pod with a wrong image is never replaced, so an installation tries it first. A parent chart may yet have to create the pull Secret. */}}
 {{- $before := print "pre-upgrade,pre-rollback" (contains "/charts/" .Template.BasePath | ternary "" ",pre-install") }}
 {{- $labels := merge (include "barnabas.labels" . | fromYaml) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) }}
+{{- /* A hook with an injected sidecar would never end. */}}
+{{- $annotations := dict }}
+{{- range $key, $value := .Values.podAnnotations }}
+{{- if not (and (regexMatch "inject|dapr.io/enabled" $key) (has (lower $value) (list "true" "enabled" "ingress"))) }}
+{{- $_ := set $annotations $key $value }}
+{{- end }}
+{{- end }}
 {{- $hooks := dict $before (list "prepare" "--next" $next) "post-install,post-upgrade,post-rollback" (list "finish") }}
 {{- range $events, $arguments := $hooks }}
 ---
@@ -22,7 +29,7 @@ spec:
   template:
     metadata:
       labels: {{ toJson $labels }}
-      annotations: {{ $.Values.podAnnotations | default dict | toJson }}
+      annotations: {{ toJson $annotations }}
     spec: {{- include "barnabas.hookSpec" (prepend $arguments $) | nindent 6 }}
 {{- end }}
 ---
@@ -32,7 +39,7 @@ metadata: {{- include "barnabas.metadata" (list . "-test") | nindent 2 }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
-    {{- range $key, $value := .Values.podAnnotations }}
+    {{- range $key, $value := $annotations }}
     {{ quote $key }}: {{ quote $value }}
     {{- end }}
 spec:

@@ -139,7 +139,7 @@ internal sealed partial class ElectionsPart : BackgroundPart
         return
         [
             .. from partition in leaderless
-               let candidates = new Candidates(image.Cluster, topic, partition.Index, replica => logs.GetValueOrDefault((partition.Index, replica)))
+               let candidates = new Candidates(image, topic, partition.Index, replica => logs.GetValueOrDefault((partition.Index, replica)))
                from text in candidates.DescribeWait()
                select (partition.Index, text),
         ];

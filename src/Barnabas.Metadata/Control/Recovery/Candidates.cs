@@ -3,15 +3,22 @@ using Barnabas.Metadata.Images;
 namespace Barnabas.Metadata.Control.Recovery;
 
 /// <summary>Compares the replicas of a leaderless partition by their logs (decision 41). Pure.</summary>
-/// <param name="cluster">The brokers.</param>
+/// <param name="image">The cluster.</param>
 /// <param name="topic">The partition's topic.</param>
 /// <param name="index">Its index.</param>
 /// <param name="logOf">Returns what a broker has reported, or null if it has not.</param>
-internal sealed class Candidates(ClusterImage cluster, TopicImage topic, int index, Func<int, ReplicaLog?> logOf)
+internal sealed class Candidates(MetadataImage image, TopicImage topic, int index, Func<int, ReplicaLog?> logOf)
 {
+    /// <summary>A cluster-wide setting with the leader epoch that the last recovery of the quorum has given every partition.</summary>
+    public const string RecoveredEpochKey = "barnabas.recovered.leader.epoch";
+
     private readonly PartitionRegistration _partition = topic.Partitions[index];
 
     private int LastLeader => _partition.LastKnownElr.Concat(_partition.Isr).FirstOrDefault(PartitionRegistration.NoLeader);
+
+    /// <summary>Whether others may have led since, by records of the metadata that are lost.</summary>
+    private bool MayHaveSuccessors =>
+        image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(RecoveredEpochKey) == $"{_partition.LeaderEpoch}";
 
     /// <summary>
     /// The replicas that may hold records which no reported log has. One whose disk has failed or whose broker was
@@ -22,7 +29,7 @@ internal sealed class Candidates(ClusterImage cluster, TopicImage topic, int ind
         : _partition.Replicas.Where(replica => !HasLog(replica) && (replica == LastLeader || !IsGivenUp(replica)));
 
     /// <inheritdoc cref="BrokerRegistration.HasAdmittedLoss"/>
-    public bool HasAdmittedLoss(int replica) => cluster.Broker(replica)?.HasAdmittedLoss(topic.Name, index) == true;
+    public bool HasAdmittedLoss(int replica) => image.Cluster.Broker(replica)?.HasAdmittedLoss(topic.Name, index) == true;
 
     public bool HasReported(int replica) => logOf(replica) is not null;
 
@@ -35,7 +42,7 @@ internal sealed class Candidates(ClusterImage cluster, TopicImage topic, int ind
 
         // The last leader had every committed record, and a crash cuts only its end. So a log that branches off from
         // it has no more of them, even if its epoch is later.
-        if (Array.Find(logs, replica => replica.Id == LastLeader).Log is { } trunk)
+        if (!MayHaveSuccessors && Array.Find(logs, replica => replica.Id == LastLeader).Log is { } trunk)
         {
             logs = Array.FindAll(logs, replica => replica.Log.Covers(trunk));
         }
@@ -85,22 +92,22 @@ internal sealed class Candidates(ClusterImage cluster, TopicImage topic, int ind
             : "an operator, because the last leader is not among the replicas";
     }
 
-    private bool MayLead(int replica) => cluster.IsActive(replica) && IsOnline(replica);
+    private bool MayLead(int replica) => image.Cluster.IsActive(replica) && IsOnline(replica);
 
-    private bool IsOnline(int replica) => cluster.Broker(replica)!.IsOnline(_partition.DirectoryOf(replica));
+    private bool IsOnline(int replica) => image.Cluster.Broker(replica)!.IsOnline(_partition.DirectoryOf(replica));
 
     /// <summary>In ZooKeeper mode, every broker that is down is unregistered.</summary>
     private bool IsGivenUp(int replica) =>
-        cluster.Broker(replica) is null ? !HasAdmittedLoss(LastLeader) : HasReported(replica) && !IsOnline(replica);
+        image.Cluster.Broker(replica) is null ? !HasAdmittedLoss(LastLeader) : HasReported(replica) && !IsOnline(replica);
 
     /// <summary>Whether an absent replica has nothing to add. Any other may have led since it left, so all must say so.</summary>
     private bool IsCovered(int replica) =>
-        cluster.Broker(replica) is { Fenced: true } absent
+        image.Cluster.Broker(replica) is { Fenced: true } absent
         && _partition.Replicas.Where(HasLog).All(other => logOf(other)!.Covered.Contains((replica, absent.Epoch)));
 
     private string StateOf(int replica) => logOf(replica) switch
     {
-        null => cluster.Broker(replica) is { Fenced: false } ? "has not reported its log" : "is down",
+        null => image.Cluster.Broker(replica) is { Fenced: false } ? "has not reported its log" : "is down",
         { IsReadable: false } => "cannot read its log",
         { IsDamaged: true } log => $"ends at offset {log.End} and is damaged",
         { LastEpoch: < 0 } log => $"ends at offset {log.End}",

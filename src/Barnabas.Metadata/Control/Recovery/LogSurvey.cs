@@ -83,7 +83,7 @@ internal sealed class LogSurvey
     }
 
     public Candidates CandidatesOf(MetadataImage image, TopicImage topic, int index) =>
-        new(image.Cluster, topic, index, replica => _logs.GetValueOrDefault(QuestionOf(image, topic, index, replica)));
+        new(image, topic, index, replica => _logs.GetValueOrDefault(QuestionOf(image, topic, index, replica)));
 
     /// <summary>The partitions that have several replicas and no leader, by name.</summary>
     public List<(TopicImage Topic, int Index)> Leaderless(MetadataImage image)
