@@ -35,6 +35,7 @@ internal static class RestoreWarnings
     public static IEnumerable<string> OfDamage(RestoreFacts facts, IEnumerable<PartitionPlan> partitions) =>
     [
         .. from key in facts.DamagedObjects
+           where MayBeNeeded(key, partitions)
            select $"{key} is missing or cut short, so the restore ignores its segment. If you have a copy, put it back first.",
         .. from partition in partitions
            from hole in partition.Report.Holes
@@ -157,6 +158,16 @@ internal static class RestoreWarnings
                 + "It was deleted, or is newer than the backup. Its objects stay in the store.";
         }
     }
+
+    /// <summary>
+    /// A manifest whose upload was given up can still arrive after its segment has been deleted. Only a point says where a log
+    /// begins and ends, and so proves that nothing of it is missing.
+    /// </summary>
+    private static bool MayBeNeeded(string damaged, IEnumerable<PartitionPlan> partitions) =>
+        !ObjectKeys.TryParse(damaged, out SegmentKey key) || !partitions.Any(
+            one => (one.Log.TopicId, one.Log.Partition) == (key.Partition.TopicId, key.Partition.Partition)
+                && one.Log.Start == one.Log.Packed?.Start
+                && one.Report.Holes.Count == 0);
 
     private static int[] UploadersWithoutBackup(RestoreFacts facts) =>
     [

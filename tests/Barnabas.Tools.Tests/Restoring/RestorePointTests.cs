@@ -128,6 +128,30 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public async Task A_manifest_without_its_records_is_damage_only_if_the_point_needs_them()
+    {
+        await using var site = await StartAsync(1);
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, "a2", "a3");
+        await Poll.UntilAsync(
+            "the uploads", LostCluster.Bound, () => !File.Exists(Path.Combine(site.Kafka.DataDirectory, "orders-0", $"{2:D20}.log")));
+        string late = site.Files($"{0:D20}-*.rsm-manifest")[0];
+        byte[] manifest = File.ReadAllBytes(late);
+        (await site.Kafka.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [Orders] = 1 })).EnsureSuccess();
+        await Poll.UntilAsync("the deletion", LostCluster.Bound, () => !File.Exists(Path.ChangeExtension(late, "log")));
+        await site.NextPointAsync();
+        await site.LoseDisksAsync();
+
+        File.WriteAllBytes(late, manifest);
+        Assert.True((await site.DryRunAsync()).GetProperty("consistent").GetBoolean());
+
+        Array.ForEach(site.Files($"{1:D20}-*.log"), File.Delete);
+        JsonElement promise = await site.DryRunAsync();
+        Assert.False(promise.GetProperty("consistent").GetBoolean());
+        Assert.Contains("is missing or cut short", $"{promise}");
+    }
+
+    [Fact]
     public async Task A_store_that_has_lost_all_points_does_not_pass_for_one_that_never_had_any()
     {
         await using var site = await StartAsync(1);
