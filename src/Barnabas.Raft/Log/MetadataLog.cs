@@ -291,13 +291,13 @@ public sealed class MetadataLog : IDisposable
     }
 
     /// <summary>
-    /// Called if the quorum was recovered without this log. A mere copy is set aside when it is closed. That of a controller
+    /// Called if the quorum was recovered without this log. A mere copy is set aside when it is closed. That of a voter
     /// stays, because the recovery may have been a mistake.
     /// </summary>
     /// <returns>What the operator has to do.</returns>
-    internal string GiveUp()
+    internal string GiveUp(bool isVoter)
     {
-        _isGivenUp = !_options.MayVote;
+        _isGivenUp = !isVoter;
         return _isGivenUp
             ? "Start it again. It sets its copy of the metadata log aside, and fetches the new one."
             : $"To let it join as a new controller, move {Directory} out of the log directories, and start it. Its partitions stay.";

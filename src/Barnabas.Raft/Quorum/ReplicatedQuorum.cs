@@ -245,7 +245,8 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         }
         catch (OutdatedLogException outdated)
         {
-            throw new RaftStorageException($"{outdated.Message} {_log.GiveUp()}", outdated);
+            string advice = _log.GiveUp(isVoter: Machine.Voters.Current.Voters.Contains(_options.Node.Key));
+            throw new RaftStorageException($"{outdated.Message} {advice}", outdated);
         }
 
         IReadOnlyList<QuorumEffect> effects = Machine.TakeEffects();
