@@ -116,7 +116,7 @@ public sealed class LogMaintenanceTests : IDisposable
         PartitionLog[] logs = [.. Enumerable.Range(0, 2).Select(i => Fill(manager, i, config, batches: 0))];
         if (isOutOfMemory)
         {
-            _disk.Using = static path => _ = path.Contains("t-0", StringComparison.Ordinal) && path.EndsWith(".cleaned", StringComparison.Ordinal)
+            _disk.Using = static path => _ = Path.GetFileName(Path.GetDirectoryName(path)) == "t-0" && path.EndsWith(".cleaned", StringComparison.Ordinal)
                 ? throw new InsufficientMemoryException()
                 : 0;
         }

@@ -295,8 +295,10 @@ public sealed class MetadataLog : IDisposable
     /// stays, because the recovery may have been a mistake.
     /// </summary>
     /// <returns>What the operator has to do.</returns>
-    internal string GiveUp(bool isVoter)
+    internal string GiveUp(VoterState voters, ReplicaKey self)
     {
+        // Configured voters have left the settings by now, so any controller may have been one.
+        bool isVoter = voters.IsDynamic ? voters.Voters.Contains(self) : _options.MayVote;
         _isGivenUp = !isVoter;
         return _isGivenUp
             ? "Start it again. It sets its copy of the metadata log aside, and fetches the new one."

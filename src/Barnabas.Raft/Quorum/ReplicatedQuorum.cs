@@ -245,7 +245,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         }
         catch (OutdatedLogException outdated)
         {
-            string advice = _log.GiveUp(isVoter: Machine.Voters.Current.Voters.Contains(_options.Node.Key));
+            string advice = _log.GiveUp(Machine.Voters.Current, _options.Node.Key);
             throw new RaftStorageException($"{outdated.Message} {advice}", outdated);
         }
 

@@ -37,8 +37,9 @@ public sealed class LostMajorityTests
         UseBootstrapServers(cluster);
         await survivor.StartAsync();
 
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(returning.StartAsync);
-        Assert.Contains($"move {MetadataOf(returning)} out of the log directories", returning.Log + refusal.Message);
+        await Assert.ThrowsAsync<InvalidOperationException>(returning.StartAsync);
+        await Poll.UntilAsync("the old voter has said what to do", Bound, () =>
+            returning.Log.Contains($"move {MetadataOf(returning)} out of the log directories", StringComparison.Ordinal));
         Directory.Move(MetadataOf(returning), Path.Combine(returning.Directory, "old-metadata"));
         await emptied.FormatAsync("--no-initial-controllers");
         await Task.WhenAll(emptied.StartAsync(), returning.StartAsync());
