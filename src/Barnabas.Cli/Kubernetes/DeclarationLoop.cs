@@ -57,7 +57,7 @@ internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFil
         string text = files.ReadReleaseText();
         var release = Release.Parse(text);
         string hash = Release.HashOf(text);
-        Dictionary<string, string> passwords = release.Auth ? files.Users.ToDictionary(static user => user, files.PasswordOf) : [];
+        Dictionary<string, string> passwords = release.Auth ? files.ReadPasswords() : [];
         bool hasUsers = passwords.All(_passwords.Contains);
         if (!broker.Quorum.Leader.IsLeader(id) || (applied.Hash == hash && !applied.IsRollingOut && hasUsers))
         {
@@ -84,7 +84,17 @@ internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFil
 
         await using var admin = new AdminClient(HookRun.OptionsOf(files, release, options.Logging, options.Time));
         var attempt = new Declarations(admin, image, release, cancellation) { Tell = line => LogChange(line) };
-        await (isApplied ? attempt.ChangeUsersAsync(passwords) : attempt.ApplyAsync(hash, isRollingOut ? TopicDefaultsOf(release) : null, passwords));
+        if (isApplied)
+        {
+            // Nothing records these mistakes, so no other node logs them.
+            await attempt.ChangeUsersAsync(passwords);
+            attempt.Mistakes.ForEach(LogMistake);
+        }
+        else
+        {
+            await attempt.ApplyAsync(hash, isRollingOut ? TopicDefaultsOf(release) : null, passwords);
+        }
+
         if (attempt.Postponed is [var reason, ..])
         {
             await Task.Delay(Backoff, options.Time, cancellation);

@@ -24,7 +24,6 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
 {
     private static readonly AclMistakes OddRules = new("set prefixed: true");
 
-    private readonly List<string> _mistakes = [];
     private IReadOnlyDictionary<string, string> _stored = ClusterSettingsOf(image);
 
     /// <summary>Is told of each change, and of each declaration that has no effect.</summary>
@@ -32,6 +31,9 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
 
     /// <summary>What cannot be done yet, for example for lack of brokers. Another attempt has to follow.</summary>
     public List<string> Postponed { get; } = [];
+
+    /// <summary>The declarations that are wrong, and why.</summary>
+    public List<string> Mistakes { get; } = [];
 
     public static IReadOnlyDictionary<string, string> ClusterSettingsOf(MetadataImage image) =>
         image.Configurations.Of(Metadata.Images.ConfigResource.ClusterDefault);
@@ -83,7 +85,7 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         }
         else if (uselessDenial is not null)
         {
-            _mistakes.Add(uselessDenial);
+            Mistakes.Add(uselessDenial);
         }
 
         if (Postponed.Count == 0)
@@ -94,7 +96,7 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
                 IsRollingOut = topicDefaults is not null,
                 Settings = [.. plan.Declared, .. plan.Withdrawn.Where(setting => unchanged.Contains(setting.Topic))],
                 Acls = hasAcls ? [.. owned.Acls.Intersect(declared)] : owned.Acls,
-                Mistakes = [.. _mistakes],
+                Mistakes = [.. Mistakes],
             }).ConfigureAwait(false);
         }
     }
@@ -102,12 +104,16 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     /// <summary>Does nothing while a deny rule is wrong, because a new user could have what it is meant to deny.</summary>
     public async Task ChangeUsersAsync(Dictionary<string, string> passwords)
     {
-        if (passwords.Count == 0 || FindUselessDenial(release) is not null)
+        Mistakes.AddRange(from user in passwords where user.Value is "" select $"The user {user.Key}: Its password in auth.secret is empty.");
+        ScramAlteration[] users =
+        [
+            .. from user in passwords where user.Value is not "" select ScramAlteration.Upsert(user.Key, ScramMechanism.Sha512, user.Value),
+        ];
+        if (users.Length == 0 || FindUselessDenial(release) is not null)
         {
             return;
         }
 
-        ScramAlteration[] users = [.. passwords.Select(static user => ScramAlteration.Upsert(user.Key, ScramMechanism.Sha512, user.Value))];
         foreach (var (user, failure) in (await admin.AlterUserScramCredentialsAsync(users, null, cancellation).ConfigureAwait(false)).Failures)
         {
             Note($"The user {user}", failure);
@@ -254,6 +260,6 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     {
         bool willPass = failure.IsRetriable || failure.Code is ErrorCode.InvalidReplicationFactor or ErrorCode.ReassignmentInProgress
             or ErrorCode.TopicAlreadyExists or ErrorCode.InvalidPartitions;
-        (willPass ? Postponed : _mistakes).Add($"{subject}: {failure.Message}");
+        (willPass ? Postponed : Mistakes).Add($"{subject}: {failure.Message}");
     }
 }

@@ -31,10 +31,6 @@ internal sealed class PodFiles(string root = "")
     /// <summary>Exists while this pod claims the next turn to stop.</summary>
     public string StopClaim => $"{root}/tmp/barnabas-stop-claim";
 
-    /// <summary>The names with two dots are the kubelet's.</summary>
-    public IEnumerable<string> Users => new DirectoryInfo(UsersDirectory).EnumerateFiles()
-        .Select(static file => file.Name).Where(static name => !name.StartsWith("..", StringComparison.Ordinal));
-
     private string UsersDirectory => $"{root}/etc/barnabas/users";
 
     private string FirstAuthority => $"{root}/tmp/barnabas-first-ca.crt";
@@ -72,6 +68,11 @@ internal sealed class PodFiles(string root = "")
     public string ReadReleaseText() => Read(ReleaseFile, "This command runs only in the pods of the Helm chart.");
 
     public Release ReadRelease() => Release.Parse(ReadReleaseText());
+
+    /// <summary>The password of each user, which may be empty. The names with two dots are the kubelet's.</summary>
+    public Dictionary<string, string> ReadPasswords() => new DirectoryInfo(UsersDirectory).EnumerateFiles()
+        .Where(static file => !file.Name.StartsWith("..", StringComparison.Ordinal))
+        .ToDictionary(static file => file.Name, static file => File.ReadAllText(file.FullName).TrimEnd('\r', '\n'));
 
     /// <summary>A Secret that was made from a file often ends in a line break.</summary>
     public string PasswordOf(string user)

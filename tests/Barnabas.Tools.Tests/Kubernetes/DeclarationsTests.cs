@@ -93,6 +93,22 @@ public sealed class DeclarationsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_empty_password_is_named_and_holds_up_no_other_user()
+    {
+        using var root = new TemporaryDirectory();
+        string users = Directory.CreateDirectory($"{root.Path}/etc/barnabas/users").FullName;
+        await File.WriteAllTextAsync($"{users}/blank", "\n");
+        await File.WriteAllTextAsync($"{users}/billing", "secret\n");
+        var attempt = new Declarations(_admin, Image, PodNodeTests.Three, CancellationToken.None) { Tell = static _ => { } };
+
+        await attempt.ApplyAsync("1", null, new PodFiles(root.Path).ReadPasswords());
+
+        await Wait.UntilAsync(() => Task.FromResult(Applied.Hash == "1"));
+        Assert.StartsWith("The user blank: ", Assert.Single(Applied.Mistakes));
+        Assert.Contains(Image.Scram.Credentials.Values, static credential => credential.Name == "billing");
+    }
+
+    [Fact]
     public async Task A_topic_that_lacks_brokers_is_postponed_and_holds_up_no_other()
     {
         Declarations attempt = await AttemptAsync(""" "topics": [{"name": "wide", "replicas": 3}, {"name": "narrow"}] """);
