@@ -181,6 +181,9 @@ public sealed class PartitionLog
     internal AppendResult AppendAsLeaderAt(long end, Memory<byte> batch, int leaderEpoch) =>
         _appends.Flushed(_appends.AsLeader(batch, leaderEpoch, AppendOrigin.Coordinator, end));
 
+    /// <inheritdoc cref="LogAppends.AsCopy"/>
+    internal AppendResult AppendCopy(Memory<byte> envelope, int leaderEpoch) => _appends.AsCopy(envelope, leaderEpoch);
+
     /// <summary>
     /// Like <see cref="AppendAsLeader"/>, but never waits for the disk: returns false, with nothing changed, if the append would have to. If a flush is due
     /// (<see cref="AppendResult.IsFlushDue"/>), the caller must do it.

@@ -32,4 +32,6 @@ public readonly record struct RecordBatchAttributes(short Bits)
     public RecordBatchAttributes WithDeleteHorizon() => new((short)(Bits | DeleteHorizonBit));
 
     public RecordBatchAttributes WithoutDeleteHorizon() => new((short)(Bits & ~DeleteHorizonBit));
+
+    internal RecordBatchAttributes WithoutTransactional() => new((short)(Bits & ~TransactionalBit));
 }

@@ -57,6 +57,9 @@ public sealed record LogConfig
     /// <summary><c>barnabas.check.records</c></summary>
     internal bool ChecksEveryRecord { get; init; } = true;
 
+    /// <summary><c>barnabas.mirror</c>: null unless the log is a copy, which takes only the copy requests that carry this id.</summary>
+    internal uint? MirrorId { get; init; }
+
     /// <summary><c>preallocate</c></summary>
     public bool Preallocate { get; init; }
 

@@ -1,4 +1,5 @@
 using Barnabas.Memory;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Disk.Watching;
@@ -26,6 +27,9 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// <summary>A log never leaves its log directory: a move replaces it with a copy.</summary>
     public DiskActivity Activity { get; } = state.Context.Watch.Of(state.Directory);
 
+    /// <summary>Not a field, because few logs are copies.</summary>
+    private CopyWrites Copy => new(state, writer, _follower);
+
     /// <summary>Appends. The caller must do a flush that is due. With <paramref name="expectedEnd"/>, only if the log ends there.</summary>
     public AppendResult AsLeader(Memory<byte> batches, int leaderEpoch, AppendOrigin origin, long? expectedEnd = null)
     {
@@ -42,6 +46,37 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
         result = default;
         return !Activity.Pace.IsSlow && !Activity.WritesHang
             && TryAppend(batches, leaderEpoch, origin, mayWait: false, expectedEnd: null, out result);
+    }
+
+    /// <summary>
+    /// Appends a copy request as the leader. The caller must do a flush that is due. The result's base offset lies as far below the end
+    /// as there are records, so that gaps do not count as traffic.
+    /// </summary>
+    public AppendResult AsCopy(Memory<byte> envelope, int leaderEpoch)
+    {
+        Memory<byte> batches = envelope[CopyEnvelope.Size..];
+        if (CopiedBatches.Prepare(batches.Span, leaderEpoch, out long records) is { } refusal)
+        {
+            return refusal;
+        }
+
+        LookForRoom();
+        TryWaitForLock(AppendOrigin.Client);
+        AppendResult result;
+        try
+        {
+            result = state.Role is { } role && role != new LogRole(IsLeader: true, leaderEpoch)
+                ? OutdatedRole()
+                : Copy.Append(batches, CopyEnvelope.SettingId(envelope.Span), CopyEnvelope.ExpectedEnd(envelope.Span), leaderEpoch);
+        }
+        finally
+        {
+            state.AppendLock.Exit();
+        }
+
+        writer.PostWork();
+        result = result with { LeaderEpoch = leaderEpoch, BaseOffset = result.LastOffset + 1 - records };
+        return result.SizeInBytes > 0 ? WithFlushDue(result) : result;
     }
 
     /// <summary>Appends. The caller must do a flush that is due.</summary>
@@ -169,6 +204,12 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             if (origin != AppendOrigin.RaftLeader && state.Role is { } role && role != new LogRole(IsLeader: true, leaderEpoch))
             {
                 result = OutdatedRole();
+                return true;
+            }
+
+            if (state.Config.MirrorId is not null)
+            {
+                result = Copy.Decline(batches.Span, leaderEpoch);
                 return true;
             }
 

@@ -6,6 +6,7 @@ using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Storage.Tiering.Catalog;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -69,6 +70,12 @@ public sealed class ControllerConfigValidator(BrokerConfiguration configuration)
         bool allowsTiering = TieredTopicRules.AllowsTiering(configuration);
         string? error = TopicConfigurationRules.Validate(values.ToDictionary(v => v.Key, v => (string?)v.Value), allowsTiering);
         error ??= TieredTopicRules.Validate(name, configuration.ForTopic(values), configuration.ForTopic(before).IsTiered);
+        bool isOfBrokers = TopicName.IsInternal(name) || name == RemoteMetadataRecords.Topic;
+        if (error is null && isOfBrokers && configuration.ForTopic(values).Log.MirrorId is not null)
+        {
+            error = $"{name} cannot be a copy, because the brokers keep their own state in it.";
+        }
+
         if (error is not null)
         {
             return new ApiError(ErrorCode.InvalidConfig, error);

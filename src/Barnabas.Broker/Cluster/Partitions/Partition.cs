@@ -4,6 +4,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
@@ -138,10 +139,11 @@ public sealed partial class Partition
 
     /// <summary>
     /// Appends the batches of one request, writing offsets and epochs into them in place, and ends the long polls that now have enough to read.
-    /// The call waits for the write, but only the resulting task for a flush.
+    /// The call waits for the write, but only the resulting task for a flush. Also takes a copy request, which the caller has authorized.
     /// </summary>
-    internal ValueTask<AppendResult> AppendAsync(Memory<byte> batches) =>
-        ConcludeAsync(AppendUnflushed(batches, LeaderEpoch, AppendOrigin.Client), batches.Span);
+    internal ValueTask<AppendResult> AppendAsync(Memory<byte> batches) => CopyEnvelope.Is(batches.Span)
+        ? AppendCopyAsync(batches)
+        : ConcludeAsync(AppendUnflushed(batches, LeaderEpoch, AppendOrigin.Client), batches.Span);
 
     /// <summary>
     /// Like <see cref="AppendAsync"/>, but for a thread that must not wait for the disk. Returns false, with nothing changed, if the append would have
@@ -381,6 +383,22 @@ public sealed partial class Partition
         return IsReplaced(log, result) ? AppendUnflushed(batches, leaderEpoch, origin) : result;
     }
 
+    /// <summary>The result has the log's end in place of the base offset, because the writer goes on from there.</summary>
+    private async ValueTask<AppendResult> AppendCopyAsync(Memory<byte> envelope)
+    {
+        PartitionLog log;
+        AppendResult result;
+        do
+        {
+            log = Log;
+            result = log.AppendCopy(envelope, LeaderEpoch);
+        }
+        while (IsReplaced(log, result));
+
+        result = await ConcludeAsync(result, []).ConfigureAwait(false);
+        return result with { BaseOffset = result.LastOffset + 1 };
+    }
+
     /// <summary>Whether an append came too late, because the log was replaced in the meantime.</summary>
     private bool IsReplaced(PartitionLog log, in AppendResult result) => result.ErrorCode == ErrorCode.NotLeaderOrFollower && log != Log;
 
@@ -402,8 +420,12 @@ public sealed partial class Partition
     {
         if (result.ErrorCode == ErrorCode.None && !result.IsDuplicate)
         {
-            _context.Traffic.OnAppended(TopicId, result.SizeInBytes, result.LastOffset - result.BaseOffset + 1);
-            _leadership.OnAppended(result.LastOffset + 1, result.SizeInBytes, result.LeaderEpoch);
+            // A copy writes nothing for a local marker, or when it is asked for its end.
+            if (result.SizeInBytes > 0)
+            {
+                _context.Traffic.OnAppended(TopicId, result.SizeInBytes, result.LastOffset - result.BaseOffset + 1);
+                _leadership.OnAppended(result.LastOffset + 1, result.SizeInBytes, result.LeaderEpoch);
+            }
         }
         else
         {

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Protocol.Copying;
 using Barnabas.Storage;
 using Barnabas.Storage.Configuration;
 using static Barnabas.Broker.Configuration.Definitions.LogsConfigs;
@@ -83,6 +84,7 @@ public sealed class TopicConfiguration
         MaxMessageBytes = Get(TopicConfigs.MaxMessageBytes),
         MaxDecompressedMessageBytes = Get(TopicConfigs.MaxDecompressedMessageBytes),
         ChecksEveryRecord = Get(TopicConfigs.CheckRecords),
+        MirrorId = MirrorSetting.Parse(Get(TopicConfigs.Mirror))?.Id,
         Preallocate = Get(TopicConfigs.Preallocate),
         MessageTimestampType = Enum.Parse<TimestampType>(Get(TopicConfigs.MessageTimestampType)),
         MessageTimestampBeforeMaxMs = Get(TopicConfigs.MessageTimestampBeforeMaxMs),

@@ -20,6 +20,8 @@ internal readonly record struct Right(AclOperation Operation, ResourceType Type)
 
     public static Right DescribeTopicConfigs => new(AclOperation.DescribeConfigs, ResourceType.Topic);
 
+    public static Right AlterTopicConfigs => new(AclOperation.AlterConfigs, ResourceType.Topic);
+
     public static Right ReadGroup => new(AclOperation.Read, ResourceType.Group);
 
     public static Right DeleteGroup => new(AclOperation.Delete, ResourceType.Group);

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
@@ -68,6 +69,12 @@ public sealed partial class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, 
         if (current.Features.Migration != MigrationState.ZooKeeper)
         {
             AddFeatures(response, current, context.ApiVersion >= FirstVersionWithZeroLevels);
+        }
+
+        // A cluster that may still return to ZooKeeper keeps no copies.
+        if (CopyEnvelope.HasSupportField(request.UnknownTaggedFields) && current.Features.Migration is MigrationState.None or MigrationState.Final)
+        {
+            response.UnknownTaggedFields = CopyEnvelope.SupportField();
         }
 
         if (_kraftVersion() is > 0 and var level)

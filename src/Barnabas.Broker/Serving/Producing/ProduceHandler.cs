@@ -6,6 +6,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Transactions;
 using Barnabas.Metadata;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
@@ -16,7 +17,7 @@ namespace Barnabas.Broker.Producing;
 /// <summary>
 /// Produce: v0 to v2 carry message formats v0 and v1 (up-converted), later versions record batches; v7 allows zstd; v8 reports which records are invalid; v10
 /// names the current leader; v13 identifies topics by id. Thread-safe. A batch is appended while the connection's next request is received, straight from the
-/// receive buffer, where its offsets and epochs are filled in.
+/// receive buffer, where its offsets and epochs are filled in. Records in a <see cref="CopyEnvelope"/> are a copy request, and keep their offsets.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceResponse>
@@ -171,6 +172,13 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
                     found[position++] = partition;
                 }
 
+                if (IsCopy(data))
+                {
+                    // It may begin any number of segments.
+                    work += int.MaxValue;
+                    continue;
+                }
+
                 if (partition is null || data.Records.IsNull)
                 {
                     continue;
@@ -281,6 +289,11 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         }
 
         var batches = data.Records.IsNull ? Memory<byte>.Empty : MemoryMarshal.AsMemory(data.Records.Memory);
+        if (CopyEnvelope.Is(batches.Span))
+        {
+            return AppendCopyOrRefuse(pass, data.Index, partition, batches);
+        }
+
         var refusal = ProducedRecords.Admit(version, ref batches, context.Memory);
         if (refusal.Error != ErrorCode.None)
         {
@@ -324,6 +337,31 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
 
         var appended = WriteAsync(pass, partition, batches, batch);
         produced.Add(answer, partition, appended, mustBeCommitted: request.Acks == AcksAll && partition.IsReplicated);
+        return answer;
+    }
+
+    private static bool IsCopy(ProduceRequest.PartitionProduceData data) => !data.Records.IsNull && CopyEnvelope.Is(data.Records.Memory.Span);
+
+    /// <summary>A copy passes by the topic's rules for records, so it needs the right to change them.</summary>
+    private ProduceResponse.PartitionProduceResponse AppendCopyOrRefuse(in Pass pass, int index, Partition partition, Memory<byte> envelope)
+    {
+        if (!pass.Context.May(Right.AlterTopicConfigs, partition.Id.Topic))
+        {
+            return Refused(index, ErrorCode.TopicAuthorizationFailed, $"Copying into {partition.Id.Topic} needs ALTER_CONFIGS on the topic.");
+        }
+
+        if (pass.Request.Acks != AcksAll)
+        {
+            return Refused(index, ErrorCode.InvalidRequiredAcks, "A copy request needs acks=all.");
+        }
+
+        if (!partition.HasEnoughInSyncReplicas)
+        {
+            return Refused(index, ErrorCode.NotEnoughReplicas);
+        }
+
+        var answer = new ProduceResponse.PartitionProduceResponse { Index = index };
+        pass.Produced.Add(answer, partition, WriteAsync(pass, partition, envelope, batch: null), mustBeCommitted: true);
         return answer;
     }
 

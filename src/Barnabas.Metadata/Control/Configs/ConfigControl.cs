@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.MetadataRecords;
@@ -246,6 +247,12 @@ internal sealed class ConfigControl(IConfigValidator validator)
     {
         ImmutableSortedDictionary<string, string> before = image.Configurations.Of(resource);
         ImmutableSortedDictionary<string, string> after = ConfigurationsImage.NoValues.AddRange(configs.Select(c => KeyValuePair.Create(c.Name, c.Value!)));
+        if (resource.Type == ConfigResourceType.Topic && !after.ContainsKey(MirrorSetting.Key) && before.TryGetValue(MirrorSetting.Key, out string? mirror))
+        {
+            // A tool that does not know the key must not open a copy to local writers.
+            after = after.Add(MirrorSetting.Key, mirror);
+        }
+
         List<VersionedRecord> changed = [];
         foreach ((string name, string value) in after)
         {

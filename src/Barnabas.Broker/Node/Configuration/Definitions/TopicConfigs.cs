@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration.Constraints;
+using Barnabas.Protocol.Copying;
 using static Barnabas.Broker.Configuration.ConfigImportance;
 using static Barnabas.Broker.Configuration.ConfigUpdateMode;
 
@@ -114,6 +115,10 @@ internal static class TopicConfigs
     public static readonly ConfigKey<bool> CheckRecords =
         Theme.Boolean("barnabas.check.records", Medium, ClusterWide).Default(true).From(LogsConfigs.CheckRecords).Internal().ActedOn()
             .Doc("Check every record of a produced batch. With false, header and checksum suffice unless the topic needs more.");
+
+    public static readonly ConfigKey<string> Mirror =
+        Theme.String(MirrorSetting.Key, Low, ClusterWide).Default("").Must(new MirrorConstraint()).Internal().ActedOn()
+            .Doc("Set by barnabas mirror and barnabas restore. While it begins with copying, the topic refuses every other writer.");
 
     public static readonly ConfigKey<int> MaxDecompressedMessageBytes =
         Theme.Int("max.decompressed.message.bytes", Medium, ClusterWide).Default(2_147_483_639)
