@@ -289,6 +289,8 @@ public sealed class CopyWriterTests(CopyWriterTests.OneBroker shared) : IClassFi
         Assert.Equal(expected, Show(log));
         await Wait.UntilAsync(() => Task.FromResult(cluster.Nodes.All(node => topic.LogOn(node).SequenceEqual(log))));
         (await topic.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [topic.Partition] = Far })).EnsureSuccess();
+        var start = await topic.Admin.ListOffsetsAsync(new Dictionary<TopicPartition, OffsetSpec> { [topic.Partition] = OffsetSpec.Earliest });
+        Assert.Equal(Far, start[topic.Partition].Value.Offset);
 
         await cluster.KillAsync();
         await cluster.StartAgainAsync();
@@ -296,8 +298,6 @@ public sealed class CopyWriterTests(CopyWriterTests.OneBroker shared) : IClassFi
         Assert.Equal(new CopyResult(ErrorCode.None, Far + 21, null), await topic.SendAsync(null));
         await topic.AppendAsync(Far + 21, At(Far + 21));
         Assert.Equal([Far, Far + 1, Far + 10, Far + 20, Far + 21], await topic.ReadAsync());
-        var start = await topic.Admin.ListOffsetsAsync(new Dictionary<TopicPartition, OffsetSpec> { [topic.Partition] = OffsetSpec.Earliest });
-        Assert.Equal(Far, start[topic.Partition].Value.Offset);
         await using var producer = cluster.CreateProducer<string, string>();
         var refused = await Assert.ThrowsAnyAsync<KafkaException>(() => producer.SendAsync(new("replicated", "k", "v")));
         Assert.Equal(ErrorCode.PolicyViolation, refused.Code);
