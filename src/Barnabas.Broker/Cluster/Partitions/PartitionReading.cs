@@ -50,11 +50,6 @@ internal static class PartitionReading
             return new(ErrorCode.None, partition.HighWatermark, partition.Log.LastStableOffset, partition.Log.LogStartOffset, RecordData.Empty) { PreferredReplica = near };
         }
 
-        if (limits.ReplicaId != DebuggingConsumer && partition.Repair.Withholds(asked.FetchOffset))
-        {
-            return FetchPartitionResult.Failed(ErrorCode.KafkaStorageError);
-        }
-
         // Read this before the records: a follower that gets all of them has caught up with this end offset, not with what is appended meanwhile.
         long logEnd = partition.Log.LogEndOffset;
         long highWatermark = partition.HighWatermark;
@@ -66,6 +61,21 @@ internal static class PartitionReading
         // The watchers of consumers hear only of the high watermark, not of the end of the log or the last stable offset.
         bool isAtEnd = limits.ReplicaId != DebuggingConsumer && asked.FetchOffset >= (isFollower ? logEnd : highWatermark);
         bool wantsAborted = !isFollower && limits.Isolation == IsolationLevel.ReadCommitted;
+        if (!isFollower && isAtEnd && asked.FetchOffset == logEnd)
+        {
+            // A client without fetch sessions names all its idle partitions each time, and each object that is touched is a cache miss.
+            return new(ErrorCode.None, highWatermark, stable, partition.Log.LogStartOffset, RecordData.Empty)
+            {
+                AbortedTransactions = wantsAborted ? [] : null,
+                IsAtEnd = true,
+            };
+        }
+
+        if (limits.ReplicaId != DebuggingConsumer && partition.Repair.Withholds(asked.FetchOffset))
+        {
+            return FetchPartitionResult.Failed(ErrorCode.KafkaStorageError);
+        }
+
         bool isThrottled = isFollower && partition.IsThrottled;
         if (isThrottled && partition.HoldsUp(limits.ReplicaId))
         {

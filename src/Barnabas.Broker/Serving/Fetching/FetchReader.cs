@@ -74,7 +74,8 @@ public sealed partial class FetchReader(PartitionTable partitions)
     /// <summary>If reads of the disk hang, serves only what is in memory, so that the other partitions of the fetch and the disk threads stay free.</summary>
     private static FetchPartitionResult Read(Partition partition, FetchedPartition asked, int maxBytes, bool atLeastOneBatch, FetchLimits limits)
     {
-        if (!partition.Log.Activity.ReadsHang)
+        // At the end of the log, there is nothing to read from the disk.
+        if (asked.FetchOffset >= partition.Log.LogEndOffset || !partition.Log.Activity.ReadsHang)
         {
             return partition.Read(asked, maxBytes, atLeastOneBatch, limits);
         }
