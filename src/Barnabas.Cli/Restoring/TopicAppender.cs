@@ -1,72 +1,97 @@
-using Barnabas.Broker.Restoring;
-using Barnabas.Client.Producing;
-using Barnabas.Client.Records;
-using Barnabas.Protocol.Records;
+using Barnabas.Client;
+using Barnabas.Client.Copying;
+using Barnabas.Protocol.Copying;
+using Barnabas.Protocol.Errors;
+using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
 
-/// <summary>Writes saved batches to a topic as a client, so their records get new offsets. Owned by one task.</summary>
-internal sealed class TopicAppender(ProducerOptions options, string topic, CancellationToken cancellation) : IAsyncDisposable
+/// <summary>Writes saved batches to a new topic at their old offsets. Owned by one task.</summary>
+internal sealed class TopicAppender(Invocation run, CopyWriter writer, string topic, Guid topicId, MirrorSetting setting, int partitions)
+    : IDisposable
 {
     private const int MaxPendingBytes = 8 << 20;
-    private const int BytesPerRecord = 256;
+    private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
-    // The broker decides how large a record may be, and no profile may let records be lost, repeated or reordered.
-    private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(options with
-    {
-        MaxRequestSize = int.MaxValue,
-        BufferMemory = 512 << 20,
-        Acks = Acks.All,
-        EnableIdempotence = true,
-        Retries = int.MaxValue,
-        MaxInFlightRequestsPerConnection = new ProducerOptions().MaxInFlightRequestsPerConnection,
-        TransactionalId = null,
-    });
-
-    private readonly List<Task> _pending = [];
+    private readonly CopyBatches[] _pending = [.. Enumerable.Range(0, partitions).Select(static _ => new CopyBatches(0, 0))];
     private long _pendingBytes;
-    private CompressionCodec _codec;
 
     /// <summary>How many records the cluster has acknowledged.</summary>
     public long Records { get; private set; }
 
-    /// <summary>Leaves out the records below <paramref name="start"/>.</summary>
-    public Task AppendAsync(int partition, ReadOnlyMemory<byte> batch, long start)
+    /// <summary>Leaves out the records below an offset, and lets the partition end there at least.</summary>
+    public void SkipTo(int partition, long offset) => _pending[partition].SkipTo(offset);
+
+    public Task AppendAsync(int partition, ReadOnlyMemory<byte> batch)
     {
-        // A codec applies to all unsent records, some of which may fit into the topic only if they are compressed.
-        _codec = new RecordBatchHeader(batch.Span).Attributes.Codec is not CompressionCodec.None and var codec ? codec : _codec;
-        using var records = SavedBatches.Open(batch);
-        foreach (Record record in records)
+        if (_pending[partition].AddFetched(batch, aborted: null) is { } damage)
         {
-            if (record.Offset >= start)
-            {
-                _pending.Add(((ICopyingProducer)_producer).CopyAsync(CopyOf(record, partition), _codec, cancellation));
-                _pendingBytes += BytesPerRecord + record.BodySize;
-            }
+            throw new ToolException($"{topic}-{partition} cannot be copied. {damage}");
         }
 
+        _pendingBytes += batch.Length;
         return _pendingBytes < MaxPendingBytes ? Task.CompletedTask : FlushAsync();
     }
 
     public async Task FlushAsync()
     {
-        await Task.WhenAll(_pending).ConfigureAwait(false);
-        Records += _pending.Count;
-        _pending.Clear();
+        long records = _pending.Sum(static batches => batches.Records);
+        var filled = Enumerable.Range(0, partitions).Where(partition => !_pending[partition].IsEmpty);
+        await RepeatAsync(filled, IsAppended).ConfigureAwait(false);
+        Records += records;
         _pendingBytes = 0;
     }
 
-    public ValueTask DisposeAsync() => _producer.DisposeAsync();
+    /// <summary>Waits until every leader has learned that the topic is no longer a copy, so that producers can start at once.</summary>
+    public Task WaitUntilReleasedAsync() =>
+        RepeatAsync(Enumerable.Range(0, partitions), static (_, result) => result.Error == ErrorCode.PolicyViolation);
 
-    private ProducerRecord<byte[]?, byte[]?> CopyOf(in Record record, int partition)
+    public void Dispose() => Array.ForEach(_pending, static batches => batches.Dispose());
+
+    /// <summary>Keeps what the leader still lacks. If it has all, the next request waits until that is committed.</summary>
+    private bool IsAppended(int partition, CopyResult result)
     {
-        var headers = new Headers();
-        foreach (RecordHeader header in record.Headers)
+        if (result.Error is not (ErrorCode.None or ErrorCode.OffsetOutOfRange))
         {
-            headers.Add(header.Key, header.Value?.ToArray());
+            return false;
         }
 
-        long? timestamp = record.Timestamp < 0 ? null : record.Timestamp;
-        return new ProducerRecord<byte[]?, byte[]?>(topic, partition, timestamp, record.Key?.ToArray(), record.Value?.ToArray(), headers);
+        using CopyBatches sent = _pending[partition];
+        if (result.LogEnd < sent.ExpectedEnd || result.LogEnd > sent.End)
+        {
+            throw new ToolException(
+                $"{topic}-{partition} ends at {result.LogEnd} instead of {sent.End}: it has lost records, or has another writer.");
+        }
+
+        _pending[partition] = new CopyBatches(result.LogEnd, result.LogEnd);
+        _pending[partition].AddFetched(sent.Bytes, aborted: null);
+        return result.Error == ErrorCode.None && _pending[partition].IsEmpty;
+    }
+
+    private async Task RepeatAsync(IEnumerable<int> wanted, Func<int, CopyResult, bool> isDone)
+    {
+        TimeProvider time = run.Context.Time;
+        long began = time.GetTimestamp();
+        for (List<int> left = [.. wanted]; left.Count > 0;)
+        {
+            var appends = left.ConvertAll(index => new CopyAppend(new TopicPartition(topic, index), topicId, setting, _pending[index]));
+            CopyResult[] results = await writer.AppendAsync(appends, run.Cancellation).ConfigureAwait(false);
+            var failed = left.Zip(results).Where(one => !isDone(one.First, one.Second)).ToList();
+            foreach (var (partition, result) in failed)
+            {
+                bool mayRetry = result.Error is ErrorCode.None or ErrorCode.OffsetOutOfRange || result.Error.IsRetriable;
+                if (!mayRetry || time.GetElapsedTime(began) > Timeout)
+                {
+                    throw new ToolException($"{topic}-{partition} cannot be written: {result.Message ?? "its leader makes no progress."}");
+                }
+            }
+
+            left = failed.ConvertAll(static one => one.First);
+            if (left.Count > 0)
+            {
+                await Task.Delay(Backoff, time, run.Cancellation).ConfigureAwait(false);
+            }
+        }
     }
 }

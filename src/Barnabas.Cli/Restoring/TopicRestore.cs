@@ -5,9 +5,10 @@ using Barnabas.Broker.Restoring;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
-using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Copying;
 using Barnabas.Client.Errors;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Tools.CommandLine;
@@ -16,22 +17,14 @@ using static Barnabas.Broker.Restoring.RestoreWords;
 
 namespace Barnabas.Cli.Restoring;
 
-/// <summary><c>barnabas restore --topic</c>: copies one topic from the backup into a new topic of a running cluster.</summary>
+/// <summary><c>barnabas restore --topic</c>: copies one topic from the backup into a new topic of a running cluster, at its old offsets.</summary>
 internal sealed class TopicRestore
 {
     private const string RetentionMs = "retention.ms";
-    private const string MaxAgeMs = "message.timestamp.before.max.ms";
 
-    /// <summary>
-    /// While the records are copied, the topic must neither refuse them for their age or a missing key, nor stamp or expire them.
-    /// Nobody else chooses that maximum age, so it also marks a copy whose command was killed.
-    /// </summary>
+    /// <summary>While the records are copied, none may expire. A topic that is only compacted would not let its start be moved.</summary>
     private static readonly Dictionary<string, string> WhileCopying = new()
     {
-        ["message.timestamp.type"] = "CreateTime",
-        [MaxAgeMs] = $"{long.MaxValue - 1}",
-        ["message.timestamp.after.max.ms"] = $"{long.MaxValue}",
-        ["max.message.bytes"] = $"{int.MaxValue}",
         ["cleanup.policy"] = "delete",
         ["retention.bytes"] = "-1",
         [RetentionMs] = "-1",
@@ -62,13 +55,18 @@ internal sealed class TopicRestore
         }
 
         string name = run.Get(As) ?? saved;
-        await CreateAsync(run, admin, name, copy).ConfigureAwait(false);
-        long records;
-        long offsets;
+        var writer = new CopyWriter(admin.Cluster);
+        if ((await writer.CheckAsync(run.Cancellation).ConfigureAwait(false)).Lacking is [var broker, ..])
+        {
+            throw new ToolException($"Broker {broker} cannot take records at their old offsets. Upgrade it, and run the command again.");
+        }
+
+        var setting = new MirrorSetting(MirrorSetting.Backup, admin.Cluster.View.ClusterId ?? "", copy.Topic.Id);
+        Guid id = await CreateAsync(run, admin, name, copy, setting).ConfigureAwait(false);
+        using var appender = new TopicAppender(run, writer, name, id, setting, copy.Topic.Partitions.Count);
         try
         {
-            records = await CopyAsync(run, connection, copy, name).ConfigureAwait(false);
-            offsets = await CountOffsetsAsync(admin, name, copy.Topic, run.Cancellation).ConfigureAwait(false);
+            await CopyAsync(run, admin, appender, copy, name).ConfigureAwait(false);
             await ApplySettingsAsync(admin, name, copy.Topic, run.Cancellation).ConfigureAwait(false);
         }
         catch
@@ -77,16 +75,15 @@ internal sealed class TopicRestore
             throw;
         }
 
-        run.Results.Tell($"Copied {Count(records, "record")} into {name}. They have new offsets, and no group has a position there.");
+        await appender.WaitUntilReleasedAsync().ConfigureAwait(false);
+        run.Results.Tell($"Copied {Count(appender.Records, "record")} into {name}, at their old offsets. No group has a position there.");
         string before = copy.Topic.Settings.GetValueOrDefault(RetentionMs) ?? $"{copy.Point.Cluster.DefaultRetention?.Ms}";
         if (before != "-1")
         {
             run.Results.Tell($"Its {RetentionMs} is -1, because the records have aged since the deletion. It was {before}: set it again.");
         }
 
-        return offsets == records ? 0 : throw new ToolException(
-            $"{name} has {Count(offsets, "offset")} instead of {records}. If other clients have written to it meanwhile, old records "
-            + "may follow their newer ones, and replace them in a compaction. For an exact copy, choose another name with --as.");
+        return 0;
     }
 
     private static string Incomplete(string name, TopicCopy copy) =>
@@ -98,7 +95,7 @@ internal sealed class TopicRestore
         return topics.FirstOrDefault(topic => topic.Name == name)?.Id ?? Guid.Empty;
     }
 
-    private static async Task CreateAsync(Invocation run, AdminClient admin, string name, TopicCopy copy)
+    private static async Task<Guid> CreateAsync(Invocation run, AdminClient admin, string name, TopicCopy copy, MirrorSetting setting)
     {
         SavedTopic saved = copy.Topic;
         var cluster = await admin.DescribeClusterAsync(null, run.Cancellation).ConfigureAwait(false);
@@ -106,17 +103,19 @@ internal sealed class TopicRestore
         int replicas = Math.Min(wanted, cluster.Nodes.Length);
         var topic = new NewTopic(name, saved.Partitions.Count, (short)replicas)
         {
-            Configs = saved.Settings.ToImmutableDictionary().SetItems(WhileCopying),
+            Configs = saved.Settings.ToImmutableDictionary().SetItems(WhileCopying).SetItem(MirrorSetting.Key, $"{setting}"),
         };
+        Guid id;
         try
         {
-            (await admin.CreateTopicsAsync([topic], null, run.Cancellation).ConfigureAwait(false))[name].EnsureSuccess();
+            id = (await admin.CreateTopicsAsync([topic], null, run.Cancellation).ConfigureAwait(false))[name].EnsureSuccess().Id;
         }
         catch (KafkaException failure) when (failure.Code == ErrorCode.TopicAlreadyExists)
         {
             var resource = ConfigResource.Topic(name);
             var settings = (await admin.DescribeConfigsAsync([resource], null, run.Cancellation).ConfigureAwait(false))[resource];
-            string message = settings.IsSuccess && settings.Value.Find(MaxAgeMs)?.Value == WhileCopying[MaxAgeMs]
+            string? mirror = settings.IsSuccess ? settings.Value.Find(MirrorSetting.Key)?.Value : null;
+            string message = MirrorSetting.Parse(mirror)?.SourceCluster == MirrorSetting.Backup
                 ? $"Another restore is filling {name}, or was killed. In that case {Incomplete(name, copy)}"
                 : $"The cluster has a topic {name}, and a restore only fills a new one. Choose a name with --as.";
             throw new ToolException(message, failure);
@@ -126,13 +125,8 @@ internal sealed class TopicRestore
         {
             run.Results.Tell($"{name} gets {Count(replicas, "replica")} instead of {wanted}, because no more brokers are running.");
         }
-    }
 
-    private static async Task<long> CountOffsetsAsync(AdminClient admin, string name, SavedTopic saved, CancellationToken cancellation)
-    {
-        var asked = saved.Partitions.Index().ToDictionary(one => new TopicPartition(name, one.Index), static _ => OffsetSpec.Latest);
-        var ends = await admin.ListOffsetsAsync(asked, null, cancellation).ConfigureAwait(false);
-        return ends.EnsureSuccess().Values.Sum(static end => end.Offset);
+        return id;
     }
 
     private static async Task ApplySettingsAsync(AdminClient admin, string name, SavedTopic saved, CancellationToken cancellation)
@@ -144,24 +138,29 @@ internal sealed class TopicRestore
                 .. from key in WhileCopying.Keys
                    where key != RetentionMs
                    select saved.Settings.TryGetValue(key, out string? value) ? ConfigAlteration.Set(key, value) : ConfigAlteration.Delete(key),
+                ConfigAlteration.Delete(MirrorSetting.Key),
             ],
         };
         (await admin.IncrementalAlterConfigsAsync(changes, null, cancellation).ConfigureAwait(false)).EnsureSuccess();
     }
 
-    private static async Task<long> CopyAsync(Invocation run, Connection connection, TopicCopy copy, string name)
+    private static async Task CopyAsync(Invocation run, AdminClient admin, TopicAppender appender, TopicCopy copy, string name)
     {
-        var options = await connection.ProducerOptionsAsync(connection.PropertiesOf(run.Parsed), run.Parsed, run.Context, run.Cancellation)
-            .ConfigureAwait(false);
-        await using var appender = new TopicAppender(options, name, run.Cancellation);
+        List<PartitionReport> partitions = [.. copy.Partitions];
+        partitions.ForEach(partition => appender.SkipTo(partition.Partition, partition.Start));
+        await appender.FlushAsync().ConfigureAwait(false);
+        var starts = partitions.Where(static partition => partition.Start > 0)
+            .ToDictionary(partition => new TopicPartition(name, partition.Partition), static partition => partition.Start);
+        (await admin.DeleteRecordsAsync(starts, null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+
         using var progress = new RestoreProgress(run, static offsets => Count(offsets, "offset"));
-        long[] starts = [.. copy.Partitions.Select(static partition => partition.Start)];
         await foreach (var (partition, batch) in copy.ReadCommittedAsync(progress.Show).ConfigureAwait(false))
         {
-            await appender.AppendAsync(partition, batch, starts[partition]).ConfigureAwait(false);
+            await appender.AppendAsync(partition, batch).ConfigureAwait(false);
         }
 
+        // The last offsets may be those of markers and aborted records, and must not be used again.
+        partitions.ForEach(partition => appender.SkipTo(partition.Partition, partition.End));
         await appender.FlushAsync().ConfigureAwait(false);
-        return appender.Records;
     }
 }

@@ -1,4 +1,5 @@
 using Barnabas.Client;
+using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Producing;
 using Barnabas.Tools.Tests.Running;
 
@@ -17,7 +18,9 @@ public sealed class TopicRestoreTests
         await DeleteAsync(site);
 
         // This is what the command leaves if it is killed.
-        await FillAsync(site, [("message.timestamp.before.max.ms", $"{long.MaxValue - 1}")], "a0");
+        await FillAsync(site, [], "a0");
+        string copying = $"--bootstrap-server {site.Kafka.BootstrapServers} --alter --topic orders --add-config barnabas.mirror=copying:backup/x";
+        (await OurTool.RunAsync("configs", copying)).Succeeded();
         string advice = (await RestoreAsync(site)).Failed().Error;
         Assert.Contains("orders is incomplete. Delete it", advice);
 
@@ -30,6 +33,33 @@ public sealed class TopicRestoreTests
 
         (await RestoreAsync(site, advice[advice.IndexOf("--point", StringComparison.Ordinal)..].Split('.')[0])).Succeeded();
         Assert.Equal([(0, "a0"), (1, "a1")], await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task A_topic_comes_back_with_its_start_its_offsets_and_its_end()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("orders", 2);
+        await using var payer = site.Kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "payer" });
+        await payer.InitTransactionsAsync();
+        payer.BeginTransaction();
+        await LostCluster.SendAsync(payer, Orders, "deleted", "a1", "a2");
+        await payer.CommitTransactionAsync();
+        payer.BeginTransaction();
+        await LostCluster.SendAsync(payer, Orders, "aborted");
+        await payer.AbortTransactionAsync();
+        await Poll.UntilAsync("the marker", LostCluster.Bound, async () => await site.EndAsync(Orders) == 6);
+        (await site.Kafka.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [Orders] = 1 })).EnsureSuccess();
+        await DeleteAsync(site);
+
+        Assert.Contains("Copied 2 records into orders, at their old offsets", (await RestoreAsync(site)).Succeeded().Out);
+
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, "next");
+        Assert.Equal([(1, "a1"), (2, "a2"), (6, "next")], await site.ReadAsync(Orders));
+        var starts = await site.Kafka.Admin.ListOffsetsAsync(new Dictionary<TopicPartition, OffsetSpec> { [Orders] = OffsetSpec.Earliest });
+        Assert.Equal(1, starts[Orders].Value.Offset);
+        Assert.Equal(["retention.ms"], site.Kafka.Broker.Image.Configurations.OfTopic("orders").Keys);
     }
 
     [Fact]
@@ -78,7 +108,7 @@ public sealed class TopicRestoreTests
         Array.ForEach(withMarker, File.Delete);
 
         (await RestoreAsync(site, "--accept-loss")).Succeeded();
-        Assert.Equal([(0, "committed")], await site.ReadAsync(Orders));
+        Assert.Equal([(2, "committed")], await site.ReadAsync(Orders));
     }
 
     private static async Task FillAsync(LostCluster site, (string, string)[] settings, params string[] keys)
