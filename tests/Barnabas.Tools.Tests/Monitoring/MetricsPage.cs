@@ -15,7 +15,7 @@ internal static class MetricsPage
         ("tiering", "_remote|_backup"),
         ("traffic", "brokertopicmetrics|requestmetrics"),
         ("queues", "_share"),
-        ("groups", "consumergroup|_groups"),
+        ("groups", "consumergroup|_groups|_mirror_"),
         ("transactions", "transaction|txn|producerid"),
         ("replicas", "replicamanager|kafka_cluster_|_log_"),
         ("topics", "kafka_broker|kafka_topic"),

@@ -8,6 +8,7 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Monitoring;
 using Barnabas.Network.Serving;
+using Barnabas.Protocol.Copying;
 using Barnabas.Testing;
 using Barnabas.Tools.Tests.Running;
 
@@ -38,6 +39,30 @@ public sealed partial class MetricsTests
 
         await cluster.Admin.DeleteTopicsAsync(["orders"]);
         Assert.DoesNotContain((await scraper.ScrapeAsync()).Keys, static series => series.Contains("orders"));
+    }
+
+    [Fact]
+    public async Task A_copy_is_as_old_as_its_oldest_partition_until_it_has_ended()
+    {
+        const string Age = """barnabas_mirror_age_seconds{topic="orders"}""";
+        await using var cluster = await KafkaCluster.StartAsync();
+        using var scraper = new Scraper(cluster.Broker);
+        await cluster.CreateTopicAsync("orders", 2, (MirrorSetting.Key, "copying:old/new"));
+
+        await ProgressAsync(0, secondsAgo: 10);
+        Assert.Equal(-1, (await scraper.ScrapeAsync())[Age]);
+        await ProgressAsync(1, secondsAgo: 10_000);
+        Assert.InRange((await scraper.ScrapeAsync())[Age], 10_000, 11_000);
+        await RunAsync(cluster, "configs", "--alter --topic orders --add-config barnabas.mirror=ended");
+        Assert.DoesNotContain(Age, (await scraper.ScrapeAsync()).Keys);
+
+        async Task ProgressAsync(int partition, int secondsAgo)
+        {
+            long since = cluster.Time.GetUtcNow().AddSeconds(-secondsAgo).ToUnixTimeMilliseconds();
+            var progress = new MirrorProgress(cluster.Broker.Image.Topics.Find("orders")!.Id, 0, since);
+            Dictionary<TopicPartition, OffsetAndMetadata> commit = new() { [new("orders", partition)] = new(0, $"{progress}") };
+            (await cluster.Admin.AlterConsumerGroupOffsetsAsync(MirrorProgress.Group, commit)).EnsureSuccess();
+        }
     }
 
     [Fact]

@@ -65,6 +65,7 @@ internal sealed class GroupsPart : BackgroundPart
         {
             new GroupMetrics(Coordinator, _lag, _node.Memory, Tasks).Declare(instruments, _node.Configuration.Monitoring.IsLagByTopic);
             new ShareGroupMetrics(Coordinator, ShareLag, _metadata.Image, Tasks).Declare(instruments);
+            new MirrorMetrics(Coordinator, _metadata.Image, Tasks).Declare(instruments);
         }
     }
 
