@@ -25,7 +25,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
 
     public Task<object> AnswerAsync(string route, ApiCall call) => route switch
     {
-        "GET /topics" => TopicApi.ListAsync(call),
+        "GET /topics" => TopicApi.ListAsync(call, time),
         "GET /topics/compacted" => TopicApi.ListCompactedAsync(call),
         "GET /topic" => TopicApi.DescribeAsync(call, time),
         "POST /topic" => ChangeAsync(call, TopicApi.CreateAsync),

@@ -4,6 +4,7 @@ using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Operations.Topics;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
@@ -16,10 +17,20 @@ internal static class TopicApi
 {
     private const string PolicyKey = "cleanup.policy", TieringKey = "remote.storage.enable";
 
-    public static async Task<object> ListAsync(ApiCall call)
+    public static async Task<object> ListAsync(ApiCall call, TimeProvider time)
     {
         var survey = await call.SurveyAsync();
-        return new Listing { Gaps = survey.Gaps, Topics = survey.Topics };
+        Dictionary<string, TopicStorage> mirrored = [];
+        string? error = TopicCopies.WithProgress(survey) is [_, ..] names
+            ? await BrokerCalls.TryAsync(async () => mirrored = await StorageOfAsync(call, names))
+            : null;
+        TopicFacts[] copies = [.. mirrored.Where(static one => one.Value.IsCopy).Select(one => survey.Find(one.Key)).OfType<TopicFacts>()];
+        return new Listing
+        {
+            Gaps = error is null ? survey.Gaps : [.. survey.Gaps, $"Which topics are copies is unknown. {error}"],
+            Topics = survey.Topics,
+            Copies = await TopicCopies.DescribeAsync(call, survey, copies, time),
+        };
     }
 
     public static async Task<object> DescribeAsync(ApiCall call, TimeProvider time)
@@ -36,6 +47,7 @@ internal static class TopicApi
             ["gaps"] = error is null ? survey.Gaps : [.. survey.Gaps, $"Whether the topic is compacted is unknown. {error}"],
             ["summary"] = topic,
             ["cleanupPolicy"] = storage?.CleanupPolicy,
+            ["copy"] = storage?.IsCopy == true ? (await TopicCopies.DescribeAsync(call, survey, [topic], time))[0] : null,
             ["partitions"] = topic.Partitions,
             ["tiers"] = tiers,
             ["transactions"] =
@@ -90,7 +102,7 @@ internal static class TopicApi
             var request = new DescribeConfigsRequest();
             foreach (string topic in chunk)
             {
-                request.Resources.Add(new() { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = topic, ConfigurationKeys = [PolicyKey, TieringKey] });
+                request.Resources.Add(new() { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = topic, ConfigurationKeys = [PolicyKey, TieringKey, MirrorSetting.Key] });
             }
 
             foreach (var result in (await call.Session.Brokers.SendAsync(broker, request)).Results)
@@ -100,7 +112,8 @@ internal static class TopicApi
                     string? tiering = result.Configs.Find(static config => config.Name == TieringKey)?.Value;
                     found[result.ResourceName] = new TopicStorage(
                         policy.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
-                        bool.TryParse(tiering, out bool isTiered) && isTiered);
+                        bool.TryParse(tiering, out bool isTiered) && isTiered,
+                        MirrorSetting.Parse(result.Configs.Find(static config => config.Name == MirrorSetting.Key)?.Value) is not null);
                 }
             }
         }
@@ -113,10 +126,12 @@ internal static class TopicApi
         public string[] Gaps { get; set; } = [];
 
         public IEnumerable<TopicFacts> Topics { get; set; } = [];
+
+        public List<Fields> Copies { get; set; } = [];
     }
 
     /// <summary>How a topic keeps its records.</summary>
-    private sealed record TopicStorage(string[] CleanupPolicy, bool IsTiered);
+    private sealed record TopicStorage(string[] CleanupPolicy, bool IsTiered, bool IsCopy);
 
     internal sealed record Creation(int? Partitions = null, short? Replicas = null, Dictionary<string, string>? Config = null);
 }

@@ -15,6 +15,7 @@ import { Produce } from "../records/produce";
 import { Records } from "../records/records";
 import { TopicSubjects } from "../subjects/subjects";
 import { Configuration } from "./configuration";
+import { CopyNotice, type Copy } from "./copy";
 import { Delete, Empty, unknownGroups } from "./removal";
 import { rate, records, sizeOf, type TopicSummary } from "./topics";
 
@@ -40,6 +41,7 @@ interface Description {
     summary: TopicSummary;
     /** Null if the user may not see the topic's configuration. */
     cleanupPolicy: string[] | null;
+    copy: Copy | null;
     partitions: Partition[];
     /** Null unless the topic is tiered. */
     tiers: Tiers[] | null;
@@ -78,15 +80,16 @@ export function Topic() {
                     </>
                 )}
                 {resource.data && holdsDeadLetters(topic) && <Opens dialog={<Redrive topic={topic} />}>Redrive</Opens>}
-                {resource.data?.summary.isInternal === false && (
+                {resource.data?.summary.isInternal === false && !resource.data.copy && (
                     <Opens style="primary" dialog={<Produce topic={topic} />}>
                         Produce a record
                     </Opens>
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ summary, cleanupPolicy, partitions, tiers, groups, transactions }) => (
+                {({ summary, cleanupPolicy, copy, partitions, tiers, groups, transactions }) => (
                     <>
+                        <CopyNotice copy={copy} />
                         <Lines
                             tone="warn"
                             most={3}

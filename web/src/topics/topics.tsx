@@ -6,6 +6,7 @@ import { parameter, setParameters } from "../page/route";
 import { amount, minor, Table } from "../page/table";
 import { inWords, withoutUnit } from "../page/units";
 import { bytes, number, pairs, total } from "../page/words";
+import { CopyBadge, type Copy } from "./copy";
 
 export interface TopicSummary {
     name: string;
@@ -61,7 +62,8 @@ const health = (topic: TopicSummary) =>
     );
 
 export function Topics() {
-    const resource = useResource<{ topics: TopicSummary[] }>("topics");
+    const resource = useResource<{ topics: TopicSummary[]; copies: Copy[] }>("topics");
+    const copies = new Map(resource.data?.copies.map((copy) => [copy.topic, copy]));
     const compacted = new Set(useAnswer<string[]>(resource.data && "topics/compacted", resource.data?.topics.length).data);
     const showsInternal = !!parameter("internal");
     const topics = resource.data?.topics.filter((topic) => showsInternal || !topic.isInternal) ?? [];
@@ -99,7 +101,19 @@ export function Topics() {
                             sort="Name"
                             empty="No topics to show yet."
                             columns={[
-                                { title: "Name", style: "prose", order: (topic) => topic.name, cell: (topic) => link("topic", topic.name) },
+                                {
+                                    title: "Name",
+                                    style: "prose",
+                                    order: (topic) => topic.name,
+                                    cell: (topic) =>
+                                        copies.has(topic.name) ? (
+                                            <>
+                                                {link("topic", topic.name)} <CopyBadge copy={copies.get(topic.name)!} />
+                                            </>
+                                        ) : (
+                                            link("topic", topic.name)
+                                        ),
+                                },
                                 {
                                     title: "Replicas",
                                     order: (topic) =>
