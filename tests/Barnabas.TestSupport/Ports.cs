@@ -11,32 +11,32 @@ public static class Ports
 {
     private static readonly List<Socket> Held = [];
 
-    public static int Next() => NextPair(0);
-
-    /// <summary>A port whose neighbour, so many ports above it, is held as well.</summary>
-    public static int NextPair(int distance)
-    {
-        while (true)
-        {
-            Socket first = Hold(0)!;
-            int port = ((IPEndPoint)first.LocalEndPoint!).Port;
-            if (distance == 0 || (port + distance <= IPEndPoint.MaxPort && Hold(port + distance) is not null))
-            {
-                return port;
-            }
-        }
-    }
+    public static int Next() => NextRow(1);
 
     /// <summary>The first of so many ports in a row.</summary>
     public static int NextRow(int count)
     {
         while (true)
         {
-            int first = Next();
-            if (first + count - 1 <= IPEndPoint.MaxPort && Enumerable.Range(first + 1, count - 1).All(static port => Hold(port) is not null))
+            List<Socket> sockets = [Hold(0)!];
+            int first = ((IPEndPoint)sockets[0].LocalEndPoint!).Port;
+            while (sockets.Count < count && first + count - 1 <= IPEndPoint.MaxPort && Hold(first + sockets.Count) is { } next)
             {
+                sockets.Add(next);
+            }
+
+            if (sockets.Count == count)
+            {
+                lock (Held)
+                {
+                    Held.AddRange(sockets);
+                }
+
                 return first;
             }
+
+            // Closed connections can take most ports for a minute, and so many attempts would use up the descriptors.
+            sockets.ForEach(static socket => socket.Dispose());
         }
     }
 
@@ -53,11 +53,6 @@ public static class Ports
         {
             socket.Dispose();
             return null;
-        }
-
-        lock (Held)
-        {
-            Held.Add(socket);
         }
 
         return socket;

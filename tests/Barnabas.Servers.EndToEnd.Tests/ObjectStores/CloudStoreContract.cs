@@ -29,7 +29,9 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
 
         Assert.Contains(await KeysAsync(store, "orders-"), static key => key.EndsWith(".rsm-manifest", StringComparison.Ordinal));
         Assert.DoesNotContain(server.Credentials[SecretName], log);
-        Assert.Contains("Barnabas.ObjectStores.dll", map);
+
+        // A native executable has no assemblies.
+        Assert.Contains(Path.GetFileName(BrokerProcess.OtherExecutable) ?? "Barnabas.ObjectStores.dll", map);
         Assert.DoesNotContain(OtherSdk, map);
     }
 
