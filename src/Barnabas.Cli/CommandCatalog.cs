@@ -9,11 +9,13 @@ using Barnabas.Cli.SecureClusters;
 using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
 using Barnabas.Cli.ZooKeeper;
+using Barnabas.Storage.Disk;
 using Barnabas.Tools;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.Dumping;
 using Barnabas.Tools.Kubernetes;
 using Barnabas.Tools.MetadataShell;
+using Barnabas.Tools.Mirroring;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli;
@@ -21,13 +23,14 @@ namespace Barnabas.Cli;
 /// <summary>The executable's commands by name, apart from running a broker. Stateless.</summary>
 internal static class CommandCatalog
 {
-    private static readonly string[] Own = ["console", "storage", "restore", "kubernetes", "completion"];
+    private static readonly string[] Own = ["console", "storage", "restore", "mirror", "kubernetes", "completion"];
 
     public static Tool? Find(string name) => name switch
     {
         "console" => new ConsoleTool(),
         "storage" => new StorageTool(),
         "restore" => new RestoreTool(),
+        "mirror" => new MirrorTool(new MirrorEnvironment(SyncWithDirectories)),
         "kubernetes" => new KubernetesTool(PodProperties.FindError),
         // Kafka's tool, plus the commands for local and for secure clusters.
         "cluster" => new ClusterTool(static cluster => [.. LocalClusterTool.All(cluster), .. SecureClusterTool.All(cluster)]),
@@ -59,6 +62,15 @@ internal static class CommandCatalog
         }
 
         return root;
+    }
+
+    /// <summary>Also syncs the name of the file's directory, which may be new.</summary>
+    private static void SyncWithDirectories(FileStream file)
+    {
+        SystemSync.File(file.SafeFileHandle, file.Name);
+        string directory = Path.GetDirectoryName(file.Name)!;
+        SystemSync.Directory(directory);
+        SystemSync.Directory(Path.GetDirectoryName(directory) ?? directory);
     }
 
     /// <summary>As in DescribeConfigs, an unknown key may be a secret.</summary>

@@ -23,7 +23,7 @@ internal static class Overview
         Running a cluster
           cluster, balance, drain, can-stop, restore, configs, features, storage,
           log-dirs, reassign-partitions, leader-election, metadata-quorum,
-          kubernetes, zookeeper
+          mirror, kubernetes, zookeeper
 
         Security
           acls, delegation-tokens

@@ -60,7 +60,7 @@ public sealed class AssemblyReferenceTests
         ["Console"] = ["Microsoft.AspNetCore.*", "Microsoft.Extensions.Features", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options", "Microsoft.Extensions.Primitives"],
         ["Operations"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Testing"] = ["Microsoft.Extensions.Logging.Abstractions"],
-        ["Tools"] = ["Microsoft.Extensions.Logging.Abstractions", "Spectre.Console", "Spectre.Console.Ansi", "System.CommandLine"],
+        ["Tools"] = ["Microsoft.Extensions.Logging.Abstractions", "Spectre.Console", "Spectre.Console.Ansi", "System.CommandLine", "System.IO.Hashing"],
         ["Cli"] =
         [
             "Microsoft.Extensions.Logging", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Logging.Console", "Microsoft.Extensions.Options",

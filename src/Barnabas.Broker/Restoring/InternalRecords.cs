@@ -10,7 +10,6 @@ using Barnabas.Coordination.ShareState;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 using Barnabas.Schemas.Registry;
-using Barnabas.Schemas.Registry.Records;
 using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Broker.Restoring;
@@ -21,9 +20,6 @@ internal readonly record struct PlannedRecord(byte[]? Key, byte[]? Value);
 /// <summary>Makes the records of the topics in which a cluster keeps its own state. Pure.</summary>
 internal static class InternalRecords
 {
-    /// <summary>Records and clients may have the ids of schemas that were registered after the backup.</summary>
-    public const int SchemaIdGap = 10_000;
-
     /// <summary>The epoch of a new share group, and of its state, after an operator has set its offsets.</summary>
     private const int ShareEpoch = 2;
 
@@ -94,13 +90,7 @@ internal static class InternalRecords
             held = held.After(batches.Slice(all.Position, all.CurrentBytes.Length), Replay);
         }
 
-        foreach (string context in state.Ids.Highest.Keys.Union([SubjectName.DefaultContext]).Order(StringComparer.Ordinal))
-        {
-            int highest = state.Ids.HighestIn(context);
-            RegistryRecord marker = RecordValues.IdMarker(context, highest + Math.Min(SchemaIdGap, (int.MaxValue - highest) / 2));
-            records.Add(new PlannedRecord(marker.Key, marker.Value));
-        }
-
+        records.AddRange(state.IdGap().Select(static marker => new PlannedRecord(marker.Key, marker.Value)));
         return (records, state);
 
         void Replay(ReadOnlyMemory<byte> batch)

@@ -9,6 +9,7 @@ namespace Barnabas.Schemas.Registry;
 /// </summary>
 internal sealed class RegistryState
 {
+    private const int IdGapSize = 10_000;
     private const int MaxRepairs = 500;
 
     /// <summary>A context keeps its highest id, and so its name, even without subjects.</summary>
@@ -77,6 +78,15 @@ internal sealed class RegistryState
         .. Ids.AtRisk.Take(MaxRepairs).Select(context => RecordValues.IdMarker(context, Ids.HighestIn(context))),
         .. Keys.Leftovers.OrderBy(key => (key.Subject, key.Version, key.Type == RecordKey.Config)).Take(MaxRepairs).SelectMany(Keys.Tombstones),
     ];
+
+    /// <summary>
+    /// The markers that make new ids begin 10,000 higher. Records and clients may have the ids of schemas that a backup or a
+    /// standby lacks.
+    /// </summary>
+    public IEnumerable<RegistryRecord> IdGap() =>
+        from context in Ids.Highest.Keys.Union([SubjectName.DefaultContext]).Order(StringComparer.Ordinal)
+        let highest = Ids.HighestIn(context)
+        select RecordValues.IdMarker(context, highest + Math.Min(IdGapSize, (int.MaxValue - highest) / 2));
 
     /// <summary>Whether a live version of the topic's subject has this id. Only the first call for a record's name allocates, to parse its schema.</summary>
     public bool IsRegistered(int id, string topic, bool isKey, SubjectNameStrategy strategy) =>

@@ -60,6 +60,11 @@ internal sealed class Connection
 
     public static bool IsOfRegistry(string key) => RegistryPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 
+    /// <summary>A profile serves all kinds of clients, so the keys of the others deserve no warning.</summary>
+    public static Dictionary<string, string> KeysOf(ClientKind kind, Dictionary<string, string> properties) => properties
+        .Where(pair => ClientKeys.Knows(kind, pair.Key) || !(ClientKeys.Knows(ClientKind.Producer, pair.Key) || ClientKeys.Knows(ClientKind.Consumer, pair.Key)))
+        .ToDictionary();
+
     /// <summary>The same cluster, with the properties file of another flag.</summary>
     public Connection WithCommandConfig(Option<string?> flag) =>
         new() { BootstrapServer = BootstrapServer, BootstrapController = BootstrapController, Profile = Profile, CommandConfig = flag };
@@ -175,12 +180,8 @@ internal sealed class Connection
         return properties;
     }
 
-    /// <summary>A profile serves all kinds of clients, so the keys of the others deserve no warning.</summary>
     private Dictionary<string, string> KeysOf(ClientKind kind, Dictionary<string, string> properties, ParseResult parsed) =>
-        HasDefaults || parsed.Has(Profile)
-            ? properties.Where(pair => ClientKeys.Knows(kind, pair.Key)
-                || !(ClientKeys.Knows(ClientKind.Producer, pair.Key) || ClientKeys.Knows(ClientKind.Consumer, pair.Key))).ToDictionary()
-            : properties;
+        HasDefaults || parsed.Has(Profile) ? KeysOf(kind, properties) : properties;
 
     /// <summary>Chosen once, so that a command stays with its cluster if the current profile changes.</summary>
     private Choice ChoiceOf(ParseResult parsed) => _choice ??= Choose(parsed);

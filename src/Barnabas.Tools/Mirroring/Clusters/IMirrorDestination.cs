@@ -1,0 +1,34 @@
+using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Copying;
+using Barnabas.Protocol.Copying;
+
+namespace Barnabas.Tools.Mirroring.Clusters;
+
+/// <summary>The cluster that has the copies.</summary>
+internal interface IMirrorDestination : IMirrorSource
+{
+    /// <exception cref="Running.ToolException">A broker cannot take copies.</exception>
+    Task RequireSupportAsync();
+
+    Task CreateTopicAsync(string topic, int partitions, IReadOnlyDictionary<string, string> settings, bool onlyValidates);
+
+    Task AddPartitionsAsync(string topic, int total);
+
+    Task ConfigureTopicAsync(string topic, IReadOnlyDictionary<string, string> settings);
+
+    Task DeleteTopicAsync(TopicFacts topic);
+
+    Task<Outcomes<TopicPartition, long>> DeleteRecordsAsync(IReadOnlyDictionary<TopicPartition, long> before);
+
+    /// <inheritdoc cref="CopyWriter.AppendAsync"/>
+    Task<CopyResult[]> AppendAsync(IReadOnlyList<CopyAppend> appends, CancellationToken cancellation);
+
+    /// <summary>Writes the offsets and the settings that <paramref name="changes"/> has.</summary>
+    Task ChangeGroupAsync(GroupFacts changes);
+
+    Task<Dictionary<TopicPartition, MirrorProgress>> ReadProgressAsync();
+
+    /// <summary>Leaves out partitions that have been deleted.</summary>
+    Task WriteProgressAsync(IReadOnlyDictionary<TopicPartition, MirrorProgress> progress);
+}

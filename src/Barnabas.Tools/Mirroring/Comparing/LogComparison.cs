@@ -1,0 +1,103 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
+using Barnabas.Protocol.Records;
+using Barnabas.Tools.Mirroring.Clusters;
+
+namespace Barnabas.Tools.Mirroring.Comparing;
+
+/// <summary>
+/// Compares a range of offsets in the source and the copy. Two records at one offset must be equal. Without compaction, both
+/// sides must have the same offsets; with it, the same last record of each key. For one comparison by one task.
+/// </summary>
+internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompacted)
+{
+    private readonly Dictionary<UInt128, KeyHistory> _keys = [];
+
+    /// <summary>
+    /// Whether to read the rest of a compacted source for the keys that only the copy has. Otherwise they are taken to have
+    /// later records there.
+    /// </summary>
+    public bool ReadsAhead { get; init; }
+
+    /// <summary>How many records both sides have.</summary>
+    public long Shared { get; private set; }
+
+    /// <summary>Returns a clause that describes a difference, or null if there is none.</summary>
+    public async Task<string?> FindDifferenceAsync(long from, long to)
+    {
+        using var pairs = new RecordPairs(new RecordScan(source, from, to), new RecordScan(copy, from, to));
+        while (await pairs.MoveNextAsync().ConfigureAwait(false))
+        {
+            if (Add(pairs) is { } difference)
+            {
+                return difference;
+            }
+        }
+
+        // A side may have compacted a record away because of one beyond the range, even during the comparison.
+        var missing = _keys.Where(static key => key.Value is { IsLive: true } last && last.OfSource > last.OfCopy).ToDictionary();
+        if (await FindLeftAsync(missing, copy, to).ConfigureAwait(false) is { } lacked)
+        {
+            return Lacks("copy", lacked.OfSource);
+        }
+
+        var surplus = _keys.Where(key => ReadsAhead && key.Value is { IsLive: true } last && last.OfCopy > last.OfSource).ToDictionary();
+        return await FindLeftAsync(surplus, source, to).ConfigureAwait(false) is { } extra ? Lacks("source", extra.OfCopy) : null;
+    }
+
+    private static string Lacks(string side, long offset) => $"the {side} lacks the record at offset {offset}";
+
+    /// <summary>Returns one of the keys for which a side has no record from an offset on.</summary>
+    private static async Task<KeyHistory?> FindLeftAsync(Dictionary<UInt128, KeyHistory> keys, LogSide side, long from)
+    {
+        if (keys.Count == 0)
+        {
+            return null;
+        }
+
+        using var rest = new RecordScan(side, from, await side.BoundAsync(LogBound.StableEnd).ConfigureAwait(false));
+        while (keys.Count > 0 && await rest.NextAsync().ConfigureAwait(false) is { } record)
+        {
+            keys.Remove(XxHash128.HashToUInt128(record.KeySpan));
+        }
+
+        return keys.Count > 0 ? keys.Values.MinBy(static key => Math.Max(key.OfSource, key.OfCopy)) : null;
+    }
+
+    private string? Add(RecordPairs pairs)
+    {
+        if (pairs is { Source: not null, Copy: not null })
+        {
+            Shared++;
+            if (!pairs.IsEqual)
+            {
+                return $"the source has another record at offset {pairs.Offset}";
+            }
+        }
+        else if (pairs.IsBelowStart)
+        {
+            return null;
+        }
+        else if (!isCompacted)
+        {
+            return Lacks(pairs.Source is null ? "source" : "copy", pairs.Offset);
+        }
+
+        Record record = (pairs.Source ?? pairs.Copy)!.Value;
+        if (isCompacted && record.HasKey)
+        {
+            ref KeyHistory key = ref CollectionsMarshal.GetValueRefOrAddDefault(_keys, XxHash128.HashToUInt128(record.KeySpan), out bool exists);
+            key = exists ? key : new KeyHistory(-1, -1, false, false);
+            key = pairs.Source is null ? key : key with { OfSource = record.Offset, HasValueInSource = record.HasValue };
+            key = pairs.Copy is null ? key : key with { OfCopy = record.Offset, HasValueInCopy = record.HasValue };
+        }
+
+        return null;
+    }
+
+    /// <summary>The offsets of a key's last records, or -1, and whether they are more than tombstones.</summary>
+    private readonly record struct KeyHistory(long OfSource, long OfCopy, bool HasValueInSource, bool HasValueInCopy)
+    {
+        public bool IsLive => HasValueInSource || HasValueInCopy;
+    }
+}

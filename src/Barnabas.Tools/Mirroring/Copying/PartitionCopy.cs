@@ -1,0 +1,344 @@
+using Barnabas.Client;
+using Barnabas.Client.Copying;
+using Barnabas.Protocol.Copying;
+using Barnabas.Protocol.Messages;
+using Barnabas.Tools.Mirroring.Clusters;
+
+namespace Barnabas.Tools.Mirroring.Copying;
+
+/// <summary>
+/// Decides what is appended to one partition's copy, what is deleted from it, and when it is held. It has no I/O and no clock.
+/// It is replaced when its topic's ids or action change. Thread-safe, because the mirror's loop and a lane both call it.
+/// </summary>
+internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, MirrorTiming timing)
+{
+    private readonly Lock _gate = new();
+    private volatile Cursor? _cursor;
+    private volatile MirrorProgress? _progress;
+
+    // What is known to be in the copy. The position is above the end if aborted batches lie in between.
+    private long _end;
+    private long _position;
+    private long _copyStart;
+    private long _sourceStart;
+
+    /// <summary>When the source was last asked for records and turned out to be the one that was checked.</summary>
+    private long _confirmedMs = -1;
+    private long? _shortSinceMs;
+    private long _emptyAtMs;
+    private long? _openTransaction;
+
+    /// <summary>An end that the source had, and when. Under steady writes the newest end is never reached, but this one is.</summary>
+    private (long End, long WallMs)? _goal;
+
+    public TopicPartition Partition => partition;
+
+    public TopicPlan Plan { get; set; } = plan;
+
+    public Leader SourceLeader => Plan.Source!.Leaders[partition.Partition];
+
+    /// <summary>Null while the partition must not be fetched.</summary>
+    public Cursor? Cursor => _cursor;
+
+    /// <summary>A clause that says why the partition is held; null if it is not.</summary>
+    public string? Hold => _progress?.LastingHold ?? Plan.Reason;
+
+    /// <summary>A sentence about the last error, until the partition makes progress again.</summary>
+    public string? Trouble { get; private set; }
+
+    public bool NeedsCheck => Hold is null && _cursor is null;
+
+    /// <summary>The source's end when it was last listed.</summary>
+    public long? ListedEnd { get; set; }
+
+    public CopyAppend Append(CopyBatches? batches) => new(partition, Plan.Copy!.Id, Plan.Copy.Mirror!, batches);
+
+    /// <summary>Returns the progress to record; null before the first check.</summary>
+    public MirrorProgress? Report()
+    {
+        lock (_gate)
+        {
+            string? waiting = _openTransaction is { } offset ? $"a transaction is open in the source from offset {offset}" : null;
+            return _progress is null ? null : _progress with
+            {
+                Lag = ListedEnd is { } end ? Math.Max(0, end - Math.Max(_progress.End, _position)) : _progress.Lag,
+                Note = Plan.Reason ?? Trouble ?? waiting,
+                IsPaused = Plan.Reason is not null,
+            };
+        }
+    }
+
+    /// <summary>Learns what an earlier run, another run or <c>rejoin</c> has recorded.</summary>
+    public void Merge(MirrorProgress? stored)
+    {
+        lock (_gate)
+        {
+            if (stored?.TopicId == Plan.Copy!.Id)
+            {
+                if (stored.Epoch > _progress?.Epoch || stored.LastingHold is not null)
+                {
+                    Distrust();
+                    _shortSinceMs = null;
+                }
+
+                _progress = _progress?.Merge(stored) ?? stored;
+            }
+
+            if (Plan.Action == TopicAction.Hold)
+            {
+                _progress ??= new MirrorProgress(Plan.Copy.Id, 0, 0);
+
+                // Without topic ids, a topic of the same name could not be told from the one that was copied.
+                if (Plan.Source is null && Plan.Copy.Mirror!.SourceTopic == Guid.Empty)
+                {
+                    HoldFor(Plan.Reason!);
+                }
+            }
+        }
+    }
+
+    /// <summary>Returns whether copying may begin, once the progress that this changes has been recorded.</summary>
+    public bool Accept(PartitionCheck check)
+    {
+        lock (_gate)
+        {
+            bool isUnrecorded = _progress is null or { SinceMs: 0, End: 0 };
+            _progress ??= new MirrorProgress(Plan.Copy!.Id, 0, 0);
+            if (FindHold(check, isUnrecorded) is { } reason)
+            {
+                HoldFor(reason);
+                return false;
+            }
+
+            if (check.SourceStableEnd < check.CopyEnd)
+            {
+                _shortSinceMs ??= check.At.ElapsedMs;
+                Trouble = $"The source's {partition} ends at offset {check.SourceStableEnd}, but its copy at {check.CopyEnd}.";
+                return false;
+            }
+
+            if (check.CopyEnd < check.RecordedEnd)
+            {
+                // The destination has lost records, so the time at which it was complete says nothing any more.
+                _progress = _progress with { Epoch = Math.Max(_progress.Epoch + 1, check.At.WallMs), SinceMs = 0 };
+            }
+            else if (isUnrecorded && check.CopyEnd == 0)
+            {
+                _progress = _progress with { SinceMs = check.At.WallMs };
+            }
+
+            // What expired before the first copy was never expected here.
+            long missed = check.SourceStart - Math.Max(check.CopyEnd, _progress.MissedEnd);
+            if (missed > 0 && (check.CopyEnd > 0 || _progress.WasComplete))
+            {
+                _progress = _progress with { Missed = _progress.Missed + missed, MissedEnd = check.SourceStart };
+            }
+
+            _progress = _progress with { End = check.CopyEnd };
+            _shortSinceMs = null;
+            _goal = _goal?.End <= check.SourceEnd ? _goal : null;
+            return true;
+        }
+    }
+
+    /// <summary>Grants a cursor. Returns the step that takes the copy to the source's start, which may be empty.</summary>
+    public CopyStep Begin(PartitionCheck check)
+    {
+        lock (_gate)
+        {
+            _end = check.CopyEnd;
+            _position = check.CopyEnd;
+            _copyStart = check.CopyStart;
+            _sourceStart = 0;
+            var batches = new CopyBatches(_end, _position);
+            batches.SkipTo(check.SourceStart);
+            var cursor = new Cursor(this, check.Leader, check.Connection, batches.Position);
+            return new CopyStep(cursor, batches, check.At, check.SourceStart, check.SourceStableEnd, check.SourceEnd);
+        }
+    }
+
+    /// <summary>Lets the lane fetch, after the step from <see cref="Begin"/> has been appended.</summary>
+    public void Follow(CopyStep first)
+    {
+        lock (_gate)
+        {
+            _cursor = first.Cursor;
+            Advance(first);
+        }
+    }
+
+    /// <summary>Returns what to append for a fetch, or null if nothing. The previous step must have ended.</summary>
+    public CopyStep? OnFetched(Cursor cursor, FetchResponse.PartitionData data, Moment asked, Moment now)
+    {
+        lock (_gate)
+        {
+            if (cursor != _cursor)
+            {
+                return null;
+            }
+
+            var batches = new CopyBatches(_end, _position);
+            string? damage = batches.AddFetched(data.Records.Memory, data.AbortedTransactions);
+            if (_end == 0)
+            {
+                _emptyAtMs = asked.WallMs;
+            }
+            else if (batches.FirstGap is { } gap && MayLackTombstones(now))
+            {
+                batches.Dispose();
+                HoldFor(TombstoneReason(gap));
+                return null;
+            }
+
+            cursor.Offset = batches.Position;
+            var step = new CopyStep(cursor, batches, asked, data.LogStartOffset, data.LastStableOffset, data.HighWatermark) { Damage = damage };
+            if (!batches.IsEmpty)
+            {
+                return step;
+            }
+
+            OnAppended(step);
+            return null;
+        }
+    }
+
+    public void OnAppended(CopyStep step)
+    {
+        lock (_gate)
+        {
+            if (step.Cursor != _cursor)
+            {
+                return;
+            }
+
+            Trouble = null;
+            Advance(step);
+            if (step.Damage is { } damage)
+            {
+                Drop(step.Cursor, $"Cannot copy {partition}. {damage}");
+            }
+        }
+    }
+
+    /// <summary>Ends a cursor, so that the partition is checked again. The trouble is null for what is routine.</summary>
+    public void Drop(Cursor cursor, string? trouble)
+    {
+        lock (_gate)
+        {
+            if (cursor == _cursor)
+            {
+                _cursor = null;
+                Trouble = trouble;
+            }
+        }
+    }
+
+    /// <summary>Forgets what the copy was known to have, because a cluster could not be asked, or has contradicted it.</summary>
+    public void Fail(string? trouble)
+    {
+        lock (_gate)
+        {
+            Distrust();
+            Trouble = trouble;
+        }
+    }
+
+    /// <summary>Returns the copy's end if it has all of the source below an offset, as confirmed after a time; otherwise null.</summary>
+    public long? EndIfReached(long offset, long afterMs)
+    {
+        lock (_gate)
+        {
+            return _confirmedMs > afterMs && _position >= offset ? _end : null;
+        }
+    }
+
+    /// <summary>Returns the offset below which the source has deleted records that the copy still has; null if there are none.</summary>
+    public long? FindDeletion()
+    {
+        lock (_gate)
+        {
+            long before = Math.Min(_sourceStart, _end);
+            return _cursor is not null && before > _copyStart && Plan.Copy!.AllowsDeletion ? before : null;
+        }
+    }
+
+    public void OnDeleted(long start)
+    {
+        lock (_gate)
+        {
+            _copyStart = start;
+        }
+    }
+
+    private static string TombstoneReason(long offset) =>
+        $"it was behind for longer than delete.retention.ms, so the source may have compacted a tombstone away after offset {offset}";
+
+    private string? FindHold(PartitionCheck check, bool isUnrecorded)
+    {
+        if (check.Difference is not null)
+        {
+            return check.Difference;
+        }
+
+        if (check.SourceStableEnd < check.CopyEnd)
+        {
+            bool isFinal = check.At.ElapsedMs - _shortSinceMs >= timing.MaxShortMs;
+            return isFinal ? $"the source ends at offset {check.SourceStableEnd}, but the copy at {check.CopyEnd}" : null;
+        }
+
+        if (check.CopyStart < check.CopyEnd && !check.SharesRecord && (isUnrecorded || _shortSinceMs is not null))
+        {
+            return "no record is left on both sides to show that the source still has the history that was copied";
+        }
+
+        // A topic that is only compacted keeps its old records, whose tombstones may have been in the gap.
+        bool keepsGap = check.SourceStart > check.CopyEnd && check.CopyEnd > 0 && !Plan.Copy!.AllowsDeletion;
+        return keepsGap && MayLackTombstones(check.At) ? TombstoneReason(check.CopyEnd) : null;
+    }
+
+    private bool MayLackTombstones(Moment now) => now.WallMs - Math.Max(_progress!.SinceMs, _emptyAtMs) > Plan.TombstoneMs;
+
+    private void Advance(CopyStep step)
+    {
+        MirrorProgress progress = _progress!;
+        if (_end == 0 && step.Batches.End > 0 && !progress.WasComplete)
+        {
+            progress = progress with { SinceMs = Math.Max(progress.SinceMs, step.Asked.WallMs) };
+        }
+
+        _end = step.Batches.End;
+        _position = step.Batches.Position;
+        _sourceStart = step.SourceStart;
+        _confirmedMs = step.Asked.ElapsedMs;
+        _openTransaction = _position >= step.SourceStableEnd && _position < step.SourceEnd ? step.SourceStableEnd : null;
+        if (_position >= step.SourceEnd)
+        {
+            _goal = (step.SourceEnd, step.Asked.WallMs);
+        }
+
+        if (_goal is { } goal && _position >= goal.End)
+        {
+            progress = progress with { SinceMs = Math.Max(progress.SinceMs, goal.WallMs), WasComplete = true };
+            _goal = null;
+        }
+
+        if (_position < step.SourceEnd)
+        {
+            _goal ??= (step.SourceEnd, step.Asked.WallMs);
+        }
+
+        _progress = progress with { End = Math.Max(progress.End, _end) };
+    }
+
+    private void HoldFor(string clause)
+    {
+        _progress = _progress! with { LastingHold = _progress.LastingHold ?? clause };
+        Fail(trouble: null);
+    }
+
+    private void Distrust()
+    {
+        _cursor = null;
+        _confirmedMs = -1;
+    }
+}

@@ -1,0 +1,138 @@
+using Barnabas.Protocol.Copying;
+using Barnabas.Tools.Mirroring.Clusters;
+
+namespace Barnabas.Tools.Mirroring.Copying;
+
+internal enum TopicAction
+{
+    Create,
+
+    /// <summary>The destination's topic becomes a copy, if it was never written.</summary>
+    Adopt,
+    Copy,
+
+    /// <summary>A copy gets no records, deletions or settings while the reason lasts.</summary>
+    Hold,
+
+    /// <summary>The topic is left alone.</summary>
+    Refuse,
+    Ended,
+}
+
+/// <summary>What to do with one topic, decided from what both clusters say about it. Immutable.</summary>
+/// <param name="Name">The topic.</param>
+/// <param name="Source">Null if the source lacks it.</param>
+/// <param name="Copy">Null if the destination lacks it.</param>
+internal sealed record TopicPlan(string Name, TopicFacts? Source, TopicFacts? Copy)
+{
+    /// <summary>Stands for the source's cluster id while <c>rejoin</c> compares, so that no run writes or deletes.</summary>
+    public const string Rejoining = "rejoin";
+
+    public const string RejoiningReason = "rejoin has not finished; repeat it if it was interrupted";
+
+    public TopicAction Action { get; init; }
+
+    /// <summary>The sentence for a refusal, or the clause for a hold.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>The settings to give the destination's topic.</summary>
+    public IReadOnlyDictionary<string, string> Changes { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Whether either side may lack records because later ones have the same key.</summary>
+    public bool IsCompacted => Source is { IsCompacted: true } || Copy is { IsCompacted: true };
+
+    /// <summary>How long the source keeps a tombstone for certain; null if it does not compact.</summary>
+    public long? TombstoneMs => (Source is { Settings.Count: > 0 } ? Source : Copy) is { IsCompacted: true } topic
+        ? topic.Number("delete.retention.ms") ?? TimeSpan.MillisecondsPerDay
+        : null;
+
+    /// <summary>Returns null for a topic that has nothing to do with this source.</summary>
+    /// <param name="name">The topic.</param>
+    /// <param name="source">The source's selected topics.</param>
+    /// <param name="destination">The destination's selected topics.</param>
+    /// <param name="overrides">Those of <c>--config</c>; null for a command that leaves the settings alone.</param>
+    public static TopicPlan? Of(string name, ClusterFacts source, ClusterFacts destination, IReadOnlyDictionary<string, string>? overrides)
+    {
+        var plan = new TopicPlan(name, source.Topics.GetValueOrDefault(name), destination.Topics.GetValueOrDefault(name));
+        if (plan.Copy is { HasEnded: true })
+        {
+            return plan with { Action = TopicAction.Ended };
+        }
+
+        MirrorSetting? recorded = plan.Copy?.Mirror;
+        if (plan.Source is not { } original)
+        {
+            return recorded?.SourceCluster == source.Id ? plan.Held("the source no longer has the topic") : null;
+        }
+
+        if (plan.Copy?.SettingsError is { } error)
+        {
+            return plan.Refused(error);
+        }
+
+        if (recorded?.SourceCluster == MirrorSetting.Backup)
+        {
+            return plan.Refused($"The topic {name} is being restored from a backup, so it is left alone.");
+        }
+
+        var wanted = new MirrorSetting(source.Id, destination.Id, original.Id);
+        if (recorded is not null && plan.FindHold(recorded, wanted) is { } hold)
+        {
+            return plan.Held(hold);
+        }
+
+        if (original.Mirror is not null)
+        {
+            return plan.Refused($"The source's topic {name} is itself a copy: end that mirror first.");
+        }
+
+        if (plan.Copy?.Leaders.Count > original.Leaders.Count)
+        {
+            return plan.Refused($"The topic {name} has more partitions here than in the source: see 'barnabas mirror rejoin'.");
+        }
+
+        return plan.WithSettings(wanted, overrides);
+    }
+
+    public TopicPlan Refused(string sentence) => this with { Action = TopicAction.Refuse, Reason = sentence };
+
+    public TopicPlan RefusedAsWritten() =>
+        Refused($"The topic {Name} has records of its own here: 'barnabas mirror rejoin' saves them and makes it a copy.");
+
+    /// <summary>Whether what was learned about the partitions under one plan still holds under the other.</summary>
+    public bool Continues(TopicPlan earlier) =>
+        Action == earlier.Action && Reason == earlier.Reason && Copy?.Id == earlier.Copy?.Id && Copy?.Mirror == earlier.Copy?.Mirror;
+
+    private TopicPlan Held(string clause) => this with { Action = TopicAction.Hold, Reason = clause };
+
+    private string? FindHold(MirrorSetting recorded, MirrorSetting wanted) => recorded switch
+    {
+        { SourceCluster: Rejoining } => RejoiningReason,
+        _ when recorded.SourceCluster != wanted.SourceCluster => $"the source's cluster id is {wanted.SourceCluster}, and was {recorded.SourceCluster}",
+        _ when recorded.DestinationCluster != wanted.DestinationCluster => "the destination has another cluster id than when the copy began",
+
+        // A source that is upgraded gives ids to its topics.
+        _ when recorded.SourceTopic != Guid.Empty && recorded.SourceTopic != wanted.SourceTopic => "the source's topic has been recreated",
+        _ when Copy!.Leaders.Count > Source!.Leaders.Count => "the topic has more partitions here than in the source",
+        _ => null,
+    };
+
+    private TopicPlan WithSettings(MirrorSetting wanted, IReadOnlyDictionary<string, string>? overrides)
+    {
+        var settings = overrides is null ? [] : CopiedSettings.Of(Source!, overrides);
+        if (settings is null)
+        {
+            string reason = Source!.SettingsError ?? $"The source hides the settings of the topic {Name}.";
+            return Refused($"{reason} To copy it anyway, give --config for retention.ms and cleanup.policy.");
+        }
+
+        if (Copy is { Mirror: not null })
+        {
+            var changes = settings.Where(pair => Copy.Settings.GetValueOrDefault(pair.Key) != pair.Value);
+            return this with { Action = TopicAction.Copy, Changes = changes.ToDictionary() };
+        }
+
+        settings[MirrorSetting.Key] = wanted.ToString();
+        return this with { Action = Copy is null ? TopicAction.Create : TopicAction.Adopt, Changes = settings };
+    }
+}

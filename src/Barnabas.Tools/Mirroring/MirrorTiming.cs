@@ -1,0 +1,23 @@
+namespace Barnabas.Tools.Mirroring;
+
+/// <summary>The intervals of the commands, which only tests shorten. Immutable.</summary>
+internal sealed record MirrorTiming
+{
+    /// <summary>How often a command that waits looks again.</summary>
+    public int TickMs { get; init; } = 250;
+
+    /// <summary>How often the groups are read and the progress is recorded. It is also the longest backoff.</summary>
+    public int RoundMs { get; init; } = 5_000;
+
+    /// <summary>How often topics, partitions, settings and log starts are copied.</summary>
+    public int SurveyMs { get; init; } = 30_000;
+
+    /// <summary>How long the source may end below the copy, as it does while a new leader's high watermark catches up.</summary>
+    public int MaxShortMs { get; init; } = 30_000;
+
+    /// <summary>How long the ends must stand still to show that the writers have stopped.</summary>
+    public int StandstillMs { get; init; } = 10_000;
+
+    /// <summary>How long a command other than <c>run</c> waits without progress.</summary>
+    public int MaxWaitMs { get; init; } = 60_000;
+}

@@ -1,0 +1,84 @@
+using Barnabas.Tools.Mirroring.Copying;
+
+namespace Barnabas.Tools.Mirroring.Verbs;
+
+/// <summary>Decides when a planned move may end its topics, and when it gives up. It has no I/O, and is owned by one command.</summary>
+internal sealed class FinishRules(MirrorTiming timing, long startedMs)
+{
+    private GroupSnapshot? _seen;
+    private long _stillSinceMs;
+    private long _progressMs = startedMs;
+    private long _lowestLag = long.MaxValue;
+    private string? _lastChange;
+
+    /// <summary>Sentences about the topics that cannot end whatever the source's clients do.</summary>
+    public static IEnumerable<string> TopicObstacles(IEnumerable<TopicPlan> plans) => plans.Select(static plan => plan.Action switch
+    {
+        TopicAction.Hold => CopyState.Held(plan.Name, plan.Reason!),
+        TopicAction.Refuse => plan.Reason,
+        TopicAction.Create or TopicAction.Adopt => $"The topic {plan.Name} has no copy: 'barnabas mirror run' makes one.",
+        TopicAction.Copy when plan.Copy!.Leaders.Count < plan.Source!.Leaders.Count => $"The copy of {plan.Name} lacks partitions: 'barnabas mirror run' adds them.",
+        _ => null,
+    }).OfType<string>();
+
+    public static string HasMembers(string group) => $"The group {group} has members in the source: stop them.";
+
+    public bool HasTimedOut(long nowMs) => nowMs - _progressMs >= timing.MaxWaitMs;
+
+    /// <summary>Returns sentences about all that keeps the topics from ending now. Call it after each step.</summary>
+    public List<string> FindObstacles(Mirror mirror, long nowMs)
+    {
+        List<string> obstacles = [.. TopicObstacles(mirror.Topics.Plans), .. mirror.Troubles];
+        PartitionCopy[] copies = [.. mirror.Topics.Copies.Where(static copy => copy.Plan.Action == TopicAction.Copy)];
+        obstacles.AddRange(copies.Where(static copy => copy.Hold is not null).Select(static copy => CopyState.Held($"{copy.Partition}", copy.Hold!)));
+        if (mirror.Latest is not { } latest || !copies.All(copy => copy.Hold is not null || latest.Ends.ContainsKey(copy)))
+        {
+            return obstacles.Count > 0 ? [.. obstacles.Distinct()] : ["The source's topics keep changing."];
+        }
+
+        Watch(latest, copies.Sum(static copy => copy.Report()?.Lag ?? 0), nowMs);
+        obstacles.AddRange(latest.Groups.Where(static group => group.HasMembers).Select(static group => HasMembers(group.Id)));
+        if (latest.TakenMs - _stillSinceMs < timing.StandstillMs)
+        {
+            obstacles.Add(_lastChange ?? "The source has not been watched for long enough.");
+        }
+        else if (!(mirror.Written?.TakenMs - _stillSinceMs >= timing.StandstillMs))
+        {
+            obstacles.AddRange(
+                from copy in copies
+                let progress = copy.Report()
+                where progress is { Lag: > 0, Hold: null }
+                select $"{copy.Partition} is not copied to its end{(progress.Note is { } note ? $": {note.TrimEnd('.')}" : "")}.");
+            obstacles.AddRange(obstacles.Count == 0 ? ["The positions of the groups are not copied yet."] : []);
+        }
+
+        return [.. obstacles.Distinct()];
+    }
+
+    private void Watch(GroupSnapshot latest, long lag, long nowMs)
+    {
+        if (ReferenceEquals(latest, _seen))
+        {
+            return;
+        }
+
+        PartitionCopy? grown = _seen is null ? null : latest.Ends.FirstOrDefault(pair => _seen.Ends.GetValueOrDefault(pair.Key, pair.Value) != pair.Value).Key;
+        if (grown is not null)
+        {
+            _lastChange = $"{grown.Partition} is still being written in the source: stop its producers.";
+        }
+        else if (lag < _lowestLag)
+        {
+            _lowestLag = lag;
+            _progressMs = nowMs;
+        }
+
+        if (_seen is null || !latest.HasSameEnds(_seen) || !latest.HasSameOffsets(_seen))
+        {
+            _stillSinceMs = latest.TakenMs;
+            _lastChange ??= _seen is null ? null : "Offsets are still being committed in the source: stop its consumers.";
+        }
+
+        _seen = latest;
+    }
+}

@@ -1,0 +1,105 @@
+using System.CommandLine;
+using System.Text.RegularExpressions;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Configuration;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Mirroring.Clusters;
+using Barnabas.Tools.Running;
+using Barnabas.Tools.Topics;
+
+namespace Barnabas.Tools.Mirroring.Verbs;
+
+/// <summary>The flags that the commands of <c>barnabas mirror</c> share, and how they reach the clusters.</summary>
+internal abstract class MirrorVerb : Tool
+{
+    protected const string NotCopied = "Users, ACLs and quotas are not copied: create them here before clients move.";
+
+    private const int MaxLines = 20;
+
+    protected MirrorVerb(MirrorEnvironment environment)
+    {
+        Environment = environment;
+        Connection = new Connection { HasDefaults = true, OnlyReads = OnlyReads };
+    }
+
+    protected MirrorEnvironment Environment { get; }
+
+    protected IEnumerable<Option> DestinationFlags => [.. Connection.All, Topics];
+
+    protected IEnumerable<Option> BothFlags => [.. Connection.All, Source, SourceProfile, Topics];
+
+    /// <summary>The pattern if <c>--topics</c> is missing; null if the flag is required.</summary>
+    protected virtual string? DefaultTopics => null;
+
+    private Connection Connection { get; }
+
+    private Option<string?> Topics { get; } = Flags.Text(
+        "--topics", "pattern", "A regular expression for whole topic names, or names separated by commas. It never matches names that begin with __.");
+
+    private Option<string?> Source { get; } = Flags.Text("--source", "file", "The client properties for the cluster to copy, including bootstrap.servers.");
+
+    private Option<string?> SourceProfile { get; } = Flags.Text("--source-profile", "profile", "The saved profile of the cluster to copy, instead of --source.");
+
+    internal sealed override async Task<int> RunAsync(Invocation run)
+    {
+        string pattern = DefaultTopics is null ? run.Require(Topics) : run.Get(Topics) ?? DefaultTopics;
+        Regex topics = TopicSelection.Expression(Topics.Name, TopicSelection.WithLiteralNames(pattern));
+        CheckFlags(run);
+        await using IMirrorDestination destination = Environment.Destination
+            ?? new DestinationClient(await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false), run.Cancellation);
+        var session = new MirrorSession(
+            destination,
+            name => !name.StartsWith("__", StringComparison.Ordinal) && topics.IsMatch(name),
+            Environment.Clock ?? new MirrorClock(run.Context.Time),
+            Environment.Timing,
+            run.Cancellation);
+        return await RunAsync(run, session).ConfigureAwait(false);
+    }
+
+    /// <summary>Keeps a report about thousands of partitions readable.</summary>
+    protected static IReadOnlyList<string> Few(IEnumerable<string> lines)
+    {
+        string[] all = [.. lines];
+        return all.Length <= MaxLines ? all : [.. all[..MaxLines], $"And {all.Length - MaxLines} more."];
+    }
+
+    protected static string Duration(long seconds) => seconds switch
+    {
+        < 120 => $"{seconds} s",
+        < 7200 => $"{seconds / 60} min",
+        _ => $"{seconds / 3600} h {seconds / 60 % 60} min",
+    };
+
+    protected abstract Task<int> RunAsync(Invocation run, MirrorSession session);
+
+    /// <summary>Whether the destination may be a read-only profile.</summary>
+    protected abstract bool OnlyReads(ParseResult parsed);
+
+    /// <summary>Refuses bad flags before any cluster is contacted.</summary>
+    protected virtual void CheckFlags(Invocation run)
+    {
+    }
+
+    protected async Task<IMirrorSource> OpenSourceAsync(Invocation run)
+    {
+        if (Environment.Source is { } given)
+        {
+            return given;
+        }
+
+        run.RequireOneOf(Source, SourceProfile);
+        string name = run.Get(Source) ?? run.Get(SourceProfile)!;
+        var properties = run.Has(Source) ? PropertiesText.Load(Source.Name, name) : new ProfileStore(run.Context.Variables).Load(name);
+        _ = ProfileStore.TakeReadOnly(properties);
+        if (!properties.ContainsKey(Connection.ServersKey))
+        {
+            throw new UsageException($"{name} has no {Connection.ServersKey}: it names the brokers of the cluster to copy.");
+        }
+
+        var options = AdminOptions.FromProperties(Connection.KeysOf(ClientKind.Admin, properties), run.Context.Logging)
+            with { Logging = run.Context.Logging, Time = run.Context.Time };
+        return await BrokerProbe.FindErrorAsync(options, run.Cancellation).ConfigureAwait(false) is { } reason
+            ? throw new ToolException($"No broker of the source answers at {options.BootstrapServers} ({reason}).")
+            : new SourceClient("source", options, run.Cancellation);
+    }
+}

@@ -1,0 +1,231 @@
+using System.CommandLine;
+using Barnabas.Client;
+using Barnabas.Protocol.Copying;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Mirroring.Clusters;
+using Barnabas.Tools.Mirroring.Comparing;
+using Barnabas.Tools.Mirroring.Copying;
+using Barnabas.Tools.Presenting;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Mirroring.Verbs;
+
+/// <summary><c>barnabas mirror rejoin</c>: makes existing topics copies, after saving every record that the source lacks.</summary>
+internal sealed class RejoinVerb(MirrorEnvironment environment) : MirrorVerb(environment)
+{
+    private const int PartitionsAtOnce = 4;
+
+    internal override string Name => "rejoin";
+
+    internal override string Summary => "Makes existing topics copies of the source. Records that the source lacks are saved to files first.";
+
+    internal override string[] Examples => ["--bootstrap-server old:9092 --source new.properties --topics '.*' --save lost --execute"];
+
+    internal override IEnumerable<Option> Options => [.. BothFlags, Save, Execute];
+
+    private Option<string?> Save { get; } = Flags.Text("--save", "directory", "The directory for the records that the source lacks.");
+
+    private Option<bool> Execute { get; } = Flags.Switch("--execute", "Saves the records, and deletes the topics that differ. Without it, the plan is shown.");
+
+    protected override bool OnlyReads(ParseResult parsed) => !parsed.Has(Execute);
+
+    protected override void CheckFlags(Invocation run)
+    {
+        if (run.Has(Execute) && run.Require(Save).Length == 0)
+        {
+            throw new UsageException($"{Save.Name} is empty: it names a directory.");
+        }
+    }
+
+    protected override async Task<int> RunAsync(Invocation run, MirrorSession session)
+    {
+        string? directory = run.Has(Execute) ? run.Get(Save) : null;
+        await using IMirrorSource source = await OpenSourceAsync(run).ConfigureAwait(false);
+        await session.Destination.RequireSupportAsync().ConfigureAwait(false);
+        Survey survey = await Survey.TakeAsync(session, source, overrides: null).ConfigureAwait(false);
+        TopicPlan[] plans = [.. survey.Plans.Where(static plan => plan is { Source: not null, Copy: not null })];
+        run.Results.Tell(Few(survey.Destination.Topics.Keys.Except(survey.Source.Topics.Keys).Select(static name => $"The source has no topic {name}, so it is left alone.")));
+        if (plans.Length == 0)
+        {
+            // A repeated command finds nothing if the first one has deleted every topic.
+            survey.RequireTopics(source);
+            run.Results.Tell("No topic is on both sides, so 'barnabas mirror run' can start at once.");
+            return 0;
+        }
+
+        var obstacles = Few(await FindObstaclesAsync(session, plans, watchesWriters: directory is not null).ConfigureAwait(false));
+        if (directory is not null)
+        {
+            if (obstacles.Count > 0)
+            {
+                throw new ToolException(obstacles);
+            }
+
+            LostRecords.Prepare(directory, Environment.Sync);
+            var fence = new MirrorSetting(TopicPlan.Rejoining, survey.Destination.Id, Guid.Empty);
+            await session.MarkAsync([.. plans.Select(static plan => plan.Copy!)], _ => fence).ConfigureAwait(false);
+        }
+
+        long beganMs = session.Clock.Now.WallMs;
+        var work = plans.SelectMany(static plan => plan.Copy!.Partitions.Select(partition => (Plan: plan, Partition: partition))).ToArray();
+        var verdicts = new Verdict[work.Length];
+        await MirrorSession.ForEachAsync(
+            [.. work.Index()],
+            async one => verdicts[one.Index] = await CompareAsync(session, source, one.Item.Plan, one.Item.Partition, directory).ConfigureAwait(false),
+            PartitionsAtOnce).ConfigureAwait(false);
+        var byTopic = verdicts.ToLookup(static verdict => verdict.Partition.Topic);
+        var kept = plans.ToLookup(plan => byTopic[plan.Name].All(static verdict => verdict.Agrees));
+        Show(run, plans, byTopic);
+        if (directory is null)
+        {
+            run.Results.Tell([.. obstacles, "--execute would save those records, and delete the topics that differ."]);
+            return 0;
+        }
+
+        await RequireUnchangedAsync(session, source, survey, plans, verdicts).ConfigureAwait(false);
+        await MirrorSession.ForEachAsync([.. kept[false]], plan => session.Destination.DeleteTopicAsync(plan.Copy!)).ConfigureAwait(false);
+        await ReleaseAsync(session, survey, [.. kept[true]], byTopic, beganMs).ConfigureAwait(false);
+        run.Results.Tell("Done. 'barnabas mirror run' continues the topics that were kept, and copies the others anew.");
+        return 0;
+    }
+
+    private static async Task<List<string>> FindObstaclesAsync(MirrorSession session, TopicPlan[] plans, bool watchesWriters)
+    {
+        List<string> obstacles =
+        [
+            .. plans.Select(static plan => plan.Copy!.SettingsError).OfType<string>(),
+            .. plans.Where(static plan => plan.Source!.Mirror is not null)
+                .Select(static plan => $"The source's topic {plan.Name} is itself a copy: end that mirror first."),
+            .. plans.Where(static plan => plan.Copy!.Mirror?.SourceCluster == MirrorSetting.Backup)
+                .Select(static plan => $"The topic {plan.Name} is being restored from a backup."),
+        ];
+
+        IMirrorDestination destination = session.Destination;
+        TopicPartition[] writable = [.. plans.Where(static plan => plan.Copy!.Mirror is null).SelectMany(static plan => plan.Copy!.Partitions)];
+        var before = await destination.OffsetsAsync(writable, LogBound.End).ConfigureAwait(false);
+        if (watchesWriters && writable.Length > 0 && obstacles.Count == 0)
+        {
+            await session.Clock.DelayAsync(session.Timing.StandstillMs, session.Stop).ConfigureAwait(false);
+        }
+
+        var stable = await destination.OffsetsAsync(writable, LogBound.StableEnd).ConfigureAwait(false);
+        var after = await destination.OffsetsAsync(writable, LogBound.End).ConfigureAwait(false);
+        foreach (TopicPartition partition in writable)
+        {
+            if (after[partition].Value != before[partition].Value)
+            {
+                obstacles.Add($"{partition} is still being written here: stop its producers.");
+            }
+            else if (stable[partition].Value < after[partition].Value)
+            {
+                obstacles.Add($"{partition} has an open transaction from offset {stable[partition].Value}: let it end, or see 'barnabas transactions'.");
+            }
+        }
+
+        HashSet<string> names = [.. plans.Select(static plan => plan.Name)];
+        obstacles.AddRange(
+            from one in await destination.GroupsAsync(static id => id != MirrorProgress.Group).ConfigureAwait(false)
+            where one.HasMembers && one.Offsets.Keys.Any(partition => names.Contains(partition.Topic))
+            select $"The group {one.Id} has members here: stop them.");
+        return obstacles;
+    }
+
+    private static void Show(Invocation run, TopicPlan[] plans, ILookup<string, Verdict> verdicts)
+    {
+        var listing = new Listing("Topics", "Topic", "Action", "Records that the source lacks");
+        foreach (var topic in plans.Select(plan => verdicts[plan.Name].ToArray()))
+        {
+            listing.Add(topic[0].Partition.Topic, topic.All(static verdict => verdict.Agrees) ? "keep" : "copy anew", topic.Sum(static verdict => verdict.Lost));
+        }
+
+        run.Results.Show(listing, isWide: true);
+        run.Results.Tell(verdicts.SelectMany(static topic => topic).Where(static verdict => verdict.File is not null)
+            .Select(static verdict => $"Saved {Counted.Of(verdict.Lost, "record")} in {verdict.File}."));
+        run.Results.Tell(Few(plans.Where(plan => plan.IsCompacted && verdicts[plan.Name].Any(static verdict => verdict.Lost > 0))
+            .Select(static plan => $"{plan.Name} is compacted, so the source may have newer values for those keys: do not send them again unseen.")));
+    }
+
+    /// <summary>The comparison took time, and read both sides by name.</summary>
+    private static async Task RequireUnchangedAsync(MirrorSession session, IMirrorSource source, Survey before, TopicPlan[] plans, Verdict[] verdicts)
+    {
+        Survey after = await Survey.TakeAsync(session, source, overrides: null).ConfigureAwait(false);
+        var ends = await session.Destination.OffsetsAsync([.. verdicts.Select(static verdict => verdict.Partition)], LogBound.End).ConfigureAwait(false);
+        string? changed = verdicts.FirstOrDefault(verdict => ends[verdict.Partition].Value != verdict.End)?.Partition.Topic ?? plans.FirstOrDefault(plan =>
+            after.Source.Id != before.Source.Id
+            || after.Source.Topics.GetValueOrDefault(plan.Name)?.Id != plan.Source!.Id
+            || after.Destination.Topics.GetValueOrDefault(plan.Name) is not { Mirror.SourceCluster: TopicPlan.Rejoining } copy
+            || copy.Id != plan.Copy!.Id
+            || copy.Leaders.Count != plan.Copy.Leaders.Count)?.Name;
+        if (changed is not null)
+        {
+            throw new ToolException($"The topic {changed} has changed during the comparison, so nothing was deleted: repeat the command.");
+        }
+    }
+
+    /// <summary>Lifts the holds of the topics that agree with the source, and lets runs write to them.</summary>
+    private static async Task ReleaseAsync(MirrorSession session, Survey survey, TopicPlan[] plans, ILookup<string, Verdict> verdicts, long beganMs)
+    {
+        var stored = await session.Destination.ReadProgressAsync().ConfigureAwait(false);
+        Dictionary<TopicPartition, MirrorProgress> progress = [];
+        foreach (TopicPlan plan in plans)
+        {
+            foreach (Verdict verdict in verdicts[plan.Name])
+            {
+                long epoch = Math.Max(beganMs, (stored.GetValueOrDefault(verdict.Partition)?.Epoch ?? 0) + 1);
+                progress[verdict.Partition] = new MirrorProgress(plan.Copy!.Id, epoch, beganMs) { End = verdict.End };
+            }
+        }
+
+        await session.Destination.WriteProgressAsync(progress).ConfigureAwait(false);
+        await session.MarkAsync(
+            [.. plans.Select(static plan => plan.Copy!)],
+            topic => new MirrorSetting(survey.Source.Id, survey.Destination.Id, survey.Source.Topics[topic.Name].Id)).ConfigureAwait(false);
+    }
+
+    private async Task<Verdict> CompareAsync(MirrorSession session, IMirrorSource source, TopicPlan plan, TopicPartition partition, string? directory)
+    {
+        var here = new LogSide(session, session.Destination, plan.Copy!, partition.Partition);
+        long start = await here.BoundAsync(LogBound.Start).ConfigureAwait(false);
+        long stableEnd = await here.BoundAsync(LogBound.StableEnd).ConfigureAwait(false);
+        long end = await here.BoundAsync(LogBound.End).ConfigureAwait(false);
+
+        // A partition that the source lacks is compared with nothing.
+        bool isInSource = partition.Partition < plan.Source!.Leaders.Count;
+        LogSide there = isInSource ? new LogSide(session, source, plan.Source, partition.Partition) : here;
+        long sourceStart = isInSource ? await there.BoundAsync(LogBound.Start).ConfigureAwait(false) : 0;
+        long sourceEnd = isInSource ? await there.BoundAsync(LogBound.StableEnd).ConfigureAwait(false) : 0;
+
+        using LostRecords? file = directory is null ? null : new LostRecords(directory, partition, Environment.Sync);
+        bool agrees = isInSource && end <= sourceEnd && stableEnd == end;
+        long lost = 0;
+        using var pairs = new RecordPairs(
+            new RecordScan(there, Math.Max(start, sourceStart), Math.Min(stableEnd, sourceEnd)), new RecordScan(here, start, stableEnd));
+        while (await pairs.MoveNextAsync().ConfigureAwait(false))
+        {
+            if (pairs.IsEqual)
+            {
+                continue;
+            }
+
+            // A run deletes what is below the source's start, so that needs no new copy.
+            agrees &= pairs.IsBelowStart && plan.Copy!.AllowsDeletion;
+            if (pairs.Copy is { } record)
+            {
+                lost++;
+                file?.Add(record);
+            }
+        }
+
+        // A transaction that began just before the topic was closed gets no marker, although it may have committed.
+        using var open = new RecordScan(here, stableEnd, end) { IsUncommitted = true };
+        while (await open.NextAsync().ConfigureAwait(false) is { } record)
+        {
+            lost++;
+            file?.Add(record);
+        }
+
+        return new Verdict(partition, end, agrees, lost, file?.Complete());
+    }
+
+    private sealed record Verdict(TopicPartition Partition, long End, bool Agrees, long Lost, string? File);
+}
