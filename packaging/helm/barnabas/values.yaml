@@ -42,6 +42,12 @@ metrics:
 topics: []                # { name: orders, partitions: 12, replicas: 3, config: { retention.ms: 86400000 } }
 acls: []                  # { user: alice, topic: orders, operations: [Read, Write], prefixed: false, deny: false }
 
+mirror:                   # keeps a copy of another cluster; unset it when the copy has ended
+  topics: ""              # a pattern, such as ".*"
+  secret: ""              # has source.properties, and with tls or auth also destination.properties
+  args: []                # further flags of barnabas mirror run, such as [--throttle, 50MB]
+  resources: {}           # default: small amounts of the same kinds as in resources
+
 resources:
   requests: { cpu: 500m, memory: 2Gi }
   limits: { memory: 2Gi }

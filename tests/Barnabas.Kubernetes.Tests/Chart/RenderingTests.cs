@@ -56,6 +56,22 @@ public sealed class RenderingTests
     }
 
     [Fact]
+    public async Task Mirror_is_a_client_with_its_own_secret_and_restarts_no_node()
+    {
+        const string Secured = "tls.secret=nodes-tls,auth.secret=nodes-users";
+        const string Mirrored = $"{Secured},mirror.secret=old,mirror.topics=orders.*,mirror.args={{--throttle,5MB}}";
+        (await HelmAsync(Mirrored, "lint", "--strict")).Succeeded();
+        string[] with = (await HelmAsync(Mirrored, "template")).Succeeded().Out.Split("\n---\n");
+        string[] without = (await HelmAsync(Secured, "template")).Succeeded().Out.Split("\n---\n");
+
+        string mirror = Assert.Single(with.Except(without));
+        Assert.Contains("""run","--bootstrap-server","release-name.default.svc.cluster.local:9092","--source""", mirror);
+        Assert.Contains("""--topics","orders.*","--throttle","5MB","--command-config""", mirror);
+        Assert.Contains("secretName: \"old\"", mirror);
+        Assert.DoesNotContain("nodes-", mirror);
+    }
+
+    [Fact]
     public async Task Only_dedicated_controllers_get_their_own_placement()
     {
         string manifests = (await HelmAsync("dedicated=true,brokers=1,controllerPods.nodeSelector.pool=small", "template")).Succeeded().Out;
@@ -66,6 +82,7 @@ public sealed class RenderingTests
     [Theory]
     [InlineData("auth.secret=users,metrics.podMonitor=true", "metrics.tokenSecret")]
     [InlineData("controllerPods.nodeSelector.pool=small", "needs dedicated")]
+    [InlineData("mirror.secret=old", "mirror.topics")]
     [InlineData("controlers=3", "controlers")]
     [InlineData("tls.secrets=tls", "secrets")]
     [InlineData("controllers=2", "controllers")]
