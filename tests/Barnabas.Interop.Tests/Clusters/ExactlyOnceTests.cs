@@ -72,7 +72,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output)
         _ => null,
     };
 
-    private static async Task<ClientProcess> CopierAsync(string name, string bootstrap)
+    internal static async Task<ClientProcess> CopierAsync(string name, string bootstrap)
     {
         if (name != "apache")
         {
