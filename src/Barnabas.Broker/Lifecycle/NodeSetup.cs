@@ -43,6 +43,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         var configuration = options.Configuration;
         var current = new CurrentConfiguration(configuration);
         current.Changed += ConfigurationLog.WarnOfDynamicKeysWithoutEffect(logger);
+        current.Changed += changed => ConfigurationLog.WarnOfPausedCleanup(logger, changed);
         var tls = new NodeTls(current, options.Logging.CreateLogger<NodeTls>(), new(options.SystemProperties));
         var links = new NodeLinks(options, tls, () => prepared?.Identity.ClusterId);
         var random = new Random(options.Seed);
@@ -104,6 +105,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         ConfigurationLog.WarnOfKeysWithoutEffect(logger, configuration);
         ConfigurationLog.WarnOfGroupConflicts(logger, configuration);
         ConfigurationLog.WarnOfOpenControllerPort(logger, configuration);
+        ConfigurationLog.WarnOfPausedCleanup(logger, configuration);
         if (OpenFileLimit.OfProcess < FewOpenFiles)
         {
             BrokerLog.FewOpenFiles(logger, OpenFileLimit.OfProcess, OpenFileLimit.Share);

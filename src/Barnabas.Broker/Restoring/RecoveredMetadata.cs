@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
@@ -35,14 +36,10 @@ internal static class RecoveredMetadata
             yield return record;
         }
 
-        var mark = new ConfigRecord
-        {
-            ResourceType = (sbyte)ConfigResourceType.Broker,
-            ResourceName = "",
-            Name = Candidates.RecoveredEpochKey,
-            Value = $"{epoch}",
-        };
-        yield return new VersionedRecord(mark, 0);
+        yield return ClusterSetting(Candidates.RecoveredEpochKey, $"{epoch}");
+
+        // The lost records may have raised a retention, or changed a cleanup policy. Only the operator can know.
+        yield return ClusterSetting(LogsConfigs.LogCleanupPaused.Name, "true");
     }
 
     /// <summary>The partitions whose complete replicas were all on these nodes.</summary>
@@ -52,6 +49,9 @@ internal static class RecoveredMetadata
         let complete = partition.Item.Isr.Concat(partition.Item.EligibleLeaderReplicas)
         where complete.All(lost.Contains)
         select new PartitionAtRisk(topic.Name, partition.Index, [.. partition.Item.Replicas.Except(lost)]);
+
+    private static VersionedRecord ClusterSetting(string key, string value) =>
+        new(new ConfigRecord { ResourceType = (sbyte)ConfigResourceType.Broker, ResourceName = "", Name = key, Value = value }, 0);
 
     private static void Doubt(PartitionRecord partition, bool hasElr, IReadOnlyCollection<int> lost)
     {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Net.Sockets;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Restoring;
 using Barnabas.Cli.Kubernetes;
 using Barnabas.Metadata;
@@ -153,7 +154,9 @@ internal sealed class RecoverQuorumTool : Tool
                 $"Node {node.NodeId} has the metadata up to epoch {survivor.End.Epoch}, offset {survivor.End.Offset}. "
                 + $"Its last record is from {changed.ToString("u", CultureInfo.InvariantCulture)}.",
                 "Any later changes of topics, assignments, settings, users and ACLs are lost.",
-                "If there were any, the old retention applies again, and logs that were set aside may be the only copies.",
+                "If there were any, logs that are set aside may be the only copies, and an old retention could delete records.",
+                "So a recovery pauses retention and compaction, and the disks fill. Check the topics' settings afterwards, and resume with",
+                $"  barnabas configs --bootstrap-server HOST:PORT --alter --broker-defaults --delete-config {LogsConfigs.LogCleanupPaused.Name}",
                 $"These nodes lose their vote: {string.Join(", ", others)}.",
                 risks.Length == 0
                     ? "At that time, every partition had a complete replica on another node."

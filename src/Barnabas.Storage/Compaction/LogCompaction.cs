@@ -22,7 +22,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher, RemoteHi
     public DirtyRange? Dirty(long now)
     {
         LogConfig config = state.Config;
-        if (!config.IsCompacted || _isDamaged || Volatile.Read(ref _paused).IsCancellationRequested)
+        if (!config.IsCompacted || config.IsCleanupPaused || _isDamaged || Volatile.Read(ref _paused).IsCancellationRequested)
         {
             return null;
         }

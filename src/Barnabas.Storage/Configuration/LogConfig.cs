@@ -105,6 +105,12 @@ public sealed record LogConfig
     /// <summary>Whether these settings only stand in for the topic's, which are not known for certain. Retention then removes nothing above the log start.</summary>
     internal bool IsProvisional { get; init; }
 
+    /// <summary><c>barnabas.log.cleanup.paused</c>: retention and compaction remove nothing above the log start.</summary>
+    internal bool IsCleanupPaused { get; init; }
+
+    /// <summary>Whether records expire by <see cref="RetentionMs"/> and <see cref="RetentionBytes"/>.</summary>
+    internal bool Expires => (CleanupPolicy & CleanupPolicy.Delete) != 0 && !IsCleanupPaused;
+
     /// <summary>Whether the log may start below its first segment.</summary>
     internal bool MayBeTiered => Tiering is not null || IsProvisional;
 

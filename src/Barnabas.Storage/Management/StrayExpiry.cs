@@ -23,7 +23,7 @@ internal static class StrayExpiry
             string marker = Path.Combine(path, Salvage.ExpiryMarker);
             try
             {
-                if ((manager.Get(partition)?.Config ?? LogConfig.Default) is { IsProvisional: false, RetentionMs: >= 0 } config
+                if ((manager.Get(partition)?.Config ?? LogConfig.Default) is { IsProvisional: false, IsCleanupPaused: false, RetentionMs: >= 0 } config
                     && context.Disk.FileExists(marker)
                     && now - context.Disk.LastModified(marker) >= Math.Max(config.RetentionMs, MinAgeMs))
                 {

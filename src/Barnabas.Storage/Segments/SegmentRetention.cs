@@ -13,7 +13,7 @@ internal static class SegmentRetention
     public static (int Count, string Reason) Deletable(SegmentSet segments, LogConfig config, long now, long logStartOffset, long logEndOffset, long highWatermark)
     {
         // While a log is uploaded, its leader decides about the retention of both tiers.
-        bool delete = (config.CleanupPolicy & CleanupPolicy.Delete) != 0 && !config.IsProvisional && config.Tiering is not { IsCopyDisabled: false };
+        bool delete = config.Expires && !config.IsProvisional && config.Tiering is not { IsCopyDisabled: false };
 
         // Remote records would go with the first segment, and may have later timestamps. The leader expires them first.
         bool hasRemote = config.Tiering is not null && logStartOffset < segments.First.BaseOffset;

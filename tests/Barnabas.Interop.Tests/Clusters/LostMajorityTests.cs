@@ -86,6 +86,42 @@ public sealed class LostMajorityTests
         Assert.NotEqual(0, new FileInfo(FirstSegmentIn(Directory.GetDirectories(ahead.DataDirectory, "late-0.*-stray").Single())).Length);
     }
 
+    [Fact]
+    public async Task The_outdated_retention_of_the_survivor_deletes_nothing_before_the_operator_has_looked()
+    {
+        await using Cluster cluster = await Cluster.StartSeparateAsync(BrokerKind.Barnabas, BrokerKind.Barnabas);
+        BrokerProcess survivor = cluster.Controllers[0];
+        BrokerProcess broker = cluster.Brokers[0];
+        await NumberedRecords.CreateAsync(broker, "orders", "4", "--config", "retention.ms=1");
+        await NumberedRecords.CreateAsync(broker, "clicks", "4", "--config", "retention.ms=1");
+        await NumberedRecords.CreateAsync(broker, "canary", "4");
+        await Poll.UntilAsync("the survivor has the topics", Bound, () =>
+            File.ReadAllBytes(FirstSegmentIn(MetadataOf(survivor))).AsSpan().IndexOf("canary"u8) >= 0);
+        await survivor.KillAsync();
+        await Poll.UntilAsync("the retention is raised", Bound, () => AlterAsync("--topic", "orders", "--add-config", "retention.ms=-1"));
+        await cluster.WriteAsync("orders", 0, 100);
+        await Task.WhenAll(cluster.Nodes.Except([survivor]).Select(static node => node.KillAsync()));
+
+        Assert.Contains("--delete-config barnabas.log.cleanup.paused", (await RecoverAsync(survivor, "--execute")).Succeeded().Out);
+        UseBootstrapServers(cluster);
+        broker.Set("log.initial.task.delay.ms", "0");
+        broker.Set("log.retention.check.interval.ms", "100");
+        Directory.Delete(MetadataOf(broker), recursive: true);
+        await survivor.StartAsync();
+        await broker.StartAsync();
+        await cluster.WriteAsync("clicks", 0, 1);
+        Assert.Contains("Retention and compaction are paused", broker.Log);
+
+        Assert.True(await AlterAsync("--topic", "orders", "--add-config", "retention.ms=-1"));
+        Assert.True(File.Exists(FirstSegmentIn(broker.PartitionDirectory("clicks", 0))));
+        Assert.True(await AlterAsync("--broker-defaults", "--delete-config", "barnabas.log.cleanup.paused"));
+        await Poll.UntilAsync("retention works again", Bound, () => !File.Exists(FirstSegmentIn(broker.PartitionDirectory("clicks", 0))));
+        await cluster.AssertRecordsAsync("orders", 100);
+
+        async Task<bool> AlterAsync(params string[] flags) =>
+            (await broker.ToolAsync("configs", ["--bootstrap-server", broker.Bootstrap, "--alter", .. flags])).ExitCode == 0;
+    }
+
     private static async Task AppendUnconfirmedAsync(BrokerProcess stopped)
     {
         using var batch = new RecordBatchBuilder(new RecordBatchOptions { BaseOffset = 100, PartitionLeaderEpoch = 0 });

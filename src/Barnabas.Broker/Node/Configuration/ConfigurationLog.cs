@@ -68,6 +68,15 @@ public static partial class ConfigurationLog
         };
     }
 
+    /// <summary>Warns at each change of the configuration, because the disks fill if the pause is forgotten.</summary>
+    internal static void WarnOfPausedCleanup(ILogger logger, BrokerConfiguration configuration)
+    {
+        if (configuration.Get(LogsConfigs.LogCleanupPaused))
+        {
+            CleanupPaused(logger, LogsConfigs.LogCleanupPaused.Name);
+        }
+    }
+
     /// <summary>Warns about topic keys that only clients and tools of Kafka 3.9 still set.</summary>
     public static void WarnOfTopicKeysWithoutEffect(ILogger logger, string topic, IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> before)
     {
@@ -86,6 +95,12 @@ public static partial class ConfigurationLog
         Message = "The controller listener {Listener} takes anybody's requests without TLS or a login, unlike other listeners of this "
             + "node. Give it a protocol in listener.security.protocol.map")]
     private static partial void OpenControllerPort(ILogger logger, string listener);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Retention and compaction are paused, as after a recovery of the quorum, so the disks fill. Check the retention and "
+            + "the cleanup policy of the topics, and then delete the setting {Key}")]
+    private static partial void CleanupPaused(ILogger logger, string key);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Correct these settings of share and Streams groups, which Apache Kafka would refuse: {Conflicts}")]
     private static partial void GroupConflicts(ILogger logger, string conflicts);

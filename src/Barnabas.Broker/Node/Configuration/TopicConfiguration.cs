@@ -94,6 +94,7 @@ public sealed class TopicConfiguration
         CompressionLz4Level = Get(TopicConfigs.CompressionLz4Level),
         CompressionZstdLevel = Get(TopicConfigs.CompressionZstdLevel),
         CleanupPolicy = ReadCleanupPolicy(),
+        IsCleanupPaused = _layers.Get(LogCleanupPaused),
         DeleteRetentionMs = Get(TopicConfigs.DeleteRetentionMs),
         MinCompactionLagMs = Get(TopicConfigs.MinCompactionLagMs),
         MaxCompactionLagMs = Get(TopicConfigs.MaxCompactionLagMs),

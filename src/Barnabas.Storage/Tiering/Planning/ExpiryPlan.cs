@@ -17,7 +17,7 @@ internal static class ExpiryPlan
         }
 
         long start = StartAfterDeleted(log);
-        if ((log.Config.CleanupPolicy & CleanupPolicy.Delete) == 0)
+        if (!log.Config.Expires)
         {
             return start;
         }

@@ -66,6 +66,10 @@ internal static class LogsConfigs
         Theme.Long("log.retention.check.interval.ms", Medium).Default(300_000).AtLeast(1).ActedOn()
             .Doc("Interval between checks for segments to delete.");
 
+    public static readonly ConfigKey<bool> LogCleanupPaused =
+        Theme.Boolean("barnabas.log.cleanup.paused", Low, ClusterWide).Default(false).Internal().ActedOn()
+            .Doc("Neither retention nor compaction removes records of any topic. A recovery of the quorum sets this.");
+
     public static readonly ConfigKey<long> LogSegmentDeleteDelayMs =
         Theme.Long("log.segment.delete.delay.ms", High, ClusterWide).Default(60_000).AtLeast(0).ActedOn()
             .Doc("How long a deleted file stays on disk under another name.");
