@@ -9,7 +9,8 @@ controllers: 3            # 1, 3 or 5
 dedicated: false          # true: the controllers are not brokers
 brokers: 0                # further nodes that are only brokers
 storage:
-  size: 100Gi
+  size: 100Gi             # of each volume
+  volumes: 1              # of each broker
   controllerSize: 10Gi    # for dedicated controllers
   class: ""
   annotations: {}         # of the claims; only at the installation
@@ -41,6 +42,7 @@ metrics:
 
 topics: []                # { name: orders, partitions: 12, replicas: 3, config: { retention.ms: 86400000 } }
 acls: []                  # { user: alice, topic: orders, operations: [Read, Write], prefixed: false, deny: false }
+quotas: []                # { user: alice, clientId: "<default>", config: { producer_byte_rate: 1048576 } }, or with ip
 
 mirror:                   # keeps a copy of another cluster; unset it when the copy has ended
   topics: ""              # a pattern, such as ".*"

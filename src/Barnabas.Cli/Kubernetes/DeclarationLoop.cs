@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>
-/// Applies the mounted release and the users' Secret whenever they change, while this node is the active controller. That needs a
+/// Applies the mounted release and the users' Secret whenever they change, if this is the <see cref="ActingNode"/>. That needs a
 /// quorum and one broker, but no healthy cluster. Owned by one loop.
 /// </summary>
 internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFiles files, BrokerOptions options)
@@ -59,16 +59,18 @@ internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFil
         string hash = Release.HashOf(text);
         Dictionary<string, string> passwords = release.Auth ? files.ReadPasswords() : [];
         bool hasUsers = passwords.All(_passwords.Contains);
-        if (!broker.Quorum.Leader.IsLeader(id) || (applied.Hash == hash && !applied.IsRollingOut && hasUsers))
+
+        // A deputy cannot tell which passwords the active controller has applied, so it steps in only for a new release.
+        bool isDue = applied.Hash != hash || (broker.Quorum.Leader.IsLeader(id) && (applied.IsRollingOut || !hasUsers));
+        if (!isDue || !await ActingNode.IsAsync(broker, id, release, files, cancellation))
         {
             return null;
         }
 
-        // Each kubelet updates its files in its own time. An outdated release must not undo a newer one.
         PodStatus[] pods = await PodStatus.AskAsync(release, files, release.NodeIds, cancellation);
-        if (Array.Find(pods, pod => pod.ReleaseHash is not null && pod.ReleaseHash != hash) is { } other)
+        if (Rollout.WhyDisputed(release, hash, pods) is { } dispute)
         {
-            return $"{release.PodOf(other.Id)} sees other values than this pod";
+            return dispute;
         }
 
         // Nodes of 0.4.0 would never take the stand-ins back.
@@ -98,7 +100,9 @@ internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFil
         if (attempt.Postponed is [var reason, ..])
         {
             await Task.Delay(Backoff, options.Time, cancellation);
-            return reason;
+
+            // The mistakes are recorded only when nothing is postponed, which may take long.
+            return string.Join(' ', attempt.Mistakes.Prepend(reason));
         }
 
         _passwords = passwords;

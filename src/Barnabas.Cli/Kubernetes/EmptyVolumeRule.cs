@@ -27,7 +27,8 @@ internal static class EmptyVolumeRule
 
         if (others.Where(static other => other.HasData is null).Select(static o => $"node {o.Id} ({o.Error})").ToArray() is [_, ..] silent)
         {
-            return (FirstStep.Wait, $"it waits for {string.Join(", ", silent)}");
+            return (FirstStep.Wait, $"it waits for {string.Join(", ", silent)}. "
+                + "Delete a pod that keeps the image or the settings of a failed installation");
         }
 
         if (used is not null)

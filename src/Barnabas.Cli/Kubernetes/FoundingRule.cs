@@ -12,8 +12,8 @@ internal static class FoundingRule
     public static string? WhyOutdated(Release release, PodStatus own, IEnumerable<PodStatus> others) =>
         others.FirstOrDefault(own.IsEarlierThan) is { } later
             ? $"its volume is left from an earlier cluster than that of {release.PodOf(later.Id)}. To give up its data and join, run "
-                + $"kubectl delete pvc/data-{release.PodOf(own.Id)} pod/{release.PodOf(own.Id)}. To return to the earlier cluster, "
-                + "delete the claims of the later one instead"
+                + $"kubectl delete {string.Join(' ', release.ClaimsOf(own.Id))} pod/{release.PodOf(own.Id)}. "
+                + "To return to the earlier cluster, delete the claims of the later one instead"
             : null;
 
     /// <summary>Why the node must not start yet, or null. An earlier quorum that runs could overwrite its metadata.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.CompilerServices;
 using Barnabas.Broker;
 using Barnabas.Broker.Lifecycle;
@@ -23,7 +22,6 @@ namespace Barnabas.Cli.Kubernetes;
 /// <summary>What <c>server start --kubernetes</c> adds to a node: its settings, its status, and preparing its volume.</summary>
 internal sealed partial class PodNode
 {
-    private const string FoundingFile = ".founding";
     private const int MaxMistakesShown = 20;
 
     private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(1);
@@ -38,8 +36,9 @@ internal sealed partial class PodNode
     private volatile bool _isAdmitted;
     private volatile KafkaBroker? _broker;
     private volatile DeclarationLoop? _declarations;
+    private volatile ResizingLoop? _resizing;
     private volatile string? _refusal;
-    private long _founding;
+    private volatile StrongBox<long>? _founding;
 
     /// <exception cref="BrokerStartException">This is no pod of the chart, or its files cannot be read.</exception>
     public PodNode(PodFiles files, Func<string, string?> variable, TimeProvider time)
@@ -61,7 +60,7 @@ internal sealed partial class PodNode
             files.RememberSecrets(_release);
             bool repeatsRestore = _release.Restore && File.Exists(Path.Combine(files.Data, DirectoryContents.RestoreFile));
             _hasData = !repeatsRestore && HoldsData(files.Data);
-            _founding = _hasData ? ReadFounding(files.Data) : 0;
+            _founding = _hasData && Founding.Read() is { } founding ? new StrongBox<long>(founding) : null;
 
             // These files outlast a restart of the container.
             File.Delete(files.StopRequest);
@@ -79,7 +78,9 @@ internal sealed partial class PodNode
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static PodNode OfThisProcess() => new(new PodFiles(), Environment.GetEnvironmentVariable, TimeProvider.System);
 
-    private PodStatus Volume => new(_id, _release.ClusterId) { HasData = _hasData, Founding = Volatile.Read(ref _founding) };
+    private PodStatus Volume => new(_id, _release.ClusterId) { HasData = _hasData, Founding = _founding?.Value };
+
+    private VolumeFounding Founding => new(_files.Data);
 
     /// <summary>Thread-safe.</summary>
     public string Status(string? whyNotCaughtUp) => (Volume with
@@ -88,10 +89,12 @@ internal sealed partial class PodNode
         UptimeMs = (long)_time.GetElapsedTime(_startedAt).TotalMilliseconds,
         IsTerminating = File.Exists(_files.StopRequest),
         ClaimsStop = File.Exists(_files.StopClaim),
+        Volumes = _files.LogDirectories.Count(),
         IsAdmitted = _isAdmitted,
         HasQuorum = _broker?.Quorum.CommittedVoters > 0,
         ReleaseHash = File.Exists(_files.ReleaseFile) ? Release.HashOf(_files.ReadReleaseText()) : null,
         AppliedHash = _declarations?.Applied.Hash,
+        FinishedHash = _resizing?.FinishedHash,
         Mistakes = _declarations?.Applied.Mistakes is [_, ..] mistakes ? Describe(mistakes) : null,
         Error = _refusal ?? whyNotCaughtUp,
     }).ToJson();
@@ -101,10 +104,14 @@ internal sealed partial class PodNode
     {
         _broker = broker;
         _declarations = new DeclarationLoop(broker, _id, _files, options);
+        _resizing = new ResizingLoop(broker, _id, _files, options);
     }
 
     /// <summary>Applies the declarations, if the node has started and that is its turn.</summary>
     public Task DeclareAsync(CancellationToken cancellation) => _declarations?.StepAsync(cancellation) ?? Task.CompletedTask;
+
+    /// <summary>Fits the cluster to the release's size, on the same conditions.</summary>
+    public Task ResizeAsync(CancellationToken cancellation) => _resizing?.StepAsync(cancellation) ?? Task.CompletedTask;
 
     /// <summary>Why the node has to stop, so that its next start can deal with it. Null if it need not.</summary>
     public async Task<string?> WhyRestartAsync(CancellationToken cancellation) => new PodRecovery(_files).IsRequested
@@ -119,6 +126,7 @@ internal sealed partial class PodNode
         options = wish?.ApplyTo(options) ?? options;
         if (_hasData)
         {
+            KeepFounding(options);
             RecoverIfRequested(options);
             await AwaitAdmissionAsync(options, cancellation);
             return options;
@@ -151,29 +159,38 @@ internal sealed partial class PodNode
         || DirectoryContents.Read(FileDisk.Instance, directory, null).HasOtherData
         || QuorumDirectory.Read(FileDisk.Instance, directory) is { HasRecords: true };
 
-    private static long ReadFounding(string directory)
-    {
-        string path = Path.Combine(directory, FoundingFile);
-        if (!File.Exists(path))
-        {
-            return 0;
-        }
-
-        return long.TryParse(File.ReadAllText(path), CultureInfo.InvariantCulture, out long founding)
-            ? founding
-            : throw new InvalidDataException($"{path} is damaged. Copy it from another pod of this cluster.");
-    }
-
     /// <summary>The page needs no login, so it names topics only if everybody may list them.</summary>
     private string Describe(string[] mistakes) => _release.Auth
         ? $"There are {mistakes.Length}, and the log of {_release.PodOf(_id)} names them."
         : string.Join(' ', mistakes.Take(MaxMistakesShown));
 
-    private void RecordFounding(long founding)
+    private void KeepFounding(BrokerOptions options)
     {
-        FileDisk.Instance.EnsureDirectory(_files.Data);
-        FileDisk.Instance.ReplaceFile(Path.Combine(_files.Data, FoundingFile), founding.ToString(CultureInfo.InvariantCulture));
-        Volatile.Write(ref _founding, founding);
+        try
+        {
+            if (_founding is not null && !Founding.IsKept)
+            {
+                Founding.Keep(_founding.Value);
+            }
+        }
+        catch (IOException failure)
+        {
+            // A node with a full volume has to start.
+            LogFoundingNotKept(options.Logging.CreateLogger<PodNode>(), failure.Message);
+        }
+    }
+
+    /// <summary>A restored cluster has a new id, and the founding that its metadata brings along.</summary>
+    private void ChooseFounding(FirstStep step, PodStatus[] others)
+    {
+        long? founding = others.Where(static other => other.HasData == true).Max(static other => other.Founding);
+        if (step == FirstStep.Create && !_release.Restore)
+        {
+            founding = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        }
+
+        Founding.Keep(founding);
+        _founding = founding is null ? null : new StrongBox<long>(founding.Value);
     }
 
     private Task<PodStatus[]> AskControllersAsync(CancellationToken cancellation) =>
@@ -231,8 +248,7 @@ internal sealed partial class PodNode
 
             if (step != FirstStep.Wait)
             {
-                long joined = others.Where(static other => other.HasData == true).Max(static other => other.Founding) ?? 0;
-                RecordFounding(step == FirstStep.Join ? joined : _time.GetUtcNow().ToUnixTimeMilliseconds());
+                ChooseFounding(step, others);
                 return step;
             }
 
@@ -253,19 +269,27 @@ internal sealed partial class PodNode
         }
 
         var random = new Random(~options.Seed);
-        var features = new InitialFeatures(null, [], isDynamic: true);
+        List<VersionedRecord> records = [.. new InitialFeatures(null, [], isDynamic: true).Records];
+        if (_founding is { } founding)
+        {
+            records.Add(VolumeFounding.RecordOf(founding.Value));
+        }
+
         new StorageFormatter(new StorageContext(options.Time, random), random).Format(new FormatOptions
         {
             LogDirectories = [_files.Data],
             ClusterId = _release.ClusterId,
             NodeId = _id,
-            BootstrapRecords = [.. features.Records.Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
+            BootstrapRecords = [.. records.Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record))],
             InitialVoters = step == FirstStep.Create ? InitialControllers.Standalone(options.Configuration, random) : null,
         });
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "This node does not start, because {Reason}")]
     private static partial void LogRefused(ILogger logger, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The next start has to read the founding from the metadata again: {Reason}")]
+    private static partial void LogFoundingNotKept(ILogger logger, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Outcome}")]
     private static partial void LogRecovery(ILogger logger, string outcome);

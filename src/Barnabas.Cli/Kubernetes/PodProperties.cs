@@ -25,7 +25,7 @@ internal static class PodProperties
             (true, false) => "broker",
             _ => "controller",
         };
-        properties["log.dirs"] = files.Data;
+        properties["log.dirs"] = string.Join(',', files.LogDirectories);
         properties["controller.quorum.auto.join.enable"] = Release.IsController(id) ? "true" : "false";
         properties["barnabas.balancer.mode"] = "auto";
 

@@ -6,7 +6,7 @@ namespace Barnabas.Cli.Kubernetes;
 /// <summary>The background work of a pod's node. It begins before the node has found its quorum, and ends with the disposal.</summary>
 internal sealed partial class PodWatch : IAsyncDisposable
 {
-    private static readonly TimeSpan DeclarationInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReleaseInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestartInterval = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource _ending;
@@ -22,7 +22,10 @@ internal sealed partial class PodWatch : IAsyncDisposable
         _ending = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
         _time = options.Time;
         _logger = options.Logging.CreateLogger<PodWatch>();
-        _loops = Task.WhenAll(RepeatAsync(DeclarationInterval, pod.DeclareAsync), RepeatAsync(RestartInterval, RestartIfDueAsync));
+        _loops = Task.WhenAll(
+            RepeatAsync(ReleaseInterval, pod.DeclareAsync),
+            RepeatAsync(ReleaseInterval, pod.ResizeAsync),
+            RepeatAsync(RestartInterval, RestartIfDueAsync));
 
         async Task RestartIfDueAsync(CancellationToken cancellation)
         {

@@ -23,11 +23,15 @@ internal sealed record AppliedDeclarations
 
     public OwnedSetting[] Settings { get; set; } = [];
 
+    public OwnedSetting[] Quotas { get; set; } = [];
+
     /// <summary>Those that did not exist before they were declared.</summary>
     public AclBinding[] Acls { get; set; } = [];
 
     /// <summary>The declarations that the cluster has refused, and why.</summary>
     public string[] Mistakes { get; set; } = [];
+
+    public static bool IsIn(IReadOnlyDictionary<string, string> clusterSettings) => PartsIn(clusterSettings).Any();
 
     /// <exception cref="InvalidDataException">Somebody has changed the settings that hold it.</exception>
     public static AppliedDeclarations Read(IReadOnlyDictionary<string, string> clusterSettings)
@@ -73,12 +77,12 @@ internal sealed record AppliedDeclarations
 }
 
 /// <summary>A setting that a release has declared.</summary>
-/// <param name="Topic">Empty for a cluster-wide setting.</param>
+/// <param name="Subject">A topic, or the entity of a quota. Empty for a cluster-wide setting.</param>
 /// <param name="Key">The setting's name.</param>
 /// <param name="Before">Its value before it was declared; null if it had none.</param>
 /// <param name="Value">The declared value.</param>
 /// <param name="Replaced">What was declared before that, which stays if the change fails.</param>
-internal sealed record OwnedSetting(string Topic, string Key, string? Before, string Value, string? Replaced)
+internal sealed record OwnedSetting(string Subject, string Key, string? Before, string Value, string? Replaced)
 {
     /// <summary>Any other value was set by hand.</summary>
     public bool Explains(string? present) => present is not null && (present == Value || present == Replaced);

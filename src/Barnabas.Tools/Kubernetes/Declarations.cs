@@ -13,8 +13,8 @@ using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
 namespace Barnabas.Tools.Kubernetes;
 
 /// <summary>
-/// One attempt to give a cluster the topics, settings, ACLs and users of a release. It deletes no topic or user. A declaration
-/// that fails holds up no other. Used once.
+/// One attempt to give a cluster the topics, settings, quotas, ACLs and users of a release. It deletes no topic or user.
+/// A declaration that fails holds up no other. Used once.
 /// </summary>
 /// <param name="admin">A super user's client.</param>
 /// <param name="image">The cluster before the attempt.</param>
@@ -56,26 +56,38 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     {
         AppliedDeclarations before = AppliedDeclarations.Read(_stored);
         SettingsPlan plan = PlanSettings(before.Settings, topicDefaults ?? []);
+        SettingsPlan quotas = QuotaPlan.Of(image, before.Quotas, release.Quotas);
         string? uselessDenial = FindUselessDenial(release);
         AclBinding[] declared = uselessDenial is null ? [.. release.Acls.SelectMany(static acl => acl.ToBindings()).Distinct()] : before.Acls;
         AclBinding[] missing = uselessDenial is null ? await FindMissingAsync(declared).ConfigureAwait(false) : [];
 
         // Without a record, the hook of 0.4.0 may have added the declared rules.
-        AclBinding[] added = before is { Hash: null, Settings: [], Acls: [] } ? declared : missing;
+        AclBinding[] added = AppliedDeclarations.IsIn(_stored) ? missing : declared;
 
         // Recorded first, because afterwards nothing would tell these from what was made by hand, or a rollback from no change.
-        var owned = new AppliedDeclarations { Settings = [.. plan.Declared, .. plan.Withdrawn], Acls = [.. before.Acls.Union(added)] };
-        if (before.Hash is not null || !owned.Settings.ToHashSet().IsSubsetOf(before.Settings) || owned.Acls.Length > before.Acls.Length)
+        var owned = new AppliedDeclarations
+        {
+            Settings = [.. plan.Declared, .. plan.Withdrawn],
+            Quotas = [.. quotas.Declared, .. quotas.Withdrawn],
+            Acls = [.. before.Acls.Union(added)],
+        };
+        bool ownsMore = owned.Settings.Except(before.Settings).Any() || owned.Quotas.Except(before.Quotas).Any()
+            || owned.Acls.Length > before.Acls.Length;
+        if (before.Hash is not null || ownsMore)
         {
             await RecordAsync(owned).ConfigureAwait(false);
         }
 
-        plan.Abandoned.ForEach(one => Tell($"{one.Topic} is no longer declared, and keeps {one.Key}={one.Value}."));
-        plan.Withdrawn.ForEach(one => Tell($"{one.Key} of {SubjectOf(one.Topic)} returns to {one.Before ?? "its default"}."));
+        plan.Abandoned.ForEach(one => Tell($"{one.Subject} is no longer declared, and keeps {one.Key}={one.Value}."));
+        foreach (OwnedSetting one in plan.Withdrawn.Concat(quotas.Withdrawn))
+        {
+            Tell($"{one.Key} of {SubjectOf(one.Subject)} returns to {one.Before ?? "its default"}.");
+        }
 
         // Settings come first, because they may be what makes room on the disks.
         HashSet<string> unchanged = await ChangeSettingsAsync(plan).ConfigureAwait(false);
         await CreateAndGrowTopicsAsync().ConfigureAwait(false);
+        HashSet<string> unchangedQuotas = await ChangeQuotasAsync(quotas).ConfigureAwait(false);
         bool hasAcls = uselessDenial is null
             && await TryAsync("The ACLs", () => ChangeAclsAsync(missing, [.. before.Acls.Except(declared)])).ConfigureAwait(false);
         if (hasAcls)
@@ -94,7 +106,8 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
             {
                 Hash = hash,
                 IsRollingOut = topicDefaults is not null,
-                Settings = [.. plan.Declared, .. plan.Withdrawn.Where(setting => unchanged.Contains(setting.Topic))],
+                Settings = [.. plan.Declared, .. plan.Withdrawn.Where(setting => unchanged.Contains(setting.Subject))],
+                Quotas = [.. quotas.Declared, .. quotas.Withdrawn.Where(quota => unchangedQuotas.Contains(quota.Subject))],
                 Acls = hasAcls ? [.. owned.Acls.Intersect(declared)] : owned.Acls,
                 Mistakes = [.. Mistakes],
             }).ConfigureAwait(false);
@@ -143,7 +156,7 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     {
         // A cluster-wide setting that was made by hand has always overridden the nodes' own.
         Dictionary<string, string> cluster = topicDefaults
-            .Where(pair => !_stored.ContainsKey(pair.Key) || owned.Any(one => one.Topic == SettingsPlan.Cluster && one.Key == pair.Key))
+            .Where(pair => !_stored.ContainsKey(pair.Key) || owned.Any(one => one.Subject == SettingsPlan.Cluster && one.Key == pair.Key))
             .ToDictionary();
 
         // A cluster stores the minimum that it was created with. While it grows, the minimum has to wait for the new replicas.
@@ -161,8 +174,36 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         var declared = release.Topics.ToDictionary(static topic => topic.Name, static topic => Release.AsText(topic.Config ?? []));
         declared[SettingsPlan.Cluster] = cluster;
         OwnedSetting[] current = Array.ConvertAll(
-            owned, one => one is { Topic: SettingsPlan.Cluster, Key: ReplicaRules.MinIsr } ? one with { Before = minimum } : one);
-        return new SettingsPlan(image, current, declared);
+            owned, one => one is { Subject: SettingsPlan.Cluster, Key: ReplicaRules.MinIsr } ? one with { Before = minimum } : one);
+        return new SettingsPlan(SettingsOf, current, declared);
+    }
+
+    private IReadOnlyDictionary<string, string>? SettingsOf(string topic)
+    {
+        if (topic == SettingsPlan.Cluster)
+        {
+            return ClusterSettingsOf(image);
+        }
+
+        return image.Topics.Find(topic) is null ? null : image.Configurations.OfTopic(topic);
+    }
+
+    /// <returns>The entities whose changes have failed.</returns>
+    private async Task<HashSet<string>> ChangeQuotasAsync(SettingsPlan plan)
+    {
+        HashSet<string> unchanged = [];
+        var access = new AccessChanges(admin, cancellation);
+        foreach (var (entity, values) in plan.Changes)
+        {
+            Task ChangeAsync() => access.AlterQuotasAsync(
+                QuotaPlan.EntityOf(entity), QuotaPlan.AsNumbers(values), QuotaPlan.Default, mistake => Tell($"Check the quota of {entity}. {mistake}"));
+            if (!await TryAsync($"The quota of {entity}", ChangeAsync).ConfigureAwait(false))
+            {
+                unchanged.Add(entity);
+            }
+        }
+
+        return unchanged;
     }
 
     /// <returns>The topics whose changes have failed.</returns>

@@ -6,12 +6,15 @@ using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Kubernetes;
 
-/// <summary>The hook after an installation, an upgrade or a rollback.</summary>
+/// <summary>The hook after an installation, an upgrade or a rollback. It passes on a sick cluster.</summary>
 internal sealed class FinishTool : Tool
 {
+    /// <summary>Longer than a kubelet takes to update a ConfigMap, and shorter than Helm's timeout.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
+
     internal override string Name => "finish";
 
-    internal override string Summary => "Waits for all pods, unregisters removed nodes, and reports the declarations that were refused.";
+    internal override string Summary => "Waits up to two minutes for the declarations, and reports those that were refused.";
 
     internal override string[] Examples => [""];
 
@@ -19,104 +22,51 @@ internal sealed class FinishTool : Tool
 
     internal override async Task<int> RunAsync(Invocation run)
     {
-        var files = new PodFiles();
-        string text = files.ReadReleaseText();
+        var hook = new HookRun(run);
+        string text = hook.Files.ReadReleaseText();
         var release = Release.Parse(text);
+        string hash = Release.HashOf(text);
         Declarations.Check(release);
-        var hook = new HookRun(run) { Check = RequireSameRelease };
-        await AwaitPodsAsync(hook, release).ConfigureAwait(false);
-
-        await using var work = new BalanceRun(run, hook.OptionsOf(release));
-        var resizing = new Resizing(hook, work, release);
-        await hook.RetryAsync(resizing.FinishAsync).ConfigureAwait(false);
-        string? mistakes = await AwaitDeclarationsAsync(hook, release, Release.HashOf(text)).ConfigureAwait(false);
-        await hook.RetryAsync(resizing.SpreadAsync).ConfigureAwait(false);
-        if (mistakes is not null)
+        if (release.Upgrade == 0)
         {
-            throw new ToolException($"All other declarations are applied, but the cluster has refused these. {mistakes}");
+            // The chart of 0.4.0 promises that Helm waits for everything.
+            return await new WaitTool().RunAsync(run).ConfigureAwait(false);
         }
 
-        hook.Tell("The cluster is as the values describe it.");
+        long began = run.Context.Time.GetTimestamp();
+        while (run.Context.Time.GetElapsedTime(began) < MaxWait && hook.Files.ReadReleaseText() == text)
+        {
+            PodStatus[] pods = await hook.AskAsync(release, Rollout.IdsOf(release)).ConfigureAwait(false);
+            if (Array.Find(pods, pod => pod.AppliedHash == hash) is { } witness)
+            {
+                WaitTool.RequireNoMistakes(witness);
+                hook.Tell("The declarations are applied.");
+                return 0;
+            }
+
+            if (Rollout.MayAwaitDeparted(release, pods) && !pods.Any(static pod => pod.FollowsRelease))
+            {
+                await ReplaceDepartedAsync(hook, release, pods).ConfigureAwait(false);
+            }
+
+            await hook.WaitAsync(Rollout.WhyUnfinished(release, pods) ?? "The declarations are not applied yet").ConfigureAwait(false);
+        }
+
+        hook.Tell("The nodes apply the declarations as soon as they can. Their logs say what they wait for.");
         return 0;
-
-        // The Job goes on after Helm has timed out.
-        void RequireSameRelease()
-        {
-            if (files.ReadReleaseText() != text)
-            {
-                throw new ToolException("Stopped, because a later upgrade has changed the release.");
-            }
-        }
     }
 
-    /// <returns>The mistakes in the declarations, or null.</returns>
-    private static async Task<string?> AwaitDeclarationsAsync(HookRun hook, Release release, string hash)
+    /// <summary>If all pods are to stop at once, none of them learns which nodes the release has removed.</summary>
+    private static async Task ReplaceDepartedAsync(HookRun hook, Release release, PodStatus[] pods)
     {
-        while (true)
+        try
         {
-            PodStatus[] pods = await hook.AskAsync(release, release.NodeIds).ConfigureAwait(false);
-            if (pods.All(pod => pod.AppliedHash == hash))
-            {
-                return pods[0].Mistakes;
-            }
-
-            await hook.WaitAsync("The declarations are not applied yet. The log of the active controller says why").ConfigureAwait(false);
+            await using var work = new BalanceRun(hook.Run, hook.OptionsOf(release));
+            await new Resizing(work, release) { Tell = hook.Tell }.ReplaceDepartedAsync(pods).ConfigureAwait(false);
         }
-    }
-
-    private static async Task AwaitPodsAsync(HookRun hook, Release release)
-    {
-        var ids = release.NodeIds.Union(Enumerable.Range(0, Release.MaxControllers));
-        while (true)
+        catch (Exception failure) when (failure is KafkaException or OperationException)
         {
-            PodStatus[] pods = await hook.AskAsync(release, ids).ConfigureAwait(false);
-            if (WhyUnfinished(release, pods) is not { } reason)
-            {
-                return;
-            }
-
-            bool areAllUp = pods.All(pod => pod.Error is null || !release.NodeIds.Contains(pod.Id));
-            if (areAllUp && pods.Any(static pod => pod.ClaimsStop))
-            {
-                try
-                {
-                    await using var work = new BalanceRun(hook.Run, hook.OptionsOf(release));
-                    await new Resizing(hook, work, release).ReplaceDepartedAsync(pods).ConfigureAwait(false);
-                }
-                catch (Exception failure) when (failure is KafkaException or OperationException)
-                {
-                    reason = failure.Message;
-                }
-            }
-
-            await hook.WaitAsync(reason).ConfigureAwait(false);
+            hook.Tell(failure.Message);
         }
-    }
-
-    private static string? WhyUnfinished(Release release, PodStatus[] pods)
-    {
-        // Kubernetes replaces no further pod before the first is ready, and an empty volume waits for all others.
-        string[] silent = [.. pods.Where(pod => release.NodeIds.Contains(pod.Id) && pod.HasData is null).Select(pod => release.PodOf(pod.Id))];
-        if (silent.Length > 0 && pods.Any(static pod => pod.HasData == false) && !pods.Any(static pod => pod.HasData == true))
-        {
-            return "No cluster can be created before all pods run. If some keep the image or the settings of an earlier attempt, run "
-                + $"kubectl delete pod --namespace {release.Namespace} {string.Join(' ', silent)}";
-        }
-
-        foreach (PodStatus pod in pods.OrderBy(static pod => pod.Error is null))
-        {
-            string? reason = pod switch
-            {
-                _ when !release.NodeIds.Contains(pod.Id) => pod.HasData is null ? null : "it has not stopped yet",
-                _ when pod.IsTerminating || pod.Revision != release.Revision => pod.Error ?? "it has not restarted yet",
-                _ => pod.Error,
-            };
-            if (reason is not null)
-            {
-                return $"{release.PodOf(pod.Id)}: {reason}";
-            }
-        }
-
-        return null;
     }
 }

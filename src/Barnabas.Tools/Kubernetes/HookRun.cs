@@ -1,5 +1,6 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Running;
@@ -7,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Tools.Kubernetes;
 
-/// <summary>A hook's connection, log and retries. Hooks wait without a limit, because Helm has one. Owned by one run.</summary>
+/// <summary>A hook's connection, log and retries. Retries have no limit, because Helm has one. Owned by one run.</summary>
 internal sealed class HookRun(Invocation run)
 {
     private const int CallTimeoutMs = 15_000;
@@ -19,9 +20,6 @@ internal sealed class HookRun(Invocation run)
     public Invocation Run => run;
 
     public PodFiles Files { get; } = new();
-
-    /// <summary>Called after every wait. It throws if the hook must not go on.</summary>
-    public Action? Check { get; init; }
 
     public static AdminOptions OptionsOf(PodFiles files, Release release, ILoggerFactory logging, TimeProvider time) =>
         AdminOptions.FromProperties(files.ClientProperties(release), logging) with
@@ -40,7 +38,7 @@ internal sealed class HookRun(Invocation run)
         if (line != _lastLine)
         {
             _lastLine = line;
-            run.Results.Tell(line);
+            run.Results.Tell(PrintableText.Line(line));
             run.Out.Flush();
         }
     }
@@ -49,7 +47,6 @@ internal sealed class HookRun(Invocation run)
     {
         Tell($"Waiting: {reason.TrimEnd('.')}.");
         await Task.Delay(Backoff, run.Context.Time, run.Cancellation).ConfigureAwait(false);
-        Check?.Invoke();
     }
 
     public async Task RetryAsync(Func<Task> step)

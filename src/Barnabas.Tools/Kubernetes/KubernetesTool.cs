@@ -16,8 +16,9 @@ internal sealed class KubernetesTool(Func<Release, PodFiles, string?> findError)
 
     internal override IEnumerable<Option> Options => [];
 
-    internal override IEnumerable<Tool> Subtools => [new PrepareTool(findError), new FinishTool(), new PreStopTool(), new RoundTripTool()];
+    internal override IEnumerable<Tool> Subtools =>
+        [new PrepareTool(findError), new FinishTool(), new WaitTool(), new PreStopTool(), new RoundTripTool()];
 
     internal override Task<int> RunAsync(Invocation run) =>
-        throw new UsageException("A command is missing: prepare, finish, pre-stop or test.");
+        throw new UsageException("A command is missing: prepare, finish, wait, pre-stop or test.");
 }

@@ -22,8 +22,13 @@ internal sealed class PodFiles(string root = "")
 
     public string Authority => $"{root}/etc/barnabas/tls/ca.crt";
 
-    /// <summary>Below the volume's root, whose lost+found Apache Kafka would refuse.</summary>
-    public string Data => $"{root}/var/lib/kafka/data/logs";
+    /// <summary>The first log directory, which also has the metadata.</summary>
+    public string Data => LogDirectoryOf(0);
+
+    /// <summary>One on each mounted volume. The release may already have more than a pod that has yet to be replaced.</summary>
+    public IEnumerable<string> LogDirectories => Enumerable.Range(1, int.MaxValue).Select(LogDirectoryOf)
+        .TakeWhile(static path => Directory.Exists(Path.GetDirectoryName(path)))
+        .Prepend(Data);
 
     /// <summary>Exists once Kubernetes has asked this pod to stop.</summary>
     public string StopRequest => $"{root}/tmp/barnabas-stop-request";
@@ -34,6 +39,8 @@ internal sealed class PodFiles(string root = "")
     private string UsersDirectory => $"{root}/etc/barnabas/users";
 
     private string FirstAuthority => $"{root}/tmp/barnabas-first-ca.crt";
+
+    public static string VolumeName(int index) => index == 0 ? "data" : $"data-{index}";
 
     /// <summary>A node keeps its password and its certificate's authority until it restarts, whatever happens to the Secrets.</summary>
     public void RememberSecrets(Release release)
@@ -103,6 +110,9 @@ internal sealed class PodFiles(string root = "")
 
         return properties;
     }
+
+    /// <summary>Below the volume's root, whose lost+found Apache Kafka would refuse.</summary>
+    private string LogDirectoryOf(int volume) => $"{root}/var/lib/kafka/{VolumeName(volume)}/logs";
 
     private static string Read(string path, string advice)
     {

@@ -27,8 +27,13 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
 
     public bool ClaimsStop { get; init; }
 
-    /// <summary>When the volume's cluster was founded, in ms; 0 if 0.4.0 founded it. Null, like the next fields, from a node of 0.4.0.</summary>
+    /// <summary>
+    /// When the volume's cluster was founded, in ms; 0 if 0.4.0 founded it. Null if the node does not know yet and, like the next
+    /// fields, from a node of 0.4.0.
+    /// </summary>
     public long? Founding { get; init; }
+
+    public int? Volumes { get; init; }
 
     /// <summary>Whether the node has found no pod with a later founding, and goes on to start.</summary>
     public bool IsAdmitted { get; init; }
@@ -44,6 +49,13 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
 
     /// <summary>Why the cluster has refused some of those.</summary>
     public string? Mistakes { get; init; }
+
+    /// <summary>The hash of the release to whose size the cluster has been fitted.</summary>
+    public string? FinishedHash { get; init; }
+
+    /// <summary>False for a node of 0.4.0, and for a pod that is to stop, whose files the kubelet no longer updates.</summary>
+    [JsonIgnore]
+    public bool FollowsRelease => ReleaseHash is not null && !IsTerminating;
 
     /// <summary>Whether DNS has denied the pod's name, or the pod has refused the connection. A timeout says neither.</summary>
     [JsonIgnore]

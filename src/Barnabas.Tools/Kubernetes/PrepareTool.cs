@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Barnabas.Client.Errors;
+using Barnabas.Metadata.Balancing;
+using Barnabas.Operations;
 using Barnabas.Tools.Balancing;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
@@ -50,39 +52,48 @@ internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : 
             throw new ToolException($"The nodes would not start, so nothing was changed: {invalid}");
         }
 
-        bool shrinks = present.NodeIds.Except(next.NodeIds).Any();
-        if (!shrinks && await WhySilentAsync(hook, present).ConfigureAwait(false) is { } error)
+        // The pods' own numbers, because an upgrade that Kubernetes has refused leaves another in the release.
+        PodStatus[] pods = await hook.AskAsync(present, present.NodeIds).ConfigureAwait(false);
+        if (Array.Find(pods, pod => pod.Volumes > next.Volumes) is { } larger)
+        {
+            throw new ToolException(
+                $"{present.PodOf(larger.Id)} has {larger.Volumes} volumes, and a lower storage.volumes would drop replicas, so nothing was changed.");
+        }
+
+        if (present.NodeIds.Except(next.NodeIds).Any())
+        {
+            await ShrinkAsync(hook, present, next, pods).ConfigureAwait(false);
+        }
+        else if (await TryReachAsync(hook, present).ConfigureAwait(false) is { } error)
         {
             // The upgrade may be the repair.
             hook.Tell($"No node is removed, so the upgrade goes on although the cluster does not respond: {error}");
             return 0;
         }
 
-        await using var work = new BalanceRun(run, hook.OptionsOf(present));
-        var resizing = new Resizing(hook, work, next);
-        await hook.RetryAsync(shrinks ? resizing.PrepareAsync : () => PrepareIfHealthyAsync(hook, present, resizing)).ConfigureAwait(false);
         hook.Tell("The cluster is ready for the upgrade.");
         return 0;
     }
 
-    /// <summary>Undoes what an abandoned upgrade has left. That must not hold up one that repairs the cluster.</summary>
-    private static async Task PrepareIfHealthyAsync(HookRun hook, Release present, Resizing resizing)
+    private static async Task ShrinkAsync(HookRun hook, Release present, Release next, PodStatus[] pods)
     {
-        if (Array.Find(await hook.AskAsync(present, present.NodeIds).ConfigureAwait(false), static pod => pod.Error is not null) is { } sick)
-        {
-            hook.Tell($"No node is removed, so the upgrade goes on although {present.PodOf(sick.Id)} is not ready: {sick.Error}");
-            return;
-        }
-
-        await resizing.PrepareAsync().ConfigureAwait(false);
+        // After two upgrades in quick succession, the nodes may still have the release before the present one.
+        string[] mounted = [Release.HashOf(hook.Files.ReadReleaseText()), .. pods.Select(static pod => pod.ReleaseHash).OfType<string>()];
+        await using var work = new BalanceRun(hook.Run, hook.OptionsOf(present));
+        var resizing = new Resizing(work, next) { Tell = hook.Tell };
+        await hook.RetryAsync(() => resizing.PrepareAsync(mounted)).ConfigureAwait(false);
     }
 
-    private static async Task<string?> WhySilentAsync(HookRun hook, Release present)
+    /// <summary>Tries the Secrets, and lets the nodes undo what an abandoned upgrade has left.</summary>
+    /// <returns>Why the cluster does not respond, or null.</returns>
+    private static async Task<string?> TryReachAsync(HookRun hook, Release present)
     {
         try
         {
             await using var work = new BalanceRun(hook.Run, hook.OptionsOf(present));
             await work.Admin.DescribeMetadataQuorumAsync(null, hook.Run.Cancellation).ConfigureAwait(false);
+            ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
+            await work.ChangeAsync(new SettingChanges().Unmark(ReleaseMarks.Superseded, cluster)).ConfigureAwait(false);
             return null;
         }
         catch (KafkaAuthenticationException failure) when (present.NodeIds.Length > 1)
@@ -91,7 +102,7 @@ internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : 
                 $"A restarted node could not reach the others with these Secrets, so nothing was changed: {failure.Message} "
                 + $"Restore the authority and the password of '{PodFiles.NodeUser}', or uninstall and install again: the volumes are kept.");
         }
-        catch (KafkaException failure)
+        catch (Exception failure) when (failure is KafkaException or OperationException)
         {
             return failure.Message;
         }

@@ -35,6 +35,9 @@ internal sealed partial record Release
     /// <summary>The number of nodes that are only brokers.</summary>
     public int Brokers { get; set; }
 
+    /// <summary>Of each broker.</summary>
+    public int Volumes { get; set; } = 1;
+
     public int RestartGapSeconds { get; set; }
 
     public bool Dedicated { get; set; }
@@ -66,6 +69,8 @@ internal sealed partial record Release
     public DeclaredTopic[] Topics { get; set; } = [];
 
     public DeclaredAcl[] Acls { get; set; } = [];
+
+    public DeclaredQuota[] Quotas { get; set; } = [];
 
     public int[] NodeIds => [.. Enumerable.Range(0, Controllers), .. Enumerable.Range(FirstBrokerId, Brokers)];
 
@@ -106,6 +111,10 @@ internal sealed partial record Release
     public bool IsBroker(int id) => !Dedicated || !IsController(id);
 
     public string PodOf(int id) => IsController(id) ? $"{Name}-node-{id}" : $"{Name}-broker-{id - FirstBrokerId}";
+
+    /// <summary>As kubectl names them.</summary>
+    public IEnumerable<string> ClaimsOf(int id) =>
+        Enumerable.Range(0, IsBroker(id) ? Volumes : 1).Select(index => $"pvc/{PodFiles.VolumeName(index)}-{PodOf(id)}");
 
     public string HostOf(int id) => $"{PodOf(id)}.{Name}-pods.{Namespace}.svc.{ClusterDomain}";
 

@@ -6,17 +6,16 @@ using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
 using Barnabas.Operations.Balancing;
 using Barnabas.Protocol.Errors;
-using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Running;
 using static Barnabas.Metadata.Balancing.SettingChanges;
 
 namespace Barnabas.Tools.Kubernetes;
 
 /// <summary>
-/// Fits voters, brokers and replicas to the size of a release. Every step starts from the cluster's state, so the next hook
-/// continues the work of one that was interrupted. Owned by one run.
+/// Fits voters, brokers and replicas to the size of a release. Every step starts from the cluster's state, so it continues
+/// work that was interrupted. Owned by one attempt of a hook or a node.
 /// </summary>
-internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
+internal sealed class Resizing(BalanceWork work, Release release)
 {
     /// <summary>
     /// Followed by 1 or 2, a cluster-wide setting which records that topics could not have more replicas. The number is in
@@ -24,28 +23,33 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
     /// </summary>
     private const string SmallMark = "barnabas.kubernetes.replicas.";
 
-    private CancellationToken Cancellation => hook.Run.Cancellation;
+    private const int BackoffMs = 1000;
+
+    /// <summary>Is told of each change, and of each wait.</summary>
+    public required Action<string> Tell { get; init; }
+
+    /// <summary>Called between the steps. It throws if the work must not go on.</summary>
+    public Action? Check { get; init; }
+
+    private CancellationToken Cancellation => work.Cancellation;
 
     /// <summary>The <see cref="Release.Replicas"/> that the topics were last fitted to.</summary>
     public static int ReplicasBefore<TValue>(IReadOnlyDictionary<string, TValue> clusterSettings) => Enumerable.Range(1, Release.SafeCount - 1)
         .FirstOrDefault(count => clusterSettings.ContainsKey($"{SmallMark}{count}"), Release.SafeCount);
 
     /// <summary>Before the pods change: takes replicas and votes from the nodes that will go.</summary>
-    public async Task PrepareAsync()
+    /// <param name="mounted">The hashes of the releases that the nodes may have until then.</param>
+    public async Task PrepareAsync(IEnumerable<string> mounted)
     {
+        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
+        RequireEnoughBrokers(cluster);
+        await work.ChangeAsync(ReleaseMarks.Replace(cluster, ReleaseMarks.Superseded, mounted)).ConfigureAwait(false);
         await DrainAsync().ConfigureAwait(false);
-        while (VoterSteps.ToAdd(await QuorumAsync().ConfigureAwait(false), release.Controllers) is { } node)
-        {
-            var endpoint = new QuorumEndpoint(Release.ControllerListener, release.HostOf(node.Id), Release.ControllerPort);
-            await work.Admin.AddRaftVoterAsync(node.Id, node.DirectoryId, [endpoint], null, Cancellation).ConfigureAwait(false);
-            hook.Tell($"Node {node.Id} is a voter again.");
-        }
-
-        await RemoveVotersAsync().ConfigureAwait(false);
+        await FitVotersAsync().ConfigureAwait(false);
     }
 
     /// <summary>
-    /// While the pods change: a removed node that restarted after the first hook may have left with a vote or replicas, and
+    /// While the pods change: a removed node that restarted after the hook may have left with a vote or replicas, and
     /// the pods that are to stop would wait for its return.
     /// </summary>
     public async Task ReplaceDepartedAsync(PodStatus[] pods)
@@ -62,19 +66,28 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
         }
     }
 
-    /// <summary>After the pods have changed: unregisters the nodes that are gone, and adds the replicas that now fit.</summary>
-    public async Task FinishAsync()
+    /// <summary>
+    /// After the pods have changed: unregisters the nodes that are gone, and adds the replicas that now fit. Returns early if it
+    /// is too soon for that, so that the caller looks at the pods again.
+    /// </summary>
+    /// <param name="hash">Is marked as finished at the end.</param>
+    /// <param name="uptimeMs">Of the broker that has started last.</param>
+    public async Task FinishAsync(string hash, long uptimeMs)
     {
-        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
-        while (Array.FindAll(Leaving(cluster), cluster.IsUp) is [int running, ..])
+        if (IsTooEarly(await work.ReadAsync().ConfigureAwait(false)))
         {
-            await hook.WaitAsync($"Broker {running} has not stopped yet").ConfigureAwait(false);
-            cluster = await work.ReadAsync().ConfigureAwait(false);
+            return;
         }
 
-        // A node that restarted between the two hooks may have a vote or replicas again.
-        await RemoveVotersAsync().ConfigureAwait(false);
+        // A removed node that restarted after the hook may have a vote or replicas again.
+        await FitVotersAsync().ConfigureAwait(false);
         await DrainAsync().ConfigureAwait(false);
+        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
+        if (IsTooEarly(cluster))
+        {
+            return;
+        }
+
         foreach (int id in Leaving(cluster))
         {
             await UnregisterAsync($"Broker {id}", work.Admin.UnregisterBrokerAsync(id, null, Cancellation)).ConfigureAwait(false);
@@ -86,22 +99,59 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
         }
 
         await ReplicateAsync().ConfigureAwait(false);
+        await SpreadAsync((release.RestartGapSeconds * 1000L) - uptimeMs).ConfigureAwait(false);
+        cluster = await work.ReadAsync().ConfigureAwait(false);
+        await ChangeAsync(ReleaseMarks.Replace(cluster, ReleaseMarks.Finished, hash)).ConfigureAwait(false);
+        Tell("The cluster has the size of the release.");
     }
 
-    /// <summary>Asks the brokers to even out now, not in ten minutes. Helm need not wait for the copying.</summary>
-    public async Task SpreadAsync()
+    /// <summary>Asks the brokers to even out now, not in ten minutes.</summary>
+    private async Task SpreadAsync(long notBeforeMs)
     {
         ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
         bool isOn = (cluster.Settings.GetValueOrDefault("barnabas.balancer.mode")
             ?? Release.AsText(release.Config).GetValueOrDefault("barnabas.balancer.mode")) is null or "auto";
         if (isOn && Planner.Plan(cluster, Goals.Of(cluster)).Moves.Count > 0)
         {
-            // Clients may still have the old address of a pod that would get leaders.
-            PodStatus[] pods = await hook.AskAsync(release, release.BrokerIds).ConfigureAwait(false);
-            await work.DelayAsync(Math.Max(0, (release.RestartGapSeconds * 1000L) - pods.Min(static pod => pod.UptimeMs))).ConfigureAwait(false);
+            while (work.ElapsedMs < notBeforeMs)
+            {
+                await WaitAsync("Clients may still have the old address of a pod that would get leaders").ConfigureAwait(false);
+            }
+
             await work.RequestAsync(cluster).ConfigureAwait(false);
-            hook.Tell("The brokers spread the replicas in the background. See 'barnabas balance --status'.");
+            Tell("The brokers spread the replicas in the background. See 'barnabas balance --status'.");
         }
+    }
+
+    private bool IsTooEarly(ClusterSnapshot cluster)
+    {
+        if (Array.FindAll(Leaving(cluster), cluster.IsUp) is [int running, ..])
+        {
+            Tell($"Waiting: Broker {running} has not stopped yet.");
+            return true;
+        }
+
+        // Our moves would take over from an operator's command.
+        if (cluster.Journal.OfType<CommandEntry>().Any() && cluster.Partitions.Values.Any(p => p.IsMoving && p.Replicas.All(cluster.IsUp)))
+        {
+            Tell("Waiting: A command is moving replicas.");
+            return true;
+        }
+
+        return false;
+    }
+
+    private async Task WaitAsync(string reason)
+    {
+        Tell($"Waiting: {reason}.");
+        await work.DelayAsync(BackoffMs).ConfigureAwait(false);
+        Check?.Invoke();
+    }
+
+    private Task ChangeAsync(SettingChanges changes)
+    {
+        Check?.Invoke();
+        return work.ChangeAsync(changes);
     }
 
     private int[] Leaving(ClusterSnapshot cluster) => [.. cluster.Brokers.Keys.Except(release.BrokerIds).OrderDescending()];
@@ -111,16 +161,24 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
 
     private Task<QuorumDescription> QuorumAsync() => work.Admin.DescribeMetadataQuorumAsync(null, Cancellation);
 
-    private async Task DrainAsync()
+    private void RequireEnoughBrokers(ClusterSnapshot cluster)
     {
-        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
-        int[] leaving = Leaving(cluster);
-        int staying = cluster.Brokers.Count - leaving.Length;
+        int staying = cluster.Brokers.Count - Leaving(cluster).Length;
         if (cluster.Partitions.Values.FirstOrDefault(p => (p.Target ?? p.Replicas).Length > staying) is { } wide)
         {
             throw new ToolException(
                 $"{wide.Name} has more replicas than the {BalanceText.Count(staying, "broker")} that would stay, so nothing was changed. "
                 + "Add brokers in an upgrade of their own, or lower the factor with 'barnabas topics --alter --replication-factor'.");
+        }
+    }
+
+    private async Task DrainAsync()
+    {
+        ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
+        int[] leaving = Leaving(cluster);
+        if (leaving.Length > 0)
+        {
+            RequireEnoughBrokers(cluster);
         }
 
         while (true)
@@ -133,7 +191,7 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
                 return;
             }
 
-            hook.Tell($"Draining broker {id}.");
+            Tell($"Draining broker {id}.");
             await MoveAsync(new Drain(id).GoalsIn(cluster)).ConfigureAwait(false);
             cluster = await work.ReadAsync().ConfigureAwait(false);
         }
@@ -147,13 +205,13 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
             bool leaves = leaving.Contains(broker.Id);
             var change = new SettingChanges().Add(
                 ConfigResource.Broker(broker.Id), Drain.Cordon, leaves ? Operation.Set : Operation.Delete, leaves ? "*" : null);
-            await work.ChangeAsync(change).ConfigureAwait(false);
+            await ChangeAsync(change).ConfigureAwait(false);
             while (!leaves && await IsCordonedAtControllerAsync(broker.Id).ConfigureAwait(false))
             {
-                await hook.WaitAsync($"The controller still has the cordon of broker {broker.Id}").ConfigureAwait(false);
+                await WaitAsync($"The controller still has the cordon of broker {broker.Id}").ConfigureAwait(false);
             }
 
-            hook.Tell(leaves ? $"Broker {broker.Id} gets no new replicas." : $"Broker {broker.Id} takes replicas again.");
+            Tell(leaves ? $"Broker {broker.Id} gets no new replicas." : $"Broker {broker.Id} takes replicas again.");
             cluster = await work.ReadAsync().ConfigureAwait(false);
         }
     }
@@ -169,17 +227,46 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
     private async Task MoveAsync(Goals goals)
     {
         ClusterSnapshot cluster = await work.MeasureAsync().ConfigureAwait(false);
-        PlanReport.Show(hook.Run, cluster, goals);
-        await work.ExecuteAsync(cluster, goals).ConfigureAwait(false);
+        BalancePlan plan = Planner.Plan(cluster, goals);
+        if (plan.IsImpossible)
+        {
+            throw new ToolException([BalanceText.Impossible, .. BalanceText.Few(plan.Refusals)]);
+        }
+
+        Check?.Invoke();
+        HashSet<string> told = [];
+        CommandEntry command = await work.BeginAsync(cluster, goals).ConfigureAwait(false);
+        await work.FinishAsync(command, goals, Show).ConfigureAwait(false);
+
+        void Show(Round round)
+        {
+            round.Events.ForEach(remark => Tell($"{remark}."));
+            HashSet<string> standing = [.. BalanceText.Few([.. round.Refusals, .. round.Waits])];
+            foreach (string line in standing.Except(told))
+            {
+                Tell(line);
+            }
+
+            told = standing;
+            Check?.Invoke();
+        }
     }
 
-    private async Task RemoveVotersAsync()
+    private async Task FitVotersAsync()
     {
+        while (VoterSteps.ToAdd(await QuorumAsync().ConfigureAwait(false), release.Controllers) is { } node)
+        {
+            Check?.Invoke();
+            var endpoint = new QuorumEndpoint(Release.ControllerListener, release.HostOf(node.Id), Release.ControllerPort);
+            await work.Admin.AddRaftVoterAsync(node.Id, node.DirectoryId, [endpoint], null, Cancellation).ConfigureAwait(false);
+            Tell($"Node {node.Id} is a voter again.");
+        }
+
         while (await QuorumAsync().ConfigureAwait(false) is var quorum && quorum.Voters.Any(voter => voter.Id >= release.Controllers))
         {
             if (VoterSteps.ToRemove(quorum, release.Controllers) is not { } leaving)
             {
-                await hook.WaitAsync("Too few of the controllers that stay are running and up to date").ConfigureAwait(false);
+                await WaitAsync("Too few of the controllers that stay are running and up to date").ConfigureAwait(false);
                 continue;
             }
 
@@ -190,7 +277,7 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
     private async Task RemoveAsync(QuorumReplica voter)
     {
         await work.Admin.RemoveRaftVoterAsync(voter.Id, voter.DirectoryId, null, Cancellation).ConfigureAwait(false);
-        hook.Tell($"Node {voter.Id} is no longer a voter.");
+        Tell($"Node {voter.Id} is no longer a voter.");
     }
 
     private async Task UnregisterAsync(string node, Task call)
@@ -198,7 +285,7 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
         try
         {
             await call.ConfigureAwait(false);
-            hook.Tell($"{node} is unregistered.");
+            Tell($"{node} is unregistered.");
         }
         catch (KafkaException failure) when (
             failure.Code is ErrorCode.BrokerIdNotRegistered or ErrorCode.ControllerIdNotRegistered or ErrorCode.UnsupportedVersion)
@@ -214,7 +301,7 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
         int before = ReplicasBefore(cluster.Settings);
         while (rules.Raises(cluster, before) is { Count: > 0 } factors)
         {
-            hook.Tell($"Adding replicas to {BalanceText.Count(factors.Count, "topic")}.");
+            Tell($"Adding replicas to {BalanceText.Count(factors.Count, "topic")}.");
             await MoveAsync(Goals.Of(cluster) with { UpTo = Goal.Factor, Factors = factors }).ConfigureAwait(false);
             cluster = await work.ReadAsync().ConfigureAwait(false);
         }
@@ -238,6 +325,6 @@ internal sealed class Resizing(HookRun hook, BalanceRun work, Release release)
             changes.Add(ConfigResource.ClusterDefault, $"{SmallMark}{release.Replicas}", Operation.Set, "1");
         }
 
-        await work.ChangeAsync(changes).ConfigureAwait(false);
+        await ChangeAsync(changes).ConfigureAwait(false);
     }
 }

@@ -1,5 +1,3 @@
-using Barnabas.Metadata.Images;
-
 namespace Barnabas.Tools.Kubernetes;
 
 /// <summary>
@@ -11,49 +9,49 @@ internal sealed class SettingsPlan
     /// <summary>Stands for the cluster-wide settings among the topics' names.</summary>
     public const string Cluster = "";
 
-    /// <param name="image">The cluster as it is.</param>
+    /// <param name="settingsOf">Returns the present settings of a subject, or null if it does not exist.</param>
     /// <param name="owned">What earlier releases have declared.</param>
-    /// <param name="declared">The settings of each declared topic, also of one that has none.</param>
-    public SettingsPlan(MetadataImage image, OwnedSetting[] owned, Dictionary<string, Dictionary<string, string>> declared)
+    /// <param name="declared">The settings of each declared subject, also of one that has none.</param>
+    public SettingsPlan(
+        Func<string, IReadOnlyDictionary<string, string>?> settingsOf, OwnedSetting[] owned, Dictionary<string, Dictionary<string, string>> declared)
     {
-        var earlier = owned.Where(setting => Exists(setting.Topic)).ToDictionary(static setting => (setting.Topic, setting.Key));
-        foreach (var (topic, settings) in declared)
+        var earlier = owned.Where(setting => Exists(setting.Subject)).ToDictionary(static setting => (setting.Subject, setting.Key));
+        foreach (var (subject, settings) in declared)
         {
             foreach (var (key, value) in settings)
             {
-                earlier.Remove((topic, key), out OwnedSetting? known);
-                string? present = ValueOf(topic, key);
+                earlier.Remove((subject, key), out OwnedSetting? known);
+                string? present = ValueOf(subject, key);
                 Declared.Add(known is not null && known.Explains(present)
                     ? known with { Value = value, Replaced = present == value ? null : present }
-                    : new OwnedSetting(topic, key, present, value, Replaced: null));
-                Change(topic, key, value);
+                    : new OwnedSetting(subject, key, present, value, Replaced: null));
+                Change(subject, key, value);
             }
         }
 
-        foreach (OwnedSetting setting in earlier.Values.Where(setting => setting.Explains(ValueOf(setting.Topic, setting.Key))))
+        foreach (OwnedSetting setting in earlier.Values.Where(setting => setting.Explains(ValueOf(setting.Subject, setting.Key))))
         {
             // A topic outlives its declaration, and so must its retention and its cleanup policy.
-            if (!declared.ContainsKey(setting.Topic))
+            if (!declared.ContainsKey(setting.Subject))
             {
                 Abandoned.Add(setting);
                 continue;
             }
 
             Withdrawn.Add(setting);
-            Change(setting.Topic, setting.Key, setting.Before);
+            Change(setting.Subject, setting.Key, setting.Before);
         }
 
-        bool Exists(string topic) => topic == Cluster || image.Topics.Find(topic) is not null;
+        bool Exists(string subject) => settingsOf(subject) is not null;
 
-        string? ValueOf(string topic, string key) =>
-            image.Configurations.Of(topic == Cluster ? ConfigResource.ClusterDefault : ConfigResource.Topic(topic)).GetValueOrDefault(key);
+        string? ValueOf(string subject, string key) => settingsOf(subject)?.GetValueOrDefault(key);
 
-        void Change(string topic, string key, string? value)
+        void Change(string subject, string key, string? value)
         {
-            if (Exists(topic) && value != ValueOf(topic, key))
+            if (Exists(subject) && value != ValueOf(subject, key))
             {
-                Changes.TryAdd(topic, []);
-                Changes[topic][key] = value;
+                Changes.TryAdd(subject, []);
+                Changes[subject][key] = value;
             }
         }
     }
@@ -66,6 +64,6 @@ internal sealed class SettingsPlan
     /// <summary>Those of topics that are no longer declared, which stay.</summary>
     public List<OwnedSetting> Abandoned { get; } = [];
 
-    /// <summary>For each topic that exists, the values to set. Null deletes one.</summary>
+    /// <summary>For each subject that exists, the values to set. Null deletes one.</summary>
     public Dictionary<string, Dictionary<string, string?>> Changes { get; } = [];
 }

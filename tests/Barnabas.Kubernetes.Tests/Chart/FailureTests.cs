@@ -20,14 +20,16 @@ public sealed class FailureTests : IAsyncLifetime
     [Fact]
     public async Task Records_survive_a_disturbed_drain_and_a_lost_volume_beside_a_frozen_node()
     {
-        ApacheClients clients = await InstallAsync("disturbed", $"{Orders},topics[1].name=wide,topics[1].partitions=60,brokers=1");
+        string values = $"{Orders},storage.volumes=2";
+        ApacheClients clients = await InstallAsync("disturbed", $"{values},topics[1].name=wide,topics[1].partitions=60,brokers=1");
         await using var load = await VerifiedLoad.StartAsync(Cluster, clients);
+        Assert.Contains("orders-", (await PodOf("node-0").ExecuteAsync("ls", "/var/lib/kafka/data-1/logs")).Succeeded().Out);
 
-        Task<ToolResult> shrinking = UpgradeAsync(Orders);
+        Task<ToolResult> shrinking = UpgradeAsync(values);
         await Cluster.DestroyAsync($"pods/{await HookThatLogsAsync("prepare", "moves from")}");
         (await shrinking).Failed();
         await PodOf("broker-0").SignalAsync(Signal.SendStop);
-        (await UpgradeAsync(Orders)).Succeeded();
+        (await UpgradeAsync(values)).Succeeded();
         await Cluster.DestroyAsync("pods/kafka-broker-0");
         await clients.UntilSpreadOverAsync(0, 1, 2);
 
@@ -158,7 +160,7 @@ public sealed class FailureTests : IAsyncLifetime
         (await UpgradeAsync(Orders, $"{released}/packaging/helm/barnabas")).Succeeded();
         await using var load = await VerifiedLoad.StartAsync(Cluster, new ApacheClients(Cluster));
 
-        (await Cluster.HelmAsync("upgrade", "kafka", TestCluster.Chart, "--reuse-values", "--set=image.tag=next")).Succeeded();
+        (await Cluster.ConvergeAsync("upgrade", "kafka", TestCluster.Chart, "--reuse-values", "--set=image.tag=next")).Succeeded();
 
         Assert.Equal(3, Kubelet.Stops.Count);
         await load.CheckAsync("upgrade", VerifiedLoad.Failover);
@@ -202,7 +204,7 @@ public sealed class FailureTests : IAsyncLifetime
         return new ApacheClients(Cluster);
     }
 
-    private Task<ToolResult> UpgradeAsync(string values, string? chart = null) => Cluster.HelmAsync(
+    private Task<ToolResult> UpgradeAsync(string values, string? chart = null) => Cluster.ConvergeAsync(
         "upgrade", "--install", "kafka", chart ?? TestCluster.Chart, $"--set=image.repository=barnabas,restartGapSeconds=5,{values}");
 
     private Pod PodOf(string suffix) => Kubelet.Nodes.Single(pod => pod.Name == $"kafka-{suffix}");

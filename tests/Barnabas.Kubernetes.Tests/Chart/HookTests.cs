@@ -48,7 +48,7 @@ public sealed class HookTests : IAsyncLifetime
         await ReadAsync();
         (await Cluster.HelmAsync("test", "kafka")).Succeeded();
 
-        (await Cluster.HelmAsync("rollback", "kafka", "--force-conflicts")).Succeeded();
+        (await Cluster.ConvergeAsync("rollback", "kafka", "--force-conflicts")).Succeeded();
         Assert.All(
             (await ToolAsync("topics --describe")).Split('\n').Where(static line => line.Contains("PartitionCount")),
             static topic => Assert.Contains("ReplicationFactor: 3", topic));
@@ -66,15 +66,15 @@ public sealed class HookTests : IAsyncLifetime
 
         (await UpgradeAsync($"{Values},brokers=3")).Succeeded();
         Assert.DoesNotContain("kafka-broker-3", await ToolAsync("cluster list-endpoints --include-fenced-brokers"));
-        (await Cluster.HelmAsync("rollback", "kafka")).Succeeded();
+        (await Cluster.ConvergeAsync("rollback", "kafka")).Succeeded();
         await Poll.UntilAsync("broker 103 has replicas again", TestCluster.Bound, IsRefilledAsync, 3000);
 
         // The settings are valid, but no node can start with them.
         int stops = Cluster.Kubelet.Stops.Count;
-        (await UpgradeAsync($"{Values},brokers=4,env[0].name=DOTNET_STARTUP_HOOKS,env[0].value=/missing", "--timeout=90s")).Failed();
+        (await UpgradeAsync($"{Values},brokers=4,env[0].name=DOTNET_STARTUP_HOOKS,env[0].value=/missing", "--wait", "--timeout=90s")).Failed();
         Assert.NotEmpty(Cluster.Kubelet.Incidents);
         Assert.Equal(stops + 1, Cluster.Kubelet.Stops.Count);
-        (await Cluster.HelmAsync("rollback", "kafka")).Succeeded();
+        (await Cluster.ConvergeAsync("rollback", "kafka")).Succeeded();
 
         const string External = $"kafka-external-100.{TestCluster.Domain}:9094";
         Assert.Contains("kafka-external-103", await ToolAsync("cluster list-endpoints", External));
@@ -113,7 +113,7 @@ public sealed class HookTests : IAsyncLifetime
         (await Cluster.HelmAsync("test", "kafka")).Succeeded();
     }
 
-    private Task<ToolResult> UpgradeAsync(string values, params string[] flags) => Cluster.HelmAsync(
+    private Task<ToolResult> UpgradeAsync(string values, params string[] flags) => Cluster.ConvergeAsync(
         ["upgrade", "--install", "kafka", TestCluster.Chart, $"--set=image.repository=barnabas,restartGapSeconds=5,{values}", .. flags]);
 
     private async Task ScaleAsync(int replicas)

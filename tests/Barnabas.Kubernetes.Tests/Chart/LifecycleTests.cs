@@ -139,7 +139,7 @@ public sealed class LifecycleTests : IAsyncLifetime
     private async Task UpgradeAsync(string values)
     {
         _values.Add($"--set={values}");
-        (await Cluster.HelmAsync(["upgrade", "--install", "kafka", TestCluster.Chart, "--timeout=10m", .. _values])).Succeeded();
+        (await Cluster.ConvergeAsync(["upgrade", "--install", "kafka", TestCluster.Chart, "--timeout=10m", .. _values])).Succeeded();
     }
 
     /// <summary>Expects every node to be stopped once, while all others are ready.</summary>

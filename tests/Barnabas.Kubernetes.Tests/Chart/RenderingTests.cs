@@ -11,6 +11,7 @@ public sealed class RenderingTests
 
     [Theory]
     [InlineData("controllers=1")]
+    [InlineData("storage.volumes=2,quotas[0].user=alice,quotas[0].config.producer_byte_rate=1024")]
     [InlineData("controllers=5,dedicated=true,brokers=3")]
     [InlineData($"{External},external.allowPlaintext=true")]
     [InlineData($"{External},tls.secret=tls,auth.secret=users,topics[0].name=orders")]
@@ -79,7 +80,19 @@ public sealed class RenderingTests
         Assert.Contains("name: \"release-name-node\"", Assert.Single(manifests.Split("\n---\n"), static manifest => manifest.Contains("small")));
     }
 
+    [Fact]
+    public async Task Only_brokers_get_further_volumes()
+    {
+        string manifests = (await HelmAsync("dedicated=true,brokers=1,storage.volumes=2", "template")).Succeeded().Out;
+
+        string brokers = Assert.Single(manifests.Split("\n---\n"), static manifest => manifest.Contains("data-1"));
+        Assert.Contains("name: \"release-name-broker\"", brokers);
+        Assert.Contains("{ name: data-1, mountPath: /var/lib/kafka/data-1 }", brokers);
+        Assert.Contains("metadata: { name: data-1 }", brokers);
+    }
+
     [Theory]
+    [InlineData("quotas[0].user=alice,quotas[0].ip=192.0.2.1,quotas[0].config.producer_byte_rate=1", "quotas")]
     [InlineData("auth.secret=users,metrics.podMonitor=true", "metrics.tokenSecret")]
     [InlineData("controllerPods.nodeSelector.pool=small", "needs dedicated")]
     [InlineData("mirror.secret=old", "mirror.topics")]

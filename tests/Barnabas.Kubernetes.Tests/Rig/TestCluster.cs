@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Barnabas.Kubernetes.Tests.Rig;
 
 /// <summary>
@@ -57,6 +59,13 @@ internal sealed class TestCluster : IAsyncDisposable
         return await helm;
     }
 
+    /// <summary>If Helm succeeds, also waits until the cluster is as the values describe it.</summary>
+    public async Task<ToolResult> ConvergeAsync(params string[] arguments)
+    {
+        ToolResult helm = await HelmAsync(arguments);
+        return helm.ExitCode == 0 ? await WaitAsync() : helm;
+    }
+
     public async Task SetSecretAsync(string name, Dictionary<string, string> files)
     {
         var secret = new { metadata = new { name }, stringData = files };
@@ -80,6 +89,22 @@ internal sealed class TestCluster : IAsyncDisposable
             Network.Dispose();
             _directory.Dispose();
         }
+    }
+
+    /// <summary>Runs <c>kubernetes wait</c> beside the nodes' pods, which a rollout replaces.</summary>
+    private async Task<ToolResult> WaitAsync()
+    {
+        JsonNode pod = (await Api.GetAsync($"/apis/apps/v1/namespaces/{Namespace}/statefulsets/kafka-node"))!["spec"]!["template"]!;
+        pod["metadata"]!["name"] = "wait";
+        pod["metadata"]!["uid"] = Path.GetRandomFileName();
+        pod["spec"]!["containers"]![0]!["volumeMounts"]!.AsArray().RemoveAll(static mount => $"{mount!["name"]}" is ['d', 'a', 't', 'a', ..]);
+        var volumes = new PodVolumes(Kubelet, pod);
+        Container container = await PodContainer.CreateAsync(Kubelet, pod, Network, volumes);
+        await volumes.RefreshAsync();
+        string[] command = container.Enter("/opt/kafka/libs/barnabas", "kubernetes", "wait");
+        ToolResult result = await Tool.RunAsync(command[0], command[1..], bound: 2 * Bound);
+        Kubelet.Log($"kubernetes wait: {result.Out}");
+        return result;
     }
 
     private async Task PrepareAsync()

@@ -2,6 +2,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
+using Barnabas.Operations.Access;
 using Barnabas.Operations.Settings;
 using Barnabas.Testing;
 using Barnabas.Tools.Kubernetes;
@@ -129,6 +130,31 @@ public sealed class DeclarationsTests : IAsyncLifetime
         AclOperation[] left = await AclsOfAsync("reports");
         Assert.Contains(AclOperation.Read, left);
         Assert.DoesNotContain(AclOperation.Write, left);
+    }
+
+    [Fact]
+    public async Task Quotas_are_set_and_taken_back_and_a_bad_one_is_named()
+    {
+        var alice = new QuotaEntity(User: "CN=alice,O=shop");
+        Dictionary<string, double?> byHand = new() { ["producer_byte_rate"] = 5 };
+        await new AccessChanges(_admin, CancellationToken.None).AlterQuotasAsync(alice, byHand, "", Assert.Fail);
+        await Wait.UntilAsync(() => Task.FromResult(!Image.ClientQuotas.Entities.IsEmpty));
+
+        await ApplyAsync("""
+            "quotas": [{"user": "CN=alice,O=shop", "config": {"producer_byte_rate": 1048576, "request_percentage": 12.5}},
+                {"ip": "192.0.2.1", "config": {"producer_byte_rate": 1}},
+                {"user": "<default>", "clientId": "app", "config": {"consumer_byte_rate": 7}}]
+            """);
+        var set = await _admin.DescribeClientQuotasAsync(new QuotaFilter());
+        Assert.Equal(2, set.Count);
+        Assert.Equal([12.5, 1048576], set[alice].Values.Order());
+        Assert.Equal(7, set[new QuotaEntity(QuotaName.Standard, "app")]["consumer_byte_rate"]);
+        Assert.StartsWith("The quota of ip=192.0.2.1: ", Assert.Single(Applied.Mistakes));
+
+        await ApplyAsync(""" "quotas": [] """);
+        var left = Assert.Single(await _admin.DescribeClientQuotasAsync(new QuotaFilter()));
+        Assert.Equal(alice, left.Key);
+        Assert.Equal([5d], left.Value.Values);
     }
 
     [Fact]

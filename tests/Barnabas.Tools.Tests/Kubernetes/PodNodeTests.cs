@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Monitoring;
@@ -76,6 +77,53 @@ public sealed class PodNodeTests : IDisposable
             await pod.PrepareAsync(new BrokerOptions { Configuration = BrokerConfiguration.Parse(pod.Properties) }, CancellationToken.None);
             Assert.Contains("\"hasData\":true", pod.Status(null));
         }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Volume_without_the_file_of_its_founding_has_that_of_its_metadata(bool isFoundedByPod)
+    {
+        var options = new BrokerOptions
+        {
+            Configuration = BrokerConfiguration.Parse(new Dictionary<string, string>
+            {
+                ["node.id"] = "0",
+                ["process.roles"] = "controller",
+                ["listeners"] = "CONTROLLER://127.0.0.1:0",
+                ["controller.listener.names"] = "CONTROLLER",
+                ["controller.quorum.bootstrap.servers"] = "127.0.0.1:1",
+                ["log.dirs"] = Files.Data,
+            }),
+        };
+        Release one = Three with { Controllers = 1 };
+        PodNode founder = Open(one);
+        await founder.PrepareAsync(options, CancellationToken.None);
+        Assert.True(FoundingOf(founder) > 0);
+        if (!isFoundedByPod)
+        {
+            File.Delete($"{Files.Data}/bootstrap.checkpoint");
+        }
+
+        // As 0.4.0 formats it.
+        File.Delete($"{Files.Data}/.founding");
+        Assert.Null(FoundingOf(Open(one)));
+        await using (KafkaBroker node = await KafkaBroker.StartAsync(options))
+        {
+            await Wait.UntilAsync(() => Task.FromResult(!node.Image.IsEmpty));
+        }
+
+        Assert.Equal(isFoundedByPod ? FoundingOf(founder) : 0, FoundingOf(Open(one)));
+
+        static long? FoundingOf(PodNode pod) => JsonSerializer.Deserialize(pod.Status(null), Release.Json.Default.PodStatus)!.Founding;
+    }
+
+    [Fact]
+    public void Every_mounted_volume_is_a_log_directory()
+    {
+        Directory.CreateDirectory($"{_root.Path}/var/lib/kafka/data-1");
+
+        Assert.Equal($"{Files.Data},{_root.Path}/var/lib/kafka/data-1/logs", Open(Three with { Volumes = 3 }).Properties["log.dirs"]);
     }
 
     [Fact]

@@ -103,7 +103,9 @@ spec:
   containers:
     - command: [/opt/kafka/libs/barnabas, server, start, --kubernetes]
       {{- include "barnabas.container" .root | nindent 6 }}
-        - { name: data, mountPath: /var/lib/kafka/data }
+        {{- range include "barnabas.volumes" (list .root .set) | splitList " " }}
+        - { name: {{ . }}, mountPath: /var/lib/kafka/{{ . }} }
+        {{- end }}
         {{- range $values.extraVolumeMounts }}
         - {{ toJson . }}
         {{- end }}

@@ -25,6 +25,15 @@ labels: {{ merge (include "barnabas.labels" (first .) | fromYaml) ((first .).Val
 {{ add .Values.brokers (ternary 0 .Values.controllers .Values.dedicated) }}
 {{- end }}
 
+{{/* The names of a pod's volumes, between spaces. Takes the context and the name of the set. */}}
+{{- define "barnabas.volumes" -}}
+{{- $values := (first .).Values -}}
+data
+{{- if not (and $values.dedicated (eq (last .) "node")) }}
+{{- range untilStep 1 (int ($values.storage.volumes | default 1)) 1 }} data-{{ . }}{{ end }}
+{{- end }}
+{{- end }}
+
 {{- define "barnabas.externalPort" -}}
 {{ .Values.external.port | default (eq .Values.external.type "NodePort" | ternary 31000 9094) }}
 {{- end }}
@@ -42,6 +51,9 @@ auth: {{ not (empty .Values.auth.secret) }}
 superUsers: {{ .Values.auth.superUsers | default list | toJson }}
 openRegistry: {{ .Values.registry.open }}
 config: {{ .Values.config | default dict | toJson }}
+{{- if gt (int .Values.storage.volumes) 1 }}
+volumes: {{ .Values.storage.volumes }}
+{{- end }}
 {{- with .Values.external.type }}
 external: { type: {{ . }}, host: {{ quote $.Values.external.host }}, port: {{ include "barnabas.externalPort" $ }} }
 {{- end }}
@@ -67,4 +79,5 @@ brokers: {{ .Values.brokers }}
 restartGapSeconds: {{ .Values.restartGapSeconds }}
 topics: {{ .Values.topics | default list | toJson }}
 acls: {{ .Values.acls | default list | toJson }}
+quotas: {{ .Values.quotas | default list | toJson }}
 {{- end }}

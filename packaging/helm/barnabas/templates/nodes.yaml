@@ -21,9 +21,10 @@ spec:
       barnabas/set: {{ $set }}
   template: {{- include "barnabas.nodePod" (dict "root" $ "set" $set "revision" (include "barnabas.revision" $)) | nindent 4 }}
   volumeClaimTemplates:
+    {{- range $volume := include "barnabas.volumes" (list $ $set) | splitList " " }}
     - apiVersion: v1
       kind: PersistentVolumeClaim
-      metadata: { name: data{{ with $.Values.storage.annotations }}, annotations: {{ toJson . }}{{ end }} }
+      metadata: { name: {{ $volume }}{{ with $.Values.storage.annotations }}, annotations: {{ toJson . }}{{ end }} }
       spec:
         accessModes: [ReadWriteOnce]
         resources:
@@ -32,6 +33,7 @@ spec:
         {{- with $.Values.storage.class }}
         storageClassName: {{ quote . }}
         {{- end }}
+    {{- end }}
 {{- end }}
 ---
 apiVersion: policy/v1

@@ -1,0 +1,46 @@
+namespace Barnabas.Tools.Kubernetes;
+
+/// <summary>How far the pods have followed a release. Pure.</summary>
+internal static class Rollout
+{
+    /// <summary>The release's nodes, and the controllers that it may have removed.</summary>
+    public static IEnumerable<int> IdsOf(Release release) => release.NodeIds.Union(Enumerable.Range(0, Release.MaxControllers));
+
+    /// <summary>Whether a pod waits to stop although all nodes of the release are well.</summary>
+    public static bool MayAwaitDeparted(Release release, PodStatus[] pods) =>
+        pods.Any(static pod => pod.ClaimsStop) && pods.All(pod => pod.Error is null || !release.NodeIds.Contains(pod.Id));
+
+    /// <summary>Each kubelet updates its files in its own time. An outdated release must not undo a newer one.</summary>
+    public static string? WhyDisputed(Release release, string hash, PodStatus[] pods) =>
+        Array.Find(pods, pod => pod.FollowsRelease && pod.ReleaseHash != hash) is { } other
+            ? $"{release.PodOf(other.Id)} sees other values than this pod"
+            : null;
+
+    /// <summary>Null if the release's pods have restarted and caught up, and no others run.</summary>
+    public static string? WhyUnfinished(Release release, PodStatus[] pods)
+    {
+        // Kubernetes replaces no further pod before the first is ready, and an empty volume waits for all others.
+        string[] silent = [.. pods.Where(pod => release.NodeIds.Contains(pod.Id) && pod.HasData is null).Select(pod => release.PodOf(pod.Id))];
+        if (silent.Length > 0 && pods.Any(static pod => pod.HasData == false) && !pods.Any(static pod => pod.HasData == true))
+        {
+            return "No cluster can be created before all pods run. If some keep the image or the settings of an earlier attempt, run "
+                + $"kubectl delete pod --namespace {release.Namespace} {string.Join(' ', silent)}";
+        }
+
+        foreach (PodStatus pod in pods.OrderBy(static pod => pod.Error is null))
+        {
+            string? reason = pod switch
+            {
+                _ when !release.NodeIds.Contains(pod.Id) => pod.HasData is null ? null : "it has not stopped yet",
+                _ when pod.IsTerminating || pod.Revision != release.Revision => pod.Error ?? "it has not restarted yet",
+                _ => pod.Error,
+            };
+            if (reason is not null)
+            {
+                return $"{release.PodOf(pod.Id)}: {reason}";
+            }
+        }
+
+        return null;
+    }
+}
