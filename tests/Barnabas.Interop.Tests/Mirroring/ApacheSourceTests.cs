@@ -138,7 +138,7 @@ public sealed class ApacheSourceTests(ITestOutputHelper output)
         source.Add(new ClientProcess("java", await JavaAsync("write", source)));
         await source.UntilAsync("the source has compacted", async () =>
             (await Mirror.EndsAsync(source, Orders)).Min() > 100 && HasCompacted(source.Nodes[0]));
-        (await source.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new(Orders, 0)] = 57 })).EnsureSuccess();
+        await DeleteStartAsync();
         copy.Add(mirror.Run);
         await ProgressAsync();
         if (withKills)
@@ -146,6 +146,9 @@ public sealed class ApacheSourceTests(ITestOutputHelper output)
             await mirror.Run.KillAsync();
             await ProgressAsync();
             await source.CrashAsync(1, ProgressAsync);
+
+            // A killed broker forgets a log start that it has not checkpointed.
+            await DeleteStartAsync();
             await ProgressAsync();
             await copy.CrashAsync(1, ProgressAsync);
             await copy.CrashAsync(2, ProgressAsync);
@@ -168,6 +171,9 @@ public sealed class ApacheSourceTests(ITestOutputHelper output)
         Assert.Equal(Lines(theirs[Orders]), Lines(ours[Orders]));
         Assert.Equal(LastOfEachKey(theirs[State]), LastOfEachKey(ours[State]));
         (await mirror.CommandAsync("verify")).Succeeded();
+
+        async Task DeleteStartAsync() =>
+            (await source.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new(Orders, 0)] = 57 })).EnsureSuccess();
 
         async Task ProgressAsync()
         {
