@@ -149,6 +149,36 @@ public sealed class StandbyTests(TwoClusters clusters) : MirrorTestBase(clusters
         Assert.Equal(copied, await ReadAsync(New, First));
     }
 
+    [Theory]
+    [InlineData("86400000", false)]
+    [InlineData("1", true)]
+    public async Task A_gap_holds_a_compacted_copy_only_if_a_tombstone_may_have_been_removed(string tombstoneMs, bool isHeld)
+    {
+        await Old.CreateTopicAsync(Topic, 1, ("cleanup.policy", "compact"), ("delete.retention.ms", tombstoneMs));
+        await WriteAsync(Old, "a:1", "b:1");
+        await CopyAsync();
+        var copied = await ReadAsync(New, First);
+        await WriteAsync(Old, "a:", "b:2", "b:3");
+        await SetAsync(Old, Topic, "segment.ms", "1");
+        await SetAsync(Old, Topic, "min.cleanable.dirty.ratio", "0.0");
+        await Until.ReachedAsync("the source is compacted", async () =>
+        {
+            await WriteAsync(Old, "c:1");
+            return !(await ReadAsync(Old, First)).Exists(record => record.Contains(" b:2 ") || (isHeld && record.StartsWith("2 a ", StringComparison.Ordinal)));
+        });
+
+        if (isHeld)
+        {
+            await AssertHeldAsync("it was behind for longer than delete.retention.ms", copied);
+            Assert.Contains("the source lacks the record at offset 0", (await RunAsync($"verify {Both}")).Failed().Error);
+            Assert.Contains("is compacted", (await RunAsync($"rejoin {Both} --save {Lost} --execute")).Succeeded().Out);
+            await SetAsync(Old, Topic, "delete.retention.ms", "86400000");
+        }
+
+        await CopyAsync();
+        (await RunAsync($"verify {Both}")).Succeeded();
+    }
+
     [Fact]
     public async Task Rejoin_deletes_nothing_unless_the_records_are_saved()
     {

@@ -81,7 +81,13 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
                     _shortSinceMs = null;
                 }
 
-                _progress = _progress?.Merge(stored) ?? stored;
+                // When a copy began says nothing about when it was complete.
+                MirrorProgress own = _progress ?? stored;
+                _progress = own.Merge(stored);
+                if (own.Epoch == stored.Epoch && own.WasComplete != stored.WasComplete)
+                {
+                    _progress = _progress with { SinceMs = own.WasComplete ? own.SinceMs : stored.SinceMs };
+                }
             }
 
             if (Plan.Action == TopicAction.Hold)
@@ -318,7 +324,8 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
 
         if (_goal is { } goal && _position >= goal.End)
         {
-            progress = progress with { SinceMs = Math.Max(progress.SinceMs, goal.WallMs), WasComplete = true };
+            long sinceMs = progress.WasComplete ? Math.Max(progress.SinceMs, goal.WallMs) : goal.WallMs;
+            progress = progress with { SinceMs = sinceMs, WasComplete = true };
             _goal = null;
         }
 
