@@ -15,6 +15,7 @@
 #   tiering         tiered topics on whole nodes   docs/design/simulated-nodes.md
 #   restore         the loss of all disks          docs/design/backups.md
 #   blackouts       all nodes lose their power     docs/design/simulated-nodes.md
+#   mirrors         barnabas mirror                docs/design/mirroring.md
 #   services        hosted services, the outbox    docs/design/simulated-services.md
 #
 #        ./simulate.sh all [--minutes N] [--first SEED] [--jobs N]
@@ -24,7 +25,7 @@
 
 cd "$(dirname "${BASH_SOURCE[0]}")" || exit
 configuration=${CONFIGURATION:-Release}
-kinds=(quorum replication moves nodes zookeeper migration transactions queues balancer tiering restore blackouts services)
+kinds=(quorum replication moves nodes zookeeper migration transactions queues balancer tiering restore blackouts mirrors services)
 
 usage() { sed -n '2,/^$/s/^# \{0,1\}//p' simulate.sh; }
 
@@ -37,6 +38,7 @@ project_of() {
     case $1 in
         replication | moves) echo Barnabas.Simulation.Replication ;;
         nodes | zookeeper | migration | transactions | queues | balancer | tiering | restore | blackouts) echo Barnabas.Simulation.Nodes ;;
+        mirrors) echo Barnabas.Simulation.Mirrors ;;
         services) echo Barnabas.Simulation.Services ;;
         *) echo Barnabas.Simulation ;;
     esac
@@ -62,7 +64,7 @@ begin_work() {
 
 # Builds the simulators and copies them to $work/bin, so that another build does not change them while they run.
 build_simulators() {
-    local project projects=(Barnabas.Simulation Barnabas.Simulation.Replication Barnabas.Simulation.Nodes Barnabas.Simulation.Services)
+    local project projects=(Barnabas.Simulation Barnabas.Simulation.Replication Barnabas.Simulation.Nodes Barnabas.Simulation.Mirrors Barnabas.Simulation.Services)
     {
         echo '<Solution>'
         for project in "${projects[@]}"; do echo "  <Project Path=\"../../tests/$project/$project.csproj\" />"; done

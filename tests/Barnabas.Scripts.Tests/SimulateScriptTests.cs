@@ -6,7 +6,7 @@ namespace Barnabas.Scripts.Tests;
 /// <summary><c>./simulate.sh all</c>, with a <c>dotnet</c> that builds nothing and plays the simulators.</summary>
 public sealed class SimulateScriptTests : IDisposable
 {
-    private static readonly string[] Kinds = ["quorum", "replication", "moves", "nodes", "zookeeper", "migration", "transactions", "queues", "balancer", "tiering", "restore", "blackouts", "services"];
+    private static readonly string[] Kinds = ["quorum", "replication", "moves", "nodes", "zookeeper", "migration", "transactions", "queues", "balancer", "tiering", "restore", "blackouts", "mirrors", "services"];
 
     private readonly string _root = Directory.CreateTempSubdirectory("barnabas simulate-").FullName;
 
@@ -99,7 +99,7 @@ public sealed class SimulateScriptTests : IDisposable
         ScriptedRepository.Script(Path.Combine(_root, "commands", "dotnet"), $$"""
             if [ "$1" = build ]; then
                 echo "$*" >>builds
-                exec mkdir -p artifacts/bin/Barnabas.Simulation{,.Replication,.Nodes,.Services}/release
+                exec mkdir -p artifacts/bin/Barnabas.Simulation{,.Replication,.Nodes,.Mirrors,.Services}/release
             fi
             echo $$ >>pids
             echo "$4" >>seeds

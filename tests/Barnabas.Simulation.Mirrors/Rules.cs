@@ -1,0 +1,159 @@
+using System.Text.Json.Nodes;
+using Barnabas.Client;
+using Barnabas.Protocol.Copying;
+using Barnabas.Protocol.Records;
+using Barnabas.Tools.Mirroring.Clusters;
+
+namespace Barnabas.Simulation.Mirrors;
+
+/// <summary>Judges every change that a command makes to the destination, by what clients really wrote. One for each direction.</summary>
+internal sealed class Rules(World world, List<Entry> entries, ModelCluster source, ModelCluster destination)
+{
+    private readonly Dictionary<TopicPartition, long> _countedEnds = [];
+
+    /// <summary>The partitions that any run has ever reported as held, which the groups do not wait for.</summary>
+    private readonly HashSet<TopicPartition> _held = [];
+
+    public World World => world;
+
+    public ModelCluster Source => source;
+
+    public ModelCluster Destination => destination;
+
+    /// <summary>All records, by serial.</summary>
+    public List<Entry> Entries => entries;
+
+    /// <summary>Whether a cluster has lost records, or both were written to. Then holds are justified, and positions may be ahead.</summary>
+    public bool IsDisturbed { get; set; }
+
+    /// <summary>Returns the records of a batch that is being appended to a copy.</summary>
+    public Entry[] OnAppend(TopicPartition partition, ModelLog log, BatchRecords batch)
+    {
+        RecordBatchHeader header = batch.Header;
+        world.Require(header.BaseOffset >= log.End, $"{partition} gets offset {header.BaseOffset} twice");
+        world.Require(!header.HasProducerId && !header.Attributes.IsTransactional, $"{partition} gets a producer");
+        if (header.Attributes.IsControl)
+        {
+            // Otherwise only aborted records, and those that compaction removed, lie before a marker.
+            bool skips = log.End > 0 && !IsDisturbed && FindSkipped(partition, log, header.BaseOffset + 1) is not null;
+            world.Require(!skips || _countedEnds.GetValueOrDefault(partition) > header.BaseOffset, $"{partition} skips records without counting them");
+            return [];
+        }
+
+        List<Entry> copied = [];
+        foreach (Record record in batch)
+        {
+            Entry entry = entries[(int)record.Timestamp];
+            world.Require(entry.Offset == record.Offset, $"{partition} gets {entry} at offset {record.Offset}");
+            world.Require(entry.IsCommitted, $"{partition} gets {entry}, which is not committed");
+            copied.Add(entry);
+        }
+
+        bool continues = log.Tip is not { IsSaved: false } tip || tip.Offset < log.Start || copied[0].Follows(tip);
+        world.Require(continues, $"{partition} gets {copied[0]} after {log.Tip}, of another history");
+        world.Require(log.End == 0 || IsDisturbed || FindSkipped(partition, log, copied[0].Offset) is null, $"{partition} skips records before {copied[0]}");
+        return [.. copied];
+    }
+
+    public void OnConfigure(string name, ModelTopic topic, IReadOnlyDictionary<string, string> settings) => world.Require(
+        settings.GetValueOrDefault("retention.ms") != Workload.ShortRetention || topic.Mirror?.SourceTopic == source.Topics[name].Id,
+        $"{name} gets the retention of another topic");
+
+    public void OnDeleteRecords(TopicPartition partition, ModelLog log, long before)
+    {
+        Entry? erased = log.Committed.FirstOrDefault(entry => entry.Offset < before && !entry.HasExpired && !entry.IsSaved);
+        world.Require(erased is null, $"{partition} loses {erased}, which its source never deleted");
+    }
+
+    public void OnDeleteTopic(string name, ModelTopic topic)
+    {
+        foreach (var (index, log) in topic.Logs.Index())
+        {
+            // The source may have removed a record since the comparison, but only by its own retention or compaction.
+            HashSet<Entry> known = [.. source.Find(new TopicPartition(name, index))?.Tip?.History() ?? []];
+            Entry? erased = log.Committed.FirstOrDefault(entry => !entry.IsSaved && !known.Contains(entry));
+            world.Require(erased is null, $"{name}-{index} is deleted with {erased}, which is neither saved nor in the source");
+        }
+    }
+
+    public void OnCommit(string group, TopicPartition partition, GroupOffset offset)
+    {
+        if (IsDisturbed)
+        {
+            return;
+        }
+
+        world.Require(offset.Offset <= destination.Find(partition)!.End, $"{group} is beyond the end of {partition}");
+        if (group == Workload.Service && !_held.Contains(Workload.Output))
+        {
+            long outputEnd = long.Parse(offset.Metadata, System.Globalization.CultureInfo.InvariantCulture);
+            world.Require(destination.Find(Workload.Output)?.End >= outputEnd, $"{group} is ahead of its output, which ends at {outputEnd}");
+        }
+    }
+
+    public void OnProgress(TopicPartition partition, MirrorProgress progress)
+    {
+        _countedEnds[partition] = Math.Max(progress.MissedEnd, _countedEnds.GetValueOrDefault(partition));
+        if (progress.LastingHold is { } hold)
+        {
+            _held.Add(partition);
+            world.Require(IsDisturbed || hold.Contains("tombstone"), $"{partition} is held without cause: {hold}");
+            source.Find(partition)?.KeepsEvidence = false;
+        }
+
+        if (!IsDisturbed && progress.WasComplete)
+        {
+            long end = destination.Find(partition)!.End;
+            Entry? lacked = source.Find(partition)!.Committed.FirstOrDefault(entry => entry.Offset >= end && entry.WrittenMs < progress.SinceMs);
+            world.Require(lacked is null, $"{partition} is said to have been complete without {lacked}");
+        }
+    }
+
+    /// <summary>Stands in for the disk: only what a file has at its sync counts as saved.</summary>
+    public void Sync(FileStream file)
+    {
+        if (world.Mistake != Mistake.NoSync && !Path.GetFileName(file.Name).StartsWith('.'))
+        {
+            using var reader = new StreamReader(new FileStream(file.Name, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+            while (reader.ReadLine() is { } line)
+            {
+                entries[(int)JsonNode.Parse(line)!["timestamp"]!].IsSaved = true;
+            }
+        }
+    }
+
+    /// <summary>After <c>finish</c>, clients must find here what they would have found in the source.</summary>
+    public void RequireSame()
+    {
+        foreach (var (partition, topic, original) in source.Logs)
+        {
+            ModelLog? copy = destination.Find(partition);
+            world.Require(copy?.End == original.End, $"{partition} ends at {copy?.End}, and not at {original.End}");
+            world.Require(destination.Topics.GetValueOrDefault(partition.Topic)?.Mirror is null, $"{partition} is still a copy");
+            if (copy is not null)
+            {
+                var differing = Content(original).ToHashSet();
+                differing.SymmetricExceptWith(Content(copy));
+                world.Require(differing.Count == 0, $"only one side of {partition} has {differing.FirstOrDefault()}");
+            }
+
+            // After a rejoin, the copy may start later than the source.
+            IEnumerable<Entry> Content(ModelLog log) => topic.IsCompacted
+                ? log.Committed.Where(entry => entry.Offset >= original.Start).GroupBy(static entry => entry.Key).Select(static key => key.Last())
+                    .Where(static entry => !entry.IsTombstone)
+                : log.Committed.Where(entry => entry.Offset >= original.Start && !(IsDisturbed && entry.Offset < copy.Start));
+        }
+
+        foreach (var (group, partition, offset) in source.Groups.SelectMany(static group => group.Value.Select(pair => (group.Key, pair.Key, pair.Value))))
+        {
+            long expected = Math.Min(offset.Offset, source.Find(partition)!.End);
+            long found = destination.Group(group).GetValueOrDefault(partition, new GroupOffset(-1)).Offset;
+            world.Require(found == expected || (IsDisturbed && found > expected), $"{group} is at {found} in {partition}, and not at {expected}");
+        }
+    }
+
+    /// <summary>A committed record between the copy's end and an offset. Compaction may remove records.</summary>
+    private Entry? FindSkipped(TopicPartition partition, ModelLog log, long offset) => source.Topics[partition.Topic].IsCompacted
+        ? null
+        : source.Find(partition)!.Tip?.History().TakeWhile(entry => entry.Offset >= log.End).FirstOrDefault(entry => entry.Offset < offset && entry.IsCommitted);
+}
