@@ -1,3 +1,4 @@
+using System.Globalization;
 using Barnabas.Kubernetes.Tests.Rig;
 
 namespace Barnabas.Kubernetes.Tests.Chart;
@@ -165,6 +166,43 @@ public sealed class FailureTests : IAsyncLifetime
         Assert.Equal(3, Kubelet.Stops.Count);
         await load.CheckAsync("upgrade", VerifiedLoad.Failover);
         await load.VerifyAsync();
+    }
+
+    [Fact]
+    public async Task Full_volumes_are_repaired_by_a_shorter_retention_while_a_pod_waits_to_stop()
+    {
+        string values = $@"{Orders},storage.size=64Mi,topics[1].name=clicks,topics[1].partitions=3,topics[1].config.segment\.bytes=4194304,"
+            + @"config.log\.retention\.check\.interval\.ms=1000,config.log\.initial\.task\.delay\.ms=0,config.log\.segment\.delete\.delay\.ms=0";
+        ApacheClients clients = await InstallAsync("full", values);
+        await clients.RunAsync("verifiable-producer", "--topic orders --max-messages 100 --value-prefix 1");
+
+        // One volume fills first, so its replicas fall behind, and no other node can be spared.
+        (await PodOf("node-1").ExecuteAsync("fallocate", "--length=16M", "/var/lib/kafka/data/ballast")).Succeeded();
+        await PodOf("node-0").ExecuteAsync([
+            "/opt/kafka/libs/barnabas", "producer-perf-test", "--bootstrap-server", "localhost:9092",
+            .. "--topic clicks --num-records 800 --record-size 100000 --throughput -1".Split(' '),
+            "--command-property", "request.timeout.ms=5000", "delivery.timeout.ms=20000"]);
+        Assert.All(await PercentsAsync(), static percent => Assert.InRange(percent, 90, 100));
+
+        string[] upgrade = ["upgrade", "kafka", TestCluster.Chart, "--reuse-values"];
+        (await Cluster.HelmAsync([.. upgrade, "--set=podAnnotations.build=second"])).Succeeded();
+        await HookThatLogsAsync("node", "Waiting: ");
+        Assert.Empty(Kubelet.Stops);
+
+        (await UpgradeAsync($@"{values},podAnnotations.build=second,topics[1].config.retention\.ms=1000")).Succeeded();
+        (await PodOf("node-0").ExecuteAsync("/opt/kafka/libs/barnabas", "kubernetes", "wait")).Succeeded();
+
+        Assert.Equal([2, 2, 2], Kubelet.Stops.Select(static stop => stop.OthersReady));
+        Assert.All(await PercentsAsync(), static percent => Assert.InRange(percent, 0, 60));
+        await clients.RunAsync("verifiable-producer", "--topic orders --max-messages 100 --value-prefix 2");
+        ToolResult read = await clients.RunAsync("console-consumer", "--topic orders --from-beginning --timeout-ms 20000");
+        string[] written = [.. from prefix in Enumerable.Range(1, 2) from number in Enumerable.Range(0, 100) select $"{prefix}.{number}"];
+        Assert.Equal(written.Order(), read.Lines.Where(static line => line is ['1' or '2', '.', ..]).Order());
+        Assert.Empty(Kubelet.Incidents);
+
+        Task<int[]> PercentsAsync() => Task.WhenAll(Kubelet.Nodes.Select(static async pod => int.Parse(
+            (await pod.ExecuteAsync("df", "--output=pcent", "/var/lib/kafka/data")).Succeeded().Lines[^1].TrimEnd('%'),
+            CultureInfo.InvariantCulture)));
     }
 
     [Fact]

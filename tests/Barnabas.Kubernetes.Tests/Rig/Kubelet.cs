@@ -13,6 +13,7 @@ internal sealed class Kubelet(ControlPlane api, NetworkNamespace router, string 
 
     private readonly PeriodicTimer _timer = new(Tick);
     private readonly ConcurrentDictionary<string, Pod> _pods = [];
+    private readonly HashSet<string> _smallDisks = [];
     private readonly Lock _logging = new();
 
     public ControlPlane Api => api;
@@ -84,8 +85,18 @@ internal sealed class Kubelet(ControlPlane api, NetworkNamespace router, string 
             pod.Latest = null;
         }
 
-        await Task.WhenAll([Running, .. _pods.Values.Select(static pod => pod.Running)]);
-        Http.Dispose();
+        try
+        {
+            await Task.WhenAll([Running, .. _pods.Values.Select(static pod => pod.Running)]);
+        }
+        finally
+        {
+            Http.Dispose();
+            foreach (string disk in _smallDisks)
+            {
+                (await Programs.RunAsync("umount", disk)).Succeeded();
+            }
+        }
     }
 
     private async Task RunAsync()
@@ -116,6 +127,14 @@ internal sealed class Kubelet(ControlPlane api, NetworkNamespace router, string 
         JsonNode[] claims = await api.ListAsync(ControlPlane.PathOf("persistentvolumeclaims"));
         foreach (JsonNode claim in claims.Where(static claim => claim["spec"]!["volumeName"] is null))
         {
+            // Only a claim that is measured in MiB can fill up.
+            string path = Path.Combine(directory, claim.Uid());
+            if ($"{claim["spec"]!["resources"]!["requests"]!["storage"]}" is [.. var size, 'M', 'i'] && !_smallDisks.Contains(path))
+            {
+                (await Programs.RunAsync("mount", "--mkdir", "--types=tmpfs", $"--options=size={size}m", "tmpfs", path)).Succeeded();
+                _smallDisks.Add(path);
+            }
+
             await api.SendAsync(HttpMethod.Post, "/api/v1/persistentvolumes", new
             {
                 metadata = new { name = claim.Uid() },
@@ -124,7 +143,7 @@ internal sealed class Kubelet(ControlPlane api, NetworkNamespace router, string 
                     capacity = claim["spec"]!["resources"]!["requests"],
                     accessModes = claim["spec"]!["accessModes"],
                     claimRef = new { name = claim.Name(), @namespace = TestCluster.Namespace, uid = claim.Uid() },
-                    hostPath = new { path = Path.Combine(directory, claim.Uid()) },
+                    hostPath = new { path },
                 },
             });
         }
