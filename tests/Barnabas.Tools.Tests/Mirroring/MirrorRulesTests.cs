@@ -48,7 +48,11 @@ public sealed class MirrorRulesTests
         {
             Settings = new Dictionary<string, string>
             {
-                ["cleanup.policy"] = policy, ["retention.ms"] = "5", ["segment.bytes"] = "100", ["min.insync.replicas"] = "3", ["vendor.key"] = "x",
+                ["cleanup.policy"] = policy,
+                ["retention.ms"] = "5",
+                ["segment.bytes"] = "100",
+                ["min.insync.replicas"] = "3",
+                ["vendor.key"] = "x",
             },
         };
         var settings = CopiedSettings.Of(source, new Dictionary<string, string> { ["remote.storage.enable"] = "true" })!;

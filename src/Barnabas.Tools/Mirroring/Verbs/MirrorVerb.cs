@@ -96,8 +96,11 @@ internal abstract class MirrorVerb : Tool
             throw new UsageException($"{name} has no {Connection.ServersKey}: it names the brokers of the cluster to copy.");
         }
 
-        var options = AdminOptions.FromProperties(Connection.KeysOf(ClientKind.Admin, properties), run.Context.Logging)
-            with { Logging = run.Context.Logging, Time = run.Context.Time };
+        var options = AdminOptions.FromProperties(Connection.KeysOf(ClientKind.Admin, properties), run.Context.Logging) with
+        {
+            Logging = run.Context.Logging,
+            Time = run.Context.Time,
+        };
         return await BrokerProbe.FindErrorAsync(options, run.Cancellation).ConfigureAwait(false) is { } reason
             ? throw new ToolException($"No broker of the source answers at {options.BootstrapServers} ({reason}).")
             : new SourceClient("source", options, run.Cancellation);
