@@ -21,13 +21,12 @@ internal sealed class Admission
         var others = round.Cluster.Partitions.Values.Where(partition => !_taken.Contains(partition.Name));
         PartitionSnapshot? lagging = others.FirstOrDefault(IsLagging);
         Rate = lagging is null ? round.Throttle : Math.Max(1, round.Throttle / 2);
-        if ((lagging ?? others.FirstOrDefault(partition => round.IsMovedByOthers(partition.Name))) is { } cause)
+        if ((lagging ?? others.FirstOrDefault(static partition => partition.IsMoving)) is { } cause)
         {
             string state = lagging is null ? "is being moved by somebody else" : "has a replica that is out of sync";
             _pause = new Remark(cause.Name, $"{state}, so nothing is evened out for now");
         }
 
-        Reserve(round.Cluster.Incoming());
         CountRunning();
     }
 
@@ -64,10 +63,10 @@ internal sealed class Admission
         }
 
         Occupy(step, partition);
-        Reserve(disks.Select(disk => (disk, partition.Bytes)));
+        Reserve(partition, disks.Select(static disk => new LogSnapshot(disk, 0)));
         return true;
 
-        bool IsOccupied(int broker) => _loads.GetValueOrDefault(broker) is { Slots: > 0 } load
+        bool IsOccupied(int broker) => _loads.TryGetValue(broker, out var load)
             && (load.Slots + SlotsOf(partition) > MaxMovesPerBroker || load.BytesPerSecond + TrafficOf(step, partition) >= Rate);
     }
 
@@ -99,8 +98,8 @@ internal sealed class Admission
 
         return Array.Find(disks, IsFull) is { } full ? $"does not fit into {full.Path} of broker {full.Broker} now" : null;
 
-        bool IsFull(DiskSnapshot disk) => !Volume.HasRoom(
-            disk.TotalBytes, disk.FreeBytes, _incoming.GetValueOrDefault(disk) + partition.Bytes, _round.Goals.IsForced);
+        bool IsFull(DiskSnapshot disk) =>
+            !Volume.HasRoom(disk.TotalBytes, disk.FreeBytes, _incoming.GetValueOrDefault(disk) + partition.Bytes, step.Goal);
     }
 
     private string TooFast(long traffic)
@@ -116,8 +115,7 @@ internal sealed class Admission
         List<(MoveEntry Move, PartitionSnapshot Partition)> behind = [];
         foreach (MoveEntry move in _round.Running)
         {
-            // Nothing is copied without a leader.
-            if (_round.Cluster.Partitions.GetValueOrDefault(move.Partition) is not { Leader: >= 0 } partition)
+            if (!_round.Cluster.Partitions.TryGetValue(move.Partition, out var partition))
             {
                 continue;
             }
@@ -129,6 +127,7 @@ internal sealed class Admission
             }
 
             Occupy(move, partition);
+            Reserve(partition, move.Receivers.Select(id => partition.LogOn(id, move.Disk is not null)).OfType<LogSnapshot>());
         }
 
         foreach (var (move, partition) in behind)
@@ -143,13 +142,10 @@ internal sealed class Admission
             }
         }
 
-        // A move that has stalled, or could not end even alone, must not make the others wait for its end.
-        foreach (var (move, partition) in behind)
+        // A move that could not end even alone must not make the others wait for its end.
+        foreach (var (move, partition) in behind.Where(pair => TrafficOf(pair.Move, pair.Partition) >= Rate))
         {
-            if (_round.Stalled.Contains(move.Partition) || TrafficOf(move, partition) >= Rate)
-            {
-                Occupy(move, partition, sign: -1);
-            }
+            Occupy(move, partition, sign: -1);
         }
     }
 
@@ -162,11 +158,11 @@ internal sealed class Admission
         }
     }
 
-    private void Reserve(IEnumerable<(DiskSnapshot Disk, long Bytes)> copies)
+    private void Reserve(PartitionSnapshot partition, IEnumerable<LogSnapshot> copies)
     {
-        foreach (var (disk, bytes) in copies)
+        foreach (LogSnapshot copy in copies)
         {
-            _incoming[disk] = _incoming.GetValueOrDefault(disk) + bytes;
+            _incoming[copy.Disk] = _incoming.GetValueOrDefault(copy.Disk) + partition.Bytes - copy.Bytes;
         }
     }
 }

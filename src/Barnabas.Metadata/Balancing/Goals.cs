@@ -44,9 +44,6 @@ internal sealed record Goals(Goal UpTo = Goal.Leaders)
     /// <summary>How long mere unevenness must last before anything moves.</summary>
     public long DelayMs { get; init; }
 
-    /// <summary>Whether the operator accepts disks above the limit, and racks that are crowded for lack of room.</summary>
-    public bool IsForced { get; init; }
-
     /// <summary>Starts nothing, and takes back the moves in the journal.</summary>
     public bool IsCancelling { get; init; }
 

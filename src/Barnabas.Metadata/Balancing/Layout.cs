@@ -27,11 +27,6 @@ internal sealed class Layout
             all.AddRange(topic.OrderBy(static p => p.Index).Select(p => new Placement(p, spread, hosts, goals)));
         }
 
-        foreach (var (disk, bytes) in cluster.Incoming())
-        {
-            hosts[disk.Broker].SiteOf(disk).Volume?.Free -= bytes;
-        }
-
         Partitions = [.. all.OrderByDescending(static placement => placement.Bytes)];
     }
 
@@ -50,14 +45,13 @@ internal sealed class Layout
     /// The volume with room for the replica in the slot, or for a further one if the slot is -1, that suits the goals
     /// best, in their order.
     /// </summary>
-    public Volume? BestFor(
-        Placement p, int slot, Func<Placement, int, Volume, bool> helps, bool isForced = false, Host? preferred = null)
+    public Volume? BestFor(Placement p, int slot, Goal goal, Func<Placement, int, Volume, bool> helps, Host? preferred = null)
     {
         Volume? best = null;
         (int, int, bool, bool, double, int, int, double) bestRank = default;
         foreach (Volume to in Open)
         {
-            if (!Volume.HasRoom(to.Total, to.Free, p.Needed, isForced) || !helps(p, slot, to) || !p.Allows(to.Host, slot))
+            if (!Volume.HasRoom(to.Total, to.Free, p.Needed, goal) || !helps(p, slot, to) || !p.Allows(to.Host, slot))
             {
                 continue;
             }
@@ -124,9 +118,6 @@ internal sealed class Host
 
     public bool IsOpen { get; }
 
-    /// <summary>Whether it is down or does not respond. One that is down and empty is as good as retired.</summary>
-    public bool IsAway => Broker.Disks.Count == 0 && (Broker.IsUp || Replicas > 0);
-
     public List<Volume> Volumes { get; } = [];
 
     public int Replicas { get; set; }
@@ -185,10 +176,10 @@ internal sealed class Volume(Host host, DiskSnapshot first)
     public bool IsOverfilled => Free < first.FreeBytes && !IsRoomyWith(0);
 
     /// <summary>
-    /// Whether a move may add so many bytes. Only a forced one may pass <see cref="MaxPercent"/>, and even that leaves
-    /// a small reserve.
+    /// Whether a move for this goal may add so many bytes. Only an operator's order may pass <see cref="MaxPercent"/>,
+    /// and even that leaves a small reserve.
     /// </summary>
-    public static bool HasRoom(long total, long free, long bytes, bool isForced) => isForced
+    public static bool HasRoom(long total, long free, long bytes, Goal goal) => goal is Goal.Drain or Goal.Factor
         ? total <= 0 || free - bytes >= Math.Min(total / 20, 1 << 30)
         : IsRoomy(total, free - bytes);
 

@@ -157,15 +157,16 @@ internal sealed class MoveWatch
         watched.Trend.Add(round.NowMs, left, partition.BytesPerSecond);
         if (ReasonToCancel(round, move, partition, isIdle: round.NowMs - watched.CopiedMs >= GraceMs) is { } reason)
         {
-            if (move.Disk is not null || CanMoveBack(partition, move.From))
+            if (move.Disk is null && !CanMoveBack(partition, move.From))
             {
-                watched.IsWithdrawn = true;
-                round.Cancellations.Add(move);
-                round.Events.Add(new Remark(move.Partition, $"no longer moves {move.Route}, because {reason}"));
+                round.Waits.Add(new Remark(move.Partition, BalanceText.NoWayBack));
                 return;
             }
 
-            round.Waits.Add(new Remark(move.Partition, BalanceText.NoWayBack));
+            watched.IsWithdrawn = true;
+            round.Cancellations.Add(move);
+            round.Events.Add(new Remark(move.Partition, $"no longer moves {move.Route}, because {reason}"));
+            return;
         }
 
         if (watched.Trend.IsBehind)
@@ -175,16 +176,9 @@ internal sealed class MoveWatch
 
         if (watched.Trend.IsStalled)
         {
-            round.Stalled.Add(move.Partition);
-        }
-
-        if (partition.Leader < 0)
-        {
-            round.Refusals.Add(new Remark(move.Partition, BalanceText.NoLeader(round.Cluster, partition)));
-        }
-        else if (watched.Trend.IsStalled)
-        {
-            string cause = $"broker {string.Join(',', move.To.Except(partition.Isr).Union(move.Receivers))} is not catching up";
+            string cause = partition.Leader < 0
+                ? "it has no leader"
+                : $"broker {string.Join(',', move.To.Except(partition.Isr).Union(move.Receivers))} is not catching up";
             round.Refusals.Add(new Remark(move.Partition, $"has made no progress {move.Route} for ten minutes: {cause}"));
         }
     }

@@ -19,7 +19,7 @@ internal sealed class Placement
             Site site = hosts[broker].SiteOf(log?.Disk);
             Sites.Add(site);
             Count(site, 1);
-            site.Volume?.Free += Bytes;
+            site.Volume?.Free += partition.IsMoving ? log!.Value.Bytes : Bytes;
         }
 
         IsFree = partition is { IsMoving: false, Leader: >= 0 } && !topic.IsExcluded;

@@ -46,7 +46,8 @@ internal static class Planner
             new LeaderSpread(layout, goals).Run();
         }
 
-        List<Remark> notes = [.. layout.Open.Where(volume => goals.IsForced && volume.IsOverfilled).Select(Overfilled)];
+        bool isOrder = goals.DrainedBroker is not null || goals.Factors.Count > 0;
+        List<Remark> notes = [.. layout.Open.Where(volume => isOrder && volume.IsOverfilled).Select(Overfilled)];
         notes.AddRange(replacements.Warnings);
         notes.AddRange(pause is null ? [] : [pause]);
         notes.AddRange(repairs?.Notes() ?? []);
@@ -72,7 +73,7 @@ internal static class Planner
 
     /// <summary>A broker that is away may only be restarting, and the means would be wrong without it.</summary>
     private static Remark? ReasonToPause(Layout layout) =>
-        Array.Find(layout.Hosts, static host => host.IsAway) is { } host
+        Array.Find(layout.Hosts, static h => h.Broker.Disks.Count == 0 && (h.Broker.IsUp || h.Replicas > 0)) is { } host
             ? new Remark(null, $"Nothing is evened out while broker {host.Id} is down or does not respond")
             : null;
 

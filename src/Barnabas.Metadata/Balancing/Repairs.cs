@@ -81,7 +81,7 @@ internal sealed class Repairs(ClusterSnapshot cluster, Layout layout)
         {
             for (int slot = p.Sites.Count - 1; slot >= 0; slot--)
             {
-                if (isWrong(p, slot) && layout.BestFor(p, slot, helps) is { } target)
+                if (isWrong(p, slot) && layout.BestFor(p, slot, goal, helps) is { } target)
                 {
                     p.Move(slot, target, goal);
                     hasMoved = true;

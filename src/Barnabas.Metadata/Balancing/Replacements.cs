@@ -98,7 +98,7 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         // This comes first, because a move without a leader never ends.
         if (partition.Leader < 0)
         {
-            return BalanceText.NoLeader(cluster, partition);
+            return NoLeader(partition);
         }
 
         if (partition.IsMoving)
@@ -168,13 +168,7 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         bool isComplete = true;
         foreach (var (slot, old) in slots)
         {
-            bool mayCrowd = MayCrowdRack(p, old.Host);
-            Volume? target = layout.BestFor(
-                p,
-                -1,
-                (_, _, to) => IsFree(to.Host, old) && (mayCrowd || !IsMoreCrowded(p, to.Host, old.Host)),
-                goals.IsForced,
-                preferred: old.Host);
+            Volume? target = layout.BestFor(p, -1, goal, (_, _, to) => IsFree(to.Host, old), preferred: old.Host);
             bool crowdsRack = goal == Goal.Drain && target is not null && IsMoreCrowded(p, target.Host, old.Host);
             p.Insert(slot, target?.NextSite() ?? old, goal);
             isComplete &= target is not null;
@@ -190,21 +184,13 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         bool IsFree(Host host, Site old) => host == old.Host || Array.TrueForAll(slots, slot => slot.Item.Host != host);
     }
 
-    /// <summary>
-    /// A copy in any rack is better than an offline one, and who drains the last broker of a rack means to give it up.
-    /// </summary>
-    private bool MayCrowdRack(Placement p, Host old) => goals.IsForced || p.Partition.Offline.Contains(old.Id)
-        || !old.Broker.IsUp
-        || !Array.Exists(layout.Hosts, host =>
-            (host.IsOpen || (host.IsAway && host != old)) && p.Allows(host, -1) && !IsMoreCrowded(p, host, old));
-
     private static bool IsMoreCrowded(Placement p, Host target, Host old) =>
         p.InRackOf(target, -1) > p.InRackOf(old, -1)
         || (old.Broker.IsUp && p.InRackOf(target, -1, onlyLive: true) > p.InRackOf(old, -1, onlyLive: true));
 
     private bool Grow(Placement p, int factor)
     {
-        while (p.Sites.Count < factor && layout.BestFor(p, -1, static (_, _, _) => true, goals.IsForced) is { } target)
+        while (p.Sites.Count < factor && layout.BestFor(p, -1, Goal.Factor, static (_, _, _) => true) is { } target)
         {
             p.Insert(p.Sites.Count, target.NextSite(), Goal.Factor);
         }
@@ -212,12 +198,21 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         return p.Sites.Count == factor;
     }
 
+    private string NoLeader(PartitionSnapshot partition)
+    {
+        var (topic, index) = partition.Name;
+        string election = $"'barnabas leader-election --election-type unclean --topic {topic} --partition {index}'";
+        string givingUp = partition.Replicas.Except(partition.Offline).Any(cluster.IsUp)
+            ? $"give up the records that the running ones lack with {election}"
+            : "give up its records: delete the topic, or start only this partition anew as docs/operate/nodes.md says";
+        return $"has no leader to copy from. Bring one of its replicas back, or {givingUp}";
+    }
+
     private string NoTarget(Need need)
     {
         var (p, leaving, factor, goal) = need;
-        Host[] further = Array.FindAll(layout.Hosts, host => host.IsOpen && (p.Allows(host, -1) || HasOtherDisk(host)));
-        int missing = factor - p.Sites.Except(leaving).Count();
-        if (further.Length < missing)
+        int further = layout.Hosts.Count(host => host.IsOpen && p.Allows(host, -1));
+        if (p.Sites.Except(leaving).Count() + further < factor)
         {
             return $"needs {BalanceText.Count(factor, "broker")}, and no further one is running"
                 + $"{(p.Partition.Topic.IsTiered ? " with tiered storage" : "")} and not cordoned."
@@ -225,28 +220,10 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         }
 
         // The loop logs each new text, so this one leaves out the size, which changes.
-        string filling = $"fill a disk to more than {Volume.MaxPercent} %";
-        if (goal == Goal.Heal)
-        {
-            return $"is not healed, because that would {filling}. Add a broker, or make room";
-        }
-
-        if (goals.IsForced || !Fits(isForced: true))
-        {
-            return $"needs {BalanceText.Size(p.Needed)}, and no broker that could take it has that much room. "
+        return goal == Goal.Heal
+            ? $"is not healed, because that would fill a disk to more than {Volume.MaxPercent} %. Add a broker, or make room"
+            : $"needs {BalanceText.Size(p.Needed)}, and no broker that could take it has that much room. "
                 + "Add a broker, or make room";
-        }
-
-        string accepting = $"or accept that with 'barnabas {(goal == Goal.Drain ? "drain" : "topics --alter")} --force'";
-        return Fits(isForced: false)
-            ? "would get a further replica in one rack, because the brokers of the emptier racks are down or lack room. "
-                + $"Start one, make room, {accepting}"
-            : $"would {filling}. Add a broker, make room, {accepting}";
-
-        bool HasOtherDisk(Host host) => leaving.Exists(site => site.Host == host) && !p.Partition.Offline.Contains(host.Id);
-
-        bool Fits(bool isForced) => missing <= further.Count(host =>
-            host.Volumes.Exists(volume => volume.IsOpen && Volume.HasRoom(volume.Total, volume.Free, p.Needed, isForced)));
     }
 
     /// <summary>The replicas that a partition has to give up, and how many it needs in the end.</summary>

@@ -97,14 +97,10 @@ internal class BalanceWork : IAsyncDisposable
     public async Task<Round> FinishAsync(CommandEntry command, Goals goals, Action<Round> onRound)
     {
         Round last = await FollowAsync(command, goals, onRound).ConfigureAwait(false);
-
-        // Moves that have stalled keep the rate that the operator has chosen.
-        var rates = last.IsBusy ? [] : last.Cluster.Journal.OfType<ThrottleEntry>();
-        await ChangeAsync(new SettingChanges().Erase(command).Erase(rates)).ConfigureAwait(false);
+        await ChangeAsync(new SettingChanges().Erase(command).Erase(last.Cluster.Journal.OfType<ThrottleEntry>())).ConfigureAwait(false);
         if (last.Refusals.Count > 0)
         {
-            string[] lines = ["Not everything could be done:", .. BalanceText.Few([.. last.Refusals, .. last.Waits])];
-            throw new OperationException(last.IsBusy ? [.. lines, BalanceText.MovesGoOn] : lines);
+            throw new OperationException(["Not everything could be done:", .. BalanceText.Few([.. last.Refusals, .. last.Waits])]);
         }
 
         return last;
@@ -130,7 +126,7 @@ internal class BalanceWork : IAsyncDisposable
             }
 
             onRound(round);
-            activeMs = round.IsAdvancing || round.AwaitsOthers || round.Refusals.Count == 0 ? ElapsedMs : activeMs;
+            activeMs = round.IsBusy || round.Refusals.Count == 0 ? ElapsedMs : activeMs;
 
             // The second look finds what a command that this one has replaced has started last.
             if ((round.IsAtRest && wasAtRest) || ElapsedMs - activeMs >= MaxRefusedMs)

@@ -24,7 +24,8 @@ internal sealed class BalanceRun(Invocation run, AdminOptions options)
         }
         catch (OperationCanceledException) when (Cancellation.IsCancellationRequested)
         {
-            throw new ToolException($"Interrupted. {BalanceText.MovesGoOn}");
+            throw new ToolException(
+                "Interrupted. The moves in progress go on, with their throttles. Run the command again to finish, or 'barnabas balance --cancel'.");
         }
     }
 }

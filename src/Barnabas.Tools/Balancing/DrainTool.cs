@@ -16,7 +16,7 @@ internal sealed class DrainTool : Tool
     internal override string[] Examples =>
         ["--bootstrap-server localhost:9092 --broker 4", "--bootstrap-server localhost:9092 --broker 4 --log-dir /disk-2/kafka"];
 
-    internal override IEnumerable<Option> Options => [Broker, Directory, Unregister, DryRun, Force, Throttle, .. Connection.All];
+    internal override IEnumerable<Option> Options => [Broker, Directory, Unregister, DryRun, Throttle, .. Connection.All];
 
     private Connection Connection { get; } = Connection.ForChanging();
 
@@ -27,9 +27,6 @@ internal sealed class DrainTool : Tool
     private Option<bool> Unregister { get; } = Flags.Switch("--unregister", "Also unregisters the broker, which must have stopped for good.");
 
     private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Prints the plan, and changes nothing.");
-
-    private Option<bool> Force { get; } = Flags.Switch(
-        "--force", "Also moves the partitions that would fill a disk to more than 85 %, or crowd a rack.");
 
     private Option<string?> Throttle { get; } = Quantities.ThrottleFlag();
 
@@ -52,7 +49,7 @@ internal sealed class DrainTool : Tool
         // Older clusters do not list a broker that is down and empty.
         Drain drain = run.Has(Unregister) ? new Drain(id) : Drain.Find(cluster, id, run.Get(Directory));
         string? path = drain.Directory;
-        Goals goals = drain.GoalsIn(cluster, throttle) with { IsForced = run.Has(Force) };
+        Goals goals = drain.GoalsIn(cluster, throttle);
         BalancePlan plan = PlanReport.Show(run, cluster, goals);
         if (run.Has(DryRun))
         {

@@ -35,7 +35,7 @@ internal static class FactorChange
         }
 
         var factors = topics.ToDictionary(static topic => topic.Name, _ => factor);
-        Goals goals = Goals.Of(cluster, throttle) with { UpTo = Goal.Factor, Factors = factors, IsForced = run.Has(tool.Force) };
+        Goals goals = Goals.Of(cluster, throttle) with { UpTo = Goal.Factor, Factors = factors };
         var lowered = cluster.Partitions.Values.Select(p => minIsr < p.Topic.MinIsr ? p with { Topic = p.Topic with { MinIsr = minIsr.Value } } : p);
         BalancePlan plan = PlanReport.Show(run, cluster with { Partitions = lowered.ToDictionary(static p => p.Name) }, goals);
         await work.RequireRightsAsync(plan).ConfigureAwait(false);

@@ -27,8 +27,7 @@ internal sealed class TopicsTool : Tool
     internal override IEnumerable<Option> Options =>
     [
         List, Create, Describe, Alter, Delete, Topic, TopicId, Partitions, ReplicationFactor, ReplicaAssignment, Configs, DeleteConfigs, IfNotExists, IfExists,
-        UnderReplicated, Unavailable, UnderMinIsr, AtMinIsr, WithOverrides, ExcludeInternal, PartitionsPerAnswer, MinIsr, Throttle, Force,
-        .. Connection.All,
+        UnderReplicated, Unavailable, UnderMinIsr, AtMinIsr, WithOverrides, ExcludeInternal, PartitionsPerAnswer, MinIsr, Throttle, .. Connection.All,
     ];
 
     internal override IEnumerable<Tool> Verbs =>
@@ -81,9 +80,6 @@ internal sealed class TopicsTool : Tool
 
     internal Option<int?> MinIsr { get; } = Flags.Number(
         "--min-insync-replicas", "n", "With --alter --replication-factor: also sets this (default: 2 for internal topics with three replicas or more).");
-
-    internal Option<bool> Force { get; } = Flags.Switch(
-        "--force", "With --alter --replication-factor: also adds replicas that fill a disk to more than 85 %.");
 
     internal Option<string?> Throttle { get; } = Quantities.ThrottleFlag();
 
@@ -174,7 +170,7 @@ internal sealed class TopicsTool : Tool
         }
         else
         {
-            run.Refuse(action, MinIsr, Throttle, Force);
+            run.Refuse(action, MinIsr, Throttle);
             Allow(run, action, ExcludeInternal, List, Describe);
         }
 

@@ -8,14 +8,12 @@ public sealed class PlanPropertyTests
     private static IEnumerable<int> Seeds => Enumerable.Range(0, Tier.Choose(1500, 5000, 50_000));
 
     [Fact]
-    public void Spread_over_racks_gets_worse_only_by_choice_and_with_a_warning() => ForEachPlan(static trial =>
+    public void Spread_over_racks_gets_worse_only_by_an_order_and_with_a_warning() => ForEachPlan(static trial =>
     {
         foreach (PartitionSnapshot old in trial.Before.Partitions.Values.Where(p => !trial.IsLowered(p)))
         {
-            bool isChosen = trial.Goals.DrainedBroker is { } drained
-                && (trial.Goals.IsForced || !HasSuccessor(trial.Before, old, drained))
-                && trial.Plan.Notes.Any(note => note.Partition == old.Name);
-            Assert.True(isChosen || KeepsSpread(trial.Before, trial.After, old.Name), $"{old.Name} is spread worse.");
+            bool isWarned = trial.Goals.DrainedBroker is not null && trial.Plan.Notes.Any(note => note.Partition == old.Name);
+            Assert.True(isWarned || KeepsSpread(trial.Before, trial.After, old.Name), $"{old.Name} is spread worse.");
         }
     });
 
@@ -33,11 +31,11 @@ public sealed class PlanPropertyTests
     });
 
     [Fact]
-    public void Disk_passes_the_limit_only_by_force_and_with_a_warning() => ForEachPlan(static trial =>
+    public void Disk_passes_the_limit_only_by_an_order_and_with_a_warning() => ForEachPlan(static trial =>
     {
         foreach (int id in Overfilled(trial.Before, trial.After))
         {
-            Assert.True(trial.Goals.IsForced, $"Broker {id} is filled beyond the limit.");
+            Assert.True(trial.IsOrder, $"Broker {id} is filled beyond the limit.");
             Assert.Contains(trial.Plan.Notes, note => note.Text.Contains($"of broker {id} becomes"));
         }
     });
@@ -88,9 +86,9 @@ public sealed class PlanPropertyTests
             round.Starts.ForEach(step => sketch.Move(step.Partition, step.To));
             ClusterSnapshot now = sketch.Snapshot();
             Assert.InRange(rounds, 1, 200);
-            Assert.True(goals.IsForced || !Overfilled(first, now).Any());
             if (goals.UpTo > Goal.Factor)
             {
+                Assert.Empty(Overfilled(first, now));
                 Assert.All(round.Starts, step => Assert.True(KeepsSpread(first, now, step.Partition), step.Route));
             }
         }
@@ -114,12 +112,6 @@ public sealed class PlanPropertyTests
             .CountBy(id => cluster.Brokers[id].Rack ?? $"{id}").Select(static rack => rack.Value)
             .OrderDescending().Skip(racks).Sum();
     }
-
-    /// <summary>Whether a further broker in the drained one's rack runs, or is expected back.</summary>
-    private static bool HasSuccessor(ClusterSnapshot cluster, PartitionSnapshot partition, int drained) =>
-        cluster.Brokers.Values.Any(broker => broker.Rack == cluster.Brokers[drained].Rack
-            && !partition.Replicas.Contains(broker.Id)
-            && (broker.IsUp || cluster.MissingBrokers().Contains(broker.Id)));
 
     private static IEnumerable<int> Overfilled(ClusterSnapshot before, ClusterSnapshot after) =>
         from broker in after.Brokers.Values
@@ -166,11 +158,13 @@ public sealed class PlanPropertyTests
             3 => new Goals(),
             _ => new Goals { Lost = [.. sketch.Down] },
         };
-        return (sketch, goals with { IsForced = goals.UpTo == Goal.Factor && random.Next(3) == 0 });
+        return (sketch, goals);
     }
 
     private sealed record Trial(Goals Goals, ClusterSnapshot Before, BalancePlan Plan, ClusterSnapshot After)
     {
+        public bool IsOrder => Goals.UpTo == Goal.Factor;
+
         public bool IsWritten => Before.Partitions.Values.Any(static p => p.BytesPerSecond > 0);
 
         public bool IsLowered(PartitionSnapshot partition) =>

@@ -96,68 +96,13 @@ public sealed class PlannerTests
     }
 
     [Fact]
-    public void Drain_passes_the_limit_only_by_force_and_if_no_other_disk_has_room()
+    public void Drain_passes_the_limit_only_if_no_other_disk_has_room()
     {
         var sketch = new Sketch(3) { Capacities = { [1] = 10 * GiB, [2] = 100 * GiB } };
         sketch.Add("a", 0, 9 * GiB, 0).Add("a", 1, 9 * GiB, 0).Add("b", 0, 70 * GiB, 2);
-        var drain = new Goals(Goal.Factor) { DrainedBroker = 0 };
-        BalancePlan careful = Planner.Plan(sketch.Snapshot(), drain);
-        Assert.Equal([2], Assert.Single(careful.Moves).Target);
-        Assert.Matches("a-1 would fill a disk to more than 85 %.*drain --force", $"{Assert.Single(careful.Refusals)}");
-
-        BalancePlan plan = sketch.Follow(drain with { IsForced = true });
+        BalancePlan plan = sketch.Follow(new Goals(Goal.Factor) { DrainedBroker = 0 });
         Assert.Equal([2, 1], plan.Moves.Select(static move => move.Target[0]));
         Assert.Contains("of broker 1 becomes 90 % full", Assert.Single(plan.Notes).Text);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Drain_crowds_a_rack_only_by_force_while_its_own_rack_is_full_or_down(bool isDown)
-    {
-        var sketch = new Sketch("a", "a", "b", "b") { Capacities = { [1] = GiB } }.Add("a", 0, GiB, 0, 2).Add("b", 0, 1, 1, 3);
-        sketch.Down.UnionWith(isDown ? [1] : []);
-        var drain = new Goals(Goal.Factor) { DrainedBroker = 0 };
-        Assert.Matches("a-0 would get a further replica in one rack.*--force", $"{Assert.Single(sketch.Follow(drain).Refusals)}");
-        Assert.Equal([3, 2], Assert.Single(sketch.Follow(drain with { IsForced = true }).Moves).Target);
-    }
-
-    [Fact]
-    public void Last_broker_of_a_rack_is_drained_with_a_warning()
-    {
-        BalancePlan plan = new Sketch("a", "b", "b").Add("a", 0, GiB, 0, 1).Follow(new Goals(Goal.Factor) { DrainedBroker = 0 });
-        Assert.Equal([2, 1], Assert.Single(plan.Moves).Target);
-        Assert.Contains("a further replica in rack b", Assert.Single(plan.Notes).Text);
-    }
-
-    /// <summary>Broker 1 has returned with an empty disk, of which it will need 60 %.</summary>
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Room_that_a_replica_needs_to_catch_up_is_not_given_away(bool hasLog)
-    {
-        ClusterSnapshot cluster = new Sketch(3) { Down = { 2 }, Capacities = { [1] = 100 * GiB } }
-            .Add("refilled", 0, 60 * GiB, 0).Add("lost", 0, 50 * GiB, 0, 2).Snapshot();
-        var partitions = cluster.Partitions.ToDictionary();
-        PartitionSnapshot refilled = partitions[new PartitionName("refilled", 0)];
-        LogSnapshot[] copy = hasLog ? [new LogSnapshot(cluster.Brokers[1].Disks[0], 0)] : [];
-        partitions[refilled.Name] = refilled with { Replicas = [0, 1], Logs = [.. refilled.Logs, .. copy] };
-
-        BalancePlan plan = Planner.Plan(cluster with { Partitions = partitions }, new Goals(Goal.Room) { Lost = [2] });
-
-        Assert.Empty(plan.Moves);
-        Assert.Contains("lost-0 is not healed", $"{Assert.Single(plan.Refusals)}");
-    }
-
-    [Fact]
-    public void Drain_of_a_directory_says_that_the_other_one_lacks_room()
-    {
-        ClusterSnapshot cluster = new Sketch(1).Add("a", 0, 9 * GiB, 0).Snapshot();
-        BrokerSnapshot broker = cluster.Brokers[0];
-        broker = broker with { Disks = [.. broker.Disks, new DiskSnapshot(0, "/small", 10 * GiB, 10 * GiB)] };
-        cluster = cluster with { Brokers = new Dictionary<int, BrokerSnapshot> { [0] = broker } };
-        BalancePlan plan = Planner.Plan(cluster, new Goals(Goal.Factor) { DrainedBroker = 0, DrainedDirectory = "/data" });
-        Assert.Contains("would fill a disk", Assert.Single(plan.Refusals).Text);
     }
 
     [Fact]
