@@ -13,10 +13,14 @@ public sealed class NetworkNamespace : IDisposable
     /// <summary>Ends when its input does.</summary>
     private readonly Process _holder;
 
-    private NetworkNamespace(Process holder) => _holder = holder;
+    private NetworkNamespace(Process holder)
+    {
+        _holder = holder;
+        Id = holder.Id;
+    }
 
     /// <summary>By which the ip tool knows the namespace.</summary>
-    public int Id => _holder.Id;
+    public int Id { get; }
 
     /// <summary>Skips the test on a machine that does not allow it.</summary>
     public static async Task<NetworkNamespace> CreateAsync()
@@ -41,13 +45,15 @@ public sealed class NetworkNamespace : IDisposable
     }
 
     /// <summary>A socket stays in the network in which it was made, so a thread goes there for this moment.</summary>
+    /// <exception cref="IOException">The namespace has ended.</exception>
     public TcpClient NewClient()
     {
+        // Opened on this thread, because an exception on the other one would end the process.
+        using SafeFileHandle network = File.OpenHandle($"/proc/{Id}/ns/net");
         TcpClient? client = null;
         int error = 0;
         Thread visitor = new(() =>
         {
-            using SafeFileHandle network = File.OpenHandle($"/proc/{Id}/ns/net");
             if (SetNamespace(network, NetworkOnly) == 0)
             {
                 client = new TcpClient(AddressFamily.InterNetwork);

@@ -38,9 +38,10 @@ internal sealed class PortRelay : IDisposable
 
     private async Task ForwardAsync(TcpClient accepted)
     {
-        using TcpClient client = accepted, node = _network.NewClient();
+        using TcpClient client = accepted;
         try
         {
+            using TcpClient node = _network.NewClient();
             client.NoDelay = node.NoDelay = true;
             await node.ConnectAsync(_address);
             NetworkStream near = client.GetStream(), far = node.GetStream();
