@@ -206,6 +206,7 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
         await Task.WhenAll(PutAsync(store, "key", "text"), PutAsync(store, "spare-connection", "x"));
         int connections = relay.Connections;
         int requests = 0;
+        byte[] body = new byte[4];
         bool uploads = kind is "upload" or "part";
         string response = kind == "body" ? Relay.Response(200, "xx", "ETag: \"1\"\r\n", length: 4) : "";
         relay.Intercept = head =>
@@ -213,6 +214,7 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
 
         Task call = kind switch
         {
+            "body" => ExpectAsync(4, store.ReadAsync("key", 0, body, default)),
             "list" => ExpectAsync(["key"], KeysAsync(store, "k")),
             "delete" => store.DeleteAsync("key", default),
             "claim" => ExpectAsync(true, store.TryPutAsync("owner", "one"u8.ToArray(), null, default)),
@@ -221,16 +223,18 @@ public abstract class CloudStoreContract(StoreServer server) : ObjectStoreContra
             _ => ExpectAsync("text", TextAsync(store, "key")),
         };
         await relay.Intercepted.WaitAsync(Bound);
+        await Poll.UntilAsync("half of the body is there", Bound, () => kind != "body" || body[1] == 'x' || call.IsCompleted);
 
         // Bytes that are still on their way restart the timeout, so one step may not be enough.
         await Poll.UntilAsync("the request is repeated", Bound, () =>
         {
             clock.Advance(uploads ? Attempt.UploadTimeout : Attempt.CallTimeout);
-            return Volatile.Read(ref requests) > 1;
+            return Volatile.Read(ref requests) > 1 || call.IsCompleted;
         });
 
         await call.WaitAsync(Bound);
         Assert.True(relay.Connections > connections);
+        Assert.True(kind != "body" || body.AsSpan().SequenceEqual("text"u8));
 
         static async Task ExpectAsync<T>(T expected, Task<T> actual) => Assert.Equal(expected, await actual);
     }
