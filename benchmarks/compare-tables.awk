@@ -6,8 +6,10 @@ BEGIN {
     label["produce-16k"] = "16 KiB produce, 4 connections, 5 in flight"
     label["produce-1m"] = "1 MiB produce, 4 connections, 2 in flight"
     label["fetch"] = "fetch, 1 MiB at a time"
-    label["e2e-10k"] = "end to end, 10,000 a second"
-    label["e2e-2k"] = "end to end, 2,000 a second"
+    label["e2e-10k"] = "100 B end to end, 10,000 a second"
+    label["e2e-2k"] = "100 B end to end, 2,000 a second"
+    label["e2e-16k"] = "16 KiB end to end, 2,000 a second"
+    label["e2e-1m"] = "1 MiB end to end, 80 a second"
     label["queue-1"] = "1 share consumer"
     label["queue-16"] = "16 share consumers"
     label["queue-100"] = "100 share consumers"
@@ -42,6 +44,10 @@ function quantity(value, unit) {
     return value < 999.5 ? number(value) " µs" : value < 999500 ? number(value / 1000) " ms" : number(value / 1000000) " s"
 }
 
+function title(scenario) { return scenario in label ? label[scenario] : scenario }
+
+function is_paced(scenario) { return scenario ~ /^(e2e|members|queue|groups)-/ }
+
 function row(heading, scenario, figure, unit,    ours, theirs) {
     ours = median("ours" SUBSEP scenario SUBSEP figure)
     theirs = median("peer" SUBSEP scenario SUBSEP figure)
@@ -68,12 +74,19 @@ END {
     for (i = 1; i <= scenario_count; i++) {
         scenario = scenarios[i]
         unit_of_work = scenario ~ /^(queue|groups)-/ ? "settled record" : "request"
-        row((scenario in label ? label[scenario] : scenario) " | CPU per " unit_of_work, scenario, "CPU us/request", "us")
-        # The throughput of a paced load says nothing.
-        if (scenario ~ /^(produce-tiny|connect)$/) row("| requests a second", scenario, "requests/s", "")
-        else if (scenario !~ /^(e2e|members|queue|groups)-/) row("| throughput", scenario, "MB/s", " MB/s")
-        row("| p99 latency", scenario, "p99 us", "us")
+        row(title(scenario) " | CPU per " unit_of_work, scenario, "CPU us/request", "us")
+        if (is_paced(scenario)) row("| p99 latency", scenario, "p99 us", "us")
+        else if (scenario ~ /^(produce-tiny|connect)$/) row("| requests a second", scenario, "requests/s", "")
+        else row("| throughput", scenario, "MB/s", " MB/s")
+        if (scenario ~ /^e2e-/) row("| p99.9 latency", scenario, "p99.9 us", "us")
         if (scenario ~ /^groups-/) row("| resident memory", scenario, "RSS MB", " MB")
+    }
+
+    # These stand apart, because each side carries another load.
+    for (i = 1; i <= scenario_count; i++) {
+        if (is_paced(scenarios[i])) continue
+        if (!saturated++) print "\n| p99 latency at saturation | Barnabas | " peer " | ratio |\n|---|---|---|---|"
+        row(title(scenarios[i]), scenarios[i], "p99 us", "us")
     }
     for (i = 1; i <= scenario_count; i++) {
         warn_if_cold("ours", "Barnabas", scenarios[i])

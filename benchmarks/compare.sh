@@ -32,7 +32,7 @@ while [ $# -gt 0 ]; do
     shift 2
 done
 case $nodes in
-    1) : "${warm_up:=5}" "${scenarios:=produce-tiny,produce-16k,produce-1m,fetch,e2e-10k}" ;;
+    1) : "${warm_up:=5}" "${scenarios:=produce-tiny,produce-16k,produce-1m,fetch,e2e-2k,e2e-16k,e2e-1m}" ;;
     3) : "${warm_up:=20}" "${scenarios:=produce-16k,produce-1m,e2e-2k}" ;;
     *) usage ;;
 esac

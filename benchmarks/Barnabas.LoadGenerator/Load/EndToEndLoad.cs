@@ -4,8 +4,8 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.LoadGenerator.Load;
 
 /// <summary>
-/// Single-record requests at a fixed rate, each with the time of its sending in the value; readers of all partitions measure how old a
-/// record is when it arrives. One run, on an empty topic.
+/// Requests at a fixed rate, each with the time when it was due in its last value; readers of all partitions measure how old a
+/// batch is when it arrives. One run, on an empty topic.
 /// </summary>
 internal sealed class EndToEndLoad(Server server, LoadScenario scenario, string topic)
 {
@@ -67,7 +67,7 @@ internal sealed class EndToEndLoad(Server server, LoadScenario scenario, string 
                 var batches = await reader.FetchAsync(arrived);
                 while (!batches.IsEmpty)
                 {
-                    recorder.Record(PacedProducers.SentAt(batches.Span, scenario));
+                    recorder.Record(PacedProducers.DueAt(batches.Span, scenario));
                     batches = batches[new RecordBatchHeader(batches.Span).SizeInBytes..];
                     Interlocked.Increment(ref _arrived);
                 }

@@ -22,6 +22,8 @@ public sealed record LoadScenario(string Name, LoadKind Kind, int Partitions, in
         new("fetch", LoadKind.Fetch, 4, 4, 1, 1000, 1024),
         new("e2e-10k", LoadKind.EndToEnd, 4, 10, 1000, 1, 100, 10_000),
         new("e2e-2k", LoadKind.EndToEnd, 4, 10, 1000, 1, 100, 2_000),
+        new("e2e-16k", LoadKind.EndToEnd, 4, 4, 1000, 16, 1024, 2_000),
+        new("e2e-1m", LoadKind.EndToEnd, 4, 4, 1000, 1000, 1024, 80),
         new("members-5k", LoadKind.Heartbeat, 1, 5000, 1, 0, 0),
         new("connect", LoadKind.Connect, 1, 8, 1, 0, 0),
         new("queue-1", LoadKind.Queue, 1, 1, 1, 10, 100, 400),

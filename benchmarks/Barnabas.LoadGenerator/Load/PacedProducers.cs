@@ -4,7 +4,7 @@ using Barnabas.Protocol.Records;
 
 namespace Barnabas.LoadGenerator.Load;
 
-/// <summary>Connections that send batches at a fixed rate, each batch with the time of its sending in its last value. Owned by one run.</summary>
+/// <summary>Connections that send batches at a fixed rate, each batch with the time when it was due in its last value. Owned by one run.</summary>
 internal sealed class PacedProducers(LoadScenario scenario, int connections) : IDisposable
 {
     private readonly LoadConnection[] _producers = [.. Enumerable.Range(0, connections).Select(_ => new LoadConnection())];
@@ -13,8 +13,8 @@ internal sealed class PacedProducers(LoadScenario scenario, int connections) : I
 
     public long Bytes { get; private set; }
 
-    /// <summary>Returns the timestamp at which a batch was sent.</summary>
-    public static long SentAt(ReadOnlySpan<byte> batch, LoadScenario scenario) =>
+    /// <summary>Returns the timestamp at which a batch was due.</summary>
+    public static long DueAt(ReadOnlySpan<byte> batch, LoadScenario scenario) =>
         BinaryPrimitives.ReadInt64BigEndian(batch[ValueOffset(scenario, new RecordBatchHeader(batch).SizeInBytes)..]);
 
     public async Task ConnectAsync(Server server, CancellationToken cancellation)
@@ -49,22 +49,26 @@ internal sealed class PacedProducers(LoadScenario scenario, int connections) : I
         byte[][] frames = [.. _producers.Select((_, i) => PreparedRequests.Produce(topic, i % scenario.Partitions, batch, server.Acks))];
         int batchInFrame = frames[0].AsSpan().IndexOf(batch);
         long began = Stopwatch.GetTimestamp();
+        long awoke = began;
         for (int nth = 0; !cancellation.IsCancellationRequested; nth++)
         {
-            var due = TimeSpan.FromSeconds((double)nth / scenario.Rate);
-            if (due > time)
+            long due = began + nth * Stopwatch.Frequency / scenario.Rate;
+            if (Stopwatch.GetElapsedTime(began, due) > time)
             {
                 return;
             }
 
-            while (Stopwatch.GetElapsedTime(began) < due)
+            while (Stopwatch.GetTimestamp() < due)
             {
                 Thread.Sleep(1);
+                awoke = Stopwatch.GetTimestamp();
             }
 
+            // A broker that blocks a send delays the later batches too, and that counts. Our own oversleeping does not.
+            long stamp = Math.Max(due, awoke);
             byte[] frame = frames[nth % frames.Length];
             var sealedBatch = frame.AsSpan(batchInFrame, batch.Length);
-            BinaryPrimitives.WriteInt64BigEndian(sealedBatch[ValueOffset(scenario, batch.Length)..], Stopwatch.GetTimestamp());
+            BinaryPrimitives.WriteInt64BigEndian(sealedBatch[ValueOffset(scenario, batch.Length)..], stamp);
             RecordBatchStamp.RenewCrc(sealedBatch);
             _producers[nth % frames.Length].Send(frame);
             Batches++;

@@ -80,7 +80,7 @@ internal sealed class QueueMember(LoadScenario scenario, string group, string id
             long last = header.LastOffset;
             if (fetched.AcquiredRecords.Exists(range => range.FirstOffset <= last && last <= range.LastOffset))
             {
-                Recorder.Record(PacedProducers.SentAt(batches, scenario));
+                Recorder.Record(PacedProducers.DueAt(batches, scenario));
             }
 
             batches = batches[header.SizeInBytes..];
