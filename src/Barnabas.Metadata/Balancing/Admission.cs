@@ -11,7 +11,6 @@ internal sealed class Admission
     private readonly Round _round;
     private readonly HashSet<PartitionName> _taken;
     private readonly Dictionary<int, (int Slots, long BytesPerSecond)> _loads = [];
-    private readonly Dictionary<DiskSnapshot, long> _incoming = [];
     private readonly Remark? _pause;
 
     public Admission(Round round)
@@ -21,7 +20,7 @@ internal sealed class Admission
         var others = round.Cluster.Partitions.Values.Where(partition => !_taken.Contains(partition.Name));
         PartitionSnapshot? lagging = others.FirstOrDefault(IsLagging);
         Rate = lagging is null ? round.Throttle : Math.Max(1, round.Throttle / 2);
-        if ((lagging ?? others.FirstOrDefault(static partition => partition.IsMoving)) is { } cause)
+        if ((lagging ?? others.FirstOrDefault(partition => round.IsMovedByOthers(partition.Name))) is { } cause)
         {
             string state = lagging is null ? "is being moved by somebody else" : "has a replica that is out of sync";
             _pause = new Remark(cause.Name, $"{state}, so nothing is evened out for now");
@@ -63,10 +62,10 @@ internal sealed class Admission
         }
 
         Occupy(step, partition);
-        Reserve(partition, disks.Select(static disk => new LogSnapshot(disk, 0)));
+        Array.ForEach(disks, disk => _round.Room.Claim(disk, partition));
         return true;
 
-        bool IsOccupied(int broker) => _loads.TryGetValue(broker, out var load)
+        bool IsOccupied(int broker) => _loads.GetValueOrDefault(broker) is { Slots: > 0 } load
             && (load.Slots + SlotsOf(partition) > MaxMovesPerBroker || load.BytesPerSecond + TrafficOf(step, partition) >= Rate);
     }
 
@@ -96,10 +95,8 @@ internal sealed class Admission
             return TooFast(TrafficOf(step, partition));
         }
 
-        return Array.Find(disks, IsFull) is { } full ? $"does not fit into {full.Path} of broker {full.Broker} now" : null;
-
-        bool IsFull(DiskSnapshot disk) =>
-            !Volume.HasRoom(disk.TotalBytes, disk.FreeBytes, _incoming.GetValueOrDefault(disk) + partition.Bytes, step.Goal);
+        DiskSnapshot? full = Array.Find(disks, disk => !_round.Room.Fits(disk, partition, step.Goal));
+        return full is null ? null : $"does not fit into {full.Path} of broker {full.Broker} now";
     }
 
     private string TooFast(long traffic)
@@ -115,7 +112,8 @@ internal sealed class Admission
         List<(MoveEntry Move, PartitionSnapshot Partition)> behind = [];
         foreach (MoveEntry move in _round.Running)
         {
-            if (!_round.Cluster.Partitions.TryGetValue(move.Partition, out var partition))
+            // Nothing is copied without a leader.
+            if (_round.Cluster.Partitions.GetValueOrDefault(move.Partition) is not { Leader: >= 0 } partition)
             {
                 continue;
             }
@@ -127,7 +125,6 @@ internal sealed class Admission
             }
 
             Occupy(move, partition);
-            Reserve(partition, move.Receivers.Select(id => partition.LogOn(id, move.Disk is not null)).OfType<LogSnapshot>());
         }
 
         foreach (var (move, partition) in behind)
@@ -142,10 +139,13 @@ internal sealed class Admission
             }
         }
 
-        // A move that could not end even alone must not make the others wait for its end.
-        foreach (var (move, partition) in behind.Where(pair => TrafficOf(pair.Move, pair.Partition) >= Rate))
+        // A move that has stalled, or could not end even alone, must not make the others wait for its end.
+        foreach (var (move, partition) in behind)
         {
-            Occupy(move, partition, sign: -1);
+            if (_round.Stalled.Contains(move.Partition) || TrafficOf(move, partition) >= Rate)
+            {
+                Occupy(move, partition, sign: -1);
+            }
         }
     }
 
@@ -155,14 +155,6 @@ internal sealed class Admission
         {
             var (slots, traffic) = _loads.GetValueOrDefault(broker);
             _loads[broker] = (slots + (sign * SlotsOf(partition)), traffic + (sign * TrafficOf(step, partition)));
-        }
-    }
-
-    private void Reserve(PartitionSnapshot partition, IEnumerable<LogSnapshot> copies)
-    {
-        foreach (LogSnapshot copy in copies)
-        {
-            _incoming[copy.Disk] = _incoming.GetValueOrDefault(copy.Disk) + partition.Bytes - copy.Bytes;
         }
     }
 }

@@ -61,7 +61,7 @@ internal sealed class Autopilot
     public IEnumerable<JournalEntry> Obsolete(Round round)
     {
         CommandEntry? command = round.Cluster.Journal.OfType<CommandEntry>().FirstOrDefault();
-        if (round.IsBusy || command != _lastSign.Command || round.Cluster.Partitions.Values.Any(static p => p.IsMoving))
+        if (round.IsAdvancing || command != _lastSign.Command || round.Foreign.Keys.Any(round.IsMovedByOthers))
         {
             _lastSign = (command, round.NowMs);
         }

@@ -7,6 +7,8 @@ internal static class BalanceText
 {
     public const string Impossible = "This is not possible, and nothing was changed:";
     public const string NoWayBack = "cannot be moved back before its old replicas are in sync";
+    public const string MovesGoOn =
+        "The moves in progress go on, with their throttles. Run the command again to finish, or 'barnabas balance --cancel'.";
 
     private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
@@ -32,6 +34,16 @@ internal static class BalanceText
 
     public static string Hidden(int partitions) =>
         $"{Count(partitions, "partition")} cannot be checked or moved without the right to describe all topics";
+
+    public static string NoLeader(ClusterSnapshot cluster, PartitionSnapshot partition)
+    {
+        var (topic, index) = partition.Name;
+        string election = $"'barnabas leader-election --election-type unclean --topic {topic} --partition {index}'";
+        string givingUp = partition.Replicas.Except(partition.Offline).Any(cluster.IsUp)
+            ? $"give up the records that the running ones lack with {election}"
+            : "give up its records: delete the topic, or start only this partition anew as docs/operate/nodes.md says";
+        return $"has no leader to copy from. Bring one of its replicas back, or {givingUp}";
+    }
 
     /// <summary>A sentence for each reason, and one for the cost.</summary>
     public static IEnumerable<string> Summary(BalancePlan plan, long throttle)

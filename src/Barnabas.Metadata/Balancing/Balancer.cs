@@ -27,6 +27,7 @@ internal sealed class Balancer(IBrokerRequests brokers, Func<long> nowMs)
         try
         {
             await CancelAsync(round).ConfigureAwait(false);
+            await RepeatAsync(round).ConfigureAwait(false);
             await ElectAsync(round).ConfigureAwait(false);
             await WriteSettingsAsync(round).ConfigureAwait(false);
             foreach (var (partition, disk) in round.Directories)
@@ -174,6 +175,30 @@ internal sealed class Balancer(IBrokerRequests brokers, Func<long> nowMs)
                     : BalancingException.Describe(code, message);
                 round.Events.RemoveAll(remark => remark.Partition == move.Partition);
                 round.Refusals.Add(new Remark(move.Partition, $"cannot be moved back: {reason}"));
+            }
+        }
+    }
+
+    private async Task RepeatAsync(Round round)
+    {
+        if (round.Repetitions.Count == 0)
+        {
+            return;
+        }
+
+        var targets = await Reader.TargetsAsync(round.Cluster.Controller).ConfigureAwait(false);
+        MoveEntry[] open = [.. round.Repetitions.Where(move => targets.GetValueOrDefault(move.Partition, []).SequenceEqual(move.To))];
+        if (open.Length > 0)
+        {
+            await ReassignAsync(round, open, static move => [.. move.To], true, OnResult).ConfigureAwait(false);
+        }
+
+        void OnResult(MoveEntry move, ErrorCode code, string? message)
+        {
+            if (code != ErrorCode.None)
+            {
+                string text = $"cannot end its move {move.Route}: {BalancingException.Describe(code, message)}";
+                round.Refusals.Add(new Remark(move.Partition, text));
             }
         }
     }

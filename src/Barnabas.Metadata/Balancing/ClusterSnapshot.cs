@@ -29,6 +29,29 @@ internal sealed record ClusterSnapshot(
 
     public bool IsUp(int broker) => Brokers.TryGetValue(broker, out var found) && found.IsUp;
 
+    /// <summary>
+    /// What the disks will get without any further move: the rest of each replica that is being copied or catching up.
+    /// </summary>
+    public IEnumerable<(DiskSnapshot Disk, long Bytes)> Incoming() =>
+        Partitions.Values.Where(static p => p.Isr.Length < p.Replicas.Length || p.IsMoving).SelectMany(IncomingOf);
+
+    public IEnumerable<(DiskSnapshot Disk, long Bytes)> IncomingOf(PartitionSnapshot partition)
+    {
+        foreach (LogSnapshot log in partition.Logs.Where(log => log.IsFuture || !partition.Isr.Contains(log.Disk.Broker)))
+        {
+            yield return (log.Disk, Math.Max(0, partition.Bytes - log.Bytes));
+        }
+
+        // A new replica may have no log yet.
+        foreach (int id in partition.Replicas.Except(partition.Isr).Except(partition.Offline))
+        {
+            if (partition.LogOn(id) is null && Brokers[id].Disks is [var only])
+            {
+                yield return (only, partition.Bytes);
+            }
+        }
+    }
+
     /// <summary>The brokers that are down and still have replicas. An empty one is as good as retired.</summary>
     public int[] MissingBrokers() =>
         [.. Partitions.Values.SelectMany(static p => p.Replicas).Where(id => !IsUp(id)).Distinct().Order()];

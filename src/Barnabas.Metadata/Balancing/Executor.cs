@@ -9,6 +9,10 @@ internal sealed class Executor
     /// <summary>Twice the default of <c>file.delete.delay.ms</c>, for which a replica that has left still takes room.</summary>
     private const long DeletionMs = 120_000;
 
+    /// <summary>How often to plan if all moves have stalled. A command gives up after 30 seconds of that.</summary>
+    private const long StalledPlanMs = 10_000;
+
+    private readonly ForeignMoves _foreign = new();
     private List<PlannedMove> _queue = [];
     private BalancePlan _plan = new([], []);
     private string? _premises;
@@ -23,6 +27,7 @@ internal sealed class Executor
     {
         var round = new Round(cluster, goals, nowMs);
         Moves.Follow(round);
+        _foreign.Follow(round);
         _relievedMs = round.Ended.Exists(static move => move.Goal == Goal.Room) ? nowMs : _relievedMs;
         var admission = new Admission(round);
         if (!goals.IsCancelling)
@@ -30,7 +35,8 @@ internal sealed class Executor
             string premises = PremisesOf(cluster, goals);
 
             // A move that never ends must not keep new work from being planned.
-            bool isStuck = round.Behind.Count > 0 && nowMs - _plannedMs >= MoveTrend.StallMs;
+            bool isStuck = round.Behind.Count > 0
+                && nowMs - _plannedMs >= (round.IsAdvancing ? MoveTrend.StallMs : StalledPlanMs);
             bool isCurrent = premises == _premises && _wasBusy && !isStuck;
             if (isCurrent)
             {
@@ -46,8 +52,9 @@ internal sealed class Executor
             }
 
             _wasBusy = round.IsBusy;
-            round.Refusals.AddRange(_plan.Refusals);
-            round.Waits.AddRange(round.IsBusy ? [] : _plan.Deferred);
+            round.Refusals.AddRange([.. _plan.Refusals.Except(round.Refusals)]);
+            ReportDeferred(round);
+            round.Repetitions.AddRange(CompleteMoves(cluster, goals));
             round.Notes = _plan.Notes;
         }
 
@@ -62,6 +69,41 @@ internal sealed class Executor
         var disks = cluster.Brokers.Values.SelectMany(static broker => broker.Disks)
             .Select(static disk => $"{disk.Broker} {disk.Path} {disk.IsCordoned} {disk.IsOffline}");
         return $"{goals.UpTo} {string.Join(',', goals.Lost)} {string.Join(',', disks.Order(StringComparer.Ordinal))}";
+    }
+
+    /// <summary>
+    /// A controller checks a move before it elects a leader, not after. So a move whose target was elected uncleanly stays
+    /// open until an old replica returns, and salvages its records. A broker that is drained or lost is not waited for.
+    /// </summary>
+    private static IEnumerable<MoveEntry> CompleteMoves(ClusterSnapshot cluster, Goals goals) =>
+        from p in cluster.Partitions.Values
+        where p is { Target: not null, Leader: >= 0 } && p.Target.All(p.Isr.Contains)
+        where p.Replicas.Except(p.Target!).Any(id =>
+            goals.Drains(cluster, p, id) || (goals.GivesUp(cluster, p, id) && !goals.IsExcluded(p.Topic.Name)))
+        select new MoveEntry(p.Name, p.Replicas, p.Target!, Goal.Drain);
+
+    private void ReportDeferred(Round round)
+    {
+        foreach (Remark deferred in _plan.Deferred)
+        {
+            PartitionName name = deferred.Partition!.Value;
+            if (!round.Foreign.TryGetValue(name, out string? error))
+            {
+                round.Waits.AddRange(round.IsBusy ? [] : [deferred]);
+                continue;
+            }
+
+            string text = $"waits for somebody else's move {ForeignMoves.RouteOf(round.Cluster.Partitions[name])}";
+            if (error is null)
+            {
+                round.AwaitsOthers = true;
+                round.Waits.Add(new Remark(name, text));
+            }
+            else
+            {
+                round.Refusals.Add(new Remark(name, $"{text}, which {error}. Cancel that with 'barnabas reassign-partitions --cancel'"));
+            }
+        }
     }
 
     private void Plan(Round round)

@@ -72,6 +72,10 @@ internal sealed record Goals(Goal UpTo = Goal.Leaders)
         }
     }
 
+    /// <summary>A running broker has lost only the replicas on its failed disks.</summary>
+    public bool GivesUp(ClusterSnapshot cluster, PartitionSnapshot partition, int broker) =>
+        Lost.Contains(broker) && (!cluster.IsUp(broker) || partition.Offline.Contains(broker));
+
     public bool Drains(DiskSnapshot disk) => disk.Broker == DrainedBroker && (DrainedDirectory ?? disk.Path) == disk.Path;
 
     /// <summary>An offline replica is in no directory's list, so it counts if the drained one has failed.</summary>

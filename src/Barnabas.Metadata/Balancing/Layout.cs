@@ -27,6 +27,11 @@ internal sealed class Layout
             all.AddRange(topic.OrderBy(static p => p.Index).Select(p => new Placement(p, spread, hosts, goals)));
         }
 
+        foreach (var (disk, bytes) in cluster.Incoming())
+        {
+            hosts[disk.Broker].SiteOf(disk).Volume?.Expect(bytes);
+        }
+
         Partitions = [.. all.OrderByDescending(static placement => placement.Bytes)];
     }
 
@@ -51,7 +56,7 @@ internal sealed class Layout
         (int, int, bool, bool, double, int, int, double) bestRank = default;
         foreach (Volume to in Open)
         {
-            if (!Volume.HasRoom(to.Total, to.Free, p.Needed, goal) || !helps(p, slot, to) || !p.Allows(to.Host, slot))
+            if (!to.HasRoomFor(p, goal) || !helps(p, slot, to) || !p.Allows(to.Host, slot))
             {
                 continue;
             }
@@ -150,6 +155,11 @@ internal sealed class Volume(Host host, DiskSnapshot first)
     /// <summary>A broker measures its directories one after another, while it goes on writing.</summary>
     private const long MaxDrift = 16 << 20;
 
+    /// <summary>Twice the default of <c>log.retention.check.interval.ms</c>, before which nothing may be deleted.</summary>
+    private const long ReserveSeconds = 600;
+
+    private long _freeWithoutPlan = first.FreeBytes;
+
     public Host Host => host;
 
     public string Path => first.Path;
@@ -164,6 +174,9 @@ internal sealed class Volume(Host host, DiskSnapshot first)
     /// <summary>The bytes of its replicas, without whatever else is on the volume.</summary>
     public long Bytes { get; set; }
 
+    /// <summary>How fast its replicas are written.</summary>
+    public long BytesPerSecond { get; set; }
+
     public double Load => Bytes / Weight;
 
     public List<Site> OpenSites { get; } = [];
@@ -173,15 +186,29 @@ internal sealed class Volume(Host host, DiskSnapshot first)
     public int? Percent => Total > 0 ? (int)Math.Round(100.0 * (Total - Free) / Total) : null;
 
     /// <summary>Whether the plan adds to it and leaves it above the limit.</summary>
-    public bool IsOverfilled => Free < first.FreeBytes && !IsRoomyWith(0);
+    public bool IsOverfilled => Free < _freeWithoutPlan && !IsRoomyWith(0);
 
     /// <summary>
-    /// Whether a move for this goal may add so many bytes. Only an operator's order may pass <see cref="MaxPercent"/>,
-    /// and even that leaves a small reserve.
+    /// Whether a move for this goal may leave only so many bytes free. Only an operator's order may pass
+    /// <see cref="MaxPercent"/>, and even that leaves the <see cref="Reserve"/>.
     /// </summary>
-    public static bool HasRoom(long total, long free, long bytes, Goal goal) => goal is Goal.Drain or Goal.Factor
-        ? total <= 0 || free - bytes >= Math.Min(total / 20, 1 << 30)
-        : IsRoomy(total, free - bytes);
+    public static bool MayLeave(long total, long free, long bytesPerSecond, Goal goal) => goal is Goal.Drain or Goal.Factor
+        ? total <= 0 || free >= Reserve(total, bytesPerSecond)
+        : IsRoomy(total, free);
+
+    /// <summary>The room that a disk needs to go on taking writes.</summary>
+    public static long Reserve(long total, long bytesPerSecond) =>
+        Math.Min(total / 20, (1 << 30) + (ReserveSeconds * bytesPerSecond));
+
+    public bool HasRoomFor(Placement p, Goal goal) =>
+        MayLeave(Total, Free - p.Needed, BytesPerSecond + p.Partition.BytesPerSecond, goal);
+
+    /// <summary>Counts bytes that arrive whatever the plan says.</summary>
+    public void Expect(long bytes)
+    {
+        Free -= bytes;
+        _freeWithoutPlan -= bytes;
+    }
 
     public bool IsRoomyWith(long bytes) => IsRoomy(Total, Free - bytes);
 

@@ -7,7 +7,6 @@ internal sealed class MoveWatch
     private const long GraceMs = 10_000;
     private const long BackoffMs = 600_000;
     private const long RestMs = 6 * 3_600_000;
-    private const long MinFreeBytes = 16 << 20;
 
     private readonly SortedDictionary<string, Watched> _moves = new(StringComparer.Ordinal);
     private readonly Dictionary<PartitionName, (long AtMs, string? Error)> _lastEnds = [];
@@ -157,16 +156,15 @@ internal sealed class MoveWatch
         watched.Trend.Add(round.NowMs, left, partition.BytesPerSecond);
         if (ReasonToCancel(round, move, partition, isIdle: round.NowMs - watched.CopiedMs >= GraceMs) is { } reason)
         {
-            if (move.Disk is null && !CanMoveBack(partition, move.From))
+            if (move.Disk is not null || CanMoveBack(partition, move.From))
             {
-                round.Waits.Add(new Remark(move.Partition, BalanceText.NoWayBack));
+                watched.IsWithdrawn = true;
+                round.Cancellations.Add(move);
+                round.Events.Add(new Remark(move.Partition, $"no longer moves {move.Route}, because {reason}"));
                 return;
             }
 
-            watched.IsWithdrawn = true;
-            round.Cancellations.Add(move);
-            round.Events.Add(new Remark(move.Partition, $"no longer moves {move.Route}, because {reason}"));
-            return;
+            round.Waits.Add(new Remark(move.Partition, BalanceText.NoWayBack));
         }
 
         if (watched.Trend.IsBehind)
@@ -176,9 +174,16 @@ internal sealed class MoveWatch
 
         if (watched.Trend.IsStalled)
         {
-            string cause = partition.Leader < 0
-                ? "it has no leader"
-                : $"broker {string.Join(',', move.To.Except(partition.Isr).Union(move.Receivers))} is not catching up";
+            round.Stalled.Add(move.Partition);
+        }
+
+        if (partition.Leader < 0)
+        {
+            round.Refusals.Add(new Remark(move.Partition, BalanceText.NoLeader(round.Cluster, partition)));
+        }
+        else if (watched.Trend.IsStalled)
+        {
+            string cause = $"broker {string.Join(',', move.To.Except(partition.Isr).Union(move.Receivers))} is not catching up";
             round.Refusals.Add(new Remark(move.Partition, $"has made no progress {move.Route} for ten minutes: {cause}"));
         }
     }
@@ -197,10 +202,9 @@ internal sealed class MoveWatch
                 return $"broker {broker} or its disk is down";
             }
 
-            if (partition.LogOn(broker, move.Disk is not null)?.Disk is { TotalBytes: > 0 } disk
-                && disk.FreeBytes < Math.Min(MinFreeBytes, disk.TotalBytes / 40))
+            if (partition.LogOn(broker, move.Disk is not null)?.Disk is { } disk && round.Room.IsRunningOut(disk))
             {
-                return $"{disk.Path} of broker {broker} is full";
+                return $"{disk.Path} of broker {broker} would fill up";
             }
         }
 

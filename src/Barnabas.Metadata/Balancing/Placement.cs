@@ -19,7 +19,7 @@ internal sealed class Placement
             Site site = hosts[broker].SiteOf(log?.Disk);
             Sites.Add(site);
             Count(site, 1);
-            site.Volume?.Free += partition.IsMoving ? log!.Value.Bytes : Bytes;
+            site.Volume?.Free += Bytes;
         }
 
         IsFree = partition is { IsMoving: false, Leader: >= 0 } && !topic.IsExcluded;
@@ -117,6 +117,7 @@ internal sealed class Placement
         site.Host.Bytes += sign * Bytes;
         site.Volume?.Bytes += sign * Bytes;
         site.Volume?.Free -= sign * Bytes;
+        site.Volume?.BytesPerSecond += sign * Partition.BytesPerSecond;
         Topic.On[site.Host.Index] += sign;
         Topic.Replicas += sign;
     }

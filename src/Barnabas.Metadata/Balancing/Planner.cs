@@ -8,9 +8,24 @@ internal static class Planner
 {
     public static BalancePlan Plan(ClusterSnapshot cluster, Goals goals)
     {
+        // If room is scarce, it goes to the partitions with the fewest copies.
+        BalancePlan plan = Plan(cluster, goals, static p => p.Partition.Isr.Length);
+        if (plan.Refusals.Count == 0 || goals.UpTo > Goal.Factor)
+        {
+            return plan;
+        }
+
+        // Going by size alone packs better, and may find room for all of an order.
+        BalancePlan packed = Plan(cluster, goals, static _ => 0);
+        return packed.Refusals.Count == 0 ? packed : plan;
+    }
+
+    /// <summary>Partitions with a lower rank get room first, and among equals the larger ones.</summary>
+    private static BalancePlan Plan(ClusterSnapshot cluster, Goals goals, Func<Placement, int> rank)
+    {
         var layout = new Layout(cluster, goals);
         BrokerLoad[] before = Loads(layout);
-        var replacements = new Replacements(cluster, goals, layout);
+        var replacements = new Replacements(cluster, goals, layout, rank);
         List<Remark> notes = replacements.CheckRacks() ? Pursue(cluster, goals, layout, replacements) : [];
         BrokerLoad[] after = Loads(layout);
         PlannedMove[] moves =

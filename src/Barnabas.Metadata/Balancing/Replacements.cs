@@ -4,7 +4,7 @@ namespace Barnabas.Metadata.Balancing;
 /// Plans the goals up to <see cref="Goal.Factor"/>: what has to move, and what cannot. A partition that is refused
 /// does not affect the others. Owned by one run of the planner.
 /// </summary>
-internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout layout)
+internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout layout, Func<Placement, int> rank)
 {
     private readonly List<Remark> _refusals = [];
     private readonly List<Need> _unplaced = [];
@@ -46,8 +46,7 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
             || (goals.DrainedBroker is { } drained && cluster.Brokers.GetValueOrDefault(drained) is null or { Disks: [] });
         _refusals.AddRange(cluster.HiddenOn(disk => isBlind || goals.Drains(disk)));
 
-        // If room is scarce, it goes to the partitions with the fewest copies.
-        foreach (Placement placement in layout.Partitions.OrderBy(static p => p.Partition.Isr.Length))
+        foreach (Placement placement in layout.Partitions.OrderBy(rank))
         {
             if (Examine(placement) is { } reason)
             {
@@ -86,7 +85,7 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         PartitionSnapshot partition = p.Partition;
         int factor = goals.Factors.GetValueOrDefault(partition.Topic.Name, p.Sites.Count);
         int[] drained = Array.FindAll(partition.Replicas, id => goals.Drains(cluster, partition, id));
-        int[] lost = Array.FindAll(partition.Replicas, id => IsLost(partition, id));
+        int[] lost = Array.FindAll(partition.Replicas, id => goals.GivesUp(cluster, partition, id));
         bool isConcerned = drained.Length + lost.Length > 0 || (partition.IsMoving
             ? goals.Factors.ContainsKey(partition.Topic.Name) || p.Sites.Exists(s => s.Disk is { } d && goals.Drains(d))
             : factor != p.Sites.Count);
@@ -98,7 +97,7 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         // This comes first, because a move without a leader never ends.
         if (partition.Leader < 0)
         {
-            return NoLeader(partition);
+            return BalanceText.NoLeader(cluster, partition);
         }
 
         if (partition.IsMoving)
@@ -132,9 +131,6 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         _unplaced.Add(new Need(p, leaving, factor, goal));
         return null;
     }
-
-    private bool IsLost(PartitionSnapshot partition, int broker) =>
-        goals.Lost.Contains(broker) && (!cluster.IsUp(broker) || partition.Offline.Contains(broker));
 
     private bool TryPlace(Need need)
     {
@@ -174,7 +170,8 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
             isComplete &= target is not null;
             if (crowdsRack)
             {
-                string text = $"gets a further replica in rack {target!.Host.Broker.Rack}, because no emptier rack can take it";
+                string text = $"gets a further replica in rack {target!.Host.Broker.Rack}, because no emptier rack can take it. "
+                    + "When one can, run 'barnabas balance --execute'";
                 Warnings.Add(new Remark(p.Partition.Name, text));
             }
         }
@@ -198,20 +195,10 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         return p.Sites.Count == factor;
     }
 
-    private string NoLeader(PartitionSnapshot partition)
-    {
-        var (topic, index) = partition.Name;
-        string election = $"'barnabas leader-election --election-type unclean --topic {topic} --partition {index}'";
-        string givingUp = partition.Replicas.Except(partition.Offline).Any(cluster.IsUp)
-            ? $"give up the records that the running ones lack with {election}"
-            : "give up its records: delete the topic, or start only this partition anew as docs/operate/nodes.md says";
-        return $"has no leader to copy from. Bring one of its replicas back, or {givingUp}";
-    }
-
     private string NoTarget(Need need)
     {
         var (p, leaving, factor, goal) = need;
-        int further = layout.Hosts.Count(host => host.IsOpen && p.Allows(host, -1));
+        int further = layout.Hosts.Count(host => host.IsOpen && (p.Allows(host, -1) || HasOtherDisk(host)));
         if (p.Sites.Except(leaving).Count() + further < factor)
         {
             return $"needs {BalanceText.Count(factor, "broker")}, and no further one is running"
@@ -224,6 +211,8 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
             ? $"is not healed, because that would fill a disk to more than {Volume.MaxPercent} %. Add a broker, or make room"
             : $"needs {BalanceText.Size(p.Needed)}, and no broker that could take it has that much room. "
                 + "Add a broker, or make room";
+
+        bool HasOtherDisk(Host host) => leaving.Exists(site => site.Host == host) && !p.Partition.Offline.Contains(host.Id);
     }
 
     /// <summary>The replicas that a partition has to give up, and how many it needs in the end.</summary>

@@ -97,10 +97,14 @@ internal class BalanceWork : IAsyncDisposable
     public async Task<Round> FinishAsync(CommandEntry command, Goals goals, Action<Round> onRound)
     {
         Round last = await FollowAsync(command, goals, onRound).ConfigureAwait(false);
-        await ChangeAsync(new SettingChanges().Erase(command).Erase(last.Cluster.Journal.OfType<ThrottleEntry>())).ConfigureAwait(false);
+
+        // Moves that have stalled keep the rate that the operator has chosen.
+        var rates = last.IsBusy ? [] : last.Cluster.Journal.OfType<ThrottleEntry>();
+        await ChangeAsync(new SettingChanges().Erase(command).Erase(rates)).ConfigureAwait(false);
         if (last.Refusals.Count > 0)
         {
-            throw new OperationException(["Not everything could be done:", .. BalanceText.Few([.. last.Refusals, .. last.Waits])]);
+            string[] lines = ["Not everything could be done:", .. BalanceText.Few([.. last.Refusals, .. last.Waits])];
+            throw new OperationException(last.IsBusy ? [.. lines, BalanceText.MovesGoOn] : lines);
         }
 
         return last;
@@ -126,7 +130,7 @@ internal class BalanceWork : IAsyncDisposable
             }
 
             onRound(round);
-            activeMs = round.IsBusy || round.Refusals.Count == 0 ? ElapsedMs : activeMs;
+            activeMs = round.IsAdvancing || round.AwaitsOthers || round.Refusals.Count == 0 ? ElapsedMs : activeMs;
 
             // The second look finds what a command that this one has replaced has started last.
             if ((round.IsAtRest && wasAtRest) || ElapsedMs - activeMs >= MaxRefusedMs)

@@ -24,8 +24,7 @@ internal sealed class BalanceRun(Invocation run, AdminOptions options)
         }
         catch (OperationCanceledException) when (Cancellation.IsCancellationRequested)
         {
-            throw new ToolException(
-                "Interrupted. The moves in progress go on, with their throttles. Run the command again to finish, or 'barnabas balance --cancel'.");
+            throw new ToolException($"Interrupted. {BalanceText.MovesGoOn}");
         }
     }
 }

@@ -241,7 +241,7 @@ internal sealed class Resizing(BalanceWork work, Release release)
         void Show(Round round)
         {
             round.Events.ForEach(remark => Tell($"{remark}."));
-            HashSet<string> standing = [.. BalanceText.Few([.. round.Refusals, .. round.Waits])];
+            HashSet<string> standing = [.. BalanceText.Few([.. round.Refusals, .. round.Waits, .. round.Notes])];
             foreach (string line in standing.Except(told))
             {
                 Tell(line);

@@ -121,6 +121,18 @@ public sealed class ExecutorTests
         Assert.Contains("does not fit into /data of broker 2", Assert.Single(round.Refusals).Text);
     }
 
+    /// <summary>Other writes take the room that the copy was admitted with.</summary>
+    [Theory]
+    [InlineData(5, false)]
+    [InlineData(6, true)]
+    public void Move_is_cancelled_before_it_fills_its_disk(long otherGiB, bool isCancelled)
+    {
+        var sketch = new Sketch(3) { Capacities = { [0] = 1, [2] = 10 * Sketch.GiB } }.Add("a", 0, 4 * Sketch.GiB, 1);
+        Assert.Single(_executor.Decide(sketch.Snapshot(), Drain, 0).Starts);
+        Round round = Copying(sketch.Add("b", 0, otherGiB * Sketch.GiB, 2), seconds: 1, written: 0, copied: 0);
+        Assert.Equal(isCancelled ? 1 : 0, round.Cancellations.Count);
+    }
+
     [Fact]
     public void Lagging_replica_halves_the_rate_and_stops_optional_moves()
     {

@@ -8,12 +8,13 @@ public sealed class PlanPropertyTests
     private static IEnumerable<int> Seeds => Enumerable.Range(0, Tier.Choose(1500, 5000, 50_000));
 
     [Fact]
-    public void Spread_over_racks_gets_worse_only_by_an_order_and_with_a_warning() => ForEachPlan(static trial =>
+    public void Spread_over_racks_gets_worse_only_if_an_order_needs_it_and_with_a_warning() => ForEachPlan(static trial =>
     {
         foreach (PartitionSnapshot old in trial.Before.Partitions.Values.Where(p => !trial.IsLowered(p)))
         {
             bool isWarned = trial.Goals.DrainedBroker is not null && trial.Plan.Notes.Any(note => note.Partition == old.Name);
-            Assert.True(isWarned || KeepsSpread(trial.Before, trial.After, old.Name), $"{old.Name} is spread worse.");
+            bool isNeeded = isWarned && !trial.CouldTake(old).Any(broker => broker.Rack == trial.DrainedRack);
+            Assert.True(isNeeded || KeepsSpread(trial.Before, trial.After, old.Name), $"{old.Name} is spread worse.");
         }
     });
 
@@ -37,7 +38,16 @@ public sealed class PlanPropertyTests
         {
             Assert.True(trial.IsOrder, $"Broker {id} is filled beyond the limit.");
             Assert.Contains(trial.Plan.Notes, note => note.Text.Contains($"of broker {id} becomes"));
+            DiskSnapshot disk = trial.After.Brokers[id].Disks[0];
+            Assert.InRange(disk.FreeBytes, Math.Min(disk.TotalBytes / 20, Sketch.GiB), long.MaxValue);
         }
+    });
+
+    [Fact]
+    public void Drain_leaves_no_partition_behind_that_has_a_leader_and_a_place() => ForEachPlan(static trial =>
+    {
+        var left = trial.After.Partitions.Values.Where(p => p.Leader >= 0 && p.Replicas.Any(id => id == trial.Goals.DrainedBroker));
+        Assert.All(left, partition => Assert.Empty(trial.CouldTake(partition)));
     });
 
     [Fact]
@@ -166,6 +176,16 @@ public sealed class PlanPropertyTests
         public bool IsOrder => Goals.UpTo == Goal.Factor;
 
         public bool IsWritten => Before.Partitions.Values.Any(static p => p.BytesPerSecond > 0);
+
+        public string? DrainedRack => Before.Brokers[Goals.DrainedBroker!.Value].Rack;
+
+        /// <summary>The further brokers that would keep a twentieth of their disks free, even after the plan.</summary>
+        public IEnumerable<BrokerSnapshot> CouldTake(PartitionSnapshot partition) =>
+            from broker in After.Brokers.Values
+            where !partition.Replicas.Contains(broker.Id)
+            from disk in broker.Disks
+            where disk.FreeBytes - (partition.Bytes * (IsWritten ? 1.1 : 1)) >= disk.TotalBytes / 20
+            select broker;
 
         public bool IsLowered(PartitionSnapshot partition) =>
             Goals.Factors.GetValueOrDefault(partition.Topic.Name, int.MaxValue) < partition.Replicas.Length;

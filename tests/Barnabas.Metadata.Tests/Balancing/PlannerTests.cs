@@ -105,6 +105,90 @@ public sealed class PlannerTests
         Assert.Contains("of broker 1 becomes 90 % full", Assert.Single(plan.Notes).Text);
     }
 
+    /// <summary>The small partition has fewer copies, and would take the only disk that the large one fits into.</summary>
+    [Fact]
+    public void Drain_that_fits_only_with_the_largest_partition_first_is_planned_in_full()
+    {
+        var sketch = new Sketch(4) { Capacities = { [1] = 10 * GiB, [2] = 5 * GiB, [3] = 9 * GiB } };
+        sketch.Add("large", 0, 8 * GiB, 0, 3).Add("small", 0, 3 * GiB, 0);
+        Assert.Empty(sketch.Follow(new Goals(Goal.Factor) { DrainedBroker = 0 }).Refusals);
+    }
+
+    [Theory]
+    [InlineData(2, 0, true)]
+    [InlineData(2, 10, false)]
+    [InlineData(7, 10, true)]
+    [InlineData(50, 1000, true)]
+    public void Order_leaves_a_large_disk_room_for_its_writes(long leftGiB, long mebibytesPerSecond, bool fits)
+    {
+        ClusterSnapshot cluster = new Sketch(2) { Capacities = { [1] = 1000 * GiB } }
+            .Add("a", 0, 100 * GiB, 0).Add("busy", 0, (900 - leftGiB) * GiB, 1)
+            .Change(p => p with { BytesPerSecond = p.Topic.Name == "busy" ? mebibytesPerSecond << 20 : 0 }).Snapshot();
+        Goals[] orders =
+        [
+            new Goals(Goal.Factor) { DrainedBroker = 0 },
+            new Goals(Goal.Factor) { Factors = new Dictionary<string, int> { ["a"] = 2 } },
+        ];
+        Assert.All(orders, order => Assert.Equal(fits, !Planner.Plan(cluster, order).IsImpossible));
+        PartitionSnapshot moved = cluster.Partitions[new PartitionName("a", 0)];
+        Assert.Equal(fits, new DiskRoom(cluster).Fits(cluster.Brokers[1].Disks[0], moved, Goal.Drain));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Drain_crowds_a_rack_with_a_warning_while_its_own_is_full_or_down_and_balancing_repairs_that(bool isDown)
+    {
+        var sketch = new Sketch("a", "a", "b", "b") { Capacities = { [1] = GiB } }.Add("a", 0, GiB, 0, 2).Add("b", 0, 1, 1, 3);
+        sketch.Down.UnionWith(isDown ? [1] : []);
+        var drain = new Goals(Goal.Factor) { DrainedBroker = 0 };
+        BalancePlan plan = sketch.Follow(drain);
+        Assert.Equal([3, 2], Assert.Single(plan.Moves).Target);
+        Assert.Matches("a-0 gets a further replica in rack b.*balance --execute", $"{Assert.Single(plan.Notes)}");
+
+        sketch.Down.Clear();
+        sketch.Capacities[1] = 10 * GiB;
+        Assert.Contains(1, Assert.Single(sketch.Follow(drain with { UpTo = Goal.Room }).Moves).Target);
+    }
+
+    [Fact]
+    public void Last_broker_of_a_rack_is_drained_with_a_warning()
+    {
+        BalancePlan plan = new Sketch("a", "b", "b").Add("a", 0, GiB, 0, 1).Follow(new Goals(Goal.Factor) { DrainedBroker = 0 });
+        Assert.Equal([2, 1], Assert.Single(plan.Moves).Target);
+        Assert.Contains("a further replica in rack b", Assert.Single(plan.Notes).Text);
+    }
+
+    /// <summary>Broker 1 has returned with an empty disk, of which it will need 60 %.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Room_that_a_replica_needs_to_catch_up_is_not_given_away(bool hasLog)
+    {
+        ClusterSnapshot cluster = new Sketch(3) { Down = { 2 }, Capacities = { [1] = 100 * GiB } }
+            .Add("refilled", 0, 60 * GiB, 0).Add("lost", 0, 50 * GiB, 0, 2).Snapshot();
+        var partitions = cluster.Partitions.ToDictionary();
+        PartitionSnapshot refilled = partitions[new PartitionName("refilled", 0)];
+        LogSnapshot[] copy = hasLog ? [new LogSnapshot(cluster.Brokers[1].Disks[0], 0)] : [];
+        partitions[refilled.Name] = refilled with { Replicas = [0, 1], Logs = [.. refilled.Logs, .. copy] };
+
+        BalancePlan plan = Planner.Plan(cluster with { Partitions = partitions }, new Goals(Goal.Room) { Lost = [2] });
+
+        Assert.Empty(plan.Moves);
+        Assert.Contains("lost-0 is not healed", $"{Assert.Single(plan.Refusals)}");
+    }
+
+    [Fact]
+    public void Drain_of_a_directory_says_that_the_other_one_lacks_room()
+    {
+        ClusterSnapshot cluster = new Sketch(1).Add("a", 0, 9 * GiB, 0).Snapshot();
+        BrokerSnapshot broker = cluster.Brokers[0];
+        broker = broker with { Disks = [.. broker.Disks, new DiskSnapshot(0, "/small", 9 * GiB, 9 * GiB)] };
+        cluster = cluster with { Brokers = new Dictionary<int, BrokerSnapshot> { [0] = broker } };
+        BalancePlan plan = Planner.Plan(cluster, new Goals(Goal.Factor) { DrainedBroker = 0, DrainedDirectory = "/data" });
+        Assert.Contains("needs 9 GiB", Assert.Single(plan.Refusals).Text);
+    }
+
     [Fact]
     public void Impossible_goals_name_the_partition_and_the_reason()
     {

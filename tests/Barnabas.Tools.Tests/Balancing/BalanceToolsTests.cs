@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
+using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Administration.Topics;
@@ -169,9 +171,29 @@ public sealed class BalanceToolsTests
         File.WriteAllText(file, """{"version":1,"partitions":[{"topic":"scratch","partition":0,"replicas":[1]}]}""");
         await RunAsync(kafka, "reassign-partitions", $"--execute --reassignment-json-file {file}");
         await RunAsync(kafka, "leader-election", "--election-type unclean --topic scratch --partition 0");
-        await RunAsync(kafka, "reassign-partitions", $"--execute --additional --reassignment-json-file {file}");
+        Assert.Contains("Broker 3 is unregistered", await RunAsync(kafka, "drain", "--broker 3 --unregister").WaitAsync(Bound));
         await Poll.UntilAsync("scratch has moved", Bound, () => ReplicasOn(kafka, 3) == 0);
-        Assert.Contains("Broker 3 is unregistered", await RunAsync(kafka, "drain", "--broker 3 --unregister"));
+    }
+
+    [Fact]
+    public async Task Drain_moves_the_others_and_names_a_foreign_move_that_cannot_end()
+    {
+        Tier.RequireAll();
+        await using var kafka = await ThreeBrokers.StartAsync();
+        (await kafka.Admin.CreateTopicsAsync([new NewTopic("orders") { Assignments = [[2], [2]] }])).EnsureSuccess();
+        await kafka.Node(3).StopAsync();
+        using var directory = new TemporaryDirectory();
+        string file = Path.Combine(directory.Path, "move.json");
+        File.WriteAllText(file, """{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[3]}]}""");
+        (await kafka.Admin.AlterPartitionReassignmentsAsync(
+            new Dictionary<TopicPartition, ImmutableArray<int>?> { [new TopicPartition("orders", 0)] = [3] })).EnsureSuccess();
+
+        string refusal = await FailAsync(kafka, "drain", "--broker 2").WaitAsync(Bound);
+
+        Assert.Contains("orders-0 waits for somebody else's move to 3, which cannot end while broker 3", refusal);
+        Assert.Equal(1, ReplicasOn(kafka, 2));
+        await RunAsync(kafka, "reassign-partitions", $"--cancel --reassignment-json-file {file}");
+        Assert.Contains("Broker 2 has no replicas left", await RunAsync(kafka, "drain", "--broker 2"));
     }
 
     [Fact]
