@@ -32,7 +32,8 @@ internal static class RestoreWarnings
         select $"{partition.Report.Topic}-{partition.Log.Partition} has {RestoreWords.Count(count, "segment")} with records that an "
             + "unclean election or an earlier restore gave up. Those do not come back.";
 
-    public static IEnumerable<string> OfDamage(RestoreFacts facts, IEnumerable<PartitionPlan> partitions) =>
+    /// <summary>A restored cluster reads the segments in place. In a copy of a topic, a hole is only a gap in the offsets.</summary>
+    public static IEnumerable<string> OfDamage(RestoreFacts facts, IEnumerable<PartitionPlan> partitions, bool isCopy = false) =>
     [
         .. from key in facts.DamagedObjects
            where MayBeNeeded(key, partitions)
@@ -40,8 +41,10 @@ internal static class RestoreWarnings
         .. from partition in partitions
            from hole in partition.Report.Holes
            where hole.End <= partition.Log.LocalStart
-           select $"{partition.Report.Topic}-{partition.Log.Partition} has no segment for offsets {hole}, and consumers stop there. "
-               + $"To give up the records before the hole, delete them up to offset {hole.End}.",
+           let effect = isCopy
+               ? "skip them."
+               : $"stop there. To give up the records before the hole, delete them up to offset {hole.End}."
+           select $"{partition.Report.Topic}-{partition.Log.Partition} has no segment for offsets {hole}, and consumers {effect}",
         .. facts.Packs?.Damage ?? [],
     ];
 

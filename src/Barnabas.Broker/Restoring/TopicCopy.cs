@@ -36,9 +36,12 @@ internal sealed class TopicCopy
     /// <summary>A sentence for each other point that has a topic of this name.</summary>
     public IReadOnlyList<string> Others { get; private init; } = [];
 
+    /// <summary>The transactions that <see cref="ReadCommittedAsync"/> has left out because the store lacks their outcome.</summary>
+    public IReadOnlyList<AbortReport> Undecided { get; private set; } = [];
+
     public IEnumerable<PartitionReport> Partitions => _partitions.Select(static partition => partition.Report);
 
-    public IEnumerable<string> Damage => RestoreWarnings.OfDamage(_facts, _partitions)
+    public IEnumerable<string> Damage => RestoreWarnings.OfDamage(_facts, _partitions, isCopy: true)
         .Concat(RestoreWarnings.OfMissingStarts(_facts.Cluster, _partitions.Select(static partition => partition.Log)));
 
     /// <inheritdoc cref="TopicSearch.FindAsync"/>
@@ -74,7 +77,7 @@ internal sealed class TopicCopy
             {
                 // A transaction may be larger than the memory, so its outcome is looked up in a pass of its own.
                 aborted ??= await FindAbortedAsync().ConfigureAwait(false);
-                isCommitted.TryAdd(batch.Producer, !aborted.Contains((batch.Partition, batch.End)));
+                isCommitted.TryAdd(batch.Producer, !aborted.Contains((batch.Partition, batch.Start)));
             }
 
             if (!batch.Attributes.IsControl && (!batch.Attributes.IsTransactional || isCommitted[batch.Producer]))
@@ -88,7 +91,7 @@ internal sealed class TopicCopy
         }
     }
 
-    /// <summary>Names each transaction by its partition and the end of its first batch.</summary>
+    /// <summary>Names each transaction by its partition and its first offset.</summary>
     private async Task<HashSet<(int, long)>> FindAbortedAsync()
     {
         HashSet<(int, long)> aborted = [];
@@ -97,7 +100,7 @@ internal sealed class TopicCopy
         {
             if (batch.Attributes is { IsControl: false, IsTransactional: true })
             {
-                open.TryAdd(batch.Producer, batch.End);
+                open.TryAdd(batch.Producer, batch.Start);
             }
             else if (batch.Attributes.IsControl && open.Remove(batch.Producer, out long first)
                 && !(TransactionMarker.TryRead(batch.Bytes, out var marker) && marker.IsCommit))
@@ -106,11 +109,15 @@ internal sealed class TopicCopy
             }
         }
 
-        aborted.UnionWith(
-            from one in open
-            let partition = _partitions[one.Key.Partition]
-            where one.Key.Stretch < partition.Report.Holes.Count || partition.Log.Packed?.Commits?.Contains(one.Key.Id) != true
-            select (one.Key.Partition, one.Value));
+        Undecided =
+        [
+            .. from one in open
+               let partition = _partitions[one.Key.Partition]
+               where one.Key.Stretch < partition.Report.Holes.Count || partition.Log.Packed?.Commits?.Contains(one.Key.Id) != true
+               orderby one.Key.Partition, one.Value
+               select new AbortReport(Topic.Name, one.Key.Partition, one.Key.Id, one.Value),
+        ];
+        aborted.UnionWith(Undecided.Select(static one => (one.Partition, one.FirstOffset)));
         return aborted;
     }
 
@@ -161,6 +168,8 @@ internal sealed class TopicCopy
 
     private readonly record struct Batch(int Partition, ReadOnlyMemory<byte> Bytes, IReadOnlyList<Hole> Holes)
     {
+        public long Start => Header.BaseOffset;
+
         public long End => Header.NextOffset;
 
         public RecordBatchAttributes Attributes => Header.Attributes;

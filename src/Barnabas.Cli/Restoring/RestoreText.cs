@@ -23,11 +23,7 @@ internal static class RestoreText
         string scope = report.IsConsistent ? "It is consistent, and all that came later is lost." : "Its records may be much older.";
         results.Tell($"The backup of cluster {plan.OldClusterId} is from {Time(plan.BackedUpAtMs)}{age}. {scope}");
         results.Show(Partitions(report.Partitions), writer => WriteEach(writer, report.Partitions.Select(Describe)));
-        if (report.Aborted.Count > 0)
-        {
-            results.Show(Aborted(report), writer => WriteEach(writer, report.Aborted.Select(Describe)));
-        }
-
+        Show(results, report.Aborted);
         if (report.Offsets.Where(static offset => offset.Restored != offset.Committed).ToArray() is [_, ..] moved)
         {
             results.Show(Offsets("Committed offsets that move", moved), writer => WriteEach(writer, moved.Select(Describe)));
@@ -43,6 +39,14 @@ internal static class RestoreText
         results.Show(Partitions(copy.Partitions), writer => WriteEach(writer, copy.Partitions.Select(Describe)));
         results.Tell(copy.Damage);
         results.Tell(copy.Others);
+    }
+
+    public static void Show(Presenter results, IReadOnlyList<AbortReport> aborted)
+    {
+        if (aborted.Count > 0)
+        {
+            results.Show(Aborted(aborted), writer => WriteEach(writer, aborted.Select(Describe)));
+        }
     }
 
     private static void WriteEach(TextWriter writer, IEnumerable<string> lines)
@@ -95,7 +99,7 @@ internal static class RestoreText
             plan.BackedUpAtMs < 0 ? null : plan.BackedUpAtMs,
             plan.Cluster.Brokers,
             Partitions(report.Partitions),
-            Aborted(report),
+            Aborted(report.Aborted),
             Offsets("Committed offsets", report.Offsets),
             report.Schemas,
             report.Subjects,
@@ -118,10 +122,10 @@ internal static class RestoreText
         return listing;
     }
 
-    private static Listing Aborted(RestoreReport report)
+    private static Listing Aborted(IReadOnlyList<AbortReport> aborted)
     {
         var listing = new Listing("Aborted, although they may have committed", "Topic", "Partition", "Producer Id", "First Offset");
-        foreach (AbortReport open in report.Aborted)
+        foreach (AbortReport open in aborted)
         {
             listing.Add(open.Topic, open.Partition, open.ProducerId, open.FirstOffset);
         }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using Barnabas.Broker.Backups;
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Restoring;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
@@ -21,6 +22,8 @@ namespace Barnabas.Cli.Restoring;
 internal sealed class TopicRestore
 {
     private const string RetentionMs = "retention.ms";
+    private const string CopyDisable = "remote.log.copy.disable";
+    private const string FollowsTotal = "-2";
 
     /// <summary>While the records are copied, none may expire. A topic that is only compacted would not let its start be moved.</summary>
     private static readonly Dictionary<string, string> WhileCopying = new()
@@ -62,12 +65,13 @@ internal sealed class TopicRestore
         }
 
         var setting = new MirrorSetting(MirrorSetting.Backup, admin.Cluster.View.ClusterId ?? "", copy.Topic.Id);
-        Guid id = await CreateAsync(run, admin, name, copy, setting).ConfigureAwait(false);
+        SavedTopic topic = WithAcceptableSettings(run, copy.Topic) with { Name = name };
+        Guid id = await CreateAsync(run, admin, topic, copy, setting).ConfigureAwait(false);
         using var appender = new TopicAppender(run, writer, name, id, setting, copy.Topic.Partitions.Count);
         try
         {
             await CopyAsync(run, admin, appender, copy, name).ConfigureAwait(false);
-            await ApplySettingsAsync(admin, name, copy.Topic, run.Cancellation).ConfigureAwait(false);
+            await ApplySettingsAsync(admin, topic, run.Cancellation).ConfigureAwait(false);
         }
         catch
         {
@@ -76,7 +80,9 @@ internal sealed class TopicRestore
         }
 
         await appender.WaitUntilReleasedAsync().ConfigureAwait(false);
+        RestoreText.Show(run.Results, copy.Undecided);
         run.Results.Tell($"Copied {Count(appender.Records, "record")} into {name}, at their old offsets. No group has a position there.");
+        run.Results.Tell("The offsets after the point will be used again, so reset any later ones that applications store elsewhere.");
         string before = copy.Topic.Settings.GetValueOrDefault(RetentionMs) ?? $"{copy.Point.Cluster.DefaultRetention?.Ms}";
         if (before != "-1")
         {
@@ -95,9 +101,32 @@ internal sealed class TopicRestore
         return topics.FirstOrDefault(topic => topic.Name == name)?.Id ?? Guid.Empty;
     }
 
-    private static async Task<Guid> CreateAsync(Invocation run, AdminClient admin, string name, TopicCopy copy, MirrorSetting setting)
+    /// <summary>Replaces the settings that the controller would refuse by others with the same effect.</summary>
+    private static SavedTopic WithAcceptableSettings(Invocation run, SavedTopic saved)
     {
-        SavedTopic saved = copy.Topic;
+        var settings = saved.Settings.ToImmutableDictionary();
+        foreach (var (key, value) in saved.Settings)
+        {
+            // Apache Kafka 3.9 may have accepted it.
+            if (TopicConfigurationRules.Validate(new Dictionary<string, string?> { [key] = value }, allowsTiering: true) is { } error)
+            {
+                run.Results.Tell($"The topic comes back without {key}, which the brokers have ignored. {error}");
+                settings = settings.Remove(key);
+            }
+        }
+
+        // Without uploads, the local limits must equal the total ones, which the copy lifts.
+        if (RestorePlanner.IsTiered(saved) && bool.TryParse(settings.GetValueOrDefault(CopyDisable), out bool isDisabled) && isDisabled)
+        {
+            settings = settings.SetItem("local.retention.bytes", FollowsTotal).SetItem("local.retention.ms", FollowsTotal);
+        }
+
+        return saved with { Settings = settings };
+    }
+
+    private static async Task<Guid> CreateAsync(Invocation run, AdminClient admin, SavedTopic saved, TopicCopy copy, MirrorSetting setting)
+    {
+        string name = saved.Name;
         var cluster = await admin.DescribeClusterAsync(null, run.Cancellation).ConfigureAwait(false);
         int wanted = saved.Partitions[0].Replicas.Count;
         int replicas = Math.Min(wanted, cluster.Nodes.Length);
@@ -129,11 +158,11 @@ internal sealed class TopicRestore
         return id;
     }
 
-    private static async Task ApplySettingsAsync(AdminClient admin, string name, SavedTopic saved, CancellationToken cancellation)
+    private static async Task ApplySettingsAsync(AdminClient admin, SavedTopic saved, CancellationToken cancellation)
     {
         Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> changes = new()
         {
-            [ConfigResource.Topic(name)] =
+            [ConfigResource.Topic(saved.Name)] =
             [
                 .. from key in WhileCopying.Keys
                    where key != RetentionMs
@@ -159,8 +188,12 @@ internal sealed class TopicRestore
             await appender.AppendAsync(partition, batch).ConfigureAwait(false);
         }
 
-        // The last offsets may be those of markers and aborted records, and must not be used again.
-        partitions.ForEach(partition => appender.SkipTo(partition.Partition, partition.End));
+        // The last offsets may be those of markers, or of aborted or lost records, and must not be used again.
+        foreach (PartitionReport partition in partitions)
+        {
+            appender.SkipTo(partition.Partition, partition.Holes.Select(static hole => hole.End).Append(partition.End).Max());
+        }
+
         await appender.FlushAsync().ConfigureAwait(false);
     }
 }

@@ -111,6 +111,90 @@ public sealed class TopicRestoreTests
         Assert.Equal([(2, "committed")], await site.ReadAsync(Orders));
     }
 
+    [Fact]
+    public async Task A_transaction_that_commits_after_the_point_is_named()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await FillAsync(site, [], "a0");
+        await using var payer = site.Kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "payer" });
+        await payer.InitTransactionsAsync();
+        payer.BeginTransaction();
+        await LostCluster.SendAsync(payer, Orders, "open");
+        await DeleteAsync(site);
+        await payer.CommitTransactionAsync();
+
+        Assert.Contains("from offset 1 is aborted, although it may have committed", (await RestoreAsync(site)).Succeeded().Out);
+        Assert.Equal([(0, "a0")], await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task The_offsets_of_a_lost_last_pack_are_not_used_again()
+    {
+        // The first sweep, which would join the packs, comes after 60 rounds.
+        await using var site = await LostCluster.StartAsync(1, ("barnabas.remote.storage.backup.interval.ms", "1000"));
+        await FillAsync(site, [], "a0");
+        await site.NextPointAsync();
+        string[] before = site.Files("*.pack");
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, "lost");
+        await DeleteAsync(site);
+        Array.ForEach([.. site.Files("*.pack").Except(before)], File.Delete);
+
+        (await RestoreAsync(site, "--accept-loss")).Succeeded();
+        await LostCluster.SendAsync(producer, Orders, "next");
+        Assert.Equal([(0, "a0"), (2, "next")], await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task A_lost_segment_is_said_to_be_skipped()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.CreateTieredAsync("orders");
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, "a0", "lost", "a2", "a3");
+        await Poll.UntilAsync("the uploads", LostCluster.Bound, () => site.Files($"{2:D20}-*.rsm-manifest").Length > 0);
+        await DeleteAsync(site);
+        Array.ForEach(site.Files($"{1:D20}-*.log"), File.Delete);
+
+        Assert.Contains("for offsets 1 to 1, and consumers skip them.", (await RestoreAsync(site, "--accept-loss")).Succeeded().Out);
+        Assert.Equal([(0, "a0"), (2, "a2"), (3, "a3")], await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task A_tiered_topic_comes_back_although_its_uploads_were_stopped()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        (string, string)[] settings =
+        [
+            ("remote.storage.enable", "true"), ("remote.log.copy.disable", "true"),
+            ("retention.ms", "3600000"), ("local.retention.ms", "3600000"),
+            ("retention.bytes", "5000000"), ("local.retention.bytes", "5000000"),
+        ];
+        await FillAsync(site, settings, "a0");
+        await DeleteAsync(site);
+
+        (await RestoreAsync(site)).Succeeded();
+        Assert.Equal([(0, "a0")], await site.ReadAsync(Orders));
+        var restored = site.Kafka.Broker.Image.Configurations.OfTopic("orders");
+        Assert.Equal(("true", "5000000"), (restored["remote.log.copy.disable"], restored["retention.bytes"]));
+    }
+
+    [Fact]
+    public async Task A_topic_comes_back_without_a_setting_that_only_earlier_versions_of_Kafka_accept()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await FillAsync(site, [("segment.bytes", "2000000"), ("segment.ms", "3600000")], "a0");
+        await DeleteAsync(site);
+        foreach (string point in site.Files("*.point"))
+        {
+            File.WriteAllText(point, File.ReadAllText(point).Replace("\"2000000\"", "\"20000\"", StringComparison.Ordinal));
+        }
+
+        Assert.Contains("comes back without segment.bytes", (await RestoreAsync(site)).Succeeded().Out);
+        Assert.Equal([(0, "a0")], await site.ReadAsync(Orders));
+        Assert.Equal(["retention.ms", "segment.ms"], site.Kafka.Broker.Image.Configurations.OfTopic("orders").Keys);
+    }
+
     private static async Task FillAsync(LostCluster site, (string, string)[] settings, params string[] keys)
     {
         await site.Kafka.CreateTopicAsync("orders", 1, settings);
