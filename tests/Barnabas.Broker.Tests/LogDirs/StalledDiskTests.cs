@@ -7,6 +7,7 @@ using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
+using Barnabas.Storage.Epochs;
 
 namespace Barnabas.Broker.Tests.LogDirs;
 
@@ -240,6 +241,28 @@ public sealed class StalledDiskTests : IAsyncLifetime
 
         _disk.Thaw();
         Assert.Equal(["x"], EmbeddedBroker.ValuesOf(await stuck.WaitAsync(Patience)));
+    }
+
+    [Fact]
+    public async Task Follower_at_the_end_does_not_wait_for_a_disk_whose_reads_hang()
+    {
+        await StartAsync([1]);
+
+        // If the first epoch begins above the log start, only the first batch tells whether a follower has diverged.
+        LogOf(Cold)!.Epochs.Replace([new EpochEntry(Epoch: 1, StartOffset: 1)]);
+        _disk.ColdDisk.DropCaches();
+        _disk.ColdDisk.Stall();
+        var stuck = EmbeddedBroker.CallAsync(await ConnectAsync(), EmbeddedBroker.FetchRequestOf(Cold, 0), 11);
+        await QuorumSite.UntilAsync(() => LogOf(Cold)!.Activity.ReadsHang);
+
+        var request = EmbeddedBroker.FetchRequestOf(Cold, 1);
+        request.ReplicaId = 2;
+        request.Topics[0].Partitions[0].LastFetchedEpoch = 0;
+        var fetched = await EmbeddedBroker.CallAsync(await ConnectAsync(), request, 12).WaitAsync(Patience);
+        Assert.Equal(ErrorCode.KafkaStorageError, fetched.Responses[0].Partitions[0].ErrorCode);
+
+        _disk.Thaw();
+        await stuck.WaitAsync(Patience);
     }
 
     private static async Task<ProduceResponse.PartitionProduceResponse> ProduceAsync(KafkaConnection connection, string topic, int timeoutMs = 600_000)

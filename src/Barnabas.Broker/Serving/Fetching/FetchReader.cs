@@ -74,8 +74,8 @@ public sealed partial class FetchReader(PartitionTable partitions)
     /// <summary>If reads of the disk hang, serves only what is in memory, so that the other partitions of the fetch and the disk threads stay free.</summary>
     private static FetchPartitionResult Read(Partition partition, FetchedPartition asked, int maxBytes, bool atLeastOneBatch, FetchLimits limits)
     {
-        // At the end of the log, there is nothing to read from the disk.
-        if (asked.FetchOffset >= partition.Log.LogEndOffset || !partition.Log.Activity.ReadsHang)
+        // A consumer at the end of the log needs nothing from the disk. A follower may, to find out whether it has diverged.
+        if ((limits.ReplicaId < 0 && asked.FetchOffset >= partition.Log.LogEndOffset) || !partition.Log.Activity.ReadsHang)
         {
             return partition.Read(asked, maxBytes, atLeastOneBatch, limits);
         }
