@@ -11,7 +11,7 @@ namespace Barnabas.Tools.Mirroring;
 internal sealed record MirrorSession(
     IMirrorDestination Destination, Predicate<string> IsSelected, MirrorClock Clock, MirrorTiming Timing, CancellationToken Stop)
 {
-    private const int MaxCalls = 32;
+    public const int MaxCalls = 32;
 
     /// <summary>Works on several items at once, so that a distant cluster's delay does not add up.</summary>
     public static Task ForEachAsync<T>(IReadOnlyList<T> items, Func<T, Task> work, int atOnce = MaxCalls)

@@ -66,9 +66,9 @@ internal sealed class Presenter(ToolContext context, OutputForm form)
     /// <summary>Reports that something was done. In JSON, the exit code says so instead.</summary>
     public void Tell(params IEnumerable<string> lines)
     {
-        if (Form != OutputForm.Json)
+        if (Form != OutputForm.Json && lines.ToList() is [_, ..] some)
         {
-            context.Out.WriteLines(lines);
+            context.Out.WriteLines(some);
         }
     }
 

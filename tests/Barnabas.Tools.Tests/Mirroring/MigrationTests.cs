@@ -47,6 +47,7 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
 
         Assert.Contains("Users, ACLs and quotas are not copied", (await RunAsync($"finish {Both} --execute")).Succeeded().Out);
         Assert.Contains("All topics have ended.", (await run.ExitAsync()).Succeeded().Out);
+        Assert.DoesNotContain("", run.Said.ReplaceLineEndings("\n").Split('\n')[..^1]);
         await AssertSameAsync();
         Assert.Equal(9, (await CommittedAsync(New, "billing"))!.Offset);
         Assert.Equal("-1", await SettingAsync(New, Topic, "retention.ms"));
@@ -94,6 +95,7 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
 
         await WriteAsync(Old, "b", "c", "d");
         (await Old.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [First] = 4 })).EnsureSuccess();
+        Assert.Contains($"{First} lacks 2 offsets", (await RunAsync($"finish {Both} --execute")).Succeeded().Error);
         Assert.Contains($"{First} lacks 2 offsets", (await RunAsync($"finish {Both} --execute")).Succeeded().Error);
         Assert.Equal(2, (int)JsonNode.Parse((await RunAsync($"status {To} --output json")).Out)![0]!["missed"]!);
         await AssertSameAsync();
@@ -174,11 +176,31 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
         await CommitAsync(Old, "active", 2);
         await using var member = await JoinAsync(New, "active");
 
-        string said = (await RunAsync($"finish {Both} --execute")).Succeeded().Error;
-        Assert.Contains($"{Topic}early is further here", said);
-        Assert.Contains($"{Topic}active has members here", said);
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            string said = (await RunAsync($"finish {Both} --execute")).Succeeded().Error;
+            Assert.Contains($"{Topic}early is further here", said);
+            Assert.Contains($"{Topic}active has members here", said);
+        }
+
         Assert.Equal(3, (await CommittedAsync(New, "early"))!.Offset);
         Assert.Equal(1, (await CommittedAsync(New, "active"))!.Offset);
+    }
+
+    [Fact]
+    public async Task Finish_names_a_group_that_commits_during_the_switch_and_records_that_only_the_copy_has_deleted()
+    {
+        await CreateAndCopyAsync("a", "b");
+        await CommitAsync(Old, "billing", 1);
+        (await New.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [First] = 1 })).EnsureSuccess();
+        string deleted = $"The copy of {First} starts at offset 1, but the source at 0.";
+        Assert.Contains(deleted, (await RunAsync($"finish {Both}")).Succeeded().Error);
+        New.Replies.Next(ApiKey.IncrementalAlterConfigs, _ => FakeReply.When(CommitAsync(Old, "billing", 2)));
+
+        ToolResult finished = (await RunAsync($"finish {Both} --execute")).Succeeded();
+        Assert.Contains(deleted, finished.Error);
+        Assert.Contains($"{Topic}billing is further in the source than here", finished.Error);
+        Assert.Contains("shows this user 1 group with", finished.Out);
     }
 
     [Fact]
@@ -203,6 +225,24 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
         Assert.Equal(2, (await New.Admin.ListShareGroupOffsetsAsync(Topic))[First].Value!.StartOffset);
         var settings = (await New.Admin.DescribeConfigsAsync([ConfigResource.Group(Topic)])).Values.Single().Value;
         Assert.Equal("20000", settings.Find("share.record.lock.duration.ms")!.Value);
+    }
+
+    [Fact]
+    public async Task Verify_and_rejoin_ask_for_the_offsets_of_all_partitions_together()
+    {
+        await using KafkaCluster old = Old = await KafkaCluster.StartAsync();
+        await Old.CreateTopicAsync(Topic, 20);
+        await CopyAsync();
+        int requests = 0;
+        Old.Replies.On(ApiKey.ListOffsets, _ =>
+        {
+            Interlocked.Increment(ref requests);
+            return FakeReply.Default;
+        });
+
+        (await RunAsync($"verify {Both}")).Succeeded();
+        (await RunAsync($"rejoin {Both}")).Succeeded();
+        Assert.InRange(requests, 1, 19);
     }
 
     [Fact]

@@ -125,18 +125,22 @@ public sealed class MirrorRefusalTests(TwoClusters clusters) : MirrorTestBase(cl
         Assert.Contains($"the source ({Old.BootstrapServers})", refused.Error);
         Assert.DoesNotContain("not-the-password", refused.Error + refused.Out);
 
-        string asReader = $"run {To} --source {FileOf(Old.ClientProperties("reader"))}";
-        Assert.Matches($"{Topic} in the source .*needs DESCRIBE_CONFIGS.*--config for retention.ms and cleanup.policy", (await RunAsync(asReader)).Failed().Error);
+        string asReader = $"{To} --source {FileOf(Old.ClientProperties("reader"))}";
+        Assert.Matches($"{Topic} in the source .*needs DESCRIBE_CONFIGS.*--config for retention.ms and cleanup.policy", (await RunAsync($"run {asReader}")).Failed().Error);
         await using (RunningMirror blind = Start($"run {To} --source {FileOf(Old.ClientProperties("viewer"))}"))
         {
             await blind.UntilAsync($"Cannot read the topic {Topic} in the source ({Old.BootstrapServers}): the user needs READ on it.");
         }
 
-        await using (RunningMirror run = Start($"{asReader} --config retention.ms=-1 --config cleanup.policy=delete"))
+        await using (RunningMirror run = Start($"run {asReader} --config retention.ms=-1 --config cleanup.policy=delete"))
         {
             await run.UntilAsync(RunningMirror.Complete);
             await AssertSameAsync();
         }
+
+        await CommitAsync(Old, "hidden", 1);
+        (await RunAsync($"verify {asReader}")).Succeeded();
+        Assert.Contains("shows this user 0 groups", (await RunAsync($"finish {asReader} --execute")).Succeeded().Out);
 
         Reverse();
         await Old.CreateTopicAsync($"{Topic}.back");
@@ -189,6 +193,25 @@ public sealed class MirrorRefusalTests(TwoClusters clusters) : MirrorTestBase(cl
         }
 
         Assert.StartsWith("copying:", await SettingAsync(New, Topic, "barnabas.mirror"));
+    }
+
+    [Fact]
+    public async Task Finish_gives_up_while_some_groups_have_no_coordinator()
+    {
+        await using KafkaCluster old = Old = await KafkaCluster.StartAsync();
+        await CreateAndCopyAsync("a");
+        await CommitAsync(Old, "billing", 1);
+        Old.Replies.On(ApiKey.ListGroups, FakeReply.Answer(new ListGroupsResponse()));
+        Old.Replies.On(ApiKey.Metadata, FakeReply.Change<MetadataResponse>(static response =>
+            response.Topics.Find(static topic => topic.Name == "__consumer_offsets")?.Partitions[0].LeaderId = -1));
+
+        await using (RunningMirror run = Start($"run {Both}"))
+        {
+            await run.UntilAsync("a partition of __consumer_offsets has no leader");
+        }
+
+        IsImpatient = true;
+        Assert.Contains("No topic was ended", (await RunAsync($"finish {Both} --execute")).Failed().Error);
     }
 
     [Fact]

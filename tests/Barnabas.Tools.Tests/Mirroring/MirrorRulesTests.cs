@@ -62,6 +62,29 @@ public sealed class MirrorRulesTests
     }
 
     [Fact]
+    public void An_empty_copy_is_held_if_its_source_was_short_and_has_grown_past_it()
+    {
+        var topic = new TopicFacts("orders", Guid.NewGuid(), [new Leader(1, 0)]);
+        var copy = new PartitionCopy(Orders, new TopicPlan("orders", topic, topic) { Action = TopicAction.Copy }, new MirrorTiming());
+        copy.Merge(new MirrorProgress(topic.Id, 0, SinceMs: 1) { End = 100, WasComplete = true });
+        var check = new PartitionCheck(copy, new Moment(0, 2), new Leader(1, 0), Connection: 1) { CopyStart = 100, CopyEnd = 100 };
+
+        Assert.False(copy.Accept(check with { SourceStableEnd = 5, SourceEnd = 5 }));
+        Assert.False(copy.Accept(check with { SourceStableEnd = 200, SourceEnd = 200 }));
+        Assert.StartsWith("no record is left on both sides", copy.Hold);
+    }
+
+    [Theory]
+    [InlineData("1000", 32)]
+    [InlineData("8388608", 4)]
+    [InlineData("2147483647", 2)]
+    public void Few_partitions_with_large_batches_are_checked_at_once(string maxBytes, int atOnce)
+    {
+        var topic = new TopicFacts("orders", Guid.Empty, []) { Settings = new Dictionary<string, string> { ["max.message.bytes"] = maxBytes } };
+        Assert.Equal(atOnce, new TopicPlan("orders", topic, null).ChecksAtOnce);
+    }
+
+    [Fact]
     public void Progress_is_read_as_it_was_written_and_only_a_later_epoch_lifts_a_hold()
     {
         var copying = new MirrorProgress(Guid.NewGuid(), 1, 2) { WasComplete = true, End = 3, Lag = 4, Missed = 5, MissedEnd = 6, Note = "a|b", IsPaused = true };

@@ -1,8 +1,12 @@
+using System.Collections.Immutable;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Offsets;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Messages;
 using Barnabas.Testing;
+using Barnabas.Testing.Fakes;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Mirroring;
@@ -140,13 +144,45 @@ public sealed class StandbyTests(TwoClusters clusters) : MirrorTestBase(clusters
         TemporaryDirectory.Copy(Files.Combine("snapshot"), Old.DataDirectory);
         await Old.StartAgainAsync();
         await WriteAsync(Old, Enumerable.Repeat("other", rewritten));
+        await SetAsync(Old, Topic, "retention.ms", "3600000");
         await AssertHeldAsync(reason, copied);
+        Assert.Equal("-1", await SettingAsync(New, Topic, "retention.ms"));
 
         await WriteAsync(Old, "x", "y", "z");
         (await Old.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [First] = 4 })).EnsureSuccess();
         await AssertHeldAsync(reason, copied);
         (await RunAsync($"failover {To} --execute")).Succeeded();
         Assert.Equal(copied, await ReadAsync(New, First));
+    }
+
+    [Fact]
+    public async Task A_deposed_leader_that_still_answers_is_not_followed()
+    {
+        await using KafkaCluster old = Old = await KafkaCluster.StartAsync(2, ("default.replication.factor", "1"));
+        await CreateAndCopyAsync("a");
+        int deposed = (await Old.LeaderAsync(First)).Id;
+        await using RunningMirror run = Start($"run {Both}");
+        await run.UntilAsync(RunningMirror.Complete);
+        var idle = new FetchResponse.PartitionData { HighWatermark = 1, LastStableOffset = 1, LogStartOffset = 0 };
+        var cutOff = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Old.Replies.On(ApiKey.Fetch, request =>
+        {
+            if (request.BrokerId != deposed || request.Body is not FetchRequest { IsolationLevel: 1, Topics: [var topic] })
+            {
+                return FakeReply.Default;
+            }
+
+            cutOff.TrySetResult();
+            var response = new FetchResponse { Responses = [new() { TopicId = topic.TopicId, Partitions = [idle] }] };
+            return FakeReply.After(TimeSpan.FromMilliseconds(20), FakeReply.Answer(response));
+        });
+        await cutOff.Task.WaitAsync(TimeSpan.FromMinutes(1));
+
+        int successor = Old.Nodes.Single(node => node.Id != deposed).Id;
+        (await Old.Admin.AlterPartitionReassignmentsAsync(new Dictionary<TopicPartition, ImmutableArray<int>?> { [First] = [successor] })).EnsureSuccess();
+        await Until.ReachedAsync("the leader has changed", async () => (await Old.LeaderAsync(First)).Id == successor);
+        await WriteAsync(Old, "b");
+        await UntilCopiedAsync();
     }
 
     [Theory]

@@ -45,6 +45,31 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
         return await FindLeftAsync(surplus, source, to).ConfigureAwait(false) is { } extra ? Lacks("source", extra.OfCopy) : null;
     }
 
+    /// <summary>
+    /// Looks at the source's records below the copy's start. The copy has other segments, so its retention may be ahead. But it must
+    /// not have deleted what its settings keep.
+    /// </summary>
+    public async Task<string?> FindDeletedEarlyAsync(long from, long to)
+    {
+        if (copy.Topic.AllowsDeletion && copy.Topic.Number("retention.bytes") >= 0)
+        {
+            return null;
+        }
+
+        long? retentionMs = copy.Topic.AllowsDeletion ? copy.Topic.Number("retention.ms") : null;
+        long oldestKeptMs = retentionMs is >= 0 and { } ms ? copy.Session.Clock.Now.WallMs - ms : long.MinValue;
+        using var scan = new RecordScan(source, from, to);
+        while (await scan.NextAsync().ConfigureAwait(false) is { } record)
+        {
+            if (record.Timestamp >= oldestKeptMs)
+            {
+                return $"the copy no longer has the record at offset {record.Offset}";
+            }
+        }
+
+        return null;
+    }
+
     private static string Lacks(string side, long offset) => $"the {side} lacks the record at offset {offset}";
 
     /// <summary>Returns one of the keys for which a side has no record from an offset on.</summary>
@@ -68,11 +93,12 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
     {
         if (pairs is { Source: not null, Copy: not null })
         {
-            Shared++;
             if (!pairs.IsEqual)
             {
                 return $"the source has another record at offset {pairs.Offset}";
             }
+
+            Shared++;
         }
         else if (pairs.IsBelowStart)
         {

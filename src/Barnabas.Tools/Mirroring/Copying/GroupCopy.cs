@@ -15,9 +15,6 @@ internal sealed class GroupCopy(IMirrorDestination destination)
     /// <summary>The groups that the last round skipped, because they have members here.</summary>
     public IReadOnlyList<string> Active { get; private set; } = [];
 
-    /// <summary>The groups that the last round left with a higher offset than the source has.</summary>
-    public IReadOnlyList<string> Ahead { get; private set; } = [];
-
     /// <summary>Decides what to write for one group. Pure.</summary>
     /// <param name="source">The group in the source.</param>
     /// <param name="previous">The same in the round before, if there was one.</param>
@@ -50,7 +47,6 @@ internal sealed class GroupCopy(IMirrorDestination destination)
         string?[] errors = new string?[snapshot.Groups.Count];
         List<(int Index, GroupFacts Changes)> writes = [];
         List<string> active = [];
-        List<string> ahead = [];
         foreach (var (index, group) in snapshot.Groups.Index())
         {
             GroupFacts? here = present.GetValueOrDefault(group.Id);
@@ -61,12 +57,7 @@ internal sealed class GroupCopy(IMirrorDestination destination)
             }
             else if (here?.Error is null)
             {
-                GroupFacts changes = ChangesOf(group, _previous.GetValueOrDefault(group.Id), here, ends);
-                writes.Add((index, changes));
-                if (group.Offsets.Any(pair => !changes.Offsets.ContainsKey(pair.Key) && here?.Offsets.GetValueOrDefault(pair.Key).Offset > pair.Value.Offset))
-                {
-                    ahead.Add(group.Id);
-                }
+                writes.Add((index, ChangesOf(group, _previous.GetValueOrDefault(group.Id), here, ends)));
             }
         }
 
@@ -91,6 +82,5 @@ internal sealed class GroupCopy(IMirrorDestination destination)
 
         Errors = [.. errors.OfType<string>()];
         Active = active;
-        Ahead = ahead;
     }
 }

@@ -1,6 +1,7 @@
 using Barnabas.Client;
 using Barnabas.Client.Copying;
 using Barnabas.Client.Errors;
+using Barnabas.Metadata;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Mirroring.Clusters;
@@ -46,7 +47,7 @@ internal sealed class Mirror : IAsyncDisposable
 
     public long Bytes => _lanes.Bytes;
 
-    /// <summary>What the last round has read; null if it failed.</summary>
+    /// <summary>What the last round has read; null if it could not read the groups and all ends.</summary>
     public GroupSnapshot? Latest { get; private set; }
 
     /// <summary>The last snapshot that the copy has reached, and whose positions were written as far as possible.</summary>
@@ -63,6 +64,7 @@ internal sealed class Mirror : IAsyncDisposable
         await _session.Destination.ReadProgressAsync().ConfigureAwait(false);
         (await Topics.UpdateAsync().ConfigureAwait(false)).RequireTopics(_source);
         await CheckAsync().ConfigureAwait(false);
+        await Topics.ConfigureAsync().ConfigureAwait(false);
         _surveyedMs = _session.Clock.Now.ElapsedMs;
     }
 
@@ -107,6 +109,7 @@ internal sealed class Mirror : IAsyncDisposable
         {
             await Topics.UpdateAsync().ConfigureAwait(false);
             await CheckAsync().ConfigureAwait(false);
+            await Topics.ConfigureAsync().ConfigureAwait(false);
         }).ConfigureAwait(false);
         _surveyedMs = _session.Clock.Now.ElapsedMs;
     }
@@ -240,8 +243,9 @@ internal sealed class Mirror : IAsyncDisposable
         var groups = await _source.GroupsAsync(static id => id != MirrorProgress.Group).ConfigureAwait(false);
         ClusterFacts topics = await _source.DescribeAsync().ConfigureAwait(false);
         PartitionCopy[] copies = [.. Topics.Copies.Where(static copy => copy.Plan.Action == TopicAction.Copy)];
-        var ends = await _source.OffsetsAsync([.. copies.Select(static copy => copy.Partition).Where(topics.HasLeader)], LogBound.End)
-            .ConfigureAwait(false);
+        PartitionCopy[] led = Array.FindAll(copies, copy => topics.HasLeader(copy.Partition));
+        Array.ForEach(led, copy => copy.OnLeader(topics.Topics[copy.Partition.Topic].Leaders[copy.Partition.Partition]));
+        var ends = await _source.OffsetsAsync(Array.ConvertAll(led, static copy => copy.Partition), LogBound.End).ConfigureAwait(false);
         foreach (PartitionCopy copy in copies.Where(copy => ends.GetValueOrDefault(copy.Partition) is { IsSuccess: true }))
         {
             copy.ListedEnd = ends[copy.Partition].Value;
@@ -258,6 +262,13 @@ internal sealed class Mirror : IAsyncDisposable
             static copy => copy, copy => (ends.GetValueOrDefault(copy.Partition) ?? throw _source.NoLeader(copy.Partition)).Value);
         Latest = GroupSnapshot.Of(groups, awaited, _session.Clock.Now.ElapsedMs, previous);
         _oldestUnwritten ??= Latest;
+
+        // No broker lists the groups of such a partition, and none reports an error. The others are copied all the same.
+        if (topics.Topics.GetValueOrDefault(TopicName.ConsumerOffsets)?.Leaders.Any(static leader => leader.Broker < 0) == true)
+        {
+            throw _source.Error(
+                "list all groups", "", ErrorCode.CoordinatorNotAvailable, $"a partition of {TopicName.ConsumerOffsets} has no leader");
+        }
     }
 
     private async Task WriteGroupsAsync()

@@ -63,7 +63,14 @@ internal sealed record PartitionCheck(PartitionCopy Copy, Moment At, Leader Lead
         });
 
         var compared = new PartitionCheck?[checks.Length];
-        await MirrorSession.ForEachAsync([.. checks.Index()], async one =>
+        foreach (var alike in checks.Index().GroupBy(static one => one.Item.Copy.Plan.ChecksAtOnce))
+        {
+            await MirrorSession.ForEachAsync([.. alike], CompareOneAsync, atOnce: alike.Key).ConfigureAwait(false);
+        }
+
+        return [.. compared.OfType<PartitionCheck>()];
+
+        async Task CompareOneAsync((int Index, PartitionCheck Item) one)
         {
             try
             {
@@ -73,8 +80,7 @@ internal sealed record PartitionCheck(PartitionCopy Copy, Moment At, Leader Lead
             {
                 one.Item.Copy.Fail(e.Message);
             }
-        }).ConfigureAwait(false);
-        return [.. compared.OfType<PartitionCheck>()];
+        }
     }
 
     private static async Task<PartitionCheck[]> ConnectAsync(IMirrorSource source, IReadOnlyList<PartitionCopy> copies, Moment at)

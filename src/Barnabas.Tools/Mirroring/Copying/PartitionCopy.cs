@@ -48,6 +48,9 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
 
     public bool NeedsCheck => Hold is null && _cursor is null;
 
+    /// <summary>Whether the last check has shown that the source still has the history that was copied.</summary>
+    public bool IsTrusted => Hold is null && EndIfReached(0, afterMs: -1) is not null;
+
     /// <summary>The source's end when it was last listed.</summary>
     public long? ListedEnd { get; set; }
 
@@ -119,7 +122,7 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
             if (check.SourceStableEnd < check.CopyEnd)
             {
                 _shortSinceMs ??= check.At.ElapsedMs;
-                Trouble = $"The source's {partition} ends at offset {check.SourceStableEnd}, but its copy at {check.CopyEnd}.";
+                Fail($"The source's {partition} ends at offset {check.SourceStableEnd}, but its copy at {check.CopyEnd}.");
                 return false;
             }
 
@@ -239,6 +242,15 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
         }
     }
 
+    /// <summary>A deposed leader that is cut off from its controller goes on answering fetches, as if nothing were being written.</summary>
+    public void OnLeader(Leader leader)
+    {
+        if (_cursor is { } cursor && leader != cursor.Leader && leader.Epoch >= cursor.Leader.Epoch)
+        {
+            Drop(cursor, trouble: null);
+        }
+    }
+
     /// <summary>Forgets what the copy was known to have, because a cluster could not be asked, or has contradicted it.</summary>
     public void Fail(string? trouble)
     {
@@ -292,7 +304,8 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
             return isFinal ? $"the source ends at offset {check.SourceStableEnd}, but the copy at {check.CopyEnd}" : null;
         }
 
-        if (check.CopyStart < check.CopyEnd && !check.SharesRecord && (isUnrecorded || _shortSinceMs is not null))
+        // Even an empty copy must not follow a source that was short, because it would skip the new records below its end.
+        if (!check.SharesRecord && (_shortSinceMs is not null || (isUnrecorded && check.CopyStart < check.CopyEnd)))
         {
             return "no record is left on both sides to show that the source still has the history that was copied";
         }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Mirroring.Clusters;
@@ -10,7 +11,7 @@ namespace Barnabas.Tools.Mirroring.Copying;
 /// </summary>
 internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IReadOnlyDictionary<string, string>? overrides)
 {
-    private Dictionary<string, KafkaException> _errors = [];
+    private readonly ConcurrentDictionary<string, KafkaException> _errors = [];
     private volatile PartitionCopy[] _copies = [];
     private string _sourceId = "";
 
@@ -22,11 +23,10 @@ internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IRe
     public IReadOnlyList<string> DeletionErrors { get; set; } = [];
 
     public IEnumerable<string> Troubles => Plans.Where(static plan => plan.Action == TopicAction.Refuse).Select(static plan => plan.Reason!)
-        .Concat(_errors.Values.Select(static error => error.Message)).Concat(DeletionErrors);
+        .Concat(_errors.Values.Select(static error => error.Message).Order(StringComparer.Ordinal)).Concat(DeletionErrors);
 
     /// <summary>Whether topics or partitions are still to be created.</summary>
-    public bool IsIncomplete => Plans.Any(static plan =>
-        plan.Action is TopicAction.Create or TopicAction.Adopt || (plan.Action == TopicAction.Copy && LacksPartitions(plan)));
+    public bool IsIncomplete => Plans.Any(IsMissing);
 
     /// <summary>Whether every selected partition of the source has a copy, or a known reason for having none.</summary>
     public bool Covers(ClusterFacts now)
@@ -37,25 +37,44 @@ internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IRe
             && (plan.Action != TopicAction.Copy || (plan.Source!.Id == topic.Id && plan.Source.Leaders.Count >= topic.Leaders.Count)));
     }
 
-    /// <summary>Reads both clusters, and carries out the plans.</summary>
+    /// <summary>Reads both clusters, and creates or adopts topics and partitions.</summary>
     public async Task<Survey> UpdateAsync()
     {
         Survey survey = await Survey.TakeAsync(session, source, overrides).ConfigureAwait(false);
-        TopicPlan[] work = overrides is null ? [] : [.. survey.Plans.Where(NeedsChange)];
-        var errors = new KafkaException?[work.Length];
-        await MirrorSession.ForEachAsync([.. work.Index()], async one => errors[one.Index] = await TryChangeAsync(one.Item).ConfigureAwait(false))
-            .ConfigureAwait(false);
-        _errors = work.Zip(errors).Where(static pair => pair.Second is not null).ToDictionary(static pair => pair.First.Name, static pair => pair.Second!);
+        TopicPlan[] work = overrides is null ? [] : [.. survey.Plans.Where(IsMissing)];
+        _errors.Clear();
+        await MirrorSession.ForEachAsync(work, CreateAsync).ConfigureAwait(false);
         return work.Length > _errors.Count ? await ReadAsync().ConfigureAwait(false) : Take(survey);
     }
 
     /// <summary>Reads both clusters, and replaces the partitions of the topics whose ids or action have changed.</summary>
     public async Task<Survey> ReadAsync() => Take(await Survey.TakeAsync(session, source, overrides).ConfigureAwait(false));
 
+    /// <summary>
+    /// Copies the settings of the topics whose partitions have all passed their checks. A source that has lost records must not
+    /// shorten the retention of their only copy, or undo a longer one that the operator has set.
+    /// </summary>
+    public async Task ConfigureAsync()
+    {
+        HashSet<string> doubted = [.. _copies.Where(static copy => !copy.IsTrusted).Select(static copy => copy.Partition.Topic)];
+        TopicPlan[] work = [.. Plans.Where(plan => plan is { Action: TopicAction.Copy, Changes.Count: > 0 } && !doubted.Contains(plan.Name))];
+        await MirrorSession.ForEachAsync(work, async plan =>
+        {
+            try
+            {
+                await session.Destination.ConfigureTopicAsync(plan.Name, plan.Changes).ConfigureAwait(false);
+            }
+            catch (KafkaException e)
+            {
+                _errors[plan.Name] = e;
+            }
+        }).ConfigureAwait(false);
+    }
+
     private static bool LacksPartitions(TopicPlan plan) => plan.Copy!.Leaders.Count < plan.Source!.Leaders.Count;
 
-    private static bool NeedsChange(TopicPlan plan) =>
-        plan.Action is TopicAction.Create or TopicAction.Adopt or TopicAction.Copy && (plan.Changes.Count > 0 || LacksPartitions(plan));
+    private static bool IsMissing(TopicPlan plan) =>
+        plan.Action is TopicAction.Create or TopicAction.Adopt || (plan.Action == TopicAction.Copy && LacksPartitions(plan));
 
     private Survey Take(Survey survey)
     {
@@ -95,7 +114,7 @@ internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IRe
             ? plan.Refused(error.Message)
             : plan;
 
-    private async Task<KafkaException?> TryChangeAsync(TopicPlan plan)
+    private async Task CreateAsync(TopicPlan plan)
     {
         IMirrorDestination destination = session.Destination;
         try
@@ -103,10 +122,10 @@ internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IRe
             if (plan.Action == TopicAction.Create)
             {
                 await destination.CreateTopicAsync(plan.Name, plan.Source!.Leaders.Count, plan.Changes, onlyValidates: false).ConfigureAwait(false);
-                return null;
+                return;
             }
 
-            if (plan.Changes.Count > 0)
+            if (plan.Action == TopicAction.Adopt)
             {
                 await destination.ConfigureTopicAsync(plan.Name, plan.Changes).ConfigureAwait(false);
             }
@@ -115,13 +134,14 @@ internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IRe
             {
                 await destination.AddPartitionsAsync(plan.Name, plan.Source!.Leaders.Count).ConfigureAwait(false);
             }
-
-            return null;
         }
         catch (KafkaException e)
         {
             // Another run may have been faster. The next survey shows what exists.
-            return e.Code == (plan.Action == TopicAction.Create ? ErrorCode.TopicAlreadyExists : ErrorCode.InvalidPartitions) ? null : e;
+            if (e.Code != (plan.Action == TopicAction.Create ? ErrorCode.TopicAlreadyExists : ErrorCode.InvalidPartitions))
+            {
+                _errors[plan.Name] = e;
+            }
         }
     }
 }

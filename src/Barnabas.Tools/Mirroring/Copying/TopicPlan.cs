@@ -30,6 +30,9 @@ internal sealed record TopicPlan(string Name, TopicFacts? Source, TopicFacts? Co
 
     public const string RejoiningReason = "rejoin has not finished; repeat it if it was interrupted";
 
+    /// <summary>The size of the batches that are compared at one time. Each is in memory twice for each side.</summary>
+    private const long MaxComparedBytes = 32 << 20;
+
     public TopicAction Action { get; init; }
 
     /// <summary>The sentence for a refusal, or the clause for a hold.</summary>
@@ -45,6 +48,16 @@ internal sealed record TopicPlan(string Name, TopicFacts? Source, TopicFacts? Co
     public long? TombstoneMs => (Source is { Settings.Count: > 0 } ? Source : Copy) is { IsCompacted: true } topic
         ? topic.Number("delete.retention.ms") ?? TimeSpan.MillisecondsPerDay
         : null;
+
+    /// <summary>How many partitions to check at once. A fetch returns a whole batch, however little it asks for.</summary>
+    public int ChecksAtOnce
+    {
+        get
+        {
+            long batchBytes = Source?.Number("max.message.bytes") ?? Copy?.Number("max.message.bytes") ?? 0;
+            return (int)Math.Clamp(MaxComparedBytes / Math.Max(batchBytes, 1), 2, MirrorSession.MaxCalls);
+        }
+    }
 
     /// <summary>Returns null for a topic that has nothing to do with this source.</summary>
     /// <param name="name">The topic.</param>

@@ -34,6 +34,8 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
         await using IMirrorSource source = await OpenSourceAsync(run).ConfigureAwait(false);
         await session.Destination.RequireSupportAsync().ConfigureAwait(false);
         var plans = (await Survey.TakeAsync(session, source, overrides: null).ConfigureAwait(false)).RequireTopics(source).Plans;
+        var audit = new FinishAudit(session, source);
+        Warn(run, await audit.FindDeletedRecordsAsync(plans).ConfigureAwait(false));
         if (!run.Has(Execute))
         {
             return await PreviewAsync(run, session, source, plans).ConfigureAwait(false);
@@ -51,10 +53,22 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
             }
         }
 
-        await RequireNothingLeftAsync(session, source, ends).ConfigureAwait(false);
-        run.Results.Tell("All topics have ended, with every record and position. Start the clients on this cluster.", NotCopied);
+        var states = await CopyState.ReadAsync(session, plans.Select(static plan => plan.Copy).OfType<TopicFacts>()).ConfigureAwait(false);
+        var (groups, differences) = await audit.CompareGroupsAsync(ends).ConfigureAwait(false);
+        Warn(run, differences);
+        Warn(run, from state in states where state.Progress?.Missed > 0 select CopyState.Missed($"{state.Partition}", state.Progress!.Missed));
+        if (Few(await audit.FindLeftRecordsAsync(ends).ConfigureAwait(false)) is [_, ..] left)
+        {
+            throw new ToolException([.. left, "The topics have ended. Stop the producers of those records, and send the records here again."]);
+        }
+
+        run.Results.Tell("All topics have ended. Start the clients on this cluster.", VisibleGroups(groups), NotCopied);
         return 0;
     }
+
+    /// <summary>The source leaves out the groups that the user cannot describe, so only the operator can tell that some are missing.</summary>
+    private static string VisibleGroups(int count) =>
+        $"The source shows this user {Counted.Of(count, "group")} with positions in these topics. Groups that it cannot describe are not copied.";
 
     private static async Task<int> PreviewAsync(Invocation run, MirrorSession session, IMirrorSource source, IReadOnlyList<TopicPlan> plans)
     {
@@ -68,16 +82,22 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
             listing.Add(topic.Name, topic.Leaders.Count, topic.Partitions.Sum(partition => Math.Max(0, there[partition].Value - here[partition].Value)));
         }
 
-        var groups = await source.GroupsAsync(static id => id != MirrorProgress.Group).ConfigureAwait(false);
+        HashSet<TopicPartition> moved = [.. partitions];
+        var all = await source.GroupsAsync(static id => id != MirrorProgress.Group).ConfigureAwait(false);
+        GroupFacts[] groups = [.. all.Where(group => group.Error is not null || moved.Overlaps(group.Offsets.Keys))];
         var states = await CopyState.ReadAsync(session, copied.Select(static plan => plan.Copy!)).ConfigureAwait(false);
         run.Results.Show(listing, isWide: true);
         run.Results.Tell(Few(
         [
             .. FinishRules.TopicObstacles(plans),
             .. states.Where(static state => state.Progress?.LastingHold is not null).Select(static state => CopyState.Held($"{state.Partition}", state.Hold!)),
-            .. groups.Where(group => group.HasMembers && partitions.Any(group.Offsets.ContainsKey)).Select(static group => FinishRules.HasMembers(group.Id)),
+            .. groups.Where(static group => group.HasMembers).Select(static group => FinishRules.HasMembers(group.Id)),
+            .. groups.Select(static group => group.Error).OfType<string>(),
         ]));
-        run.Results.Tell($"--execute would wait for the source's clients to stop, copy the rest, and end {Counted.Of(copied.Length, "topic")}.", NotCopied);
+        run.Results.Tell(
+            $"--execute would wait for the source's clients to stop, copy the rest, and end {Counted.Of(copied.Length, "topic")}.",
+            VisibleGroups(groups.Length),
+            NotCopied);
         return 0;
     }
 
@@ -110,12 +130,6 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
 
         // Until now, a run could still write the positions of an earlier round.
         await mirror.Groups.WriteAsync(last, ends).ConfigureAwait(false);
-        run.Context.Error.WriteLines(Few(
-        [
-            .. mirror.Groups.Active.Select(static group => $"The group {group} has members here, so its positions were not copied."),
-            .. mirror.Groups.Ahead.Select(static group => $"The group {group} is further here than in the source, and was not rewound."),
-            .. from copy in last.Ends.Keys let missed = copy.Report()?.Missed where missed > 0 select CopyState.Missed($"{copy.Partition}", missed.Value),
-        ]));
         return mirror.Groups.Errors.Count == 0 ? ends : throw new ToolException([.. Few(mirror.Groups.Errors), "The topics have ended: check these groups."]);
     }
 
@@ -133,26 +147,5 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
         return mirror.Written!.FindReachedEnds() is null
             ? ["The copy does not end where the source does."]
             : rules.FindObstacles(mirror, session.Clock.Now.ElapsedMs);
-    }
-
-    /// <summary>Nothing fences the source, so a producer may have woken up during the switch.</summary>
-    private static async Task RequireNothingLeftAsync(MirrorSession session, IMirrorSource source, Dictionary<TopicPartition, long?> ends)
-    {
-        HashSet<string> names = [.. ends.Keys.Select(static partition => partition.Topic)];
-        var topics = (await source.DescribeAsync().ConfigureAwait(false)).Topics.Values.Where(topic => names.Contains(topic.Name));
-        var now = await source.OffsetsAsync([.. topics.SelectMany(static topic => topic.Partitions)], LogBound.End).ConfigureAwait(false);
-
-        // Progress expires after a week. The end here is then the best that is known.
-        var here = await session.Destination.OffsetsAsync([.. ends.Where(static pair => pair.Value is null).Select(static pair => pair.Key)], LogBound.End)
-            .ConfigureAwait(false);
-        var left = Few(
-            from pair in now
-            let copied = ends.GetValueOrDefault(pair.Key, 0) ?? here[pair.Key].Value
-            where pair.Value.Value > copied
-            select $"Offsets {copied} to {pair.Value.Value - 1} of {pair.Key} were left behind in the source.");
-        if (left.Count > 0)
-        {
-            throw new ToolException([.. left, "The topics have ended. Stop the producers of those records, and send the records here again."]);
-        }
     }
 }

@@ -63,6 +63,14 @@ internal abstract class MirrorVerb : Tool
         return all.Length <= MaxLines ? all : [.. all[..MaxLines], $"And {all.Length - MaxLines} more."];
     }
 
+    protected static void Warn(Invocation run, IEnumerable<string> lines)
+    {
+        foreach (string line in Few(lines))
+        {
+            run.Context.Error.WriteLine(line);
+        }
+    }
+
     protected static string Duration(long seconds) => seconds switch
     {
         < 120 => $"{seconds} s",

@@ -67,11 +67,16 @@ internal sealed class RejoinVerb(MirrorEnvironment environment) : MirrorVerb(env
         }
 
         long beganMs = session.Clock.Now.WallMs;
-        var work = plans.SelectMany(static plan => plan.Copy!.Partitions.Select(partition => (Plan: plan, Partition: partition))).ToArray();
+        var copies = await LogBounds.ReadAsync(session.Destination, plans.Select(static plan => plan.Copy!)).ConfigureAwait(false);
+        var originals = await LogBounds.ReadAsync(source, plans.Select(static plan => plan.Source!)).ConfigureAwait(false);
+        var work = (
+            from plan in plans
+            from partition in plan.Copy!.Partitions
+            select new Pair(plan, partition, originals.GetValueOrDefault(partition), copies[partition])).ToArray();
         var verdicts = new Verdict[work.Length];
         await MirrorSession.ForEachAsync(
             [.. work.Index()],
-            async one => verdicts[one.Index] = await CompareAsync(session, source, one.Item.Plan, one.Item.Partition, directory).ConfigureAwait(false),
+            async one => verdicts[one.Index] = await CompareAsync(session, source, one.Item, directory).ConfigureAwait(false),
             PartitionsAtOnce).ConfigureAwait(false);
         var byTopic = verdicts.ToLookup(static verdict => verdict.Partition.Topic);
         var kept = plans.ToLookup(plan => byTopic[plan.Name].All(static verdict => verdict.Agrees));
@@ -182,18 +187,14 @@ internal sealed class RejoinVerb(MirrorEnvironment environment) : MirrorVerb(env
             topic => new MirrorSetting(survey.Source.Id, survey.Destination.Id, survey.Source.Topics[topic.Name].Id)).ConfigureAwait(false);
     }
 
-    private async Task<Verdict> CompareAsync(MirrorSession session, IMirrorSource source, TopicPlan plan, TopicPartition partition, string? directory)
+    private async Task<Verdict> CompareAsync(MirrorSession session, IMirrorSource source, Pair logs, string? directory)
     {
+        var (plan, partition, (sourceStart, sourceEnd, _), (start, stableEnd, end)) = logs;
         var here = new LogSide(session, session.Destination, plan.Copy!, partition.Partition);
-        long start = await here.BoundAsync(LogBound.Start).ConfigureAwait(false);
-        long stableEnd = await here.BoundAsync(LogBound.StableEnd).ConfigureAwait(false);
-        long end = await here.BoundAsync(LogBound.End).ConfigureAwait(false);
 
         // A partition that the source lacks is compared with nothing.
         bool isInSource = partition.Partition < plan.Source!.Leaders.Count;
         LogSide there = isInSource ? new LogSide(session, source, plan.Source, partition.Partition) : here;
-        long sourceStart = isInSource ? await there.BoundAsync(LogBound.Start).ConfigureAwait(false) : 0;
-        long sourceEnd = isInSource ? await there.BoundAsync(LogBound.StableEnd).ConfigureAwait(false) : 0;
 
         using LostRecords? file = directory is null ? null : new LostRecords(directory, partition, Environment.Sync);
         bool agrees = isInSource && end <= sourceEnd && stableEnd == end;
@@ -226,6 +227,9 @@ internal sealed class RejoinVerb(MirrorEnvironment environment) : MirrorVerb(env
 
         return new Verdict(partition, end, agrees, lost, file?.Complete());
     }
+
+    /// <summary>A partition on both sides. The source's bounds are 0 if it lacks the partition.</summary>
+    private sealed record Pair(TopicPlan Plan, TopicPartition Partition, LogBounds Source, LogBounds Copy);
 
     private sealed record Verdict(TopicPartition Partition, long End, bool Agrees, long Lost, string? File);
 }

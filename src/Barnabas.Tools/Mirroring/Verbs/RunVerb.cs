@@ -108,7 +108,7 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
                     await session.TickAsync().ConfigureAwait(false);
                 }
 
-                Warn(run, mirror);
+                WarnOfNews(run, mirror);
                 run.Results.Tell(first.Describe(mirror, session.Clock.Now.ElapsedMs));
             }
             while (!await HasEndedAsync(session, mirror).ConfigureAwait(false));
@@ -125,7 +125,7 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
     }
 
     /// <summary>Prints each warning once, until it has gone away.</summary>
-    private void Warn(Invocation run, Mirror mirror)
+    private void WarnOfNews(Invocation run, Mirror mirror)
     {
         List<string> warnings = [.. mirror.Troubles];
         foreach (PartitionCopy copy in mirror.Topics.Copies)
@@ -142,7 +142,7 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
         }
 
         warnings.AddRange(mirror.Groups.Active.Select(static group => $"The group {group} has members here, so its positions are not copied."));
-        run.Context.Error.WriteLines(Few(warnings.Except(_warnings)));
+        Warn(run, warnings.Except(_warnings));
         _warnings = [.. warnings];
     }
 

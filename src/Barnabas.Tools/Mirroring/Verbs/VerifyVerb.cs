@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Barnabas.Client;
 using Barnabas.Tools.Mirroring.Clusters;
 using Barnabas.Tools.Mirroring.Comparing;
 using Barnabas.Tools.Mirroring.Copying;
@@ -27,6 +28,11 @@ internal sealed class VerifyVerb(MirrorEnvironment environment) : MirrorVerb(env
     {
         await using IMirrorSource source = await OpenSourceAsync(run).ConfigureAwait(false);
         Survey survey = (await Survey.TakeAsync(session, source, overrides: null).ConfigureAwait(false)).RequireTopics(source);
+
+        // The copies are read first, so that a run cannot take them beyond the source.
+        TopicPlan[] both = [.. survey.Plans.Where(static plan => plan is { Source: not null, Copy: not null })];
+        var copies = await LogBounds.ReadAsync(session.Destination, both.Select(static plan => plan.Copy!)).ConfigureAwait(false);
+        var originals = await LogBounds.ReadAsync(source, both.Select(static plan => plan.Source!)).ConfigureAwait(false);
         var listing = new Listing("Comparison", "Topic", "Equal records", "Not copied yet", "Differences");
         List<string> differences = [];
         foreach (TopicPlan plan in survey.Plans)
@@ -34,7 +40,7 @@ internal sealed class VerifyVerb(MirrorEnvironment environment) : MirrorVerb(env
             var results = new Result[Math.Max(plan.Source?.Leaders.Count ?? 0, plan.Copy?.Leaders.Count ?? 0)];
             await MirrorSession.ForEachAsync(
                 [.. Enumerable.Range(0, results.Length)],
-                async index => results[index] = await CompareAsync(session, source, plan, index).ConfigureAwait(false),
+                async index => results[index] = await CompareAsync(session, source, plan, index, originals, copies).ConfigureAwait(false),
                 PartitionsAtOnce).ConfigureAwait(false);
             string[] found = [.. results.Index().Where(static one => one.Item.Difference is not null).Select(one => $"{plan.Name}-{one.Index} differs: {one.Item.Difference}.")];
             listing.Add(plan.Name, results.Sum(static result => result.Equal), results.Sum(static result => result.Behind), found.Length);
@@ -51,7 +57,13 @@ internal sealed class VerifyVerb(MirrorEnvironment environment) : MirrorVerb(env
         return 0;
     }
 
-    private static async Task<Result> CompareAsync(MirrorSession session, IMirrorSource source, TopicPlan plan, int index)
+    private static async Task<Result> CompareAsync(
+        MirrorSession session,
+        IMirrorSource source,
+        TopicPlan plan,
+        int index,
+        Dictionary<TopicPartition, LogBounds> originals,
+        Dictionary<TopicPartition, LogBounds> copies)
     {
         bool isInSource = index < plan.Source?.Leaders.Count;
         if (!isInSource || !(index < plan.Copy?.Leaders.Count))
@@ -59,16 +71,13 @@ internal sealed class VerifyVerb(MirrorEnvironment environment) : MirrorVerb(env
             return new Result(0, 0, $"the {(isInSource ? "destination" : "source")} has no such partition");
         }
 
-        // The copy's end is read first, so that a run cannot take it beyond the source's.
         var there = new LogSide(session, source, plan.Source!, index);
         var here = new LogSide(session, session.Destination, plan.Copy!, index);
-        long copyEnd = await here.BoundAsync(LogBound.StableEnd).ConfigureAwait(false);
-        long sourceEnd = await there.BoundAsync(LogBound.StableEnd).ConfigureAwait(false);
-        long copyStart = await here.BoundAsync(LogBound.Start).ConfigureAwait(false);
-        long sourceStart = await there.BoundAsync(LogBound.Start).ConfigureAwait(false);
+        var (copyStart, copyEnd, _) = copies[here.Partition];
+        var (sourceStart, sourceEnd, _) = originals[there.Partition];
 
         var comparison = new LogComparison(there, here, plan.IsCompacted) { ReadsAhead = true };
-        string? difference = await FindDeletedEarlyAsync(there, here, sourceStart, Math.Min(copyStart, sourceEnd)).ConfigureAwait(false)
+        string? difference = await comparison.FindDeletedEarlyAsync(sourceStart, Math.Min(copyStart, sourceEnd)).ConfigureAwait(false)
             ?? await comparison.FindDifferenceAsync(Math.Max(copyStart, sourceStart), Math.Min(copyEnd, sourceEnd)).ConfigureAwait(false);
 
         // A copy may be behind. A topic that has ended may be ahead instead.
@@ -79,28 +88,6 @@ internal sealed class VerifyVerb(MirrorEnvironment environment) : MirrorVerb(env
         }
 
         return new Result(comparison.Shared, behind, difference);
-    }
-
-    /// <summary>The copy has other segments, so its retention may be ahead. But it must not delete what its settings keep.</summary>
-    private static async Task<string?> FindDeletedEarlyAsync(LogSide source, LogSide copy, long from, long to)
-    {
-        if (copy.Topic.AllowsDeletion && copy.Topic.Number("retention.bytes") >= 0)
-        {
-            return null;
-        }
-
-        long? retentionMs = copy.Topic.AllowsDeletion ? copy.Topic.Number("retention.ms") : null;
-        long oldestKeptMs = retentionMs is >= 0 and { } ms ? copy.Session.Clock.Now.WallMs - ms : long.MinValue;
-        using var scan = new RecordScan(source, from, to);
-        while (await scan.NextAsync().ConfigureAwait(false) is { } record)
-        {
-            if (record.Timestamp >= oldestKeptMs)
-            {
-                return $"the copy no longer has the record at offset {record.Offset}";
-            }
-        }
-
-        return null;
     }
 
     private readonly record struct Result(long Equal, long Behind, string? Difference);
