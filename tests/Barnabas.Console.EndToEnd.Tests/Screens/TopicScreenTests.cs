@@ -1,4 +1,7 @@
+using Barnabas.Client;
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Consuming;
+using Barnabas.Protocol.Wire;
 using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Barnabas.WebConsole.Tests.Fixtures;
 using Microsoft.Playwright;
@@ -56,6 +59,36 @@ public sealed class TopicScreenTests(ShopInBrowser shop)
         {
             await shop.Site.Cluster.UntilAsync(_ => Task.FromResult(tab.Page.Context.Pages.Count == 8), "the tabs are open", TimeSpan.FromMinutes(1));
             await Task.WhenAll(tab.Page.Context.Pages.Select(page => Assertions.Expect(page.Locator("td:nth-child(4)")).ToHaveTextAsync(records)));
+        }
+    }
+
+    [Fact]
+    public async Task A_copy_is_marked_with_its_age_and_its_hold()
+    {
+        await using var site = await Site.StartAsync();
+        await site.Cluster.CreateTopicAsync("copied", 1, ("barnabas.mirror", "copying:old/new"));
+        var tab = await shop.OpenAsync("topic?topic=copied", site);
+        await tab.SeeAsync("This topic is a copy, and refuses producers. Its age is unknown.");
+
+        Guid id = (await site.Cluster.Admin.DescribeTopicsAsync(["copied"]))["copied"].Value.Id;
+        long since = TimeProvider.System.GetUtcNow().AddHours(-3).ToUnixTimeMilliseconds();
+        await RecordAsync("copying|");
+        tab = await shop.OpenAsync("topics", site);
+        await tab.SeeAsync("copied Copy, 3 hours old");
+        await tab.InspectAsync("copies");
+
+        await RecordAsync("held|the source has another record at offset 7");
+        await tab.SeeAsync("copied Copy, held");
+        await tab.FollowAsync("copied");
+        await tab.SeeAsync("This topic is a copy, and refuses producers. It was last complete 3 hours ago.");
+        await tab.SeeAsync("A partition is held: the source has another record at offset 7");
+        await tab.InspectAsync("copy");
+
+        async Task RecordAsync(string state)
+        {
+            var progress = new OffsetAndMetadata(0, $"1|{KafkaUuid.ToText(id)}|0|{since}|1|0|0|0|0|{state}");
+            Dictionary<TopicPartition, OffsetAndMetadata> offsets = new() { [new TopicPartition("copied", 0)] = progress };
+            (await site.Cluster.Admin.AlterConsumerGroupOffsetsAsync("barnabas-mirror", offsets)).EnsureSuccess();
         }
     }
 
