@@ -1,3 +1,4 @@
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Segments;
@@ -10,6 +11,12 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
     /// <summary>Applies new settings. A log that is known not to be tiered gives up what lies below its first segment.</summary>
     public void Configure(LogConfig config)
     {
+        if (config is { IsCleanupPaused: true, Tiering: null } && HasRemoteRecords())
+        {
+            // A recovery of the quorum may have lost the setting that made the topic tiered.
+            config = config with { Tiering = new TieringConfig { IsCopyDisabled = true }, IsProvisional = true };
+        }
+
         LogConfig before = state.Config;
         if (!before.IsProvisional && !config.IsProvisional && before.MayBeTiered == config.MayBeTiered)
         {
@@ -50,6 +57,15 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         int deleted = DeleteUnderLock(now) + DeleteUploaded(now);
         writer.PostWork();
         return deleted;
+    }
+
+    /// <summary>Only a log that has been tiered notes its start. That of any other may be outdated after a crash.</summary>
+    private bool HasRemoteRecords()
+    {
+        lock (state.AppendLock)
+        {
+            return state.Notes.Start is not null && state.LogStartOffset < state.LocalStart;
+        }
     }
 
     private int DeleteUnderLock(long now)

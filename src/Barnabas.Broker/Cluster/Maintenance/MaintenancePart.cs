@@ -32,10 +32,17 @@ internal sealed class MaintenancePart : BackgroundPart
         _holds = new(replication.Partitions, storage.Logs, metadata.Image, () => _contact.IsRecent);
     }
 
-    public override void DeclareMetrics(Instruments instruments) => instruments.Gauges(
-        "barnabas.log.tombstones.held",
-        "1 for a replica that keeps expired tombstones or markers for another copy of its log; otherwise absent.",
-        () => _holds.Held.Select(static partition => Instruments.Series(1, "topic", partition.Id.Topic, "partition", partition.Id.Partition)));
+    public override void DeclareMetrics(Instruments instruments)
+    {
+        instruments.Gauges(
+            "barnabas.log.tombstones.held",
+            "1 for a replica that keeps expired tombstones or markers for another copy of its log; otherwise absent.",
+            () => _holds.Held.Select(static partition => Instruments.Series(1, "topic", partition.Id.Topic, "partition", partition.Id.Partition)));
+        instruments.Gauge(
+            "barnabas.log.cleanup.paused",
+            "1 while retention and compaction are paused, as after a recovery of the quorum.",
+            () => _node.Current.Value.TopicDefaults.Log.IsCleanupPaused ? 1 : 0);
+    }
 
     public override Task StartAsync(CancellationToken cancellation)
     {

@@ -171,7 +171,8 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
         HashSet<Guid> gone = [];
         foreach (Guid topicId in partitions.Select(static partition => partition.TopicId).Distinct().Where(IsMissing))
         {
-            if (await tier.KeepsDeletedAsync(topicId).ConfigureAwait(false))
+            // After a recovery of the quorum, the metadata may lack a topic that nobody has deleted.
+            if (node.Current.Value.TopicDefaults.Log.IsCleanupPaused || await tier.KeepsDeletedAsync(topicId).ConfigureAwait(false))
             {
                 _missingSince.Remove(topicId);
                 continue;
