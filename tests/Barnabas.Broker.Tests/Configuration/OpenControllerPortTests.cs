@@ -1,9 +1,46 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.Configuration;
 
 public sealed class OpenControllerPortTests
 {
+    private const string Secured = "listeners=SASL_PLAINTEXT://127.0.0.1:0";
+    private const string Grown = $"{Secured},CONTROLLER://127.0.0.1:0\ncontroller.listener.names=CONTROLLER";
+    private const string Mapped = $"{Grown}\nlistener.security.protocol.map=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:";
+
+    private readonly MemoryDisk _disk = new(TimeProvider.System);
+    private readonly LogLines _log = new();
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(Secured)]
+    [InlineData($"{Mapped}SASL_PLAINTEXT")]
+    public async Task Port_that_was_not_open_before_stops_the_start_until_it_has_a_protocol(string? before)
+    {
+        if (before is not null)
+        {
+            await RunAsync(before);
+        }
+
+        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => RunAsync(Grown));
+
+        Assert.Contains("CONTROLLER:SASL_SSL", refusal.Message);
+        await RunAsync($"{Mapped}SASL_PLAINTEXT");
+    }
+
+    [Fact]
+    public async Task Cluster_that_has_run_with_the_open_port_starts_with_a_warning()
+    {
+        await RunAsync($"{Mapped}PLAINTEXT");
+
+        await RunAsync(Grown);
+        await RunAsync(Grown);
+
+        Assert.Equal(2, _log.Texts.Count(static line => line.Contains("CONTROLLER takes anybody")));
+    }
+
     [Theory]
     [InlineData("SASL_PLAINTEXT", "", 1)]
     [InlineData("SASL_PLAINTEXT", "listener.security.protocol.map=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT", 0)]
@@ -24,5 +61,19 @@ public sealed class OpenControllerPortTests
         ConfigurationLog.WarnOfOpenControllerPort(log, BrokerConfiguration.Parse(properties));
 
         Assert.Equal(warnings, log.Texts.Count(static line => line.Contains("CONTROLLER takes anybody")));
+    }
+
+    private async Task RunAsync(string listeners)
+    {
+        var properties = PropertiesReader.Parse($"""
+            node.id=1
+            process.roles=broker,controller
+            log.dirs=/data
+            inter.broker.listener.name=SASL_PLAINTEXT
+            sasl.enabled.mechanisms=SCRAM-SHA-512
+            {listeners}
+            """);
+        var options = new BrokerOptions { Configuration = BrokerConfiguration.Parse(properties), Disk = _disk, Logging = _log };
+        await using var node = await KafkaBroker.StartAsync(options);
     }
 }

@@ -281,7 +281,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
             return;
         }
 
-        if (_options.BootstrapRefusal is { } refusal && _controller.Image.IsEmpty)
+        if (_options.WhyNotActive?.Invoke(_controller.Image) is { } refusal)
         {
             throw new BrokerStartException(refusal);
         }

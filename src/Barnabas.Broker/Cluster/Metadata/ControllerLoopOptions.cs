@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Messages;
 using Barnabas.Threading;
@@ -24,8 +25,8 @@ public sealed record ControllerLoopOptions
     /// <summary>How often broker sessions, snapshots and retention are checked, in milliseconds.</summary>
     public int TickIntervalMs { get; init; } = 1000;
 
-    /// <summary>If set, the node fails with this message instead of writing <see cref="Bootstrap"/>.</summary>
-    internal string? BootstrapRefusal { get; init; }
+    /// <summary>If this returns a message for the committed metadata, the node fails with it instead of becoming active.</summary>
+    internal Func<MetadataImage, string?>? WhyNotActive { get; init; }
 
     /// <summary>Runs the loop.</summary>
     internal Threads Threads { get; init; } = Threads.System;

@@ -78,7 +78,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             {
                 Threads = options.Threads,
                 Bootstrap = bootstrap,
-                BootstrapRefusal = node.BootstrapRefusal,
+                WhyNotActive = image => (image.IsEmpty ? node.BootstrapRefusal : null) ?? OpenControllerPorts.WhyRefused(configuration, image),
                 Registration = _registration,
                 MaxBytesBetweenSnapshots = configuration.MetadataLogMaxRecordBytesBetweenSnapshots,
                 MaxSnapshotIntervalMs = configuration.MetadataLogMaxSnapshotIntervalMs,

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Barnabas.Broker.Configuration.Definitions;
-using Barnabas.Network.Serving;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Configuration;
@@ -35,17 +34,11 @@ public static partial class ConfigurationLog
         }
     }
 
-    /// <summary>Apache Kafka refuses such listeners, but earlier releases have run with them.</summary>
     internal static void WarnOfOpenControllerPort(ILogger logger, BrokerConfiguration configuration)
     {
-        var map = configuration.Synonyms(ListenersConfigs.ListenerSecurityProtocolMap.Name);
-        var open = configuration.Listeners.Where(static listener => listener.SecurityProtocol == SecurityProtocol.Plaintext).ToList();
-        if (map.All(static value => value.Source == ConfigSource.Default) && open.Count < configuration.Listeners.Count)
+        foreach (string listener in OpenControllerPorts.Of(configuration))
         {
-            foreach (var listener in open.Where(listener => configuration.ControllerListenerNames.Contains(listener.Name)))
-            {
-                OpenControllerPort(logger, listener.Name);
-            }
+            OpenControllerPort(logger, listener);
         }
     }
 
