@@ -140,6 +140,9 @@ public sealed class FailureTests : IAsyncLifetime
         _cluster = await TestCluster.StartAsync("quota");
         var hard = new Dictionary<string, string> { ["limits.cpu"] = "20", ["limits.memory"] = "20Gi", ["requests.cpu"] = "20" };
         await Cluster.Api.SendAsync(HttpMethod.Post, ControlPlane.PathOf("resourcequotas"), new { metadata = new { name = "all" }, spec = new { hard } });
+
+        // The API server enforces only what the controller has copied to the status.
+        await Poll.UntilAsync("the quota is enforced", TestCluster.Bound, async () => await UsedCpuAsync() is not null, 500);
         string[] install = ["upgrade", "--install", "kafka", TestCluster.Chart, $"--set=image.repository=barnabas,resources.limits.cpu=2,{Orders}"];
 
         (await Cluster.HelmAsync([.. install, $"--set=image.tag={Pod.MissingTag}", "--timeout=20s"])).Failed();
@@ -148,6 +151,10 @@ public sealed class FailureTests : IAsyncLifetime
 
         await HookThatLogsAsync("node", "Created the topic orders.");
         (await Cluster.HelmAsync("test", "kafka")).Succeeded();
+        Assert.NotEqual("0", await UsedCpuAsync());
+
+        async Task<string?> UsedCpuAsync() =>
+            (string?)(await Cluster.Api.GetAsync(ControlPlane.PathOf("resourcequotas/all")))!["status"]?["used"]?["limits.cpu"];
     }
 
     [Fact]

@@ -14,7 +14,7 @@ internal sealed class ControlPlane(NetworkNamespace network, string directory, s
     private const string Address = "https://127.0.0.1:6443";
 
     /// <summary>Without those of nodes, which would expect heartbeats.</summary>
-    private const string Controllers = "statefulset,job,ttl-after-finished,garbagecollector,endpointslice,disruption,"
+    private const string Controllers = "statefulset,deployment,replicaset,resourcequota,job,ttl-after-finished,garbagecollector,endpointslice,disruption,"
         + "serviceaccount,persistentvolume-binder,pvc-protection,pv-protection";
 
     private readonly string _token = RandomNumberGenerator.GetHexString(32);

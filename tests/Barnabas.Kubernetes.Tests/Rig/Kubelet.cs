@@ -36,7 +36,7 @@ internal sealed class Kubelet(ControlPlane api, NetworkNamespace router, string 
     /// <summary>Each pod of a StatefulSet that was sent SIGTERM, and how many of the others were ready then.</summary>
     public ConcurrentQueue<(string Pod, int OthersReady)> Stops { get; } = [];
 
-    /// <summary>The current pods of the StatefulSets.</summary>
+    /// <summary>The current pods of the StatefulSets, and that of the mirror.</summary>
     public Pod[] Nodes => [.. _pods.Values.Where(static pod => pod.Restarts && !pod.Running.IsCompleted)];
 
     public async Task StartAsync()
