@@ -63,7 +63,7 @@ internal sealed partial class ResizingLoop(KafkaBroker broker, int id, PodFiles 
         // A pod that this release lacks may be leaving, or belong to a later release.
         var ids = Rollout.IdsOf(release).Union(broker.Image.Cluster.Brokers.Keys);
         PodStatus[] pods = await PodStatus.AskAsync(release, files, ids, cancellation);
-        if ((WhyOvertaken(hash) ?? Rollout.WhyDisputed(release, hash, pods)) is { } dispute)
+        if ((WhyOvertaken(release, hash) ?? Rollout.WhyDisputed(release, hash, pods)) is { } dispute)
         {
             Tell($"The cluster is not resized, because {dispute}.");
             return;
@@ -86,21 +86,21 @@ internal sealed partial class ResizingLoop(KafkaBroker broker, int id, PodFiles 
         {
             var client = HookRun.OptionsOf(files, release, options.Logging, options.Time);
             await using var work = new BalanceWork(client, options.Time, _random, cancellation);
-            await step(new Resizing(work, release) { Tell = Tell, Check = () => RequireCurrent(hash) });
+            await step(new Resizing(work, release) { Tell = Tell, Check = () => RequireCurrent(release, hash) });
         }
     }
 
-    private void RequireCurrent(string hash)
+    private void RequireCurrent(Release release, string hash)
     {
-        if (WhyOvertaken(hash) is { } reason)
+        if (WhyOvertaken(release, hash) is { } reason)
         {
             throw new OperationException($"The work has stopped, because {reason}.");
         }
     }
 
-    private string? WhyOvertaken(string hash)
+    private string? WhyOvertaken(Release release, string hash)
     {
-        if (Settings.ContainsKey(ReleaseMarks.Superseded + hash))
+        if (ReleaseMarks.IsSuperseded(release, hash, Settings.Keys))
         {
             return "an upgrade that removes nodes has begun. If it has failed, repeat it, or upgrade with the old values";
         }

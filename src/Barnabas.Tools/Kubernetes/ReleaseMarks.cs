@@ -16,6 +16,13 @@ internal static class ReleaseMarks
     /// <summary>A hook is draining nodes that the release still has. Fitting the cluster to it would undo that.</summary>
     public const string Superseded = "barnabas.kubernetes.superseded.";
 
+    /// <summary>What follows <see cref="Superseded"/> while a hook shrinks the cluster to <paramref name="next"/>.</summary>
+    public static string Shrinking(string hash, Release next) => $"{hash}.to.{next.Controllers}.{next.Brokers}";
+
+    /// <summary>A pod may still have the very release to which a rollback returns. That has the next size, so its mark is void.</summary>
+    public static bool IsSuperseded(Release release, string hash, IEnumerable<string> keys) =>
+        HashesOf(Superseded, keys).Any(mark => mark.StartsWith(hash, StringComparison.Ordinal) && mark != Shrinking(hash, release));
+
     public static IEnumerable<string> HashesOf(string kind, IEnumerable<string> keys) =>
         from key in keys where key.StartsWith(kind, StringComparison.Ordinal) select key[kind.Length..];
 

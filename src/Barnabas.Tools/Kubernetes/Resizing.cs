@@ -43,7 +43,8 @@ internal sealed class Resizing(BalanceWork work, Release release)
     {
         ClusterSnapshot cluster = await work.ReadAsync().ConfigureAwait(false);
         RequireEnoughBrokers(cluster);
-        await work.ChangeAsync(ReleaseMarks.Replace(cluster, ReleaseMarks.Superseded, mounted)).ConfigureAwait(false);
+        IEnumerable<string> marks = mounted.Select(hash => ReleaseMarks.Shrinking(hash, release));
+        await work.ChangeAsync(ReleaseMarks.Replace(cluster, ReleaseMarks.Superseded, marks)).ConfigureAwait(false);
         await DrainAsync().ConfigureAwait(false);
         await FitVotersAsync().ConfigureAwait(false);
     }

@@ -84,6 +84,44 @@ public sealed class HookTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Rollback_in_the_middle_of_a_rollout_unregisters_the_added_broker()
+    {
+        // The gap keeps the first pod of the rollout terminating, with the files of the release that returns.
+        const string Values = "topics[0].name=orders,restartGapSeconds=90";
+        _cluster = await TestCluster.StartAsync("undone");
+        (await UpgradeAsync(Values)).Succeeded();
+        await WriteAsync();
+
+        (await Cluster.HelmAsync("upgrade", "kafka", TestCluster.Chart, "--reuse-values", "--set=brokers=1,podAnnotations.build=second")).Succeeded();
+        await Poll.UntilAsync("the broker is registered", TestCluster.Bound, IsRegisteredAsync, 2000);
+        (await Cluster.HelmAsync("rollback", "kafka")).Succeeded();
+
+        await Poll.UntilAsync("the broker is unregistered", TestCluster.Bound, async () => !await IsRegisteredAsync(), 10_000);
+        await ReadAsync();
+
+        async Task<bool> IsRegisteredAsync() => (await ToolAsync("cluster list-endpoints --include-fenced-brokers")).Contains("kafka-broker-0");
+    }
+
+    [Fact]
+    public async Task Mirror_copies_another_release_and_its_pod_runs_the_other_commands()
+    {
+        const string Old = $"old.{TestCluster.Domain}:9092";
+        _cluster = await TestCluster.StartAsync("mirror");
+        (await Cluster.HelmAsync("install", "old", TestCluster.Chart, "--wait", "--set=image.repository=barnabas,controllers=1,topics[0].name=orders")).Succeeded();
+        await WriteAsync(Old);
+        await Cluster.SetSecretAsync("old-cluster", new() { ["source.properties"] = $"bootstrap.servers={Old}" });
+
+        (await UpgradeAsync("controllers=1,mirror.topics=.*,mirror.secret=old-cluster", "--wait")).Succeeded();
+
+        await Poll.UntilAsync("the copy exists", TestCluster.Bound, async () => (await ToolAsync("topics --list")).Contains("orders"), 2000);
+        await ReadAsync();
+        Pod mirror = Cluster.Kubelet.Nodes.Single(static pod => pod.Name.StartsWith("kafka-mirror-", StringComparison.Ordinal));
+        string finish = "mirror finish --bootstrap-server kafka:9092 --source /etc/barnabas/mirror/source.properties --topics .* --execute";
+        (await mirror.ExecuteAsync(["/opt/kafka/libs/barnabas", .. finish.Split(' ')])).Succeeded();
+        await WriteAsync();
+    }
+
+    [Fact]
     public async Task Removed_voter_returns_and_the_manuals_steps_enlarge_volumes_and_turn_logins_on()
     {
         const string Status = "metadata-quorum describe --status";
@@ -134,8 +172,8 @@ public sealed class HookTests : IAsyncLifetime
     }
 
     /// <summary>In a transaction, and read by a group, so that both internal topics exist.</summary>
-    private Task<string> WriteAsync() =>
-        ToolAsync("producer-perf-test --topic orders --num-records 100 --record-size 10 --throughput -1 --transactional-id writer");
+    private Task<string> WriteAsync(string? server = null) =>
+        ToolAsync("producer-perf-test --topic orders --num-records 100 --record-size 10 --throughput -1 --transactional-id writer", server);
 
     private async Task ReadAsync(string? server = null)
     {

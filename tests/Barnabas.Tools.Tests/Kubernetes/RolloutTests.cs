@@ -26,6 +26,18 @@ public sealed class RolloutTests
     }
 
     [Fact]
+    public void A_hook_that_removes_nodes_stops_the_work_on_the_larger_release_but_not_on_the_one_that_returns()
+    {
+        Release earlier = PodNodeTests.Three;
+        Release larger = earlier with { Brokers = 1 };
+        string[] keys = Array.ConvertAll(["old", "new"], hash => ReleaseMarks.Superseded + ReleaseMarks.Shrinking(hash, earlier));
+
+        Assert.True(ReleaseMarks.IsSuperseded(larger, "new", keys));
+        Assert.False(ReleaseMarks.IsSuperseded(earlier, "old", keys));
+        Assert.False(ReleaseMarks.IsSuperseded(larger, "later", keys));
+    }
+
+    [Fact]
     public void No_node_is_unregistered_while_a_pod_outside_the_release_runs()
     {
         Assert.Null(Rollout.WhyUnfinished(PodNodeTests.Three, [Current, new PodStatus(100) { Error = "unknown host" }]));
