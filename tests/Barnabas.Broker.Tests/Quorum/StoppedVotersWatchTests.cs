@@ -22,6 +22,7 @@ public sealed class StoppedVotersWatchTests : IBrokerDialer
 
     [Theory]
     [InlineData(Refused, Refused, 4)]
+    [InlineData("nameless refused", Refused, 4)]
     [InlineData(Refused, "silent refused", 6)] // Cut off or frozen nodes may come back.
     [InlineData("refused silent refused", Refused, 7)] // As while a node restarts.
     public async Task Nobody_is_there_if_all_others_refuse_twice_in_a_row(string second, string third, int attempts)
@@ -46,9 +47,10 @@ public sealed class StoppedVotersWatchTests : IBrokerDialer
     {
         _attempts++;
         string answer = _answers[port].Count > 1 ? _answers[port].Dequeue() : _answers[port].Peek();
+        SocketError error = answer == Refused ? SocketError.ConnectionRefused : SocketError.HostNotFound;
         return Task.FromException<KafkaConnection>(answer == Silent
             ? new IOException("The time is over.")
-            : new IOException("Nobody listens.", new SocketException((int)SocketError.ConnectionRefused)));
+            : new IOException("Nobody listens.", new SocketException((int)error)));
     }
 
     private StoppedVotersWatch Watch(params int[] others) =>

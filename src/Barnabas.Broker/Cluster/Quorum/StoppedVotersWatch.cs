@@ -53,7 +53,9 @@ internal sealed class StoppedVotersWatch(Func<IReadOnlyList<NodeAddress?>> other
         }
         catch (IOException failure)
         {
-            return failure.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
+            // A container that has stopped loses its name instead.
+            return failure.InnerException
+                is SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.HostNotFound or SocketError.NoData };
         }
     }
 }
