@@ -87,7 +87,7 @@ public sealed class HookTests : IAsyncLifetime
     public async Task Rollback_in_the_middle_of_a_rollout_unregisters_the_added_broker()
     {
         // The gap keeps the first pod of the rollout terminating, with the files of the release that returns.
-        const string Values = "topics[0].name=orders,restartGapSeconds=90";
+        const string Values = "topics[0].name=orders,restartGapSeconds=3000";
         _cluster = await TestCluster.StartAsync("undone");
         (await UpgradeAsync(Values)).Succeeded();
         await WriteAsync();
@@ -95,6 +95,7 @@ public sealed class HookTests : IAsyncLifetime
         (await Cluster.HelmAsync("upgrade", "kafka", TestCluster.Chart, "--reuse-values", "--set=brokers=1,podAnnotations.build=second")).Succeeded();
         await Poll.UntilAsync("the broker is registered", TestCluster.Bound, IsRegisteredAsync, 2000);
         (await Cluster.HelmAsync("rollback", "kafka")).Succeeded();
+        await Cluster.DestroyAsync("pods/kafka-node-2");
 
         await Poll.UntilAsync("the broker is unregistered", TestCluster.Bound, async () => !await IsRegisteredAsync(), 10_000);
         await ReadAsync();
