@@ -49,8 +49,10 @@ internal sealed class Rules(World world, List<Entry> entries, ModelCluster sourc
             copied.Add(entry);
         }
 
-        bool continues = log.Tip is not { IsSaved: false } tip || tip.Offset < log.Start || copied[0].Follows(tip);
-        world.Require(continues, $"{partition} gets {copied[0]} after {log.Tip}, of another history");
+        // A log that rejoin has kept may end with its own aborted records, which its source never had.
+        Entry? last = log.Tip?.History().FirstOrDefault(static entry => entry.IsCommitted);
+        bool continues = last is not { IsSaved: false } || last.Offset < log.Start || copied[0].Follows(last);
+        world.Require(continues, $"{partition} gets {copied[0]} after {last}, of another history");
         world.Require(log.End == 0 || IsDisturbed || FindSkipped(partition, log, copied[0].Offset) is null, $"{partition} skips records before {copied[0]}");
         return [.. copied];
     }
