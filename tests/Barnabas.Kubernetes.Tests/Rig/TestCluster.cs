@@ -102,7 +102,9 @@ internal sealed class TestCluster : IAsyncDisposable
         Container container = await PodContainer.CreateAsync(Kubelet, pod, Network, volumes);
         await volumes.RefreshAsync();
         string[] command = container.Enter("/opt/kafka/libs/barnabas", "kubernetes", "wait");
-        ToolResult result = await Tool.RunAsync(command[0], command[1..], bound: 2 * Bound);
+
+        // A container dies with the thread that started it, and the pool retires its threads. So timeout is its parent instead.
+        ToolResult result = await Tool.RunAsync("timeout", ["--signal=KILL", "1h", .. command], bound: 2 * Bound);
         Kubelet.Log($"kubernetes wait: {result.Out}");
         return result;
     }
