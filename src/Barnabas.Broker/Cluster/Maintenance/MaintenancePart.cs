@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Metadata;
@@ -39,7 +40,7 @@ internal sealed class MaintenancePart : BackgroundPart
             "1 for a replica that keeps expired tombstones or markers for another copy of its log; otherwise absent.",
             () => _holds.Held.Select(static partition => Instruments.Series(1, "topic", partition.Id.Topic, "partition", partition.Id.Partition)));
         instruments.Gauge(
-            "barnabas.log.cleanup.paused",
+            LogsConfigs.LogCleanupPaused.Name,
             "1 while retention and compaction are paused, as after a recovery of the quorum.",
             () => _node.Current.Value.TopicDefaults.Log.IsCleanupPaused ? 1 : 0);
     }
