@@ -13,7 +13,6 @@ using Barnabas.Storage.Disk;
 using Barnabas.Tools;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.Dumping;
-using Barnabas.Tools.Kubernetes;
 using Barnabas.Tools.MetadataShell;
 using Barnabas.Tools.Mirroring;
 using Barnabas.Tools.Running;

@@ -1,5 +1,4 @@
 using Barnabas.Broker;
-using Barnabas.Tools.Kubernetes;
 
 namespace Barnabas.Cli.Kubernetes;
 

@@ -4,7 +4,6 @@ using Barnabas.Broker.Lifecycle;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Images;
-using Barnabas.Tools.Kubernetes;
 using Barnabas.Tools.Running;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,3 @@
-using Barnabas.Tools.Kubernetes;
-
 namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>

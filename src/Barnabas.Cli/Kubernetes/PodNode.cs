@@ -13,7 +13,6 @@ using Barnabas.Raft.Quorum;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
-using Barnabas.Tools.Kubernetes;
 using Barnabas.Tools.Running;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,5 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Network.Sasl.Jaas;
-using Barnabas.Tools.Kubernetes;
 
 namespace Barnabas.Cli.Kubernetes;
 

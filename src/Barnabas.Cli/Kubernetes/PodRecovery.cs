@@ -4,7 +4,6 @@ using Barnabas.Raft.Log;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
-using Barnabas.Tools.Kubernetes;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Kubernetes;

@@ -3,7 +3,6 @@ using Barnabas.Broker.Lifecycle;
 using Barnabas.Client.Errors;
 using Barnabas.Operations;
 using Barnabas.Operations.Balancing;
-using Barnabas.Tools.Kubernetes;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Cli.Kubernetes;

@@ -5,7 +5,6 @@ using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Snapshots;
 using Barnabas.Storage.Disk;
-using Barnabas.Tools.Kubernetes;
 using Barnabas.Tools.MetadataShell;
 using Barnabas.Tools.Running;
 

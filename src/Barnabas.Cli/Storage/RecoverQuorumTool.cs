@@ -11,7 +11,6 @@ using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Voters;
 using Barnabas.Storage;
 using Barnabas.Tools.CommandLine;
-using Barnabas.Tools.Kubernetes;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 

@@ -1,3 +1,4 @@
+using Barnabas.Cli.Kubernetes;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Images;
@@ -5,7 +6,6 @@ using Barnabas.Network.Serving;
 using Barnabas.Operations.Access;
 using Barnabas.Operations.Settings;
 using Barnabas.Testing;
-using Barnabas.Tools.Kubernetes;
 using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
 
 namespace Barnabas.Tools.Tests.Kubernetes;

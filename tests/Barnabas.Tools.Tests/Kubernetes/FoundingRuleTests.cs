@@ -1,5 +1,4 @@
 using Barnabas.Cli.Kubernetes;
-using Barnabas.Tools.Kubernetes;
 
 namespace Barnabas.Tools.Tests.Kubernetes;
 

@@ -6,7 +6,6 @@ using Barnabas.Broker.Monitoring;
 using Barnabas.Cli.Kubernetes;
 using Barnabas.Metadata.Images;
 using Barnabas.Testing.Time;
-using Barnabas.Tools.Kubernetes;
 
 namespace Barnabas.Tools.Tests.Kubernetes;
 

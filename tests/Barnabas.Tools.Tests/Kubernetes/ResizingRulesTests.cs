@@ -1,6 +1,6 @@
+using Barnabas.Cli.Kubernetes;
 using Barnabas.Client.Administration.Clusters;
 using Barnabas.Metadata.Balancing;
-using Barnabas.Tools.Kubernetes;
 
 namespace Barnabas.Tools.Tests.Kubernetes;
 

@@ -1,4 +1,4 @@
-using Barnabas.Tools.Kubernetes;
+using Barnabas.Cli.Kubernetes;
 
 namespace Barnabas.Tools.Tests.Kubernetes;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Background;
-using Barnabas.Broker.Backups;
 using Barnabas.Broker.Peers;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Coordination.Transactions;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Barnabas.Broker.Backups;
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.History;
 using Barnabas.Broker.Metadata;

@@ -7,7 +7,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Measuring;
 using Barnabas.Tools.Running;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>What <c>helm test</c> runs. It connects as applications do, through the Service and the clients' listener.</summary>
 internal sealed class RoundTripTool : Tool

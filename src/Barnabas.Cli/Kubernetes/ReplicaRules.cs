@@ -2,7 +2,7 @@ using System.Globalization;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Balancing;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>How many replicas the topics of a release have, and how many of them a write needs. Pure.</summary>
 internal sealed class ReplicaRules(Release release)

@@ -6,7 +6,7 @@ using Barnabas.Tools.Balancing;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>A node's <c>preStop</c> hook. Kubernetes stops the node when it exits, whatever its exit code.</summary>
 internal sealed class PreStopTool : Tool

@@ -1,7 +1,7 @@
 using Barnabas.Client.Administration.Clusters;
 using Barnabas.Tools.Balancing;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>Chooses the next change of the voters, towards those with an id below <c>controllers</c>. Pure.</summary>
 internal static class VoterSteps

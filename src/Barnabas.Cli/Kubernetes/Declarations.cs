@@ -10,7 +10,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Running;
 using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>
 /// One attempt to give a cluster the topics, settings, quotas, ACLs and users of a release. It deletes no topic or user.

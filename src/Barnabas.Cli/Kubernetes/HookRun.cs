@@ -6,7 +6,7 @@ using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Running;
 using Microsoft.Extensions.Logging;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>A hook's connection, log and retries. Retries have no limit, because Helm has one. Owned by one run.</summary>
 internal sealed class HookRun(Invocation run)

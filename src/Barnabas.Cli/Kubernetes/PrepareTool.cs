@@ -6,7 +6,7 @@ using Barnabas.Tools.Balancing;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>The hook before an upgrade or a rollback. The mounted ConfigMap still describes the present release.</summary>
 internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : Tool

@@ -1,4 +1,4 @@
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>How far the pods have followed a release. Pure.</summary>
 internal static class Rollout

@@ -5,7 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Barnabas.Tools.Running;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>A release of the Helm chart, as its ConfigMap describes it to nodes and hooks. Not changed once read.</summary>
 internal sealed partial record Release

@@ -1,4 +1,4 @@
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>
 /// Which settings a release changes: those that it declares get its values, and those that it no longer declares get back what

@@ -1,7 +1,7 @@
 using Barnabas.Coordination.Transactions;
 using Barnabas.Threading;
 
-namespace Barnabas.Broker.Backups;
+namespace Barnabas.Broker.Transactions;
 
 /// <summary>
 /// Keeps this broker's commits where they are while a round notes the ends of the logs. A commit passes before its first

@@ -1,4 +1,4 @@
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 internal enum StopStep
 {

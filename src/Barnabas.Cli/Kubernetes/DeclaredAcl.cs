@@ -2,7 +2,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Tools.Running;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>Rights on one resource. The chart's schema makes sure that exactly one is named.</summary>
 internal sealed record DeclaredAcl(

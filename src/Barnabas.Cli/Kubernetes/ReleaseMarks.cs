@@ -2,7 +2,7 @@ using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
 using static Barnabas.Metadata.Balancing.SettingChanges;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>
 /// Cluster-wide settings that tell the nodes not to fit the cluster to a release. Its hash is in the name, because the values

@@ -6,7 +6,7 @@ using Barnabas.Network.Security;
 using Barnabas.Network.Tls;
 using Barnabas.Tools.Running;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>
 /// What a node tells the other pods at <c>/health/pod</c>, even before it has a cluster. Two versions read it during an

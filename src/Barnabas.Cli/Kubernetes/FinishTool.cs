@@ -4,7 +4,7 @@ using Barnabas.Operations;
 using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Running;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>The hook after an installation, an upgrade or a rollback. It passes on a sick cluster.</summary>
 internal sealed class FinishTool : Tool

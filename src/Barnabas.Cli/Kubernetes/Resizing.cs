@@ -9,7 +9,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Running;
 using static Barnabas.Metadata.Balancing.SettingChanges;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>
 /// Fits voters, brokers and replicas to the size of a release. Every step starts from the cluster's state, so it continues

@@ -2,7 +2,7 @@ using System.IO.Compression;
 using System.Text.Json;
 using Barnabas.Client.Administration.Security;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>
 /// What the nodes have made of a release's declarations, so that they can take it back. It is kept in cluster-wide settings,

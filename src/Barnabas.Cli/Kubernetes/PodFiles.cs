@@ -1,7 +1,7 @@
 using Barnabas.Network.Sasl.Jaas;
 using Barnabas.Tools.Running;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>What the chart mounts in its pods. <paramref name="root"/> comes before the fixed paths. Thread-safe.</summary>
 internal sealed class PodFiles(string root = "")

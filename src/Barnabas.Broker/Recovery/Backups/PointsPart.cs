@@ -7,6 +7,7 @@ using Barnabas.Broker.Peers;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tiering;
+using Barnabas.Broker.Transactions;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.History;
 using Barnabas.Storage.Disk;

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary><c>barnabas kubernetes</c>: the commands that the Helm chart runs in its pods.</summary>
 /// <param name="findError">Says why the nodes of a release would refuse their settings, or returns null.</param>

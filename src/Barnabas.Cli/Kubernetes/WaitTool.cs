@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Barnabas.Tools.Running;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>For scripts that need the end of an upgrade. It changes nothing.</summary>
 internal sealed class WaitTool : Tool

@@ -2,7 +2,7 @@ using System.Globalization;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Images;
 
-namespace Barnabas.Tools.Kubernetes;
+namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>Plans client quotas as settings whose subjects are entities, such as <c>client-id=app,user=alice</c>. Pure.</summary>
 internal static class QuotaPlan
