@@ -18,6 +18,9 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
     private const int Fields = 11;
     private const int MaxTextLength = 500;
 
+    /// <summary>Begins the fields that release 0.5.0 lacks. That release reads them as a part of the note.</summary>
+    private const string Extension = "\nchecks\t";
+
     /// <summary>Whether the first copy has been completed.</summary>
     public bool WasComplete { get; init; }
 
@@ -45,26 +48,46 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
     /// <summary>Why nothing is appended or deleted; null if the partition is not held.</summary>
     public string? Hold => LastingHold ?? (IsPaused ? Note : null);
 
+    /// <summary>When the group offsets that have been copied were read; 0 if never, and null in the progress of 0.5.0.</summary>
+    public long? OffsetsMs { get; init; }
+
+    /// <summary>When the comparison began that found <see cref="Differences"/>.</summary>
+    public long ComparedMs { get; init; }
+
+    /// <summary>This partition's share of the last comparison's result.</summary>
+    public IReadOnlyList<MirrorDifference> Differences { get; init; } = [];
+
+    /// <summary>Below this offset, the source may have removed a tombstone before it was copied.</summary>
+    public long UncertainEnd { get; init; }
+
+    /// <summary>Below this offset, each key's last record has been compared with the source.</summary>
+    public long VerifiedEnd { get; init; }
+
+    /// <summary>The keys that <c>--config</c> has set, separated by commas. They do not follow the source.</summary>
+    public string Overridden { get; init; } = "";
+
+    public bool NeedsKeyComparison => Math.Min(UncertainEnd, End) > VerifiedEnd;
+
+    /// <summary>The oldest of the times of the records, the group offsets and the comparison; 0 if one is unknown.</summary>
+    public long CurrentMs => OffsetsMs is { } offsetsMs ? Math.Min(SinceMs, Math.Min(offsetsMs, ComparedMs)) : SinceMs;
+
+    /// <summary>Takes the metadata that <see cref="Group"/> has committed for each partition of a topic, or null.</summary>
+    public static MirrorProgress?[] OfTopic(Guid topicId, IEnumerable<string?> metadata) =>
+        [.. metadata.Select(Parse).Select(progress => progress?.TopicId == topicId ? progress : null)];
+
     /// <summary>Returns null unless a mirror has written the metadata.</summary>
     public static MirrorProgress? Parse(string? metadata)
     {
-        if (metadata?.Split('|', Fields) is not [Version, var id, .. var counts, var state, var text]
+        string[] parts = (metadata ?? "").Split(Extension, 2);
+        if (parts[0].Split('|', Fields) is not [Version, var id, .. var counts, var state, var text]
             || counts.Length != Fields - 4
+            || NumbersOf(counts) is not { } numbers
             || !KafkaUuid.TryParse(id, out Guid topicId))
         {
             return null;
         }
 
-        long[] numbers = new long[counts.Length];
-        for (int index = 0; index < counts.Length; index++)
-        {
-            if (!long.TryParse(counts[index], NumberStyles.None, CultureInfo.InvariantCulture, out numbers[index]))
-            {
-                return null;
-            }
-        }
-
-        return new MirrorProgress(topicId, numbers[0], numbers[1])
+        var progress = new MirrorProgress(topicId, numbers[0], numbers[1])
         {
             WasComplete = numbers[2] != 0,
             End = numbers[3],
@@ -75,6 +98,7 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
             Note = state == "held" || text.Length == 0 ? null : text,
             IsPaused = state == "paused",
         };
+        return parts is [_, var extension] ? progress.Extend(extension.Split('\n')) : progress;
     }
 
     /// <summary>Adds what another run knows. Within an epoch, no hold is lifted and nothing goes back.</summary>
@@ -85,6 +109,7 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
             return other.Epoch > Epoch ? other : this;
         }
 
+        MirrorProgress newer = other.ComparedMs > ComparedMs ? other : this;
         return this with
         {
             SinceMs = Math.Max(SinceMs, other.SinceMs),
@@ -93,6 +118,12 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
             Missed = Math.Max(Missed, other.Missed),
             MissedEnd = Math.Max(MissedEnd, other.MissedEnd),
             LastingHold = LastingHold ?? other.LastingHold,
+            OffsetsMs = OffsetsMs is null || other.OffsetsMs > OffsetsMs ? other.OffsetsMs : OffsetsMs,
+            ComparedMs = newer.ComparedMs,
+            Differences = newer.Differences,
+            Overridden = newer.Overridden,
+            UncertainEnd = Math.Max(UncertainEnd, other.UncertainEnd),
+            VerifiedEnd = Math.Max(VerifiedEnd, other.VerifiedEnd),
         };
     }
 
@@ -106,9 +137,47 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
             _ => "copying",
         };
         string text = LastingHold ?? Note ?? "";
-        text = text[..Math.Min(text.Length, MaxTextLength)];
+        text = text[..Math.Min(text.Length, MaxTextLength)].Replace('\n', ' ');
+        if (OffsetsMs is not null)
+        {
+            text += string.Create(CultureInfo.InvariantCulture, $"{Extension}{OffsetsMs} {ComparedMs} {UncertainEnd} {VerifiedEnd}\t{Overridden}");
+            text += string.Concat(Differences.Select(static difference => $"\n{difference}"));
+        }
+
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{Version}|{KafkaUuid.ToText(TopicId)}|{Epoch}|{SinceMs}|{(WasComplete ? 1 : 0)}|{End}|{Lag}|{Missed}|{MissedEnd}|{state}|{text}");
+    }
+
+    private static long[]? NumbersOf(string[] texts)
+    {
+        long[] numbers = new long[texts.Length];
+        for (int index = 0; index < texts.Length; index++)
+        {
+            if (!long.TryParse(texts[index], NumberStyles.None, CultureInfo.InvariantCulture, out numbers[index]))
+            {
+                return null;
+            }
+        }
+
+        return numbers;
+    }
+
+    private MirrorProgress Extend(string[] lines)
+    {
+        if (lines[0].Split('\t') is not [var counts, var overridden, ..] || NumbersOf(counts.Split(' ')) is not { Length: >= 4 } numbers)
+        {
+            return this with { OffsetsMs = 0 };
+        }
+
+        return this with
+        {
+            OffsetsMs = numbers[0],
+            ComparedMs = numbers[1],
+            UncertainEnd = numbers[2],
+            VerifiedEnd = numbers[3],
+            Overridden = overridden,
+            Differences = [.. lines.Skip(1).Select(MirrorDifference.Parse).OfType<MirrorDifference>()],
+        };
     }
 }

@@ -20,6 +20,12 @@ internal sealed record MirrorSetting(string SourceCluster, string DestinationClu
 
     private const string Prefix = "copying:";
 
+    /// <summary>Follows the destination's id, so that brokers of 0.5.0 accept the value and its mirror holds the topic.</summary>
+    private const string OriginalSuffix = "~original";
+
+    /// <summary>Whether the topic keeps its own settings and old records, as the main cluster's topics do in a failback.</summary>
+    public bool IsOriginal => DestinationCluster.EndsWith(OriginalSuffix, StringComparison.Ordinal);
+
     /// <summary>A checksum of the value. A copy request carries it, so that a writer with another source is refused.</summary>
     public uint Id => Crc32C.Compute(Encoding.UTF8.GetBytes(ToString()));
 
@@ -37,6 +43,9 @@ internal sealed record MirrorSetting(string SourceCluster, string DestinationClu
             ? new MirrorSetting(Uri.UnescapeDataString(ids[0]), Uri.UnescapeDataString(ids[1]), topic)
             : null;
     }
+
+    public MirrorSetting AsOriginalIf(bool isOriginal) =>
+        isOriginal && !IsOriginal ? this with { DestinationCluster = DestinationCluster + OriginalSuffix } : this;
 
     /// <summary>The ids of clusters are escaped, because Kafka accepts any text for them.</summary>
     public override string ToString()

@@ -4,6 +4,7 @@ using Barnabas.Broker.Background;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Peers;
 using Barnabas.Memory;
+using Barnabas.Protocol.Copying;
 
 namespace Barnabas.Broker.Groups;
 
@@ -75,7 +76,10 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, Memory
                 }
 
                 GroupSample[] taken = [.. shard.Groups.All.Where(group => room.TryTake(shard, group)).Select(GroupSample.Of)];
-                shards.Enqueue((taken, [.. GroupLag.PositionsOf(shard, decision.Topics, [.. taken.Select(static group => group.Id)])]));
+
+                // The mirror's group consumes nothing, and its lag would grow for a week after a migration.
+                var consumers = taken.Select(static group => group.Id).Where(static id => id != MirrorProgress.Group);
+                shards.Enqueue((taken, [.. GroupLag.PositionsOf(shard, decision.Topics, [.. consumers])]));
             },
             PeerQuestions.RequestTimeout,
             tasks.Time).ConfigureAwait(false);

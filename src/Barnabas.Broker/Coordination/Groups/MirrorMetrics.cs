@@ -20,7 +20,9 @@ internal sealed class MirrorMetrics(GroupCoordinator groups, Func<MetadataImage>
         var cache = new SampleCache<Measurement<long>[]>([], TakeAsync, tasks);
         instruments.BeforeCollecting(cache.RefreshAsync);
         instruments.Gauges(
-            "barnabas.mirror.age.seconds", "Time since a copied topic was last complete, or its copy began; -1 if unknown.", () => cache.Latest);
+            "barnabas.mirror.age.seconds",
+            "Age of a mirror topic's records and group offsets; -1 if unknown, or if the topic is missing or differs from the source.",
+            () => cache.Latest);
     }
 
     private static List<TopicImage> CopiesIn(MetadataImage image) =>
@@ -41,7 +43,7 @@ internal sealed class MirrorMetrics(GroupCoordinator groups, Func<MetadataImage>
             // As with other samples, the reply would wait until the shard's last write is replicated.
             Task replied = groups.AskAsync<object>(MirrorProgress.Group, (shard, decision, reply) =>
             {
-                ages = [.. copies.Select(topic => AgeOf(topic, shard))];
+                ages = AgesOf(copies, shard);
                 decision.Reply(reply, this);
             });
             await replied.WaitAsync(PeerQuestions.RequestTimeout, tasks.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -50,11 +52,24 @@ internal sealed class MirrorMetrics(GroupCoordinator groups, Func<MetadataImage>
         return ages;
     }
 
-    private Measurement<long> AgeOf(TopicImage topic, GroupShard shard)
+    private Measurement<long>[] AgesOf(List<TopicImage> topics, GroupShard shard)
     {
-        var metadata = Enumerable.Range(0, topic.Partitions.Length).Select(
-            index => shard.Offsets.TryGet(new OffsetKey(MirrorProgress.Group, topic.Name, index), out var commit) ? commit.Metadata : null);
-        long? ageMs = MirrorAge.Of(topic.Id, metadata, tasks.Time.GetUtcNow().ToUnixTimeMilliseconds()).Milliseconds;
-        return Instruments.Series(ageMs / 1000 ?? -1, "topic", topic.Name);
+        long nowMs = tasks.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        Dictionary<string, long> ages = [];
+        foreach (TopicImage topic in topics)
+        {
+            var partitions = MirrorProgress.OfTopic(topic.Id, Enumerable.Range(0, topic.Partitions.Length).Select(
+                index => shard.Offsets.TryGet(new OffsetKey(MirrorProgress.Group, topic.Name, index), out var commit) ? commit.Metadata : null));
+            ages.TryAdd(topic.Name, MirrorAge.Of(partitions, nowMs).Milliseconds / 1000 ?? -1);
+
+            // A held topic keeps its age, which rises and tells how much a failover would lose.
+            foreach (MirrorDifference difference in MirrorVerdict.Of(topic.Name, partitions, nowMs, maxAgeSeconds: null)
+                .Where(static difference => difference is { IsAccepted: false, Kind: not DifferenceKind.Held }))
+            {
+                ages[difference.Topic is "" ? topic.Name : difference.Topic] = -1;
+            }
+        }
+
+        return [.. ages.Select(static age => Instruments.Series(age.Value, "topic", age.Key))];
     }
 }
