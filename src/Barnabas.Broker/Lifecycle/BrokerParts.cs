@@ -128,12 +128,11 @@ internal sealed class BrokerParts
         ModeChecks checks = isKRaft ? ChecksOfKRaft(setup, storage, metadata, replication) : ModeChecks.None;
         parts.Add(new MaintenancePart(node, checks, storage, metadata, replication));
         TieringPart? tiering = null;
-        PointsPart? points = null;
         if (remote is not null && metadata.Source is QuorumMetadata quorum)
         {
             Func<Task> createTopic = () => topics.Creation.CreateAsync([RemoteMetadataRecords.Topic]);
             tiering = parts.Add(new TieringPart(node, links, remote, quorum, replication.Partitions, context.Threads, createTopic));
-            points = parts.Add(new PointsPart(
+            var points = parts.Add(new PointsPart(
                 node, links, quorum, remote.Tier, replication.Partitions, transactions.Commits, transactions.Shards, context.Threads));
             parts.Add(new BackupPart(
                 node, metadata, remote.Tier, points, replication.Partitions, groups.Coordinator.AskAsync, shares!.Coordinator.AskAsync, context.Threads));
@@ -168,7 +167,8 @@ internal sealed class BrokerParts
         Handlers = new(
             parts.Parts,
             metadata.Source,
-            handler => node.Options.Decorate(authorization.Guard(node.Changes.Watch(Schemas.WithQueries(points?.WithQueries(handler) ?? handler)))));
+            node.Configuration.InterBrokerListenerName,
+            handler => node.Options.Decorate(authorization.Guard(node.Changes.Watch(handler))));
         Node = node;
         List = parts;
         Tls = tls;

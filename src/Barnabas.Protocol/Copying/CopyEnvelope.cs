@@ -18,7 +18,7 @@ internal static class CopyEnvelope
     public const long AnyEnd = -1;
 
     private const int SettingIdOffset = 12;
-    private const int SupportTag = 0xBA4D;
+    private const int SupportTag = ExtensionTags.CopySupport;
 
     private static ReadOnlySpan<byte> Signature => [0xBA, (byte)'C', (byte)'O', (byte)'P', (byte)'Y'];
 

@@ -12,8 +12,7 @@ namespace Barnabas.Protocol.History;
 /// <param name="Partition">One partition of a topic, or -1 for all.</param>
 internal sealed record HistoryQuery(HistoryKind Kind, string Name, int Partition = -1)
 {
-    /// <summary>Far above the tags of Apache Kafka, which count from 0.</summary>
-    public const int Tag = 0xBA4A;
+    public const int Tag = ExtensionTags.History;
 
     /// <summary>Set between brokers: the receiver returns only its own events, and does not query other brokers.</summary>
     public bool IsLocal { get; init; }

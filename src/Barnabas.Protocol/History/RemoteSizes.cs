@@ -10,7 +10,7 @@ namespace Barnabas.Protocol.History;
 /// </summary>
 internal static class RemoteSizes
 {
-    private const int Tag = HistoryQuery.Tag;
+    private const int Tag = ExtensionTags.RemoteSizes;
     private const short FirstVersionWithTags = 2;
     private const long Unknown = -1;
 

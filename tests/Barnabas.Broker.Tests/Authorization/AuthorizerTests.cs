@@ -187,10 +187,9 @@ public sealed class AuthorizerTests
     public void Every_handler_declares_its_rights() => Assert.Empty(
         from type in typeof(IApiHandler).Assembly.GetTypes()
         where type is { IsAbstract: false } && type.IsAssignableTo(typeof(IApiHandler))
-        // These wrap other handlers. The last three check the rights for their own queries themselves.
+        // These wrap other handlers. The last one checks the rights for its queries itself.
         where type.DeclaringType != typeof(ChangeLog)
-        where type != typeof(GuardedHandler) && type != typeof(HistoryHandler) && type != typeof(RegistryQueryHandler)
-        where type != typeof(RoundQueryHandler)
+        where type != typeof(GuardedHandler) && type != typeof(TaggedQueryHandler)
         let method = type.GetMethod("Authorize", BindingFlags.Instance | BindingFlags.NonPublic)
         where method is null || method.DeclaringType == method.GetBaseDefinition().DeclaringType
         select type.Name);

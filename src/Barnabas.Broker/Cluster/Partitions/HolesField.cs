@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Partitions;
 /// </summary>
 internal static class HolesField
 {
-    private const int Tag = 0xBA48;
+    private const int Tag = ExtensionTags.Holes;
     private const short FirstVersionWithTags = 12;
     private const int HoleBytes = 2 * sizeof(long);
 

@@ -16,6 +16,9 @@ internal abstract class NodePart : IAsyncDisposable
     /// <summary>Called once for the broker's listeners, and once for the controller's, which keep only the APIs that Kafka's controllers have.</summary>
     public virtual IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => [];
 
+    /// <summary>The part's additions to Kafka's protocol. Called like <see cref="HandlersFor"/>.</summary>
+    public virtual IEnumerable<TaggedQuery> QueriesFor(HandlerSite site) => [];
+
     /// <summary>Called when all parts exist and are subscribed.</summary>
     public virtual Task StartAsync(CancellationToken cancellation) => Task.CompletedTask;
 

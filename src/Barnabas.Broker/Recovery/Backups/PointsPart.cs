@@ -8,7 +8,6 @@ using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tiering;
 using Barnabas.Broker.Transactions;
-using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.History;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tiering.Stores;
@@ -86,9 +85,7 @@ internal sealed class PointsPart : BackgroundPart
 
     private TimeSpan Tick => _interval < MaxTick ? _interval : MaxTick;
 
-    public IApiHandler WithQueries(IApiHandler handler) => handler.Key == ApiKey.DescribeCluster
-        ? new RoundQueryHandler(handler, _node.Configuration.InterBrokerListenerName, _member, _node.Threads)
-        : handler;
+    public override IEnumerable<TaggedQuery> QueriesFor(HandlerSite site) => [new RoundQueryHandler(_member, _node.Threads)];
 
     public override Task StartAsync(CancellationToken cancellation)
     {

@@ -7,7 +7,7 @@ namespace Barnabas.Broker.Backups;
 /// <summary>A query or a reply as a tagged field of DescribeCluster, which Apache Kafka and earlier releases ignore.</summary>
 internal static class RoundField
 {
-    private const int Tag = 0xBA42;
+    private const int Tag = ExtensionTags.BackupRound;
 
     public static List<RawTaggedField> Of<T>(T message, JsonTypeInfo<T> type) =>
         [new RawTaggedField(Tag, JsonSerializer.SerializeToUtf8Bytes(message, type))];

@@ -1,38 +1,19 @@
 using System.Text.Json;
 using Barnabas.Broker.Requests;
-using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 using Barnabas.Threading;
 
 namespace Barnabas.Broker.Backups;
 
-/// <summary>Answers DescribeCluster requests that carry a <see cref="RoundQuery"/>, and passes on the others. Thread-safe.</summary>
-internal sealed class RoundQueryHandler(IApiHandler describeCluster, string listenerName, RoundMember member, Threads threads) : IApiHandler
+/// <summary>Answers a <see cref="RoundQuery"/>. Thread-safe.</summary>
+internal sealed class RoundQueryHandler(RoundMember member, Threads threads) : BrokerQuery(ExtensionTags.BackupRound)
 {
-    public ApiKey Key => describeCluster.Key;
+    public override IResponse Refuse(string reason) => ResponseOf(new RoundReply { Error = $"The query was refused: {reason}." });
 
-    public short LowestVersion => describeCluster.LowestVersion;
-
-    public short HighestVersion => describeCluster.HighestVersion;
-
-    public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
+    public override async ValueTask<IResponse?> AnswerAsync(RequestContext context, DescribeClusterRequest request)
     {
-        var request = RequestBody.Decode<DescribeClusterRequest>(body, context.ApiVersion, context.Memory);
-        return RoundField.In(request.UnknownTaggedFields) is { } query ? AnswerAsync(context, query) : describeCluster.HandleAsync(context, body);
-    }
-
-    private static DescribeClusterResponse ResponseOf(RoundReply reply) =>
-        new() { UnknownTaggedFields = RoundField.Of(reply, BackupJson.Default.RoundReply) };
-
-    private async ValueTask<IResponse?> AnswerAsync(RequestContext context, byte[] json)
-    {
-        if (context.Connection.ListenerName != listenerName || !context.May(Right.ClusterAction))
-        {
-            return ResponseOf(new RoundReply { Error = "Brokers need CLUSTER_ACTION, and must use the inter-broker listener." });
-        }
-
-        context.Quotas?.Exempt();
+        byte[] json = RoundField.In(request.UnknownTaggedFields)!;
         context.ReleaseBody();
         await threads.Yield().ConfigureAwait(false);
         try
@@ -45,4 +26,7 @@ internal sealed class RoundQueryHandler(IApiHandler describeCluster, string list
             return ResponseOf(new RoundReply { Error = $"The query is malformed. {failure.Message}" });
         }
     }
+
+    private static DescribeClusterResponse ResponseOf(RoundReply reply) =>
+        new() { UnknownTaggedFields = RoundField.Of(reply, BackupJson.Default.RoundReply) };
 }

@@ -50,9 +50,12 @@ internal sealed class DiscoveryPart : BackgroundPart
         }
         else
         {
-            yield return new HistoryHandler(new DescribeClusterHandler(_node.Identity, _metadata.Image, ClusterEndpointType.Broker), _node.History, Peers);
+            yield return new DescribeClusterHandler(_node.Identity, _metadata.Image, ClusterEndpointType.Broker);
         }
     }
+
+    public override IEnumerable<TaggedQuery> QueriesFor(HandlerSite site) =>
+        site.IsOfController ? [] : [new HistoryHandler(_node.History, Peers)];
 
     public override ValueTask DisposeAsync() => _links.DisposeAsync();
 

@@ -1,7 +1,6 @@
 using Barnabas.Broker.History;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
-using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
@@ -9,25 +8,15 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Discovery;
 
-/// <summary>Answers DescribeCluster requests that carry a <see cref="HistoryQuery"/> with the events of all brokers, and passes on the others. Thread-safe.</summary>
-internal sealed class HistoryHandler(IApiHandler describeCluster, NodeHistory history, PeerQuestions peers) : IApiHandler
+/// <summary>Answers a <see cref="HistoryQuery"/> with the events of all brokers. Thread-safe.</summary>
+internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) : TaggedQuery(ExtensionTags.History)
 {
     private const int MaxEvents = 500;
     private const int MaxQueues = 10_000;
 
-    public ApiKey Key => describeCluster.Key;
-
-    public short LowestVersion => describeCluster.LowestVersion;
-
-    public short HighestVersion => describeCluster.HighestVersion;
-
-    public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
+    public override ValueTask<IResponse?> AnswerAsync(RequestContext context, DescribeClusterRequest request)
     {
-        if (HistoryQuery.Of(RequestBody.Decode<DescribeClusterRequest>(body, context.ApiVersion, context.Memory)) is not { } query)
-        {
-            return describeCluster.HandleAsync(context, body);
-        }
-
+        HistoryQuery query = HistoryQuery.Of(request)!;
         return RefusalOf(context, query) is not ErrorCode.None and var refusal ? new(new HistoryReport(refusal, [], []).ToResponse()) : AnswerAsync(context, query);
     }
 

@@ -15,8 +15,7 @@ namespace Barnabas.Broker.Schemas;
 /// <param name="LeaderEpoch">The leader epoch in the sender's metadata. A leader serves only its own.</param>
 internal sealed record RegistryQuery(RegistryQueryKind Kind, Guid TopicId = default, int LeaderEpoch = -1)
 {
-    /// <summary>Far above the tags of Apache Kafka, which count from 0.</summary>
-    public const int Tag = 0xBA53;
+    public const int Tag = ExtensionTags.Registry;
 
     /// <summary>The first offset to read.</summary>
     public long Offset { get; init; }

@@ -1,36 +1,18 @@
 using Barnabas.Broker.Requests;
-using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Schemas;
 
-/// <summary>
-/// Answers DescribeCluster requests that carry a <see cref="RegistryQuery"/>, and passes on the others. A query can name any principal, so it needs
-/// CLUSTER_ACTION and is accepted only on the inter-broker listener. Thread-safe.
-/// </summary>
-internal sealed class RegistryQueryHandler(IApiHandler describeCluster, string listenerName, Func<RegistryQuery, Task<RegistryReply>> answer) : IApiHandler
+/// <summary>Answers a <see cref="RegistryQuery"/>, which only brokers may send because it can name any principal. Thread-safe.</summary>
+internal sealed class RegistryQueryHandler(Func<RegistryQuery, Task<RegistryReply>> answer) : BrokerQuery(ExtensionTags.Registry)
 {
-    public ApiKey Key => describeCluster.Key;
+    public override IResponse Refuse(string reason) => new RegistryReply(ErrorCode.ClusterAuthorizationFailed, reason).ToResponse();
 
-    public short LowestVersion => describeCluster.LowestVersion;
-
-    public short HighestVersion => describeCluster.HighestVersion;
-
-    public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body) =>
-        RegistryQuery.Of(RequestBody.Decode<DescribeClusterRequest>(body, context.ApiVersion, context.Memory)) is { } query
-            ? AnswerAsync(context, query)
-            : describeCluster.HandleAsync(context, body);
-
-    private async ValueTask<IResponse?> AnswerAsync(RequestContext context, RegistryQuery query)
+    public override async ValueTask<IResponse?> AnswerAsync(RequestContext context, DescribeClusterRequest request)
     {
-        if (context.Connection.ListenerName != listenerName || !context.May(Right.ClusterAction))
-        {
-            return new RegistryReply(ErrorCode.ClusterAuthorizationFailed, "brokers need CLUSTER_ACTION, and must use the inter-broker listener").ToResponse();
-        }
-
-        context.Quotas?.Exempt();
+        RegistryQuery query = RegistryQuery.Of(request)!;
         context.ReleaseBody();
         return (await answer(query).ConfigureAwait(false)).ToResponse();
     }

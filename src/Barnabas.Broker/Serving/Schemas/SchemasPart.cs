@@ -7,7 +7,6 @@ using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
 using Barnabas.Network.Security;
-using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Schemas.Rest;
 using Barnabas.Storage;
@@ -44,10 +43,8 @@ internal sealed class SchemasPart(
     public Task<RegistryResponse> ServeAsync(RegistryRequest request, KafkaPrincipal principal, IPAddress client, CancellationToken cancellation) =>
         IsEnabled ? Registry.ServeAsync(request, principal, client, cancellation) : Task.FromResult(RegistryRefusals.Absent(node.Configuration.IsBroker));
 
-    /// <summary>Lets the handler of DescribeCluster also serve the queries of other brokers' registries.</summary>
-    public IApiHandler WithQueries(IApiHandler handler) => handler.Key == ApiKey.DescribeCluster && node.Configuration.IsBroker
-        ? new RegistryQueryHandler(handler, node.Configuration.InterBrokerListenerName, AnswerAsync)
-        : handler;
+    public override IEnumerable<TaggedQuery> QueriesFor(HandlerSite site) =>
+        node.Configuration.IsBroker ? [new RegistryQueryHandler(AnswerAsync)] : [];
 
     public override void DeclareMetrics(Instruments instruments)
     {

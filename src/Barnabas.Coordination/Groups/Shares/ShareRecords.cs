@@ -12,7 +12,7 @@ namespace Barnabas.Coordination.Groups.Shares;
 internal static class ShareRecords
 {
     /// <summary>Our own tagged field, with the ids of <see cref="StatePartitions.Awaited"/>. Apache Kafka ignores it.</summary>
-    private const int AwaitedTag = 0xBA41;
+    private const int AwaitedTag = ExtensionTags.AwaitedShareState;
 
     private const int IdBytes = 16;
 

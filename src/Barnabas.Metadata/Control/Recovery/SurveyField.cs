@@ -12,7 +12,7 @@ internal static class SurveyField
     /// <summary>Keeps a heartbeat below a megabyte.</summary>
     public const int MaxEntries = 5000;
 
-    private const int Tag = 0xBA45;
+    private const int Tag = ExtensionTags.LogSurvey;
 
     private delegate T Read<T>(ref MessageReader reader);
 

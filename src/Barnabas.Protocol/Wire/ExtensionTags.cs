@@ -1,0 +1,17 @@
+namespace Barnabas.Protocol.Wire;
+
+/// <summary>
+/// The tagged fields that Barnabas adds to Kafka's messages and records; protocol/README.md describes them. They lie far
+/// above Apache Kafka's tags, which count from 0. Rolling upgrades depend on these numbers, so never change or reuse one.
+/// </summary>
+internal static class ExtensionTags
+{
+    public const int AwaitedShareState = 0xBA41;
+    public const int BackupRound = 0xBA42;
+    public const int LogSurvey = 0xBA45;
+    public const int Holes = 0xBA48;
+    public const int History = 0xBA4A;
+    public const int RemoteSizes = 0xBA4A;
+    public const int CopySupport = 0xBA4D;
+    public const int Registry = 0xBA53;
+}
