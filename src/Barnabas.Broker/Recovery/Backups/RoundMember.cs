@@ -11,9 +11,6 @@ using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.Broker.Backups;
 
-/// <summary>Returns the coordinator of a partition of <c>__transaction_state</c>, once its decisions so far are durable.</summary>
-internal delegate Task<CoordinatorAnswer<TransactionShard>> FindShard(int partition);
-
 /// <summary>Does this broker's part of each round. Thread-safe: it runs one step at a time, and refuses others meanwhile.</summary>
 internal sealed class RoundMember(
     PartitionTable partitions, CommitGate commits, FindShard shards, IObjectStore store, DiskThreads disk, NodeTasks tasks, Random random)
