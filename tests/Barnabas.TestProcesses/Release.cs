@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Formats.Tar;
+using System.Runtime.InteropServices;
 
 namespace Barnabas.Tests.Processes;
 
@@ -16,12 +17,33 @@ public sealed class Release(string version)
         .Single(row => row.StartsWith($"| {version} |", StringComparison.Ordinal)).Split('|')[3].Trim();
 
     /// <summary>The releases whose programs the tests run, oldest first.</summary>
-    public static IReadOnlyList<string> Versions { get; } = ["0.2.0", "0.3.0", "0.4.0"];
+    public static IReadOnlyList<string> Versions { get; } = ["0.2.0", "0.3.0", "0.4.0", "0.5.0"];
 
     /// <summary>Those that have <c>samples/Shop</c>.</summary>
     public static IEnumerable<string> VersionsWithShop => Versions.Skip(1);
 
     public static Release Last { get; } = new(Versions[^1]);
+
+    /// <summary>Where builds of releases are kept. It lies outside the clone, so that a fresh clone need not repeat them.</summary>
+    public static string Cache { get; } = Path.Combine(
+        Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } chosen
+            ? chosen
+            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache"),
+        "barnabas-tests");
+
+    /// <summary>Gives a finished build its name. The name comes last, so that an interrupted build does not count.</summary>
+    public static void Keep(string partial, string output)
+    {
+        try
+        {
+            Directory.Move(partial, output);
+        }
+        catch (IOException) when (Directory.Exists(output))
+        {
+            // Another test process has built the same commit meanwhile.
+            Directory.Delete(partial, recursive: true);
+        }
+    }
 
     public async Task<string> ReadAsync(string path) => (await GitAsync("show", $"{_commit}:{path}")).Out;
 
@@ -39,7 +61,7 @@ public sealed class Release(string version)
 
     private async Task<string> BuildOnceAsync()
     {
-        string output = Path.Combine(Repository.Root, "artifacts", "earlier-release", version);
+        string output = Path.Combine(Cache, $"{_commit}-{RuntimeInformation.RuntimeIdentifier}");
         if (Directory.Exists(output))
         {
             return output;
@@ -73,7 +95,6 @@ public sealed class Release(string version)
         string[] unneeded = ["-p:Features=run-nullable-analysis=never", "-p:ProduceReferenceAssembly=false", "-p:NuGetAudit=false"];
         (await Tool.RunAsync("dotnet", ["build", solution, .. flags, .. unneeded], bound: TimeSpan.FromMinutes(10))).Succeeded();
 
-        // The directory gets its name last, so that a build that was interrupted does not count.
         string partial = Directory.CreateDirectory($"{output}-{Guid.NewGuid():N}").FullName;
         var names = projects.Select(static path => Path.GetFileNameWithoutExtension(path));
         foreach (string project in names.OrderBy(static name => name == "Barnabas.Cli"))
@@ -84,7 +105,7 @@ public sealed class Release(string version)
             }
         }
 
-        Directory.Move(partial, output);
+        Keep(partial, output);
     }
 
     private async Task<ToolResult> GitAsync(params string[] arguments)

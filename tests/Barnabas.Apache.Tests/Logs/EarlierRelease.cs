@@ -48,7 +48,7 @@ internal static class EarlierRelease
     {
         string source = Path.Combine(Repository.Root, "tests", "Barnabas.Apache.Tests", "Logs", "EarlierLogs.cs.txt");
         string version = Convert.ToHexStringLower(SHA256.HashData(await File.ReadAllBytesAsync(source)))[..8];
-        string output = Path.Combine(Repository.Root, "artifacts", "earlier-release", $"{Name}-{version}");
+        string output = Path.Combine(Release.Cache, $"{Name}-{version}");
         string program = Path.Combine(output, "EarlierLogs.dll");
         if (File.Exists(program))
         {
@@ -60,7 +60,9 @@ internal static class EarlierRelease
         File.Copy(source, Path.Combine(work.Path, "Program.cs"));
         string project = Path.Combine(work.Path, "EarlierLogs.csproj");
         await File.WriteAllTextAsync(project, Project);
-        (await Tool.RunAsync("dotnet", ["build", project, "-o", output, "-v", "q", "-m:1", "-nodeReuse:false"], bound: TimeSpan.FromMinutes(10))).Succeeded();
+        string partial = $"{output}-{Guid.NewGuid():N}";
+        (await Tool.RunAsync("dotnet", ["build", project, "-o", partial, "-v", "q", "-m:1", "-nodeReuse:false"], bound: TimeSpan.FromMinutes(10))).Succeeded();
+        Release.Keep(partial, output);
         return program;
     }
 }

@@ -61,7 +61,7 @@ public sealed class EarlierBucketTests
         JsonNode? schema = await http.GetFromJsonAsync<JsonNode>($"{site.Kafka.SchemaRegistryUrl}/schemas/ids/2");
         Assert.Equal($"{expected["schemas"]!["2"]}".Replace(" ", ""), $"{schema!["schema"]}".Replace(" ", ""));
         Assert.Single(site.Kafka.Broker.Image.ClientQuotas.Entities);
-        Assert.Empty(site.Files("points.json"));
+        Assert.Equal(expected["points"] is not null, site.Files("points.json").Any());
     }
 
     private static TopicPartition Parse(string name) => new(name.Split('-')[0], int.Parse(name.Split('-')[1]));
