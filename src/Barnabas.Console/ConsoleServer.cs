@@ -29,7 +29,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
         _site = new(_sessions, time);
         _registry = new(broker, IsNameOfServer, logger);
         _isDefault = address.IsDefault;
-        _isOnLoopback = BrowserRules.IsLoopback(address.Host);
+        _isOnLoopback = HostNames.IsLoopback(address.Host);
         Monitoring = new(logging.CreateLogger<MonitoringPages>());
 
         bool IsNameOfServer(string host) => host.Equals(address.Host, StringComparison.OrdinalIgnoreCase) || tls?.Covers(host) == true;

@@ -43,7 +43,7 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
 
     /// <summary>A node that is only a controller knows just the advertised host.</summary>
     private bool IsOnLoopback =>
-        BrowserRules.IsLoopback(configuration.Listeners.FirstOrDefault(bound => bound.Name == listener.Name)?.Host ?? listener.Host);
+        HostNames.IsLoopback(configuration.Listeners.FirstOrDefault(bound => bound.Name == listener.Name)?.Host ?? listener.Host);
 
     private bool TakesPasswords => HasLogin && Mechanisms.Any();
 

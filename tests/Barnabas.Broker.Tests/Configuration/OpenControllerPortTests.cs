@@ -7,7 +7,7 @@ namespace Barnabas.Broker.Tests.Configuration;
 public sealed class OpenControllerPortTests
 {
     private const string Secured = "listeners=SASL_PLAINTEXT://127.0.0.1:0";
-    private const string Grown = $"{Secured},CONTROLLER://127.0.0.1:0\ncontroller.listener.names=CONTROLLER";
+    private const string Grown = $"{Secured},CONTROLLER://:0\ncontroller.listener.names=CONTROLLER";
     private const string Mapped = $"{Grown}\nlistener.security.protocol.map=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:";
 
     private readonly MemoryDisk _disk = new(TimeProvider.System);
@@ -27,7 +27,16 @@ public sealed class OpenControllerPortTests
         var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => RunAsync(Grown));
 
         Assert.Contains("CONTROLLER:SASL_SSL", refusal.Message);
+        Assert.DoesNotContain(_log.Texts, static line => line.Contains("loop has failed"));
         await RunAsync($"{Mapped}SASL_PLAINTEXT");
+    }
+
+    [Fact]
+    public async Task New_port_on_loopback_starts_with_a_warning()
+    {
+        await RunAsync(Grown.Replace("://:0", "://127.0.0.1:0"));
+
+        Assert.Single(_log.Texts, static line => line.Contains("CONTROLLER takes anybody"));
     }
 
     [Fact]

@@ -208,6 +208,12 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
             part();
             return true;
         }
+        catch (BrokerStartException refusal)
+        {
+            // The node reports a refusal in its own words, without a stack trace.
+            Fail(refusal);
+            return false;
+        }
         catch (Exception e)
         {
             ControllerLog.LoopFailed(_logger, e);

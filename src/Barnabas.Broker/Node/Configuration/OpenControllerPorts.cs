@@ -22,7 +22,7 @@ internal static class OpenControllerPorts
 
     /// <summary>
     /// Why the node must not become the active controller, or null. It must not if such a port is its only open one, and the
-    /// controllers' registrations show that the cluster has not run with it before.
+    /// controllers' registrations show that the cluster has not run with it before. A port on loopback is never refused.
     /// </summary>
     public static string? WhyRefused(BrokerConfiguration node, MetadataImage image)
     {
@@ -36,7 +36,8 @@ internal static class OpenControllerPorts
                     from endpoint in controller.Endpoints
                     where endpoint.SecurityProtocol == Plaintext
                     select endpoint.Name;
-        return open.Except(known).FirstOrDefault() is { } name
+        var local = from listener in node.Listeners where HostNames.IsLoopback(listener.Host) select listener.Name;
+        return open.Except(known).Except(local).FirstOrDefault() is { } name
             ? $"The controller listener {name} would take anybody's requests without TLS or a login, unlike the other listeners of this "
                 + $"node. Set listener.security.protocol.map, with an entry such as {name}:SASL_SSL; see docs/operate/growing.md. "
                 + $"If only the nodes can reach the port, {name}:PLAINTEXT leaves it open."

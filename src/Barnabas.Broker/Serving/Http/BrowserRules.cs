@@ -13,10 +13,6 @@ internal static class BrowserRules
     /// <summary>Any site can point its own name at this machine (DNS rebinding), but it cannot own an IP address or <c>localhost</c>.</summary>
     public static bool IsLiteral(string host) => host.Equals("localhost", StringComparison.OrdinalIgnoreCase) || IPAddress.TryParse(host, out _);
 
-    /// <summary>Whether only this machine can reach a port that is bound to the host.</summary>
-    public static bool IsLoopback(string host) =>
-        host.Equals("localhost", StringComparison.OrdinalIgnoreCase) || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
-
     /// <summary>Whether the node advertises this name to Kafka clients, or the operator has listed it.</summary>
     public static bool IsNameOfNode(string host, BrokerConfiguration configuration, ClusterImage cluster) =>
         configuration.HttpHostNames.Concat(cluster.Broker(configuration.NodeId)?.Endpoints.Select(static endpoint => endpoint.Host) ?? [])

@@ -72,7 +72,7 @@ internal sealed class RegistryListeners
             : null;
     }
 
-    private static bool IsOnLoopback(ListenerEndpoint listener) => BrowserRules.IsLoopback(listener.Host);
+    private static bool IsOnLoopback(ListenerEndpoint listener) => HostNames.IsLoopback(listener.Host);
 
     /// <summary>If any listener authenticates, an open one does not count: it is usually the brokers' own, where ANONYMOUS is a super user.</summary>
     private ListenerEndpoint[] Choose(ListenerEndpoint[] open)
