@@ -54,6 +54,8 @@ internal sealed record AppliedDeclarations
         }
     }
 
+    public bool HasRefused(string topic) => Mistakes.Any(mistake => mistake.StartsWith($"The topic {topic}: ", StringComparison.Ordinal));
+
     /// <summary>The changes of the cluster-wide settings that store this. Null deletes a key.</summary>
     public Dictionary<string, string?> ToChanges(IReadOnlyDictionary<string, string> clusterSettings)
     {

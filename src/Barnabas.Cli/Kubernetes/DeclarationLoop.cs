@@ -45,6 +45,7 @@ internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFil
         .Where(static pair => ConfigTable.Topic.Definitions.Any(key => key.BrokerKey == pair.Key)
             && ConfigTable.Broker.TryFind(pair.Key, out ConfigDefinition? definition)
             && definition.UpdateMode == ConfigUpdateMode.ClusterWide
+            && RolloutRetention.MayApplyEarly(pair.Key)
             && !pair.Value.Contains("${", StringComparison.Ordinal))
         .ToDictionary();
 
@@ -66,17 +67,15 @@ internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFil
             return null;
         }
 
-        PodStatus[] pods = await PodStatus.AskAsync(release, files, release.NodeIds, cancellation);
+        // A broker that the release removes applies its old defaults until it stops.
+        var serving = image.Cluster.Brokers.Values.Where(static one => !one.Fenced).Select(static one => one.Id);
+        PodStatus[] pods = await PodStatus.AskAsync(release, files, release.NodeIds.Union(serving), cancellation);
         if (Rollout.WhyDisputed(release, hash, pods) is { } dispute)
         {
             return dispute;
         }
 
-        // Nodes of 0.4.0 would never take the stand-ins back.
-        PodStatus[] running = Array.FindAll(pods, static pod => pod.Revision is not null);
-        bool isRollingOut = release.Upgrade > 0
-            && running.All(static pod => pod.ReleaseHash is not null)
-            && running.Any(pod => pod.Revision != release.Revision);
+        bool isRollingOut = Rollout.MayHaveOldDefaults(release, pods);
         bool isApplied = applied.Hash == hash && (isRollingOut || !applied.IsRollingOut);
         if (isApplied && hasUsers)
         {

@@ -55,7 +55,7 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     public async Task ApplyAsync(string hash, Dictionary<string, string>? topicDefaults, Dictionary<string, string> passwords)
     {
         AppliedDeclarations before = AppliedDeclarations.Read(_stored);
-        SettingsPlan plan = PlanSettings(before.Settings, topicDefaults ?? []);
+        SettingsPlan plan = PlanSettings(before.Settings, topicDefaults);
         SettingsPlan quotas = QuotaPlan.Of(image, before.Quotas, release.Quotas);
         string? uselessDenial = FindUselessDenial(release);
         AclBinding[] declared = uselessDenial is null ? [.. release.Acls.SelectMany(static acl => acl.ToBindings()).Distinct()] : before.Acls;
@@ -152,10 +152,10 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         Permission = acl.Permission,
     };
 
-    private SettingsPlan PlanSettings(OwnedSetting[] owned, Dictionary<string, string> topicDefaults)
+    private SettingsPlan PlanSettings(OwnedSetting[] owned, Dictionary<string, string>? topicDefaults)
     {
         // A cluster-wide setting that was made by hand has always overridden the nodes' own.
-        Dictionary<string, string> cluster = topicDefaults
+        Dictionary<string, string> cluster = (topicDefaults ?? [])
             .Where(pair => !_stored.ContainsKey(pair.Key) || owned.Any(one => one.Subject == SettingsPlan.Cluster && one.Key == pair.Key))
             .ToDictionary();
 
@@ -175,6 +175,18 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         declared[SettingsPlan.Cluster] = cluster;
         OwnedSetting[] current = Array.ConvertAll(
             owned, one => one is { Subject: SettingsPlan.Cluster, Key: ReplicaRules.MinIsr } ? one with { Before = minimum } : one);
+        var final = new SettingsPlan(SettingsOf, current, declared);
+        if (topicDefaults is null)
+        {
+            return final;
+        }
+
+        foreach (var (subject, key, value) in RolloutRetention.StandIns(final, Release.AsText(release.Config)))
+        {
+            declared[subject][key] = value;
+            Tell($"{key} of {SubjectOf(subject)} is {value} until every pod has restarted.");
+        }
+
         return new SettingsPlan(SettingsOf, current, declared);
     }
 

@@ -120,7 +120,13 @@ internal sealed partial class PodNode
     /// <summary>Formats or restores an empty volume as soon as <see cref="EmptyVolumeRule"/> allows, and returns the node's options.</summary>
     public async Task<BrokerOptions> PrepareAsync(BrokerOptions options, CancellationToken cancellation)
     {
-        options = options with { ClusterId = _release.ClusterId, HasConfigurationFile = true, HasManagedQuorum = true };
+        options = options with
+        {
+            ClusterId = _release.ClusterId,
+            HasConfigurationFile = true,
+            HasManagedQuorum = true,
+            PausesCleanup = new AwaitedRetention(_files.ReadReleaseText, options.Logging.CreateLogger<PodNode>()).Includes,
+        };
         RestoreAs? wish = _release.Restore ? RestoreAs.Parse($"{_release.ClusterId} {_release.RestoreFlags}".TrimEnd()) : null;
         options = wish?.ApplyTo(options) ?? options;
         if (_hasData)
@@ -287,7 +293,7 @@ internal sealed partial class PodNode
     [LoggerMessage(Level = LogLevel.Error, Message = "This node does not start, because {Reason}")]
     private static partial void LogRefused(ILogger logger, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The next start has to read the founding from the metadata again: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not save the cluster's creation time on this volume; the next start will retry: {Reason}")]
     private static partial void LogFoundingNotKept(ILogger logger, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Outcome}")]

@@ -16,6 +16,14 @@ internal static class Rollout
             ? $"{release.PodOf(other.Id)} sees other values than this pod"
             : null;
 
+    /// <summary>Whether a pod may still run with the settings of another release. A timeout does not rule that out.</summary>
+    public static bool MayHaveOldDefaults(Release release, PodStatus[] pods)
+    {
+        // Nodes of 0.4.0 would never take the stand-ins back.
+        bool canWithdraw = release.Upgrade > 0 && pods.All(static pod => pod.Revision is null || pod.ReleaseHash is not null);
+        return canWithdraw && pods.Any(pod => pod.Revision != release.Revision && !pod.IsGone);
+    }
+
     /// <summary>Null if the release's pods have restarted and caught up, and no others run.</summary>
     public static string? WhyUnfinished(Release release, PodStatus[] pods)
     {

@@ -9,12 +9,15 @@ internal sealed class SettingsPlan
     /// <summary>Stands for the cluster-wide settings among the topics' names.</summary>
     public const string Cluster = "";
 
+    private readonly Func<string, IReadOnlyDictionary<string, string>?> _settingsOf;
+
     /// <param name="settingsOf">Returns the present settings of a subject, or null if it does not exist.</param>
     /// <param name="owned">What earlier releases have declared.</param>
     /// <param name="declared">The settings of each declared subject, also of one that has none.</param>
     public SettingsPlan(
         Func<string, IReadOnlyDictionary<string, string>?> settingsOf, OwnedSetting[] owned, Dictionary<string, Dictionary<string, string>> declared)
     {
+        _settingsOf = settingsOf;
         var earlier = owned.Where(setting => Exists(setting.Subject)).ToDictionary(static setting => (setting.Subject, setting.Key));
         foreach (var (subject, settings) in declared)
         {
@@ -44,8 +47,6 @@ internal sealed class SettingsPlan
 
         bool Exists(string subject) => settingsOf(subject) is not null;
 
-        string? ValueOf(string subject, string key) => settingsOf(subject)?.GetValueOrDefault(key);
-
         void Change(string subject, string key, string? value)
         {
             if (Exists(subject) && value != ValueOf(subject, key))
@@ -66,4 +67,7 @@ internal sealed class SettingsPlan
 
     /// <summary>For each subject that exists, the values to set. Null deletes one.</summary>
     public Dictionary<string, Dictionary<string, string?>> Changes { get; } = [];
+
+    /// <summary>The value before the changes.</summary>
+    public string? ValueOf(string subject, string key) => _settingsOf(subject)?.GetValueOrDefault(key);
 }

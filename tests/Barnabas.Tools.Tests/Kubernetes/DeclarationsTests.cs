@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration;
 using Barnabas.Cli.Kubernetes;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
@@ -6,6 +7,7 @@ using Barnabas.Network.Serving;
 using Barnabas.Operations.Access;
 using Barnabas.Operations.Settings;
 using Barnabas.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
 using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
 
 namespace Barnabas.Tools.Tests.Kubernetes;
@@ -49,6 +51,54 @@ public sealed class DeclarationsTests : IAsyncLifetime
 
         Assert.Equal("max.message.bytes=2000000 retention.ms=-1", SettingsOf("orders"));
         Assert.Equal(2, Image.Topics.Find("orders")!.Partitions.Length);
+    }
+
+    [Theory]
+    [InlineData("retention.ms", "2592000000", "log.retention.hours", "720", "retention.ms=2592000000")]
+    [InlineData("retention.ms", "7", "log.retention.minutes", "60", "retention.ms=3600000")]
+    [InlineData("retention.ms", "7", "log.retention.hours", "-1", "retention.ms=-1")]
+    [InlineData("retention.ms", "-1", "log.retention.ms", "${env:RETENTION}", "retention.ms=-1")]
+    [InlineData("retention.bytes", "1000", "num.io.threads", "4", "retention.bytes=-1")]
+    [InlineData("cleanup.policy", "compact", "log.retention.hours", "720", "cleanup.policy=compact retention.bytes=-1 retention.ms=-1")]
+    [InlineData("max.message.bytes", "1000", "num.io.threads", "4", "")]
+    public async Task A_topic_inherits_its_retention_only_after_the_rollout(
+        string key, string value, string brokerKey, string brokerValue, string meanwhile)
+    {
+        string moved = $$""" "topics": [{"name": "orders"}], "config": {"{{brokerKey}}": "{{brokerValue}}"} """;
+        await ApplyAsync($$""" "topics": [{"name": "orders", "config": {"{{key}}": "{{value}}"} }] """);
+
+        await ApplyAsync(moved, topicDefaults: []);
+        await ApplyAsync(moved, topicDefaults: []);
+        Assert.Equal(meanwhile, SettingsOf("orders"));
+
+        await ApplyAsync(moved);
+        Assert.Equal("", SettingsOf("orders"));
+    }
+
+    [Fact]
+    public async Task A_pod_deletes_nothing_by_its_defaults_until_the_declared_retention_is_accepted()
+    {
+        const string Refused = """ "topics": [{"name": "orders", "config": {"retention.ms": -1, "segment.ms": "soon"}}] """;
+        const string Accepted = """ "topics": [{"name": "orders", "config": {"retention.ms": -1}}] """;
+        await ApplyAsync(""" "topics": [{"name": "orders"}] """);
+        Assert.True(IsPaused(Accepted));
+
+        await ApplyAsync(Refused);
+        Assert.True(IsPaused(Refused));
+
+        await ApplyAsync(Accepted);
+        Assert.False(IsPaused(Accepted));
+
+        await SetByHandAsync(ConfigResource.Topic("orders"), new() { ["retention.ms"] = null });
+        Assert.False(IsPaused(Accepted));
+
+        bool IsPaused(string values)
+        {
+            var awaited = new AwaitedRetention(() => ReleaseText(values), NullLogger.Instance);
+            var file = BrokerConfiguration.Parse(PodProperties.Of(PodNodeTests.Three, 0, zone: null, new PodFiles()));
+            var node = new CurrentConfiguration(file) { PausesCleanup = awaited.Includes };
+            return node.ForReplicas("orders", Image).Log.IsCleanupPaused;
+        }
     }
 
     [Fact]
@@ -184,6 +234,11 @@ public sealed class DeclarationsTests : IAsyncLifetime
         Assert.Single(parts.Keys, ClusterSettings.ContainsKey);
     }
 
+    private string ReleaseText(string values) => $$"""
+        {"name": "kafka", "namespace": "shop", "clusterDomain": "invalid", "clusterId": "x", "controllers": 3,
+        "upgrade": {{_upgrades}}, {{values}} }
+        """;
+
     private string SettingsOf(string topic) => string.Join(' ', Image.Configurations.OfTopic(topic).Select(static pair => $"{pair.Key}={pair.Value}"));
 
     private async Task<AclOperation[]> AclsOfAsync(string user) =>
@@ -199,14 +254,16 @@ public sealed class DeclarationsTests : IAsyncLifetime
     private async Task ApplyAsync(string values, Dictionary<string, string>? topicDefaults = null)
     {
         Assert.Empty((await AttemptAsync(values, topicDefaults)).Postponed);
-        await Wait.UntilAsync(() => Task.FromResult(Applied.Hash == $"{_upgrades}"));
+        await Wait.UntilAsync(() => Task.FromResult(Applied.Hash == Release.HashOf(ReleaseText(values))));
     }
 
     private async Task<Declarations> AttemptAsync(string values, Dictionary<string, string>? topicDefaults = null)
     {
-        var release = Release.Parse($$"""{"name": "kafka", "namespace": "shop", "clusterDomain": "invalid", "clusterId": "x", "controllers": 3, {{values}} }""");
+        _upgrades++;
+        string text = ReleaseText(values);
+        var release = Release.Parse(text);
         var attempt = new Declarations(_admin, Image, release, CancellationToken.None) { Tell = static _ => { } };
-        await attempt.ApplyAsync($"{++_upgrades}", topicDefaults, []);
+        await attempt.ApplyAsync(Release.HashOf(text), topicDefaults, []);
         return attempt;
     }
 }

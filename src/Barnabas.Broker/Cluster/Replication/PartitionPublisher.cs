@@ -133,7 +133,7 @@ internal sealed partial class PartitionPublisher(
     private void Host(LocalReplicaChanges.ChangedReplica[] replicas, MetadataImage image)
     {
         var (name, topicId) = (replicas[0].Topic, replicas[0].TopicId);
-        var topic = configuration.Value.ForTopic(image.Configurations.OfTopic(name));
+        var topic = configuration.ForReplicas(name, image);
         if (LacksStoreFor(topic))
         {
             Refuse(name, topicId, replicas);
@@ -441,7 +441,7 @@ internal sealed partial class PartitionPublisher(
                 continue;
             }
 
-            var settings = configuration.Value.ForTopic(image.Configurations.OfTopic(topic.Name));
+            var settings = configuration.ForReplicas(topic.Name, image);
             if (LacksStoreFor(settings) != _tiered.Contains(topic.Id))
             {
                 _tiered.Remove(topic.Id);

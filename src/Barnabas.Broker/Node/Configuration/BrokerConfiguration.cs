@@ -355,6 +355,9 @@ public sealed class BrokerConfiguration
     public TopicConfiguration ForTopic(IReadOnlyDictionary<string, string> overrides) =>
         overrides.Count == 0 ? TopicDefaults : new TopicConfiguration(this, _layers, overrides);
 
+    internal TopicConfiguration ForPausedTopic(IReadOnlyDictionary<string, string> overrides) =>
+        new(this, _layers, overrides, pausesCleanup: true);
+
     /// <summary>
     /// Returns every declared key that is not internal, and every other key that is set, in the form that DescribeConfigs reports for this broker.
     /// </summary>

@@ -22,6 +22,8 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
     /// <summary>Returns why the running broker could not apply a dynamic change; null if it could.</summary>
     internal Func<BrokerConfiguration, string?> ErrorOf { get; set; } = static _ => null;
 
+    internal Func<string, MetadataImage, bool>? PausesCleanup { get; init; }
+
     public void OnMetadataChange(MetadataChange change)
     {
         if (change.Delta.Configurations?.ChangedResources.Any(static resource => resource.Type == ConfigResourceType.Broker) == true)
@@ -33,6 +35,13 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
                 Changed?.Invoke(_value);
             }
         }
+    }
+
+    /// <summary>The settings for this broker's replicas of a topic. Called on the metadata loop.</summary>
+    internal TopicConfiguration ForReplicas(string topic, MetadataImage image)
+    {
+        IReadOnlyDictionary<string, string> overrides = image.Configurations.OfTopic(topic);
+        return PausesCleanup?.Invoke(topic, image) == true ? _value.ForPausedTopic(overrides) : _value.ForTopic(overrides);
     }
 
     /// <summary>Applies the defaults of a single node, once the quorum has shown that this is one. Called on the metadata loop.</summary>

@@ -14,7 +14,8 @@ public sealed class TopicConfiguration
     private readonly ConfigLayers _layers;
     private readonly Dictionary<string, object?> _values = new(StringComparer.Ordinal);
 
-    internal TopicConfiguration(BrokerConfiguration broker, ConfigLayers layers, IReadOnlyDictionary<string, string> overrides)
+    internal TopicConfiguration(
+        BrokerConfiguration broker, ConfigLayers layers, IReadOnlyDictionary<string, string> overrides, bool pausesCleanup = false)
     {
         _layers = layers;
         Overrides = overrides;
@@ -23,7 +24,7 @@ public sealed class TopicConfiguration
             _values.Add(definition.Name, Resolve(definition, broker, overrides));
         }
 
-        Log = ReadLogConfig();
+        Log = ReadLogConfig(pausesCleanup);
         MinInSyncReplicas = Get(TopicConfigs.MinInSyncReplicas);
         SchemaRules = SchemaRules.Of(this);
         UncleanLeaderElectionEnable = Get(TopicConfigs.UncleanLeaderElectionEnable);
@@ -69,7 +70,7 @@ public sealed class TopicConfiguration
         };
     }
 
-    private LogConfig ReadLogConfig() => new()
+    private LogConfig ReadLogConfig(bool pausesCleanup) => new()
     {
         SegmentBytes = Get(TopicConfigs.InternalSegmentBytes) ?? Get(TopicConfigs.SegmentBytes),
         SegmentMs = Get(TopicConfigs.SegmentMs),
@@ -94,7 +95,7 @@ public sealed class TopicConfiguration
         CompressionLz4Level = Get(TopicConfigs.CompressionLz4Level),
         CompressionZstdLevel = Get(TopicConfigs.CompressionZstdLevel),
         CleanupPolicy = ReadCleanupPolicy(),
-        IsCleanupPaused = _layers.Get(LogCleanupPaused),
+        IsCleanupPaused = pausesCleanup || _layers.Get(LogCleanupPaused),
         DeleteRetentionMs = Get(TopicConfigs.DeleteRetentionMs),
         MinCompactionLagMs = Get(TopicConfigs.MinCompactionLagMs),
         MaxCompactionLagMs = Get(TopicConfigs.MaxCompactionLagMs),

@@ -4,6 +4,7 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Requests;
 using Barnabas.Client.Clusters;
 using Barnabas.Memory;
+using Barnabas.Metadata.Images;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Transports;
@@ -73,6 +74,9 @@ public sealed record BrokerOptions
     /// then stays out until it restarts, in spite of auto-join.
     /// </summary>
     internal bool HasManagedQuorum { get; init; }
+
+    /// <summary>Whether a topic's retention and compaction must wait. Asked when its settings or the brokers' change.</summary>
+    internal Func<string, MetadataImage, bool>? PausesCleanup { get; init; }
 
     /// <summary>The node has not caught up before the quorum has this many voters.</summary>
     internal int MinVoters { get; init; }

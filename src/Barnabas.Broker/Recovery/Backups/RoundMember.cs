@@ -2,7 +2,6 @@ using Barnabas.Broker.Background;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Transactions;
-using Barnabas.Coordination.Runtime;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Metadata;
 using Barnabas.Storage;

@@ -1,0 +1,81 @@
+using System.Globalization;
+
+namespace Barnabas.Cli.Kubernetes;
+
+/// <summary>
+/// While pods restart one by one, a topic inherits the old defaults on some pods and the new defaults on others. These rules
+/// keep such a mixture from deleting records that both releases keep. Pure.
+/// </summary>
+internal static class RolloutRetention
+{
+    private const string Policy = "cleanup.policy";
+    private const string RetentionMs = "retention.ms";
+    private const string RetentionBytes = "retention.bytes";
+    private const string Unlimited = "-1";
+    private const long DefaultRetentionHours = 168;
+
+    /// <summary>The topic settings that decide which records are deleted, each with the broker setting that it inherits.</summary>
+    private static readonly Dictionary<string, string> BrokerKeys = new()
+    {
+        [Policy] = "log.cleanup.policy",
+        [RetentionMs] = "log.retention.ms",
+        [RetentionBytes] = "log.retention.bytes",
+        ["delete.retention.ms"] = "log.cleaner.delete.retention.ms",
+        ["min.compaction.lag.ms"] = "log.cleaner.min.compaction.lag.ms",
+    };
+
+    public static bool DecidesDeletion(string topicKey) => BrokerKeys.ContainsKey(topicKey);
+
+    /// <summary>Whether a new default may take effect on pods that still have the other old defaults.</summary>
+    public static bool MayApplyEarly(string brokerKey) => brokerKey != BrokerKeys[Policy];
+
+    /// <summary>The settings that stand in for those of <paramref name="plan"/> until every pod has restarted.</summary>
+    /// <param name="plan">The release's final settings.</param>
+    /// <param name="config">The release's broker settings.</param>
+    public static IEnumerable<(string Subject, string Key, string Value)> StandIns(SettingsPlan plan, Dictionary<string, string> config)
+    {
+        foreach (OwnedSetting setting in plan.Withdrawn.Where(static setting => setting.Before is null))
+        {
+            string brokerKey = BrokerKeys.GetValueOrDefault(setting.Key, setting.Key);
+            if (BrokerKeys.ContainsValue(brokerKey))
+            {
+                // The longer value also ends a mistyped retention at the start of its rollback.
+                string present = plan.ValueOf(setting.Subject, setting.Key)!;
+                yield return (setting.Subject, setting.Key, Longer(present, DefaultOf(brokerKey, config)));
+            }
+        }
+
+        // A retention that has no effect under one release's policy must not meet the other release's policy.
+        foreach (string topic in plan.Changes.Where(static change => change.Value.ContainsKey(Policy)).Select(static change => change.Key))
+        {
+            yield return (topic, RetentionMs, Unlimited);
+            yield return (topic, RetentionBytes, Unlimited);
+        }
+    }
+
+    private static string Longer(string present, long? next)
+    {
+        if (NumberOf(present) is not (>= 0 and var known) || next is null)
+        {
+            return present;
+        }
+
+        return next < 0 ? Unlimited : $"{Math.Max(known, next.Value)}";
+    }
+
+    private static long? DefaultOf(string brokerKey, Dictionary<string, string> config)
+    {
+        if (brokerKey == BrokerKeys[RetentionMs])
+        {
+            return Read(brokerKey)
+                ?? Read("log.retention.minutes") * TimeSpan.MillisecondsPerMinute
+                ?? (Read("log.retention.hours") ?? DefaultRetentionHours) * TimeSpan.MillisecondsPerHour;
+        }
+
+        return brokerKey == BrokerKeys[RetentionBytes] ? Read(brokerKey) ?? -1 : Read(brokerKey);
+
+        long? Read(string key) => NumberOf(config.GetValueOrDefault(key));
+    }
+
+    private static long? NumberOf(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : null;
+}
