@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Builds and tests Barnabas. The last line is "N passed, N failed", and ", N skipped" if any were.
 #
-# Usage: ./test.sh [--all | --storm] [--install] [part of a test project's name]...
+# Usage: ./test.sh [--sdk | --all | --storm] [--install] [part of a test project's name]...
 #
-#   (no flag)   the tests that need only the .NET SDK
+#   (no flag)   the cheap tests of the broker, the client, the tools and the layers below them; with names, all tests of those projects
+#   --sdk       all tests that need only the .NET SDK
 #   --all       also analyzers and formatting, other clients, Apache Kafka, the browser, packages, and processes that are killed
 #   --storm     like --all, with the long runs: more seeds, more kills, every mix with Apache Kafka's nodes, Kubernetes, the image
 #   --install   installs the packages of Debian, conda-forge and npm that the run needs; without it, missing ones are only listed
@@ -17,9 +18,10 @@ exec </dev/null
 
 usage() { sed -n '2,/^$/s/^# \{0,1\}//p' test.sh; }
 
-tier=quick install= names=()
+tier=quick only_cheap=1 install= names=()
 for argument; do
     case $argument in
+        --sdk) only_cheap= ;;
         --all) [ $tier = storm ] || tier=all ;;
         --storm) tier=storm ;;
         --install) install=1 ;;
@@ -28,6 +30,7 @@ for argument; do
         *) names+=("$argument") ;;
     esac
 done
+if [[ $tier != quick || ${#names[@]} -gt 0 ]]; then only_cheap=; fi
 
 # No build process outlives this script, but for the compiler's server, which ends by itself, and at once on a build server.
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 NO_COLOR=1 MSBUILDDISABLENODEREUSE=1
@@ -89,7 +92,9 @@ build
 if [ $tier != quick ]; then check_sources; fi
 run_projects
 run_failures_again
+show_slowest "$results"/*.Tests.xml
 summarize_failures
 # The first tier runs on any system, and skips what belongs to another system or to a higher tier.
 if [[ $CI == true && $tier != quick ]]; then refuse_unlisted_skips; fi
+if [ -n "$only_cheap" ]; then show_left_out; fi
 finish

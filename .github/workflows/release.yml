@@ -74,7 +74,7 @@ jobs:
       - run: packaging/release.sh "ghcr.io/$GITHUB_REPOSITORY_OWNER"
       - name: Test
         run: |
-          ./test.sh
+          ./test.sh --sdk
           BARNABAS_ARCHIVES=artifacts/release/archives ./test.sh --all Platforms Packages
       - uses: actions/upload-artifact@v4
         with:
@@ -87,8 +87,13 @@ jobs:
     with:
       tier: native
 
+  storm:
+    uses: ./.github/workflows/tests.yml
+    with:
+      tier: storm
+
   publish:
-    needs: [build, native-tests]
+    needs: [build, native-tests, storm]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-24.04
     timeout-minutes: 15

@@ -25,7 +25,7 @@ permissions:
 
 # A push replaces the run of the previous one, but not a storm.
 concurrency:
-  group: tests-${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  group: tests-${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}-${{ inputs.tier }}
   cancel-in-progress: ${{ github.ref != 'refs/heads/main' }}
 
 jobs:
@@ -67,6 +67,11 @@ jobs:
         with:
           path: ${{ env.BARNABAS_REFERENCE }}
           key: kafka-${{ env.KAFKA_VERSIONS }}
+      - uses: actions/cache@v4
+        if: env.TIER != 'quick'
+        with:
+          path: ~/.cache/barnabas-tests
+          key: releases-${{ hashFiles('docs/reference/releases.md') }}
       - name: Download Apache Kafka
         if: env.TIER != 'quick' && steps.kafka.outputs.cache-hit != 'true'
         run: |
@@ -84,7 +89,7 @@ jobs:
       - name: Test
         run: |
           case $TIER in
-            quick) ./test.sh ;;
+            quick) ./test.sh --sdk ;;
             all) .ci/run ;;
             storm) .ci/run --storm ;;
             native) apt-get install --yes gcc && tests/native.sh --install ;;
@@ -102,8 +107,8 @@ jobs:
       matrix:
         include:
           - { os: windows-2025, barnabas: bin/windows/barnabas.bat, test: dotnet test --solution Barnabas.slnx -p:Optimize=true }
-          - { os: macos-15, barnabas: bin/barnabas, test: ./test.sh }
-          - { os: ubuntu-24.04-arm, barnabas: bin/barnabas, test: ./test.sh }
+          - { os: macos-15, barnabas: bin/barnabas, test: ./test.sh --sdk }
+          - { os: ubuntu-24.04-arm, barnabas: bin/barnabas, test: ./test.sh --sdk }
     name: ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60

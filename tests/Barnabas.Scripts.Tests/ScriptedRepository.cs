@@ -54,6 +54,7 @@ internal sealed class ScriptedRepository : IDisposable
         }
 
         Script(Path.Combine(_root, "artifacts", "bin", name, "debug", name), $$"""
+            echo '<test id="1" name="a &lt; b" time="1.5" type="{{name}}.T" method="Reads" />'{,} >"$6"
             shift 6
             echo "$*" >>tests/{{name}}/runs
             echo "all=$BARNABAS_ALL storm=$BARNABAS_STORM" >tests/{{name}}/switches
@@ -70,7 +71,7 @@ internal sealed class ScriptedRepository : IDisposable
     /// <summary>The variables that tell a project its tier, as it saw them.</summary>
     public string SwitchesOf(string name) => File.ReadAllText(Path.Combine(_root, "tests", name, "switches")).Trim();
 
-    public ScriptResult Test(string arguments = "", int seconds = 900, bool isCi = false)
+    public ScriptResult Test(string arguments = "--sdk", int seconds = 900, bool isCi = false)
     {
         ProcessStartInfo start = new("bash", [Path.Combine(_root, "test.sh"), .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)]) { RedirectStandardOutput = true };
         start.Environment["PATH"] = Path.Combine(_root, "commands") + ":" + Environment.GetEnvironmentVariable("PATH");

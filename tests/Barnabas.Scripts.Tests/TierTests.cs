@@ -38,10 +38,27 @@ public sealed class TierTests : IDisposable
         Assert.Equal(switches, _repository.SwitchesOf("Storage.Tests"));
     }
 
+    [Theory]
+    [InlineData("", "-trait- cost=slow", 3)]
+    [InlineData("--sdk", "", 19)]
+    [InlineData("--all", "", 31)]
+    [InlineData("Storage Console", "", 18)]
+    public void Only_a_bare_run_leaves_out_costly_tests_and_says_so(string arguments, string filter, int passed)
+    {
+        _repository.Project("Barnabas.Console.Tests", Run(16));
+
+        ScriptResult result = _repository.Test(arguments);
+
+        Assert.Equal($"{passed} passed, 0 failed", result.LastLine);
+        Assert.Equal([filter], _repository.RunsOf("Storage.Tests"));
+        Assert.Equal(arguments == "", result.Output.Contains("these projects:\n    Console\n./test.sh --sdk runs them"));
+        Assert.Contains("3.0 s  Storage.Tests.T.Reads\n", result.Output);
+    }
+
     [Fact]
     public void The_first_tier_only_builds_its_solution()
     {
-        _repository.Test("--install");
+        _repository.Test("--sdk --install");
 
         Assert.Collection(
             _repository.Commands,

@@ -28,9 +28,15 @@ selected_solution() {
 build() {
     local target=$solution flags=()
     # Projects outside a solution would otherwise lose its configuration.
-    if [ ${#names[@]} -gt 0 ]; then target=$(selected_solution) flags+=(-p:ShouldUnsetParentConfigurationAndPlatform=false); fi
-    if [ $tier != quick ]; then flags+=(-p:Analyze=true); fi
-    note "building $([ ${#names[@]} -gt 0 ] && echo "${projects[*]}" || echo $solution)"
+    if [[ ${#names[@]} -gt 0 || -n $only_cheap ]]; then target=$(selected_solution) flags+=(-p:ShouldUnsetParentConfigurationAndPlatform=false); fi
+    if [ $tier = quick ]; then
+        # The higher tiers check what these flags skip. With the commit in its version, every project would be compiled again after every commit.
+        flags+=(-p:GenerateDocumentationFile=false -p:EnableNETAnalyzers=false -p:EnforceCodeStyleInBuild=false -p:Features=run-nullable-analysis=never)
+        flags+=(-p:EnableSourceControlManagerQueries=false -p:EnableSourceLink=false -p:EmbedUntrackedSources=false)
+    else
+        flags+=(-p:Analyze=true)
+    fi
+    note "building $([ $target = $solution ] && echo $solution || echo "${projects[*]}")"
     # Twice, because a package source may be out of reach for a moment.
     check restore bash -c 'dotnet restore "$0" || dotnet restore "$0"' $target || finish
     # Optimized, which the simulations need, but with the assertions of a debug build.

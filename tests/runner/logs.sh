@@ -46,6 +46,16 @@ show_failures() {
     fi
 }
 
+# show_slowest XML...: the methods that took longest, with the rows of a theory added up. A crashed project has no such file.
+show_slowest() {
+    [ -e "$1" ] || return 0
+    printf '\nThe slowest tests:\n'
+    LC_ALL=C awk -v RS='<' -F '"' '
+        function attribute(name,    i) { for (i = 1; i < NF; i += 2) if ($i == " " name "=") return $(i + 1) }
+        /^test / { seconds[attribute("type") "." attribute("method")] += attribute("time") }
+        END { for (method in seconds) printf "%7.1f s  %s\n", seconds[method], method }' "$@" | LC_ALL=C sort -rn | sed -n 1,10p
+}
+
 # The skipped tests of some logs, as "method: reason".
 skips() {
     awk '/\[SKIP\]$/ { method = $1; sub(/[(<].*/, "", method); getline; sub(/^ +/, ""); print method ": " $0 }' "$@"

@@ -60,7 +60,7 @@ work() {
     local project
     for project; do
         (set -o noclobber; : >"$results/$project.log") 2>/dev/null || continue
-        run_project "$project" "$results/$project.log" "$limit"
+        run_project "$project" "$results/$project.log" "$limit" ${only_cheap:+-trait- cost=slow}
         echo "$project"
         # Interop fills the cores. Later projects leave gaps, which a further worker fills with the light ones.
         if [[ $tier == all && $project == *Interop.* ]]; then work $(selected_of_first_tier) & fi

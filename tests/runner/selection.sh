@@ -1,5 +1,8 @@
 # Part of test.sh: which test projects run. The first tier is what Barnabas.slnx lists; tests/All.slnx has every project.
 
+# A run without arguments leaves out these projects of the first tier, and the tests marked [Slow] in the others.
+costly_projects='^Barnabas\.(Architecture|Budgets|Client\.(Hosting|Integration|Outbox|Schemas)|Console|Differential|Samples|Schemas|Testing|ZooKeeper)\.Tests$'
+
 # The test projects of a solution. The longest come first, or one of them would end alone. The last ones hardly wait, so few fill the cores.
 projects_of() {
     local all part
@@ -27,4 +30,11 @@ select_projects() {
     done
     if [ $tier = quick ]; then solution=Barnabas.slnx; else solution=tests/All.slnx; fi
     projects=($(projects_of $solution | grep -F "${patterns[@]:-Tests}"))
+    if [ -n "$only_cheap" ]; then projects=($(projects_of $solution | grep -vE "$costly_projects")); fi
+}
+
+show_left_out() {
+    printf '\nThis run left out the tests marked [Slow], and these projects:\n'
+    echo "   " $(projects_of $solution | grep -E "$costly_projects" | sed -E 's/^Barnabas\.|\.Tests$//g' | sort)
+    echo "./test.sh --sdk runs them too. ./test.sh --all adds other clients, Apache Kafka and killed processes."
 }

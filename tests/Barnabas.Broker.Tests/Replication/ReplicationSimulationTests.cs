@@ -14,7 +14,7 @@ public sealed class ReplicationSimulationTests
     [InlineData(false)]
     [InlineData(true)]
     public void A_cluster_loses_nothing_and_recovers(bool hasMoves) =>
-        Assert.Empty(Enumerable.Range(1, Tier.Choose(5, 15, 300)).AsParallel().Select(seed => SimulatedCluster.Run(seed, hasMoves: hasMoves)).Where(static outcome => outcome.Failure is not null));
+        Assert.Empty(Enumerable.Range(1, Tier.Choose(5, 35, 300)).AsParallel().Select(seed => SimulatedCluster.Run(seed, hasMoves: hasMoves)).Where(static outcome => outcome.Failure is not null));
 
     [Fact]
     public void Seed_7_a_broker_that_registers_again_leaves_the_isr() => Assert.Null(SimulatedCluster.Run(7, situations: Situations.None).Failure);

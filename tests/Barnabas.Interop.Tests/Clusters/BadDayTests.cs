@@ -13,7 +13,6 @@ public sealed class BadDayTests
     [Fact]
     public async Task A_shorter_retention_frees_a_full_disk()
     {
-        Storm.Require();
         await using var disk = await SmallDisk.MountAsync(64);
         await using Cluster cluster = await Cluster.StartAsync(
             node =>
@@ -40,7 +39,6 @@ public sealed class BadDayTests
     [Fact]
     public async Task Records_outlast_a_lost_disk_a_lost_node_and_a_power_failure()
     {
-        Storm.Require();
         await using Cluster cluster = await Cluster.StartAsync(
             static node => node.Set("log.dirs", $"{node.Directory}/first,{node.Directory}/second"),
             BrokerKind.Barnabas,

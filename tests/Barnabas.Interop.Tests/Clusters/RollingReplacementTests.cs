@@ -7,7 +7,6 @@ public sealed class RollingReplacementTests
     public async Task Cluster_of_Apache_Kafka_moves_to_Barnabas_and_back()
     {
         ApacheKafka.Require();
-        Storm.Require();
         await using LoadedCluster cluster = await LoadedCluster.StartAsync([BrokerKind.Apache, BrokerKind.Apache, BrokerKind.Apache]);
 
         await ReplaceEachAsync(cluster, BrokerKind.Barnabas);

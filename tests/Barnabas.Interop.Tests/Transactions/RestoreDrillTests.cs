@@ -31,7 +31,6 @@ public sealed class RestoreDrillTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task Streams_totals_equal_the_restored_input_after_all_disks_are_lost()
     {
-        Storm.Require();
         await using var store = new SeaweedFs();
         await store.StartAsync();
         await using CrashingCluster cluster = new(3, output, BrokerKind.Barnabas,

@@ -11,7 +11,7 @@ public sealed class SimulationTests
 
     [Fact]
     public void A_quorum_loses_nothing_and_recovers() =>
-        Assert.Empty(Enumerable.Range(1, Tier.Choose(10, 60, 300)).AsParallel().Select(seed => Cluster.Run(seed)).Where(outcome => outcome.Failure is not null));
+        Assert.Empty(Enumerable.Range(1, Tier.Choose(10, 150, 300)).AsParallel().Select(seed => Cluster.Run(seed)).Where(outcome => outcome.Failure is not null));
 
     /// <summary>Node 1 truncates its own removal, and a power loss brings it back. The two voters that are then left both need their disks.</summary>
     [Fact]

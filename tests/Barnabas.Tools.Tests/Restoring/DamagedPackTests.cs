@@ -55,8 +55,9 @@ public sealed class DamagedPackTests
         await BeginAsync(Second);
         await payer.CommitTransactionAsync();
 
-        // The next transaction waits for the marker of the last.
+        // The next transaction waits for the marker of the last. Left open, it would delay the producer's disposal.
         await BeginAsync(Second);
+        await payer.AbortTransactionAsync();
         var topic = new SavedTopic("plain", site.Kafka.Broker.Image.Topics.Find("plain")!.Id, new Dictionary<string, string>(), []);
         await site.Kafka.Node(1).StopAsync();
         string log = Path.Combine(site.Kafka.DataDirectory, $"{TopicName.ConsumerOffsets}-0", $"{0:D20}.log");
