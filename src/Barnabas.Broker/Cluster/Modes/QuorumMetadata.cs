@@ -231,7 +231,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             Loop.Post(ReportSingleNode);
         }
 
-        await RegisterControllerAsync().ConfigureAwait(false);
+        await RegisterControllerAsync().WaitAsync(cancellation).ConfigureAwait(false);
         Migration?.Start();
         if (broker is not null)
         {
