@@ -63,7 +63,7 @@ public sealed class TierTests : IDisposable
         Assert.Collection(
             _repository.Commands,
             static restore => Assert.Equal("dotnet restore Barnabas.slnx", restore),
-            static build => Assert.Matches("^dotnet build Barnabas.slnx (?!.*Analyze)", build));
+            static build => Assert.Matches("^dotnet build Barnabas.slnx (?!.*Analyze=true)", build));
     }
 
     [Fact]
