@@ -64,8 +64,11 @@ internal readonly record struct Alignment(Alignment.Steps Step, long Offset)
     }
 
     /// <summary>Returns where a log and another diverge, given where an epoch that both know ends in the other.</summary>
-    public static long DivergenceOf(PartitionLog log, int epoch, long otherEnd) =>
-        log.OffsetForLeaderEpoch(epoch) is { Epoch: >= 0 } own ? Math.Min(own.EndOffset, otherEnd) : Math.Min(log.LogEndOffset, otherEnd);
+    public static long DivergenceOf(PartitionLog log, int epoch, long otherEnd)
+    {
+        long ownEnd = log.OffsetForLeaderEpoch(epoch) is { Epoch: >= 0 } own ? own.EndOffset : log.LogEndOffset;
+        return Math.Min(log.DroppedEnd?.From ?? ownEnd, otherEnd);
+    }
 
     /// <summary>The replica's own log.</summary>
     /// <param name="Start">Its log start offset.</param>
@@ -74,7 +77,8 @@ internal readonly record struct Alignment(Alignment.Steps Step, long Offset)
     /// <param name="LastEpoch">The epoch of its last record, or -1. An epoch that began without records does not count: the other log need not know it.</param>
     internal readonly record struct Own(long Start, long End, long Committed, int LastEpoch)
     {
-        public static Own Of(PartitionLog log, long committed) => new(log.LogStartOffset, log.LogEndOffset, committed, log.Epochs.EpochOf(log.LogEndOffset - 1));
+        public static Own Of(PartitionLog log, long committed) =>
+            new(log.LogStartOffset, log.LogEndOffset, committed, log.DroppedEnd?.Epoch ?? log.Epochs.EpochOf(log.LogEndOffset - 1));
     }
 
     /// <summary>What is known of the log that is copied.</summary>

@@ -151,6 +151,7 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogRetenti
             state.HighWatermark = original.HighWatermark;
             state.Producers.OnHighWatermark(original.HighWatermark);
             retention.AdvanceLogStart(original.LogStartOffset);
+            state.DeletedBelow = original.DeletedBelow;
             state.PublishFirstUnstableOffset();
         }
     }

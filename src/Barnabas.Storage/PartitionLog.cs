@@ -28,7 +28,6 @@ public sealed class PartitionLog
     private readonly LogTruncation _truncation;
     private readonly LogCompaction _compaction;
     private readonly LogClosing _closing;
-    private readonly LogRetention _retention;
     private readonly RemoteHistory _history;
 
     private PartitionLog(PartitionLogOptions options, LoadedLog loaded)
@@ -38,17 +37,18 @@ public sealed class PartitionLog
         _writer = new LogWriter(_state, Flusher);
         _truncation = new LogTruncation(_state, Flusher);
         _history = new RemoteHistory(_state, Flusher);
-        _retention = new LogRetention(_state, _writer, Flusher, _truncation, _history);
+        Retention = new LogRetention(_state, _writer, Flusher, _truncation, _history);
         _appends = new LogAppends(_state, _writer, Flusher, _truncation);
         _compaction = new LogCompaction(_state, Flusher, _history);
         _closing = new LogClosing(_state, Flusher, _compaction);
-        Relocation = new LogRelocation(_state, _writer, _retention, _compaction);
-        Tiering = new LogTiering(_state, _history, _retention, _truncation);
+        Relocation = new LogRelocation(_state, _writer, Retention, _compaction);
+        Tiering = new LogTiering(_state, _history, Retention, _truncation);
         Producers = new LogProducers(_state, _appends);
         Salvage = new LogSalvage(_state);
         Damage = new LogDamage(_state);
         Recovery = loaded.Recovery;
         WasDamaged = loaded.IsDamaged;
+        HandoverEpoch = (int?)loaded.Notes.Of(NoteKind.Handover)?.Offset;
     }
 
     public TopicPartition TopicPartition => _state.TopicPartition;
@@ -66,6 +66,18 @@ public sealed class PartitionLog
 
     /// <summary>The first offset on this disk. Above <see cref="LogStartOffset"/> only if the log is tiered, or its settings are not known yet.</summary>
     internal long LocalLogStartOffset => _state.LocalStart;
+
+    /// <inheritdoc cref="LogState.DeletedBelow"/>
+    internal long DeletedBelow => _state.DeletedBelow;
+
+    /// <summary>The <see cref="NoteKind.Dropped"/> note, while the log has got no records since.</summary>
+    internal LogNote? DroppedEnd => _state.Notes.Of(NoteKind.Dropped) is { } note && note.Offset == LogEndOffset ? note : null;
+
+    /// <summary>See <see cref="NoteKind.Handover"/>. Saved by <see cref="Close"/>, so that no election waits for the disk.</summary>
+    internal int? HandoverEpoch { get; set; }
+
+    /// <inheritdoc cref="NoteKind.Committed"/>
+    internal long? NotedCommit => _state.Notes.Of(NoteKind.Committed)?.Offset;
 
     /// <inheritdoc cref="NoteKind.Lost"/>
     internal bool IsLost => _state.Notes.IsLost;
@@ -107,7 +119,7 @@ public sealed class PartitionLog
     public long FirstSegmentBaseOffset => _state.Segments.First.BaseOffset;
 
     /// <summary>The start for the checkpoint, or null for none. The first segment does not make it redundant, because a power loss may bring back earlier ones.</summary>
-    internal long? StartToCheckpoint => LogStartOffset is > 0 and long start ? start : null;
+    internal long? StartToCheckpoint => DeletedBelow is > 0 and long start ? start : null;
 
     public long ActiveSegmentBaseOffset => _state.Segments.Active.BaseOffset;
 
@@ -139,6 +151,8 @@ public sealed class PartitionLog
     internal bool HasTimedWork => Config.FlushMs != long.MaxValue || !_state.Deletions.IsEmpty || Flusher.HasWork || VoidAbove is not null;
 
     internal LogFlusher Flusher { get; }
+
+    internal LogRetention Retention { get; }
 
     internal LogTiering Tiering { get; }
 
@@ -347,8 +361,17 @@ public sealed class PartitionLog
         }
     }
 
+    /// <summary>Moves the only note of a kind, unless the disk is full. Returns KafkaStorageError if the disk failed.</summary>
+    internal ErrorCode Note(NoteKind kind, long offset)
+    {
+        lock (_state.AppendLock)
+        {
+            return _state.Change(() => _state.Notes.TryMove(kind, offset));
+        }
+    }
+
     /// <summary>Applies new settings. If they say that the log is not tiered, its start rises to the local start.</summary>
-    public void UpdateConfig(LogConfig config) => _retention.Configure(config);
+    public void UpdateConfig(LogConfig config) => Retention.Configure(config);
 
     /// <summary>Writes <c>partition.metadata</c> if the topic id is not known yet.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
@@ -371,13 +394,7 @@ public sealed class PartitionLog
     }
 
     /// <summary>Moves the log start offset forward, but never back. Returns OffsetOutOfRange for an offset above the high watermark.</summary>
-    public ErrorCode DeleteRecords(long offset)
-    {
-        lock (_state.AppendLock)
-        {
-            return offset > _state.HighWatermark || offset < 0 ? ErrorCode.OffsetOutOfRange : _state.Change(() => _retention.AdvanceLogStart(offset));
-        }
-    }
+    public ErrorCode DeleteRecords(long offset) => Retention.DeleteRecords(offset);
 
     /// <summary>Drops all records at and above an offset. Returns KafkaStorageError if the disk failed.</summary>
     public ErrorCode TruncateTo(long offset) => _truncation.Cut(offset, atBatch: false, leaderEpoch: null);
@@ -424,7 +441,7 @@ public sealed class PartitionLog
     /// <summary>
     /// Removes segments that exceed the retention limits and returns how many. Their files are deleted after <c>file.delete.delay.ms</c>.
     /// </summary>
-    public int DeleteOldSegments(long now) => _retention.DeleteOldSegments(now);
+    public int DeleteOldSegments(long now) => Retention.DeleteOldSegments(now);
 
     /// <summary>Returns the range of the log that is worth compacting now, or null if there is none.</summary>
     internal DirtyRange? Dirty(long now) => _compaction.Dirty(now);
@@ -455,7 +472,15 @@ public sealed class PartitionLog
     /// Flushes the log, writes a producer snapshot at its end, and trims and closes the files. Returns KafkaStorageError if any
     /// of that failed; the shutdown is not clean then.
     /// </summary>
-    public ErrorCode Close() => _closing.Close();
+    public ErrorCode Close()
+    {
+        if (HandoverEpoch is { } epoch && HighWatermark < LogEndOffset)
+        {
+            Note(NoteKind.Handover, epoch);
+        }
+
+        return _closing.Close();
+    }
 
     /// <summary>Closes the files without writing anything, as a crash would.</summary>
     public void CloseHandles() => _closing.TryCloseHandles(Timeout.InfiniteTimeSpan);

@@ -1,10 +1,11 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tests.Tiering;
 
 namespace Barnabas.Storage.Tests;
 
-/// <summary>A start tells the loss of a log's first segments from their removal.</summary>
+/// <summary>Where a log starts after a restart, and which of its missing records were deleted on purpose.</summary>
 public sealed class FirstSegmentTests : IDisposable
 {
     private const long Hour = 3600_000;
@@ -18,6 +19,7 @@ public sealed class FirstSegmentTests : IDisposable
     };
 
     private readonly TemporaryDirectory _root = new();
+    private readonly List<PartitionEvent> _events = [];
 
     private string Checkpoint => _root.Combine("log-start-offset-checkpoint");
 
@@ -28,7 +30,7 @@ public sealed class FirstSegmentTests : IDisposable
     [InlineData(5, 1, true)]
     [InlineData(5, 3, true)]
     [InlineData(5, 1, false)]
-    public void Missing_first_segments_are_a_hole_that_outlasts_a_restart(int segments, int missing, bool isClean)
+    public void Missing_first_segments_get_one_warning_and_never_count_as_deleted(int segments, int missing, bool isClean)
     {
         using (LogManager first = Open())
         {
@@ -48,14 +50,15 @@ public sealed class FirstSegmentTests : IDisposable
         {
             using LogManager manager = Open();
             PartitionLog log = manager.Logs.Single();
-            Assert.Equal([(0L, missing)], log.Damage.HolesAfter(0));
-            Assert.Equal((0L, segments, start == 0), (log.LogStartOffset, log.LogEndOffset, log.WasDamaged));
+            Assert.Single(_events.OfType<LogEvent.StartsLater>());
+            Assert.Null(log.Damage.From);
+            Assert.Equal((0L, missing, segments, false), (log.DeletedBelow, log.LogStartOffset, log.LogEndOffset, log.WasDamaged));
             manager.Shutdown(1);
         }
     }
 
     [Fact]
-    public void Retention_is_no_loss_without_its_checkpoint_but_the_next_segment_is_missed()
+    public void Retention_is_no_loss_without_its_checkpoint()
     {
         using (LogManager first = Open())
         {
@@ -66,10 +69,6 @@ public sealed class FirstSegmentTests : IDisposable
 
         File.Delete(Checkpoint);
         RequireIntactFrom(2);
-
-        Delete($"{2:D20}.log");
-        using LogManager manager = Open();
-        Assert.Equal([(2L, 3L)], manager.Logs.Single().Damage.HolesAfter(0));
     }
 
     [Fact]
@@ -120,45 +119,44 @@ public sealed class FirstSegmentTests : IDisposable
     }
 
     [Fact]
-    public void Hole_expires_with_the_segment_after_it()
+    public void Deleted_records_stay_deleted_after_a_kill()
     {
         using (LogManager first = Open())
         {
-            Fill(first, 3);
-            first.Shutdown(1);
+            PartitionLog log = Fill(first, 5);
+            log.UpdateHighWatermark(5);
+            Assert.Equal(ErrorCode.None, log.DeleteRecords(1));
+
+            // An operator cleans up, which takes the note that the next deletion would rename.
+            Delete("*.deleted");
+            Assert.Equal(ErrorCode.None, log.DeleteRecords(3));
         }
 
-        Delete($"{0:D20}.log");
-        using LogManager manager = Open();
-        PartitionLog log = manager.Logs.Single();
-        log.UpdateHighWatermark(2);
-
-        Assert.Equal(0, log.DeleteOldSegments(Batch.Time));
-        Assert.Equal(2, log.DeleteOldSegments(Batch.Time + (2 * Hour)));
-        Assert.Null(log.Damage.From);
+        File.Delete(Checkpoint);
+        RequireIntactFrom(3);
     }
 
     [Fact]
-    public void Log_with_timestamps_in_microseconds_opens_with_its_hole()
+    public void Deletion_does_not_cover_the_records_that_follow_a_cut_below_it()
     {
         using (LogManager first = Open())
         {
-            Fill(first, 3, timestamp: Batch.Time * 1000);
-            first.Shutdown(1);
+            PartitionLog log = Fill(first, 5);
+            log.UpdateHighWatermark(5);
+            log.DeleteRecords(4);
+            log.TruncateTo(2);
+            Fill(first, 5);
         }
 
-        Delete($"{0:D20}.log");
-        using LogManager manager = Open();
-
-        Assert.Equal([(0L, 1L)], manager.Logs.Single().Damage.HolesAfter(0));
+        RequireIntactFrom(2);
     }
 
-    private static PartitionLog Fill(LogManager manager, int segments, long timestamp = Batch.Time)
+    private static PartitionLog Fill(LogManager manager, int segments)
     {
         PartitionLog log = manager.GetOrCreate(new TopicPartition("t", 0), TopicId, Config);
         for (int i = 0; i < segments; i++)
         {
-            Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(1, timestamp), 0).ErrorCode);
+            Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(1, Batch.Time), 0).ErrorCode);
         }
 
         Assert.Equal(ErrorCode.None, log.Flush());
@@ -169,6 +167,7 @@ public sealed class FirstSegmentTests : IDisposable
     {
         using LogManager manager = Open();
         PartitionLog log = manager.Logs.Single();
+        Assert.Empty(_events.OfType<LogEvent.StartsLater>());
         Assert.Equal((start, false), (log.LogStartOffset, log.WasDamaged));
         Assert.Null(log.Damage.From);
         manager.Shutdown(1);
@@ -180,7 +179,7 @@ public sealed class FirstSegmentTests : IDisposable
     {
         LogDirectories = [_root.Path],
         ConfigOf = static _ => Config,
-        Context = new StorageContext(TimeProvider.System, new Random(7)) { Background = static _ => { } },
+        Context = new StorageContext(TimeProvider.System, new Random(7)) { Background = static _ => { }, OnEvent = _events.Add },
         RecoveryThreadsPerDirectory = 1,
     });
 }

@@ -169,7 +169,7 @@ public sealed class OutdatedCheckpointsTests : IDisposable
         again.Tick(Batch.Time);
 
         Assert.DoesNotContain("t 0 5", File.ReadAllText(_root.Combine("a", checkpoint)));
-        Assert.Equal(Directory.GetFiles(log.DirectoryPath, "*.first.deleted"), Directory.GetFiles(log.DirectoryPath, "*.deleted"));
+        Assert.All(Directory.GetFiles(log.DirectoryPath, "*.deleted"), static path => Assert.Matches(@"\.(chain-.*|below)\.deleted$", path));
     }
 
     [Fact]

@@ -89,7 +89,7 @@ internal sealed class BrokerParts
         var cluster = parts.Add(new DiscoveryPart(node, links, metadata));
         if (isBroker)
         {
-            parts.Add(new ElectionsPart(node, metadata, replication.Partitions, storage.Logs.Absent, cluster.Peers));
+            parts.Add(new ElectionsPart(node, metadata, replication.Partitions, storage.Logs, cluster.Peers));
             parts.Add(new RepairSourcesPart(node, metadata, replication.Unhealthy, cluster.Peers));
         }
 

@@ -9,6 +9,8 @@ internal static class ExtensionTags
     public const int AwaitedShareState = 0xBA41;
     public const int BackupRound = 0xBA42;
     public const int LogSurvey = 0xBA45;
+    public const int SurveyStarts = 0xBA46;
+    public const int LastCommit = 0xBA47;
     public const int Holes = 0xBA48;
     public const int History = 0xBA4A;
     public const int RemoteSizes = 0xBA4A;

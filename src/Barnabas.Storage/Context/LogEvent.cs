@@ -10,6 +10,20 @@ internal static class LogEvent
         protected override string Predicate => $"ends at offset {LogEndOffset}, before its log start offset {LogStartOffset}: all its segments are deleted";
     }
 
+    public sealed record StartsLater(TopicPartition Partition, long Expected, long Start) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"starts at offset {Start} instead of {Expected}, because its oldest segments are gone. Other replicas keep those "
+            + "records, but consumers cannot read them while this broker leads. If nobody deleted the files, check the disk";
+    }
+
+    public sealed record DroppedUncommitted(TopicPartition Partition, long From, long End) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"deletes the offsets {From} to {End - 1} without waiting for their commit, because retention or DeleteRecords "
+            + "covers them and the disk is full";
+    }
+
     public sealed record DiskFull(TopicPartition Partition, string Message) : PartitionEvent(Partition, LogLevel.Error)
     {
         public override string Text => $"the disk is full: {Message}. Appends fail until there is space; reads go on";
@@ -90,7 +104,7 @@ internal static class LogEvent
     {
         protected override string Predicate =>
             $"was incomplete at offset {Offset} after a crash, and now ends there. It copies the rest again if another replica has it. What was cut off "
-            + $"is kept in {KeptIn}, which can be deleted by hand";
+            + $"is kept in {KeptIn}. Keep that directory until the replica is in sync";
     }
 
     /// <summary>The records from <paramref name="From"/> up to <paramref name="End"/> are in a stray, and will be cut off.</summary>

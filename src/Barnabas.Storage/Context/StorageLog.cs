@@ -85,7 +85,11 @@ internal static partial class StorageLog
             + "If it is not, you can delete it. A start with all log directories online deletes it too")]
     public static partial void DeletionPostponed(ILogger logger, string directory, string offline);
 
-    [LoggerMessage(17, LogLevel.Warning, "{Directory} holds records that were set aside, in {Count} directories such as {Example}. They are not read and can be deleted by hand")]
+    [LoggerMessage(
+        17,
+        LogLevel.Warning,
+        "{Directory} holds records that were set aside, in {Count} directories such as {Example}. "
+        + "They may be the only copies, so read docs/operate/salvage.md before you delete any")]
     public static partial void StrayDirectories(ILogger logger, string directory, int count, string example);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The last process was killed, but the logs have all that it wrote")]

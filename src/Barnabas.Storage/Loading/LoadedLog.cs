@@ -13,6 +13,9 @@ internal sealed class LoadedLog
 
     public required LogExtent Extent { get; init; }
 
+    /// <summary>The log start offset that the checkpoint and the notes give. The first segment may begin later.</summary>
+    public required long DeletedBelow { get; init; }
+
     /// <summary>Whether every file is durable, and still as a clean shutdown left it.</summary>
     public required bool IsAsClosed { get; init; }
 

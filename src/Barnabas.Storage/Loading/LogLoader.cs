@@ -74,12 +74,6 @@ internal sealed class LogLoader
         OpenFiles();
         int firstUnsealed = Recover();
         long end = FindEnd();
-        if (_recovery.CheckStart(NewSegment) is { } empty)
-        {
-            _segments.Insert(0, empty);
-            firstUnsealed++;
-        }
-
         long localStart = Math.Max(_options.LogStartOffset, _segments[0].BaseOffset);
         long start = _options.Config.MayBeTiered ? _options.LogStartOffset : localStart;
         var segments = new SegmentSet([.. _segments]);
@@ -106,6 +100,7 @@ internal sealed class LogLoader
 
                 // If the checkpoint is beyond the end, records were lost, and the whole log counts as dirty.
                 CleanedUpTo: _options.CleanedUpTo > end ? 0 : _options.CleanedUpTo),
+            DeletedBelow = _options.LogStartOffset,
             IsAsClosed = isAsClosed,
             IsDamaged = _recovery.IsDamaged,
             Syncer = _syncer,
@@ -190,8 +185,8 @@ internal sealed class LogLoader
         }
 
         long checkpointed = Math.Min(options.LogStartOffset, _notes.VoidAbove ?? long.MaxValue);
-        long noted = Math.Min(_notes.Start?.Offset ?? 0, _notes.Announcement?.Offset ?? long.MaxValue);
-        return Math.Max(checkpointed, noted);
+        long noted = Math.Max(_notes.Start?.Offset ?? 0, _notes.Of(NoteKind.Below)?.Offset ?? 0);
+        return Math.Max(checkpointed, Math.Min(noted, _notes.Announcement?.Offset ?? long.MaxValue));
     }
 
     private IEnumerable<long> SegmentOffsets() =>
@@ -308,7 +303,6 @@ internal sealed class LogLoader
             return end;
         }
 
-        _notes.ReleaseFirst();
         LogSegment first = NewSegment(_options.LogStartOffset);
         void Create() => first.Create(_options.Config.Preallocate ? _options.Config.SegmentBytes : 0);
         if (_isNew)
@@ -330,7 +324,12 @@ internal sealed class LogLoader
     {
         if (_notes.Start is not null || _options.Config.Tiering is not null)
         {
-            _notes.TryNoteStart(start);
+            _notes.TryMove(NoteKind.Start, start);
+        }
+
+        if (_notes.Of(NoteKind.Below)?.Offset > _options.LogStartOffset)
+        {
+            _notes.TryMove(NoteKind.Below, _options.LogStartOffset);
         }
 
         if (_isNew)
@@ -338,6 +337,7 @@ internal sealed class LogLoader
             return;
         }
 
+        _notes.Remove(note => note.Kind == NoteKind.Dropped && note.Offset != start);
         _notes.Remove(note => note.Kind == NoteKind.Flushed && note.Offset > end);
         _notes.Remove(note => note.Kind == NoteKind.Hole && (note.Offset > end || note.Offset <= localStart));
         if (_notes.Announcement is { } change)

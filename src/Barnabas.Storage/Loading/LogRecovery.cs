@@ -82,38 +82,16 @@ internal sealed class LogRecovery(
         }
     }
 
-    /// <summary>
-    /// Notices the loss of the first segments, and returns an empty one that keeps the log's start below the hole. A tiered
-    /// log may have those records in its store, and its leader reports the gap otherwise.
-    /// </summary>
-    public LogSegment? CheckStart(Func<long, LogSegment> newSegment)
-    {
-        LogSegment next = segments[0];
-        bool isTiered = notes.Start is not null || options.Config.Tiering is not null;
-        if (isTiered || notes.First is not { } first || Math.Max(first.Offset, options.LogStartOffset) >= next.BaseOffset)
-        {
-            return null;
-        }
-
-        LogSegment empty = newSegment(first.Offset);
-        if (NoteHole(first.Offset, next.BaseOffset))
-        {
-            options.UnlessDiskFull(() =>
-            {
-                empty.Create(preallocate: 0);
-                empty.BecomeInactive();
-
-                // A young segment would keep retention from all later ones. A record's timestamp may be no time that a file can have.
-                _context.Disk.SetLastModified(empty.Log.Path, Math.Min(next.LargestTimestamp, _context.Now));
-            });
-        }
-
-        return empty;
-    }
-
     /// <summary>Notices the loss of segments, or of their last batches, in the middle of the log.</summary>
     public SegmentChain CheckChain(SegmentSet found, long localStart)
     {
+        // A tiered log has its first records in the store.
+        if (notes.Start is null && notes.Of(NoteKind.Chain) is { } noted
+            && Math.Max(noted.From, options.LogStartOffset) is var expected && expected < localStart)
+        {
+            _context.Report(new LogEvent.StartsLater(options.TopicPartition, expected, localStart));
+        }
+
         var chain = new SegmentChain(notes);
         bool areNoted = true;
         foreach ((long from, long end) in chain.Load(found))

@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
@@ -5,9 +6,20 @@ using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
 
-/// <summary>Removes records from the start of a log, for retention and DeleteRecords. Never syncs, and frees space without needing any.</summary>
+/// <summary>Removes records from the start of a log, for retention and DeleteRecords. Frees space without needing any.</summary>
 internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher flusher, LogTruncation truncation, RemoteHistory history)
 {
+    /// <summary>Null for a log that is no replica.</summary>
+    public ICommitProgress? Commits { get; set; }
+
+    /// <summary>
+    /// The offset up to which records may be deleted. That is the high watermark, unless the disk is full: the commit may
+    /// then wait for followers that need the same deletion.
+    /// </summary>
+    public long Limit => state.Phase == LogPhase.Full && state.Config.Tiering is null && Commits is { IsStalled: true }
+        ? state.LogEndOffset
+        : state.HighWatermark;
+
     /// <summary>Applies new settings. A log that is known not to be tiered gives up what lies below its first segment.</summary>
     public void Configure(LogConfig config)
     {
@@ -29,7 +41,14 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
             state.Config = config;
             state.Change(() =>
             {
+                long deletedBelow = state.DeletedBelow;
                 AdvanceLogStart(config.MayBeTiered ? 0 : state.LocalStart);
+                if (state.Notes.Start is null)
+                {
+                    // The log has never been tiered, so this gave up no records.
+                    state.DeletedBelow = deletedBelow;
+                }
+
                 state.NoteStart();
             });
         }
@@ -38,6 +57,7 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
     /// <summary>Called under the append lock.</summary>
     public void AdvanceLogStart(long offset)
     {
+        state.DeletedBelow = Math.Max(state.DeletedBelow, offset);
         if (offset <= state.LogStartOffset)
         {
             return;
@@ -50,11 +70,39 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         state.NoteStart();
     }
 
+    /// <inheritdoc cref="PartitionLog.DeleteRecords"/>
+    public ErrorCode DeleteRecords(long offset) => Deleting(() => offset > Limit || offset < 0
+        ? ErrorCode.OffsetOutOfRange
+        : state.Change(() =>
+        {
+            AdvanceLogStart(offset);
+            if (state.Home is not null && state.Notes.Start is null && offset > (state.Notes.Of(NoteKind.Below)?.Offset ?? 0))
+            {
+                state.Notes.TryMove(NoteKind.Below, offset);
+            }
+        }));
+
+    /// <summary>Makes a deletion outlast a power failure, as it already outlasts the process. Waits for the disk.</summary>
+    public ErrorCode SyncStart()
+    {
+        lock (state.SyncLock)
+        {
+            return state.IsClosed ? ErrorCode.NotLeaderOrFollower : state.Guarded(() =>
+            {
+                state.Syncer.SyncDirectory(state.Directory);
+                state.Syncer.SyncNames(state.Naming);
+            });
+        }
+    }
+
+    /// <summary>Like <see cref="SyncStart"/>, but in the background. A failure takes the log offline.</summary>
+    public void PostSyncStart() => state.InBackground("Syncing the log start offset", () => SyncStart());
+
     /// <inheritdoc cref="PartitionLog.DeleteOldSegments"/>
     public int DeleteOldSegments(long now)
     {
         history.Regain();
-        int deleted = DeleteUnderLock(now) + DeleteUploaded(now);
+        int deleted = Deleting(() => DeleteExpired(now)) + DeleteUploaded(now);
         writer.PostWork();
         return deleted;
     }
@@ -68,41 +116,73 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         }
     }
 
-    private int DeleteUnderLock(long now)
+    /// <summary>Runs a deletion under the append lock, and takes the high watermark along if the log start passes it.</summary>
+    private T Deleting<T>(Func<T> delete)
     {
+        T result;
         lock (state.AppendLock)
         {
-            if (!state.IsWritable)
+            long start = state.LogStartOffset;
+            int lastEpoch = state.Epochs.EpochOf(state.LogEndOffset - 1);
+            result = delete();
+            if (state.LogStartOffset <= Math.Max(start, state.HighWatermark))
             {
-                return 0;
+                return result;
             }
 
-            int deleted = 0;
-            string reason = "";
-            state.Change(() =>
-            {
-                (int count, reason) = SegmentRetention.Deletable(state.Segments, state.Config, now, state.LogStartOffset, state.LogEndOffset, state.HighWatermark);
-                if (count < state.Segments.Count && IsStuckWithDeletedRecords())
-                {
-                    count = state.Segments.Count;
-                    reason = "log start offset";
-                }
-
-                // The closed segments go first, because the roll that frees the active one needs space.
-                deleted = RemoveFirst(Math.Min(count, state.Segments.Count - 1));
-                if (deleted < count)
-                {
-                    RemoveActive();
-                    deleted++;
-                }
-            });
-            if (deleted > 0)
-            {
-                state.Context.Report(new LogEvent.DeletedSegments(state.TopicPartition, deleted, reason, state.LogStartOffset));
-            }
-
-            return deleted;
+            state.Change(() => OnUncommittedDeleted(lastEpoch));
         }
+
+        Commits?.OnUncommittedDeleted();
+        return result;
+    }
+
+    /// <summary>A later leader may have other records at these offsets. An empty log needs a note to find that out.</summary>
+    private void OnUncommittedDeleted(int lastEpoch)
+    {
+        long committed = state.HighWatermark;
+        state.HighWatermark = state.LogStartOffset;
+        state.Context.Report(new LogEvent.DroppedUncommitted(state.TopicPartition, committed, state.LogStartOffset));
+        if (state.LogStartOffset == state.LogEndOffset && lastEpoch >= 0)
+        {
+            state.Notes.Remove(static note => note.Kind == NoteKind.Dropped);
+            var dropped = new LogNote(NoteKind.Dropped, state.LogEndOffset, From: committed, Epoch: lastEpoch);
+            state.WithReserve(() => state.Notes.Keep(dropped));
+        }
+    }
+
+    private int DeleteExpired(long now)
+    {
+        if (!state.IsWritable)
+        {
+            return 0;
+        }
+
+        int deleted = 0;
+        string reason = "";
+        state.Change(() =>
+        {
+            (int count, reason) = SegmentRetention.Deletable(state.Segments, state.Config, now, state.LogStartOffset, state.LogEndOffset, Limit);
+            if (count < state.Segments.Count && IsStuckWithDeletedRecords())
+            {
+                count = state.Segments.Count;
+                reason = "log start offset";
+            }
+
+            // The closed segments go first, because the roll that frees the active one needs space.
+            deleted = RemoveFirst(Math.Min(count, state.Segments.Count - 1));
+            if (deleted < count)
+            {
+                RemoveActive();
+                deleted++;
+            }
+        });
+        if (deleted > 0)
+        {
+            state.Context.Report(new LogEvent.DeletedSegments(state.TopicPartition, deleted, reason, state.LogStartOffset));
+        }
+
+        return deleted;
     }
 
     /// <summary>Deleted records stay in the active segment until an append rolls it, but a full disk takes no appends.</summary>
@@ -176,7 +256,6 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
 
     private int Remove(int count)
     {
-        state.Notes.ReleaseFirst();
         SegmentSet segments = state.Segments;
         state.Segments = segments.WithoutFirst(count);
         long due = state.Context.UptimeAfter(state.Config.FileDeleteDelayMs);

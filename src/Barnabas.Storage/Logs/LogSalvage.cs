@@ -13,14 +13,16 @@ namespace Barnabas.Storage.Logs;
 internal sealed class LogSalvage(LogState state)
 {
     private volatile Tail? _kept;
+    private volatile Tail? _waived;
     private volatile Tail? _withoutSpace;
     private volatile bool _isCopying;
 
     /// <summary>
     /// Returns None if the records from an offset on have a copy. Otherwise it begins one, and returns
-    /// ReplicaNotAvailable: the caller has to ask again.
+    /// ReplicaNotAvailable: the caller has to ask again. If the disk has no room, an optional copy is left out, as is one
+    /// of expired records.
     /// </summary>
-    public ErrorCode Keep(long offset, int leaderEpoch, SalvageReason reason)
+    public ErrorCode Keep(long offset, int leaderEpoch, SalvageReason reason, bool isOptional = false)
     {
         Tail tail;
         lock (state.AppendLock)
@@ -30,8 +32,8 @@ internal sealed class LogSalvage(LogState state)
                 return ErrorCode.NotLeaderOrFollower;
             }
 
-            tail = new Tail(Math.Max(offset, state.LocalStart), state.LogEndOffset, state.Truncations);
-            if (tail.From >= tail.End || (_kept is { } kept && kept.From <= tail.From && IsCurrent(kept)))
+            tail = new Tail(Math.Max(offset, state.LocalStart), state.LogEndOffset, state.Truncations, leaderEpoch, isOptional);
+            if (tail.From >= tail.End || Covers(_kept, tail) || (_waived?.LeaderEpoch == leaderEpoch && Covers(_waived, tail)))
             {
                 return ErrorCode.None;
             }
@@ -47,6 +49,8 @@ internal sealed class LogSalvage(LogState state)
         state.InBackground("Setting records aside", () => Run(tail, reason));
         return _kept == tail ? ErrorCode.None : ErrorCode.ReplicaNotAvailable;
     }
+
+    private bool Covers(Tail? done, Tail tail) => done is not null && done.From <= tail.From && IsCurrent(done);
 
     private bool IsCurrent(Tail tail) => state.Truncations == tail.Truncations && state.LogEndOffset == tail.End;
 
@@ -80,10 +84,32 @@ internal sealed class LogSalvage(LogState state)
         {
             Copy(tail, parts, reason);
         }
-        else if (!home.Room.TryWrite(bytes, () => Copy(tail, parts, reason)) && _withoutSpace != tail)
+        else if (!home.Room.TryWrite(bytes, () => Copy(tail, parts, reason)))
+        {
+            OnNoRoom(tail, bytes);
+        }
+    }
+
+    private void OnNoRoom(Tail tail, long bytes)
+    {
+        if (tail.IsOptional || HasExpired(tail))
+        {
+            _waived = tail;
+        }
+        else if (_withoutSpace != tail)
         {
             _withoutSpace = tail;
             state.Context.Report(new LogEvent.NoSpaceToSalvage(state.TopicPartition, tail.From, bytes));
+        }
+    }
+
+    private bool HasExpired(Tail tail)
+    {
+        lock (state.AppendLock)
+        {
+            SegmentSet segments = state.Segments;
+            var expired = SegmentRetention.Deletable(segments, state.Config, state.Context.Now, state.LogStartOffset, tail.End, tail.End);
+            return expired.Count > segments.Floor(tail.End - 1);
         }
     }
 
@@ -146,7 +172,7 @@ internal sealed class LogSalvage(LogState state)
     }
 
     /// <summary>The records from an offset to the end, in a log that has been truncated so many times.</summary>
-    private sealed record Tail(long From, long End, int Truncations);
+    private sealed record Tail(long From, long End, int Truncations, int LeaderEpoch, bool IsOptional);
 
     private readonly record struct Part(LogSegment Segment, int Position);
 }

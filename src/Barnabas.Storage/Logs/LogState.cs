@@ -26,6 +26,7 @@ internal sealed class LogState
     private long _localStart;
     private long _sealed;
     private long _logStartOffset;
+    private long _deletedBelow;
     private long _logEndOffset;
     private long _recoveryPoint;
     private long _highWatermark;
@@ -55,6 +56,7 @@ internal sealed class LogState
         _directory = options.Directory;
         _segments = loaded.Segments;
         (_logStartOffset, _localStart, _sealed, _recoveryPoint, _logEndOffset, _cleanedUpTo) = loaded.Extent;
+        _deletedBelow = loaded.DeletedBelow;
         _highWatermark = _localStart;
         _firstUnstableOffset = Producers.FirstUnstableOffset;
     }
@@ -129,6 +131,16 @@ internal sealed class LogState
 
     /// <summary>The first offset that can be read, in either tier.</summary>
     public long LogStartOffset => Volatile.Read(ref _logStartOffset);
+
+    /// <summary>
+    /// The records below this offset were deleted on purpose, so other replicas may delete them too. The log starts later
+    /// if its first segments were removed by hand.
+    /// </summary>
+    public long DeletedBelow
+    {
+        get => Volatile.Read(ref _deletedBelow);
+        set => Volatile.Write(ref _deletedBelow, value);
+    }
 
     /// <summary>The first offset that can be read from this disk. If it is above the log start, a segment begins there.</summary>
     public long LocalStart => Volatile.Read(ref _localStart);
@@ -241,7 +253,7 @@ internal sealed class LogState
     {
         if (Notes.Start is { } noted ? noted.Offset != LogStartOffset : Config.Tiering is not null)
         {
-            Notes.TryNoteStart(LogStartOffset);
+            Notes.TryMove(NoteKind.Start, LogStartOffset);
         }
     }
 

@@ -211,12 +211,12 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
 
     private void DropAll(long start, long end)
     {
-        state.Notes.ReleaseFirst();
         DeleteFrom(state.Segments, 0);
         state.Notes.Remove(static other => other.Kind is NoteKind.After or NoteKind.Flushed or NoteKind.Hole or NoteKind.Chain);
         state.Snapshots.DeleteAll();
         state.Epochs.Delete();
         state.Segments = SegmentSet.Empty.With(state.NewSegment(end));
+        state.DeletedBelow = start;
         Lower(end, start, end);
     }
 
@@ -249,6 +249,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
     private void Lower(long end, long start, long localStart)
     {
         state.LogEndOffset = end;
+        state.DeletedBelow = Math.Min(state.DeletedBelow, start);
         state.MoveStartsTo(start, localStart);
         state.Sealed = Math.Min(state.Sealed, state.Segments.Active.BaseOffset);
         state.RecoveryPoint = Math.Min(state.RecoveryPoint, end);
@@ -256,6 +257,11 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
         state.CleanedUpTo = Math.Min(state.CleanedUpTo, end);
         state.Epochs.TruncateFromEnd(end);
         state.NoteStart();
+        state.Notes.Remove(note => note.Kind == NoteKind.Dropped && note.Offset != start);
+        if (state.Notes.Of(NoteKind.Below)?.Offset > start)
+        {
+            state.Notes.TryMove(NoteKind.Below, start);
+        }
     }
 
     private long StartOfBatchAt(long offset)

@@ -6,12 +6,13 @@ namespace Barnabas.Storage.Segments;
 /// A fact for the next start, in the name of an empty file: see docs/design/storage.md. The name ends in <c>.deleted</c>, so Apache Kafka and earlier releases
 /// remove the file, and it cannot outlive a run of software that does not keep it true.
 /// </summary>
-internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes = 0, Guid TopicId = default, long From = 0)
+internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes = 0, Guid TopicId = default, long From = 0, int Epoch = 0)
 {
     private const string TopicPrefix = "topic-";
     private const string AfterPrefix = "after-";
     private const string HolePrefix = "hole-";
     private const string ChainPrefix = "chain-";
+    private const string DroppedPrefix = "dropped-";
 
     public string FileName => Kind switch
     {
@@ -23,7 +24,10 @@ internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes =
         NoteKind.Reset => LogFileNames.Of(Offset, ".reset"),
         NoteKind.Void => LogFileNames.Of(Offset, ".void"),
         NoteKind.Start => LogFileNames.Of(Offset, ".start"),
-        NoteKind.First => LogFileNames.Of(Offset, ".first"),
+        NoteKind.Below => LogFileNames.Of(Offset, ".below"),
+        NoteKind.Committed => LogFileNames.Of(Offset, ".committed"),
+        NoteKind.Dropped => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{DroppedPrefix}{From}-{Epoch}")),
+        NoteKind.Handover => LogFileNames.Of(Offset, ".handover"),
         NoteKind.Lost => LogFileNames.Of(Offset, ".lost"),
         _ => LogFileNames.Of(Offset, ".flushed"),
     } + LogFileNames.Deleted;
@@ -69,11 +73,14 @@ internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes =
 
         if (fact.StartsWith(ChainPrefix, StringComparison.Ordinal))
         {
-            return fact.ToString().Split('-') is [_, var first, var second]
-                && long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out long from)
-                && long.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out long size)
-                    ? new LogNote(NoteKind.Chain, offset, size, From: from)
-                    : null;
+            return PairIn(fact) is var (from, size) ? new LogNote(NoteKind.Chain, offset, size, From: from) : null;
+        }
+
+        if (fact.StartsWith(DroppedPrefix, StringComparison.Ordinal))
+        {
+            return PairIn(fact) is (var from, <= int.MaxValue and var epoch)
+                ? new LogNote(NoteKind.Dropped, offset, From: from, Epoch: (int)epoch)
+                : null;
         }
 
         return fact switch
@@ -83,9 +90,17 @@ internal readonly record struct LogNote(NoteKind Kind, long Offset, long Bytes =
             "void" => new LogNote(NoteKind.Void, offset),
             "flushed" => new LogNote(NoteKind.Flushed, offset),
             "start" => new LogNote(NoteKind.Start, offset),
-            "first" => new LogNote(NoteKind.First, offset),
+            "below" => new LogNote(NoteKind.Below, offset),
+            "committed" => new LogNote(NoteKind.Committed, offset),
+            "handover" => new LogNote(NoteKind.Handover, offset),
             "lost" => new LogNote(NoteKind.Lost, offset),
             _ => null,
         };
     }
+
+    private static (long, long)? PairIn(ReadOnlySpan<char> fact) => fact.ToString().Split('-') is [_, var left, var right]
+        && long.TryParse(left, NumberStyles.None, CultureInfo.InvariantCulture, out long first)
+        && long.TryParse(right, NumberStyles.None, CultureInfo.InvariantCulture, out long second)
+            ? (first, second)
+            : null;
 }

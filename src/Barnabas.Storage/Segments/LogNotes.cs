@@ -21,9 +21,6 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
     /// <summary>The note of the log start. A log gets it when it becomes tiered, and keeps it true from then on.</summary>
     public LogNote? Start => Find(static note => note.Kind == NoteKind.Start);
 
-    /// <inheritdoc cref="NoteKind.First"/>
-    public LogNote? First => Find(static note => note.Kind == NoteKind.First);
-
     /// <inheritdoc cref="NoteKind.Lost"/>
     public bool IsLost => Find(static note => note.Kind == NoteKind.Lost) is not null;
 
@@ -53,6 +50,20 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
         foreach (LogNote note in _notes)
         {
             if (isMeant(note))
+            {
+                return note;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Finds a note of which a log has at most one.</summary>
+    public LogNote? Of(NoteKind kind)
+    {
+        foreach (LogNote note in _notes)
+        {
+            if (note.Kind == kind)
             {
                 return note;
             }
@@ -91,24 +102,33 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
         }
         else if (replaced != note)
         {
-            disk.MoveFile(PathOf(replaced), PathOf(note));
+            try
+            {
+                disk.MoveFile(PathOf(replaced), PathOf(note));
+            }
+            catch (FileNotFoundException)
+            {
+                // In Apache Kafka, .deleted files are garbage, so operators remove them.
+                Add(note);
+            }
+
             Remember(note);
             Forget(replaced);
         }
     }
 
-    /// <summary>Moves the note of the log start. Returns false if the disk has no room for it; the note is then missing or too low.</summary>
+    /// <summary>Moves the only note of a kind. Returns false if the disk has no room; the note is then missing or too low.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public bool TryNoteStart(long offset)
+    public bool TryMove(NoteKind kind, long offset)
     {
         try
         {
-            Replace(Start, new LogNote(NoteKind.Start, offset));
+            Replace(Of(kind), new LogNote(kind, offset));
             return true;
         }
         catch (IOException failure) when (failure.IsTransient())
         {
-            Remove(note => note.Kind == NoteKind.Start && note.Offset > offset);
+            Remove(note => note.Kind == kind && note.Offset > offset);
             return false;
         }
     }
@@ -129,16 +149,14 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
     }
 
     /// <inheritdoc cref="NoteLost"/>
-    public void NoteHole(long from, long end)
-    {
-        var hole = new LogNote(NoteKind.Hole, end, From: from);
-        Remember(hole);
-        Add(hole);
-    }
+    public void NoteHole(long from, long end) => Keep(new LogNote(NoteKind.Hole, end, From: from));
 
-    /// <summary>Called before the first segment is removed or replaced by a later one.</summary>
-    /// <exception cref="IOException">The disk failed.</exception>
-    public void ReleaseFirst() => Remove(static note => note.Kind == NoteKind.First);
+    /// <inheritdoc cref="NoteLost"/>
+    public void Keep(LogNote note)
+    {
+        Remember(note);
+        Add(note);
+    }
 
     /// <summary>Removes the notes with the lowest offsets first. Returns whether there were any.</summary>
     /// <exception cref="IOException">The disk failed.</exception>

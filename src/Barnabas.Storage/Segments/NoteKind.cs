@@ -33,6 +33,15 @@ internal enum NoteKind
     /// <summary><c>N.chain-FROM-BYTES.deleted</c>: the segments from FROM to N have no gaps between them, and BYTES below N.</summary>
     Chain,
 
-    /// <summary><c>N.first.deleted</c>: nothing has removed segment N on purpose.</summary>
-    First,
+    /// <summary><c>N.below.deleted</c>: a leader has deleted the records below N. The checkpoint may not say so yet.</summary>
+    Below,
+
+    /// <summary><c>N.committed.deleted</c>: the records below N are committed. For the metadata log.</summary>
+    Committed,
+
+    /// <summary><c>N.dropped-FROM-EPOCH.deleted</c>: the offsets from FROM to below N were deleted before their commit.</summary>
+    Dropped,
+
+    /// <summary><c>N.handover.deleted</c>: this replica led until a clean election began leader epoch N.</summary>
+    Handover,
 }

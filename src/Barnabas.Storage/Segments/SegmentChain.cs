@@ -3,14 +3,14 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Storage.Segments;
 
 /// <summary>
-/// Notes a log's first segment, and which ones follow each other without a gap, so that a start can tell a lost segment
+/// Notes which segments of a log follow each other without a gap, so that a start can tell a lost segment
 /// from retention and compaction. The chain's note also has their size, so the start reads none unless bytes are missing.
 /// Guarded by the log's append lock.
 /// </summary>
 internal sealed class SegmentChain(LogNotes notes)
 {
-    /// <summary>Fewer segments have none in the middle.</summary>
-    private const int MinCount = 3;
+    /// <summary>The loss of an only segment shows at the log's end.</summary>
+    private const int MinCount = 2;
 
     /// <summary>Each closed segment that starts at or above this offset ends where the next one starts.</summary>
     private long _from;
@@ -66,12 +66,6 @@ internal sealed class SegmentChain(LogNotes notes)
         ReadOnlySpan<LogSegment> chain = segments.All[(segments.Floor(_from - 1) + 1)..];
         try
         {
-            // The loss of an only segment shows at the log's end.
-            if (segments.Count > 1 || notes.First is not null)
-            {
-                notes.Replace(notes.First, new LogNote(NoteKind.First, segments.First.BaseOffset));
-            }
-
             if (chain.Length < MinCount)
             {
                 notes.Remove(static note => note.Kind == NoteKind.Chain);
@@ -82,11 +76,6 @@ internal sealed class SegmentChain(LogNotes notes)
                 long last = chain[^1].BaseOffset;
                 notes.Replace(Note, new LogNote(NoteKind.Chain, last, SizeOf(segments, from, last), From: from));
             }
-        }
-        catch (FileNotFoundException)
-        {
-            // Somebody has cleaned up the .deleted files. The next change writes the notes anew.
-            notes.Remove(static note => note.Kind is NoteKind.Chain or NoteKind.First);
         }
         catch (IOException failure) when (failure.IsTransient())
         {

@@ -119,6 +119,75 @@ public sealed class SalvageTests : IDisposable
     }
 
     [Fact]
+    public void Expired_records_wait_for_no_room()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        _logs.UpdateConfig(Id.Topic, new LogConfig { RetentionMs = 1 });
+        _disk.Room = 5 * BatchBytes;
+
+        Diverge(3);
+        RunBackground();
+
+        Assert.Equal((ErrorCode.None, 3), (Diverge(3), _replica.Log.LogEndOffset));
+        Assert.Empty(Strays);
+    }
+
+    [Theory]
+    [InlineData(true, false, 10)]
+    [InlineData(true, true, 4)]
+    [InlineData(false, false, 4)]
+    public void Retention_passes_the_high_watermark_only_if_the_disk_is_full_and_commits_have_stalled(bool isFull, bool hasEnoughInSync, long start)
+    {
+        _replica.Configure(new LogConfig { RetentionMs = 1 }, minInSyncReplicas: 2);
+        Assign(State(leader: 2, epoch: 2, isr: hasEnoughInSync ? [1, 2] : [2]));
+        if (isFull)
+        {
+            _logs.Directories[0].Room.OnRefused(bytes: 1);
+        }
+
+        _replica.Log.DeleteOldSegments(now: 1000);
+
+        Assert.Equal((start, Math.Max(start, 6)), (_replica.Log.LogStartOffset, _replica.HighWatermark));
+    }
+
+    [Fact]
+    public void Replica_that_has_deleted_uncommitted_records_fetches_what_a_later_leader_has_in_their_place()
+    {
+        _replica.Configure(_replica.Log.Config, minInSyncReplicas: 2);
+        Assign(State(leader: 2, epoch: 2, isr: [2]));
+        _logs.Directories[0].Room.OnRefused(bytes: 1);
+        Assert.Equal((ErrorCode.None, 10), _replica.DeleteRecordsBefore(-1));
+        _replica.Log.DeleteOldSegments(now: 1000);
+        Assert.Equal(0, _replica.Log.Size);
+
+        EpochAfterRestart(static () => { });
+        _replica = Host(highWatermark: 10);
+        Assign(State(leader: 1, Epoch, isr: [1]));
+
+        Assert.Equal(1, FollowerLog.Begin(_replica, Epoch).LastEpoch);
+        Assert.Equal(ErrorCode.None, Diverge(8));
+        Assert.Equal((6, 6), (_replica.Log.DeletedBelow, _replica.Log.LogEndOffset));
+    }
+
+    [Theory]
+    [InlineData(1, Epoch, 0)]
+    [InlineData(3, Epoch, 1)] // The successor was not in sync.
+    [InlineData(1, Epoch - 1, 1)] // The replica has missed an election.
+    public void Leader_that_has_handed_over_cleanly_keeps_no_copy_after_its_restart(int successor, int handoverEpoch, int strays)
+    {
+        Assign(State(leader: 2, handoverEpoch - 1, isr: [1, 2]));
+        Assign(State(successor, handoverEpoch, isr: [successor]));
+        EpochAfterRestart(static () => { });
+        _replica = Host(highWatermark: 6);
+        Assign(State(successor, Epoch, isr: [successor]));
+
+        Diverge(8);
+        RunBackground();
+
+        Assert.Equal((ErrorCode.None, 8, strays), (Diverge(8), _replica.Log.LogEndOffset, Strays.Length));
+    }
+
+    [Fact]
     public void Copy_that_fills_the_disk_is_removed_and_nothing_is_cut()
     {
         Assign(State(leader: 1, Epoch, isr: [1]));
@@ -156,6 +225,19 @@ public sealed class SalvageTests : IDisposable
 
         Assert.EndsWith("00000000000000000004.log", Assert.Single(_events.OfType<LogEvent.BadBatch>()).File, StringComparison.Ordinal);
         Assert.True(_replica.Repair.MustWithdraw);
+    }
+
+    [Theory]
+    [InlineData(10, 4)]
+    [InlineData(9, 10)]
+    public void Damaged_replica_needs_no_room_for_records_that_its_source_has(long sharedEnd, long end)
+    {
+        LeadWithDamage();
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        _replica.Repair.OnSearched(Epoch, from: 4, source: 1, sharedEnd);
+        _disk.Room = 5 * BatchBytes;
+
+        Assert.Equal((end, 0), (CutDamage(), Strays.Length));
     }
 
     [Fact]
@@ -341,7 +423,7 @@ public sealed class SalvageTests : IDisposable
 
     private Partition Host(long highWatermark)
     {
-        var log = _logs.GetOrCreate(Id, Guid.AllBitsSet, new LogConfig { SegmentBytes = 4 * BatchBytes });
+        var log = _logs.GetOrCreate(Id, Guid.AllBitsSet, new LogConfig { SegmentBytes = 4 * BatchBytes, RetentionMs = -1 });
         return new(Id, log.TopicId, log, highWatermark, StandaloneReplication.Of(2, TimeProvider.System, Threads.System));
     }
 

@@ -304,10 +304,8 @@ public sealed class UnhealthyLeaderTests
         Assert.Equal(last + 2, await site.ProduceAsync(1, Topic));
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public async Task Last_leader_gets_a_deleted_segment_back(int baseOffset)
+    [Fact]
+    public async Task Last_leader_gets_a_deleted_middle_segment_back()
     {
         await using var site = await QuorumSite.StartAsync();
         var otherDisk = new MemoryDisk(TimeProvider.System);
@@ -322,7 +320,7 @@ public sealed class UnhealthyLeaderTests
 
         await other.StopAsync();
         await last.StopAsync();
-        _disk.DeleteFile($"{Folder}/{baseOffset:D20}.log");
+        _disk.DeleteFile($"{Folder}/{1:D20}.log");
         await StartAsync(site, 1, _disk);
         await StartAsync(site, 2, otherDisk);
         await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);
@@ -330,14 +328,12 @@ public sealed class UnhealthyLeaderTests
         Assert.Equal(otherDisk.ReadFile(Segment), _disk.ReadFile(Segment));
     }
 
-    [Theory]
-    [InlineData(1, false)]
-    [InlineData(2, false)]
-    [InlineData(0, true)]
-    public async Task Follower_without_its_first_segment_copies_its_log_again_only_if_the_leader_has_that(long leaderStart, bool copies)
+    [Fact]
+    public async Task Replica_without_its_first_segment_returns_and_deletes_nothing_elsewhere_when_it_leads()
     {
         await using var site = await QuorumSite.StartAsync();
-        var leader = await site.StartBrokerAsync(1);
+        var otherDisk = new MemoryDisk(TimeProvider.System);
+        var leader = await StartAsync(site, 1, otherDisk);
         var follower = await StartAsync(site, 2, _disk);
         await CreateAndWriteAsync(leader);
         follower.Partitions.FindReplica(Topic, 0, out var replica);
@@ -346,13 +342,19 @@ public sealed class UnhealthyLeaderTests
         await QuorumSite.UntilWrittenAsync(leader, Topic);
         await follower.StopAsync();
         await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 1);
-        Assert.Equal(ErrorCode.None, leader.Partitions.FindTopic(Topic, Guid.Empty)!.Find(0)!.Log.DeleteRecords(leaderStart));
 
         _disk.DeleteFile(Segment);
-        await StartAsync(site, 2, _disk);
+        var trimmed = await StartAsync(site, 2, _disk);
         await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);
+        await leader.StopAsync();
+        var whole = await StartAsync(site, 1, otherDisk);
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic) is { Leader: 2, Isr.Length: 2 });
+        await QuorumSite.UntilWrittenAsync(trimmed, Topic);
 
-        Assert.Equal(copies, _disk.Directories(QuorumSite.DataDirectory).Any(static name => name.EndsWith("-stray", StringComparison.Ordinal)));
+        Assert.DoesNotContain(_disk.Directories(QuorumSite.DataDirectory), static name => name.EndsWith("-stray", StringComparison.Ordinal));
+        Assert.Equal((0, 1), (StartOn(whole), StartOn(trimmed)));
+
+        static long StartOn(KafkaBroker broker) => broker.Partitions.FindTopic(Topic, Guid.Empty)!.Find(0)!.Log.LogStartOffset;
     }
 
     private static void SpoilLastBatch(MemoryDisk disk)

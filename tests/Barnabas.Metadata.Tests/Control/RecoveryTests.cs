@@ -19,7 +19,8 @@ public sealed class RecoveryTests
     /// <summary>A log is its end, followed by its epochs with their first offsets, and by ! if it is damaged.</summary>
     [Theory]
     [InlineData("1000 0@0", "900 0@0", "700 0@0", 1)]
-    [InlineData("1000 0@0", "1000 0@0", "1000 0@0", 3)]
+    [InlineData("1000 0@0", "1000 0@0", "1000 0@0", 1)]
+    [InlineData("1000", "1000", "1000", 3)]
     [InlineData("900 0@0", "1000 0@0", "0", 2)]
     [InlineData("1000 0@0", "850 0@0 1@800", "700 0@0", 2)]
     [InlineData("900 0@0", "1100 0@0 1@900", "1000 0@0", 3)]
@@ -131,6 +132,35 @@ public sealed class RecoveryTests
         Return(3, "700 0@0");
         Assert.Equal(Nobody, Partition.Leader);
         Return(1, "800 0@0");
+        Assert.Equal(2, Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(2, new[] { 3 }, 1)]
+    [InlineData(1, new[] { 3 }, Nobody)]
+    [InlineData(2, new[] { 2, 3 }, Nobody)]
+    public void A_replaced_last_leader_is_given_up_if_every_commit_has_reached_another_log(int minInSync, int[] replaced, int leader)
+    {
+        Start(hasElr: true);
+        _controller.Assign("orders", [1, 2, 3], ("min.insync.replicas", $"{minInSync}"));
+        Array.ForEach([1, 2, 3], _controller.Crash);
+        foreach (int broker in replaced)
+        {
+            var disk = new Guid(broker, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9);
+            _controller.Register(broker, incarnation: disk, directories: [disk]);
+        }
+
+        Array.ForEach([1, 2, 3], id => Report(id, broker => replaced.Contains(broker) ? ReplicaLog.Gone : Parse("900 0@0")));
+
+        Assert.Equal(leader, Partition.Leader);
+    }
+
+    [Fact]
+    public void Among_equal_logs_the_one_that_knows_a_deletion_leads()
+    {
+        CrashAll();
+        Array.ForEach([1, 2, 3], id => Report(id, broker => Parse("100 0@0") with { DeletedBelow = broker == 2 ? 40 : 0 }));
+
         Assert.Equal(2, Partition.Leader);
     }
 

@@ -192,7 +192,7 @@ public sealed class FaultyDirectoryTests : IDisposable
 
         manager.Shutdown(brokerEpoch: 9);
 
-        Assert.Equal(Directory.GetFiles(log.DirectoryPath, "*.first.deleted"), Directory.GetFiles(log.DirectoryPath, "*.deleted"));
+        Assert.All(Directory.GetFiles(log.DirectoryPath, "*.deleted"), static path => Assert.Matches(@"\.(chain-.*|below)\.deleted$", path));
     }
 
     [Theory]

@@ -8,7 +8,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
-using Barnabas.Storage.Management;
+using Barnabas.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Elections;
@@ -24,7 +24,7 @@ internal sealed partial class ElectionsPart : BackgroundPart
     private readonly int _brokerId;
     private readonly MetadataPart _metadata;
     private readonly PartitionTable _partitions;
-    private readonly AbsentBrokers _absent;
+    private readonly LogManager _logs;
     private readonly PeerQuestions _peers;
     private readonly OnceAMinute _warnings;
     private readonly ILogger _logger;
@@ -35,13 +35,13 @@ internal sealed partial class ElectionsPart : BackgroundPart
     /// <summary>How often in a row each broker has failed to answer.</summary>
     private readonly ConcurrentDictionary<int, int> _failures = [];
 
-    public ElectionsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, AbsentBrokers absent, PeerQuestions peers)
+    public ElectionsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, LogManager logs, PeerQuestions peers)
         : base(node.NewTasks(node.Logging.CreateLogger<ElectionsPart>()))
     {
         _brokerId = node.Id;
         _metadata = metadata;
         _partitions = partitions;
-        _absent = absent;
+        _logs = logs;
         _peers = peers;
         _warnings = new OnceAMinute(node.Time);
         _logger = node.Logging.CreateLogger<ElectionsPart>();
@@ -96,7 +96,10 @@ internal sealed partial class ElectionsPart : BackgroundPart
     {
         if (_partitions.FindReplica(question.TopicId, question.Partition, out var replica) == ErrorCode.KafkaStorageError)
         {
-            return ReplicaLog.Unreadable;
+            bool isGone = _logs.Directories.All(static directory => directory.IsOnline)
+                && _metadata.Image().Topics.Find(question.TopicId) is { } topic
+                && _logs.Get(new TopicPartition(topic.Name, question.Partition)) is null;
+            return isGone ? ReplicaLog.Gone : ReplicaLog.Unreadable;
         }
 
         if (replica is null || replica.LeaderEpoch != question.LeaderEpoch)
@@ -107,12 +110,13 @@ internal sealed partial class ElectionsPart : BackgroundPart
         var log = replica.Log;
         long end = log.LogEndOffset;
         var epochs = from entry in log.Epochs.Entries where entry.StartOffset < end select (entry.Epoch, entry.StartOffset);
-        return new ReplicaLog(end, [.. epochs.TakeLast(ReplicaLog.MaxEpochs)])
+        return new ReplicaLog(end, log.DroppedEnd is { } dropped ? [(dropped.Epoch, end - 1)] : [.. epochs.TakeLast(ReplicaLog.MaxEpochs)])
         {
+            DeletedBelow = log.DeletedBelow,
             IsDamaged = log.Damage.From is not null,
 
             // Losing the leader has raised the epoch.
-            Covered = [.. _absent.CoveredBy(log, question.LeaderEpoch - 1).Take(ReplicaLog.MaxCovered)],
+            Covered = [.. _logs.Absent.CoveredBy(log, question.LeaderEpoch - 1).Take(ReplicaLog.MaxCovered)],
         };
     }
 

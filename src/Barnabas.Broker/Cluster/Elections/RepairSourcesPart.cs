@@ -106,7 +106,7 @@ internal sealed class RepairSourcesPart : BackgroundPart
         if (search.EndedAt is null)
         {
             search.EndedAt = Tasks.Time.GetTimestamp();
-            replica.Repair.OnSearched(search.LeaderEpoch, search.From, next?.BrokerId);
+            replica.Repair.OnSearched(search.LeaderEpoch, search.From, next?.BrokerId, next?.SharedEnd ?? 0);
             var faults = search.Scans.Select(static scan => $"broker {scan.BrokerId} {scan.Fault}").DefaultIfEmpty("no other is in sync");
             replica.Report(next is null
                 ? new ReplicationEvent.NoRepairSource(replica.Id, search.From, string.Join(", ", faults))

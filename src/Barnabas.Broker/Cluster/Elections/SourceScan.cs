@@ -19,10 +19,14 @@ internal sealed class SourceScan(PeerQuestions peers, int brokerId, Partition da
     private readonly long _end = damaged.Log.LogEndOffset;
     private long _offset = from;
     private int _failures;
+    private bool _hasSkipped;
 
     public int BrokerId => brokerId;
 
     public bool IsIntact { get; private set; }
+
+    /// <summary>The offset up to which the broker is known to have the same records, by their epochs.</summary>
+    public long SharedEnd { get; private set; }
 
     /// <summary>Why the broker cannot be the source, once that is known.</summary>
     public string? Fault { get; private set; }
@@ -100,6 +104,11 @@ internal sealed class SourceScan(PeerQuestions peers, int brokerId, Partition da
                 return ErrorCode.None;
             }
 
+            if (!_hasSkipped && last < _end && frame.LeaderEpoch >= 0 && frame.LeaderEpoch == damaged.Log.Epochs.EpochOf(last))
+            {
+                SharedEnd = last + 1;
+            }
+
             _offset = last + 1;
             rest = rest[(int)frame.Size..];
         }
@@ -163,6 +172,7 @@ internal sealed class SourceScan(PeerQuestions peers, int brokerId, Partition da
             Fault = $"has nothing before offset {start}";
         }
 
+        _hasSkipped |= start > damaged.Log.LogStartOffset;
         _offset = start;
         return ErrorCode.None;
     }

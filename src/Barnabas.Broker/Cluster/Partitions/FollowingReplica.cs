@@ -14,7 +14,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// <summary>Whether this process has committed or fetched anything. Before that, the ISR may predate a power failure.</summary>
     private volatile bool _hasReplicated;
 
-    /// <summary>Whether the replica was running and in sync when its leader was elected, which proves a clean election.</summary>
+    /// <summary>Whether the replica handed over to its leader, or was in sync at the election. Either proves it clean.</summary>
     private volatile bool _hasSeenCleanElection;
 
     /// <summary>Whether the disk failed to take the latest records from the current leader.</summary>
@@ -27,7 +27,13 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     public void OnNewLeader(PartitionRegistration elected)
     {
         _hasRefusedRecords = false;
-        _hasSeenCleanElection = _hasReplicated && elected.Leader != context.BrokerId && elected.Isr.Contains(context.BrokerId);
+        if (_hasReplicated && IsHandover(elected))
+        {
+            Log.HandoverEpoch = elected.LeaderEpoch;
+        }
+
+        _hasSeenCleanElection = elected.Leader != context.BrokerId
+            && ((_hasReplicated && elected.Isr.Contains(context.BrokerId)) || Log.HandoverEpoch == elected.LeaderEpoch);
     }
 
     /// <summary>Appends the records from the leader of an epoch, and adopts its high watermark and log start offset.</summary>
@@ -41,7 +47,12 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
             {
                 context.OnRefused(Log);
 
-                // Deleting records is how an operator makes room.
+                // Deleting records is how an operator makes room, and that needs the high watermark.
+                if (leadership.TryTakeFromLeader(leaderEpoch, highWatermark, out bool hasMoved) && hasMoved)
+                {
+                    partition.OnCommittedByLeader();
+                }
+
                 FollowLogStart(logStart);
             }
 
@@ -109,26 +120,19 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     public ErrorCode Restart(RemoteSegment segment, SegmentEndState endState, long logStart, int leaderEpoch) =>
         Truncated(Log.Tiering.RestartAfter(segment, endState, logStart, leaderEpoch));
 
-    /// <summary>
-    /// Moves the log start past a hole that begins there and ends by the leader's start. It passes no records, because they
-    /// have not been compared with the leader's yet.
-    /// </summary>
-    public void SkipDeletedHole(long leaderStart)
-    {
-        foreach ((long from, long end) in (Log.Damage.HolesAfter(0) ?? []).Order())
-        {
-            if (from <= Log.LogStartOffset && end <= leaderStart)
-            {
-                FollowLogStart(end);
-            }
-        }
-    }
+    /// <summary>Whether this leader is directly succeeded by a member of its ISR, which has all that it has committed.</summary>
+    private bool IsHandover(PartitionRegistration elected) =>
+        elected.LeaderEpoch == leadership.Role.LeaderEpoch + 1
+        && elected.LeaderRecoveryState != PartitionRegistration.Recovering
+        && leadership.IsInSync(elected.Leader);
 
+    /// <summary>The log notes its new start before the next fetch confirms it.</summary>
     private void FollowLogStart(long logStart)
     {
-        if (logStart > Log.LogStartOffset)
+        long offset = Math.Min(logStart, leadership.HighWatermark);
+        if (offset > Log.DeletedBelow && Log.DeleteRecords(offset) == ErrorCode.None)
         {
-            Log.DeleteRecords(Math.Min(logStart, leadership.HighWatermark));
+            Log.Retention.PostSyncStart();
         }
     }
 

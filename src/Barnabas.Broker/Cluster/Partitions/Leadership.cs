@@ -4,6 +4,7 @@ using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Logs;
 
 namespace Barnabas.Broker.Partitions;
 
@@ -12,7 +13,7 @@ namespace Barnabas.Broker.Partitions;
 /// <see cref="Partition"/>. Thread-safe, with one short lock, which is taken before the append lock of the log, never after it. Waiters continue after the lock
 /// is released.
 /// </summary>
-internal sealed class Leadership(Partition partition, ReplicationContext context)
+internal sealed class Leadership(Partition partition, ReplicationContext context) : ICommitProgress
 {
     private readonly Lock _gate = new();
     private readonly UncommittedRecords _uncommitted = new();
@@ -48,6 +49,8 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
     /// <summary>Includes members of the ISR that have no replica any more.</summary>
     public bool HasFollowers => _hasFollowers;
+
+    public bool IsStalled => _role.IsLeader ? !_hasEnoughInSync : partition.Repair.IsOutOfSync;
 
     /// <summary>Starts from the high watermark at the broker's last shutdown.</summary>
     public void Begin(long highWatermark)
@@ -316,6 +319,22 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             TryAdvance(partition.Log.LocalLogStartOffset);
             _invariants?.HighWatermark = _highWatermark;
         }
+    }
+
+    /// <summary>No producer is told that such records were replicated.</summary>
+    public void OnUncommittedDeleted()
+    {
+        List<ReplicationWait>? waits;
+        lock (_gate)
+        {
+            TryAdvance(partition.Log.LogStartOffset);
+            _invariants?.HighWatermark = _highWatermark;
+            _uncommitted.TakeBytes(_highWatermark);
+            waits = _uncommitted.TakeWaits(_highWatermark);
+        }
+
+        End(waits, ErrorCode.NotEnoughReplicasAfterAppend);
+        partition.OnCommittedByLeader();
     }
 
     /// <summary>Sets the high watermark of a log that has replaced another.</summary>

@@ -39,6 +39,7 @@ public sealed partial class Partition
         _context = context;
         Repair = new(this, context);
         _leadership = new(this, context);
+        log.Retention.Commits = _leadership;
         AsFollower = new(this, _leadership, context);
         _leadership.Begin(Math.Clamp(highWatermark, log.LocalLogStartOffset, log.LogEndOffset));
     }
@@ -228,6 +229,7 @@ public sealed partial class Partition
         {
             // Both may have changed while the copy was replacing the original.
             copy.UpdateConfig(original.Config);
+            copy.Retention.Commits = _leadership;
             _leadership.OnLogReplaced();
             EndPolls();
         }
@@ -296,7 +298,7 @@ public sealed partial class Partition
         }
 
         var error = ErrorCode.None;
-        ChangeLog(log => error = log.DeleteRecords(offset == UpToHighWatermark ? HighWatermark : offset));
+        ChangeLog(log => error = log.DeleteRecords(offset == UpToHighWatermark ? log.Retention.Limit : offset));
         return error == ErrorCode.None ? (error, Log.LogStartOffset) : (error, UpToHighWatermark);
     }
 

@@ -88,7 +88,9 @@ internal static class PartitionReading
             AwaitsOtherLoad = limits.AwaitsOtherLoad,
         };
         var read = ReadLog(partition, bounds, isFollower, out var aborted);
-        long logStart = partition.Log.LogStartOffset;
+
+        // Segments that are missing only here must not make the followers delete theirs.
+        long logStart = isFollower ? partition.Log.DeletedBelow : partition.Log.LogStartOffset;
         if (read.Error == ErrorCode.OffsetMovedToTieredStorage)
         {
             // The follower starts over at the local start, and takes its log start from this response.

@@ -17,7 +17,7 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
     private volatile PartitionRegistration? _state;
 
     /// <summary>A broker whose log was read from an offset on, and found intact.</summary>
-    private (int Broker, long From)? _source;
+    private (int Broker, long From, long SharedEnd)? _source;
 
     /// <summary>Whether the latest search in this leader epoch has found no source.</summary>
     private volatile bool _lacksSource;
@@ -28,6 +28,8 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
 
     /// <summary>Whether the replica must not lead even if it is elected, because its followers would cut their logs.</summary>
     public bool MustNotLead => _isWronglyInSync || IsRefilling;
+
+    public bool IsOutOfSync => _state?.Isr.Contains(context.BrokerId) == false;
 
     public bool IsNeeded => partition.Log.Damage.From is not null || IsRefilling || _isWronglyInSync;
 
@@ -107,13 +109,13 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
     }
 
     /// <summary>Takes the broker that has the records from an offset on intact, or null if none has.</summary>
-    public void OnSearched(int leaderEpoch, long from, int? source)
+    public void OnSearched(int leaderEpoch, long from, int? source, long sharedEnd = 0)
     {
         lock (_gate)
         {
             if (_state?.LeaderEpoch == leaderEpoch)
             {
-                _source = source is { } broker ? (broker, from) : null;
+                _source = source is { } broker ? (broker, from, sharedEnd) : null;
                 _lacksSource = source is null;
                 _followsFromDamage &= source is not null;
             }
@@ -156,7 +158,7 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
             return ErrorCode.ReplicaNotAvailable;
         }
 
-        var error = log.Salvage.Keep(from, leaderEpoch, SalvageReason.Damaged);
+        var error = log.Salvage.Keep(from, leaderEpoch, SalvageReason.Damaged, isOptional: SourceHasAll(leaderEpoch));
         if (error != ErrorCode.None)
         {
             return error;
@@ -192,6 +194,16 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
         if (log.Damage.Owed is { } owed && log.LogEndOffset >= Math.Max(owed, leaderHighWatermark))
         {
             log.Damage.Owed = null;
+        }
+    }
+
+    /// <summary>A leader may have appended since the search. If it has handed over, the ISR has those that were committed.</summary>
+    private bool SourceHasAll(int leaderEpoch)
+    {
+        lock (_gate)
+        {
+            return _source?.SharedEnd >= partition.Log.LogEndOffset
+                || (_source?.SharedEnd > 0 && partition.Log.HandoverEpoch == leaderEpoch);
         }
     }
 

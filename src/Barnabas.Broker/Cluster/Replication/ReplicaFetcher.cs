@@ -309,7 +309,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
                 var error = data.ErrorCode switch
                 {
-                    _ when followed.IsAtDamage => await RepairAsync(partition, followed, data.ErrorCode).ConfigureAwait(false),
+                    _ when followed.IsAtDamage => FollowerLog.CutDamage(partition, followed, data.ErrorCode),
                     ErrorCode.OffsetOutOfRange => await AlignAsync(partition, followed).ConfigureAwait(false),
                     ErrorCode.OffsetMovedToTieredStorage => await _restarts.StepAsync(partition, followed).ConfigureAwait(false),
                     _ => Take(partition, followed, data),
@@ -362,23 +362,6 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             LogNotTaken(followed.Failures == 0 ? LogLevel.Error : LogLevel.Debug, failure, partition.Id, Leader);
             return ErrorCode.UnknownServerError;
         }
-    }
-
-    /// <summary>A repair copies the log twice from the damage on, which is not worth it for records that the leader has deleted.</summary>
-    private async Task<ErrorCode> RepairAsync(Partition partition, FollowedPartition followed, ErrorCode response)
-    {
-        if (response == ErrorCode.OffsetOutOfRange)
-        {
-            var earliest = await _offsets.ListAsync(partition.Id, followed.LeaderEpoch, ListOffsetsTimestamp.Earliest).ConfigureAwait(false);
-            if (earliest.ErrorCode != ErrorCode.None)
-            {
-                return earliest.ErrorCode;
-            }
-
-            partition.AsFollower.SkipDeletedHole(earliest.Offset);
-        }
-
-        return FollowerLog.CutDamage(partition, followed, response);
     }
 
     private async Task<ErrorCode> AlignAsync(Partition partition, FollowedPartition followed)

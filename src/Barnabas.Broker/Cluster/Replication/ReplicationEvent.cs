@@ -12,7 +12,8 @@ internal static class ReplicationEvent
     public sealed record Stray(TopicPartition Partition, string TopicId, string Directory) : ReplicaEvent(Partition, LogLevel.Warning)
     {
         protected override string Predicate =>
-            $"is on disk with topic id {TopicId}, but is not assigned to this broker: its files are kept in {Directory}, which you can delete";
+            $"is on disk with topic id {TopicId}, but is not assigned to this broker: its files are kept in {Directory}. "
+            + "Unless the topic was deleted or the partition was moved, they may be the only copy";
     }
 
     public sealed record Doubled(TopicPartition Partition, string Directory) : ReplicaEvent(Partition, LogLevel.Warning)

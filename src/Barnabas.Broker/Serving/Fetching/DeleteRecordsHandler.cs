@@ -48,7 +48,8 @@ public sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler
 
         // All start offsets have moved before any follower is hurried, so that one fetch tells it of all. The waits begin together, and so share one deadline.
         var limit = TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0));
-        var waits = replicated.ConvertAll(deleted => deleted.Partition.WhenDeletedAsync(deleted.Result.LowWatermark, limit));
+        var waits = replicated.ConvertAll(deleted => deleted.Partition.WhenDeletedAsync(
+            Math.Min(deleted.Result.LowWatermark, deleted.Partition.Log.DeletedBelow), limit));
         for (int i = 0; i < waits.Count; i++)
         {
             var (error, lowWatermark) = await waits[i].ConfigureAwait(false);
@@ -83,8 +84,9 @@ public sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler
         }
 
         var (error, lowWatermark) = partition.DeleteRecordsBefore(asked.Offset);
+        error = error == ErrorCode.None ? partition.Log.Retention.SyncStart() : error;
         result.ErrorCode = error;
-        result.LowWatermark = lowWatermark;
+        result.LowWatermark = error == ErrorCode.None ? lowWatermark : NoLowWatermark;
         return error == ErrorCode.None ? partition : null;
     }
 }

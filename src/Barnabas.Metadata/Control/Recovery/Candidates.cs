@@ -12,6 +12,8 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
     /// <summary>A cluster-wide setting with the leader epoch that the last recovery of the quorum has given every partition.</summary>
     public const string RecoveredEpochKey = "barnabas.recovered.leader.epoch";
 
+    private const string MinInSyncKey = "min.insync.replicas";
+
     private readonly PartitionRegistration _partition = topic.Partitions[index];
 
     private int LastLeader => _partition.LastKnownElr.Concat(_partition.Isr).FirstOrDefault(PartitionRegistration.NoLeader);
@@ -21,12 +23,27 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
         image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(RecoveredEpochKey) == $"{_partition.LeaderEpoch}";
 
     /// <summary>
+    /// Whether the last leader has a new disk, and fewer logs are absent than a commit needs. Every committed record then
+    /// reached one of the reported logs.
+    /// </summary>
+    public bool IsLastLeaderReplaced => logOf(LastLeader)?.End == ReplicaLog.Gone.End
+        && !image.Features.UsesZooKeeper
+        && !IsOnline(LastLeader)
+        && _partition.Replicas.Count(replica => !HasLog(replica)) < Math.Min(MinInSync, _partition.Replicas.Length - _partition.AddingReplicas.Length);
+
+    /// <summary>A value in a node's file does not count, because the last leader's may have been lower.</summary>
+    private int MinInSync => int.TryParse(
+        image.Configurations.OfTopic(topic.Name).GetValueOrDefault(MinInSyncKey)
+        ?? image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(MinInSyncKey),
+        out int replicas) ? replicas : 1;
+
+    /// <summary>
     /// The replicas that may hold records which no reported log has. One whose disk has failed or whose broker was
-    /// unregistered is given up, except for the last leader: it alone is known to have been in sync until the end.
+    /// unregistered is given up, except for a last leader that may have been the only one with committed records.
     /// </summary>
     public IEnumerable<int> Missing => HasLog(LastLeader) && _partition.Replicas.All(replica => HasLog(replica) || IsCovered(replica))
         ? []
-        : _partition.Replicas.Where(replica => !HasLog(replica) && (replica == LastLeader || !IsGivenUp(replica)));
+        : _partition.Replicas.Where(replica => !HasLog(replica) && !(replica == LastLeader ? IsLastLeaderReplaced : IsGivenUp(replica)));
 
     /// <inheritdoc cref="BrokerRegistration.HasAdmittedLoss"/>
     public bool HasAdmittedLoss(int replica) => image.Cluster.Broker(replica)?.HasAdmittedLoss(topic.Name, index) == true;
@@ -35,7 +52,10 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
 
     public bool HasLog(int replica) => logOf(replica) is { IsReadable: true };
 
-    /// <summary>Returns those of the replicas that have the best reported log: intact ones first, and of those the last leader.</summary>
+    /// <summary>
+    /// Returns those of the replicas that have the best reported log: intact ones first, then those that know the latest
+    /// deletion, and otherwise in the given order. Logs without epochs may differ unseen, so there the last leader is first.
+    /// </summary>
     public IEnumerable<int> Best(IEnumerable<int> replicas)
     {
         (int Id, ReplicaLog Log)[] logs = [.. replicas.Where(HasLog).Select(replica => (replica, logOf(replica)!))];
@@ -52,7 +72,7 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
             .MaxBy(Rank);
         return from replica in logs
                where Rank(replica.Log) == Rank(best!)
-               orderby replica.Log.IsDamaged, replica.Id != LastLeader
+               orderby replica.Log.IsDamaged, replica.Log.DeletedBelow descending, replica.Log is { LastEpoch: < 0, End: > 0 } && replica.Id != LastLeader
                select replica.Id;
     }
 

@@ -15,6 +15,12 @@ internal sealed record ReplicaLog(long End, ImmutableArray<(int Epoch, long Star
     /// <summary>The broker runs, but has answered that it cannot open the log.</summary>
     public static ReplicaLog Unreadable { get; } = new(-1, []);
 
+    /// <summary>The broker has no log, although all its disks work: the log's disk was replaced.</summary>
+    public static ReplicaLog Gone { get; } = new(-2, []);
+
+    /// <summary>The records below this offset were deleted on purpose; 0 if the broker does not say.</summary>
+    public long DeletedBelow { get; init; }
+
     /// <summary>Whether its broker knows of a hole or a bad batch below the end.</summary>
     public bool IsDamaged { get; init; }
 

@@ -14,20 +14,31 @@ internal static class SurveyField
 
     private const int Tag = ExtensionTags.LogSurvey;
 
+    /// <summary>A second field, with <see cref="ReplicaLog.DeletedBelow"/> of each report.</summary>
+    private const int StartsTag = ExtensionTags.SurveyStarts;
+
     private delegate T Read<T>(ref MessageReader reader);
 
-    public static List<RawTaggedField> Of(IReadOnlyList<LogQuestion> questions) => Encode(questions, Write);
+    public static List<RawTaggedField> Of(IReadOnlyList<LogQuestion> questions) => [Encode(Tag, questions, Write)];
 
-    public static List<RawTaggedField> Of(IReadOnlyList<LogReport> reports) => Encode(reports, Write);
+    public static List<RawTaggedField> Of(IReadOnlyList<LogReport> reports) => reports.Any(static report => report.Log.DeletedBelow > 0)
+        ? [Encode(Tag, reports, Write), Encode(StartsTag, reports, static (writer, report) => writer.WriteInt64(report.Log.DeletedBelow))]
+        : [Encode(Tag, reports, Write)];
 
     /// <exception cref="ProtocolException">The field is malformed.</exception>
-    public static List<LogQuestion> QuestionsIn(List<RawTaggedField>? fields) => Decode(fields, ReadQuestion) ?? [];
+    public static List<LogQuestion> QuestionsIn(List<RawTaggedField>? fields) => Decode(Tag, fields, ReadQuestion) ?? [];
 
     /// <summary>Returns null if the field is absent.</summary>
     /// <exception cref="ProtocolException">The field is malformed.</exception>
-    public static List<LogReport>? ReportsIn(List<RawTaggedField>? fields) => Decode(fields, ReadReport);
+    public static List<LogReport>? ReportsIn(List<RawTaggedField>? fields)
+    {
+        List<long> starts = Decode(StartsTag, fields, static (ref MessageReader reader) => reader.ReadInt64()) ?? [];
+        return Decode(Tag, fields, ReadReport)
+            ?.Select((report, index) => report with { Log = report.Log with { DeletedBelow = starts.ElementAtOrDefault(index) } })
+            .ToList();
+    }
 
-    private static List<RawTaggedField> Encode<T>(IReadOnlyList<T> entries, Action<MessageWriter, T> write)
+    private static RawTaggedField Encode<T>(int tag, IReadOnlyList<T> entries, Action<MessageWriter, T> write)
     {
         using var writer = new MessageWriter();
         writer.WriteInt32(entries.Count);
@@ -36,12 +47,12 @@ internal static class SurveyField
             write(writer, entry);
         }
 
-        return [new RawTaggedField(Tag, writer.WrittenSpan.ToArray())];
+        return new RawTaggedField(tag, writer.WrittenSpan.ToArray());
     }
 
-    private static List<T>? Decode<T>(List<RawTaggedField>? fields, Read<T> read)
+    private static List<T>? Decode<T>(int tag, List<RawTaggedField>? fields, Read<T> read)
     {
-        if (fields?.Find(static tagged => tagged.Tag == Tag) is not { Tag: Tag } found)
+        if (fields?.Find(tagged => tagged.Tag == tag) is not { } found || found.Tag != tag)
         {
             return null;
         }

@@ -303,7 +303,9 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             return (mayChoose ? FirstRunning(candidates.Best(running)) : null) ?? Guess(running);
         }
 
-        bool waits = CrashedLeader is not { } crashed || !candidates.HasLog(crashed) || candidates.Missing.Any();
+        bool waits = CrashedLeader is not { } crashed
+            || !(candidates.HasLog(crashed) || candidates.IsLastLeaderReplaced)
+            || candidates.Missing.Any();
         return waits ? null : FirstRunning(candidates.Best(Assignment.Replicas));
 
         int? FirstRunning(IEnumerable<int> replicas) => replicas.Intersect(running).Cast<int?>().FirstOrDefault();
