@@ -133,6 +133,7 @@ internal sealed class Cluster
         if (Loss is null)
         {
             Recover();
+            new ReplacedControllers(this, _random).Run();
         }
         else
         {

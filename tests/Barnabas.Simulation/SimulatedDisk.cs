@@ -28,6 +28,12 @@ internal sealed class SimulatedDisk
     /// <summary>What the node wrote about elections last. It is synced at once.</summary>
     public QuorumState? Election { get; private set; }
 
+    /// <summary>The highest offset that the node has known to be committed.</summary>
+    public long Committed { get; set; }
+
+    /// <summary>Whether the node was formatted with --replace, and does not vote yet.</summary>
+    public bool IsReplacement { get; set; }
+
     public SortedDictionary<OffsetAndEpoch, byte[]> Snapshots { get; } = [];
 
     /// <summary>The snapshot that the log goes on from, or zeros.</summary>
@@ -111,7 +117,10 @@ internal sealed class SimulatedDisk
 
     public LogOutline Outline()
     {
-        var outline = new LogOutline(Start, Start.Offset, [], Snapshots.Count == 0 ? null : Snapshots.Keys.Last());
+        var outline = new LogOutline(Start, Start.Offset, [], Snapshots.Count == 0 ? null : Snapshots.Keys.Last())
+        {
+            EarlierCommit = Committed,
+        };
         foreach (ReplicatedBatch batch in _current.Batches)
         {
             outline.Append(batch.Epoch, batch.Count);
@@ -152,6 +161,7 @@ internal sealed class SimulatedDisk
             _current = _synced;
         }
 
+        Committed = Math.Min(Committed, EndOffset);
         Sync();
     }
 

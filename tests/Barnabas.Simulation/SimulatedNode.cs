@@ -43,7 +43,12 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
 
     public string State => _machine is null ? "down" : $"{_machine.Role} {_machine.Leader} end {_machine.Log.End} committed {_highWatermark}";
 
-    private Ledger Ledger => cluster.LedgerAt(Disk.Start.Offset);
+    public bool IsCurrentVoter => _machine?.IsCurrentVoter == true;
+
+    /// <summary>Null unless the node has founded a second cluster by mistake.</summary>
+    public Ledger? SecondLedger { get; set; }
+
+    private Ledger Ledger => SecondLedger ?? cluster.LedgerAt(Disk.Start.Offset);
 
     public void Start()
     {
@@ -53,7 +58,7 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
         _highWatermark = Disk.Start.Offset;
         _state = Disk.Snapshots.TryGetValue(Disk.Start, out byte[]? content) ? ReplayedState.FromSnapshot(content) : ReplayedState.Empty;
         var node = new QuorumNode(Self) { Contacts = [.. cluster.Nodes.Select(other => other.Id).Where(other => other != id)], AutoJoins = cluster.Settings.AutoJoins };
-        _machine = new QuorumMachine(node, cluster.Settings.Times, random, Disk.Outline(), Disk.History());
+        _machine = new QuorumMachine(node with { IsReplacement = Disk.IsReplacement }, cluster.Settings.Times, random, Disk.Outline(), Disk.History());
         Do((machine, now) => machine.Start(now, Disk.Election));
     }
 
@@ -72,12 +77,12 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
     }
 
     /// <summary>
-    /// The disk is lost, and the node gets an empty one, formatted without voters. A configured list would let nodes that have lost everything elect each other.
+    /// The disk is lost, and the node gets an empty one, by default without voters. A configured list lets nodes that have lost everything elect each other.
     /// </summary>
-    public void ReplaceDisk()
+    public void ReplaceDisk(VoterSet? configured = null)
     {
         Crash();
-        Disk = new SimulatedDisk(DirectoryOf(id, ++_disks), new VoterState(0, VoterSet.Empty));
+        Disk = new SimulatedDisk(DirectoryOf(id, ++_disks), new VoterState(0, configured ?? VoterSet.Empty));
     }
 
     public void ChangeVoters(VoterRequest request) => Do((machine, now) =>
@@ -135,6 +140,11 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
             Kill();
             return;
         }
+        catch (ConflictingLogException) when (SecondLedger is null && cluster.Nodes.Any(static node => node.SecondLedger is not null))
+        {
+            Kill();
+            return;
+        }
 
         foreach (QuorumEffect effect in machine.TakeEffects())
         {
@@ -156,6 +166,7 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
             }
         }
 
+        Disk.IsReplacement = machine.IsReplacement;
         VoterSet known = machine.Voters.Current.Voters;
         VoterSet named = Disk.Voters.Voters;
         if (!ReferenceEquals(known, named) && !known.Voters.Select(voter => voter.Key).SequenceEqual(named.Voters.Select(voter => voter.Key)))
@@ -304,6 +315,7 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
                 }
 
                 Ledger.OnCommit(this, _highWatermark, commit.HighWatermark);
+                Disk.Committed = Math.Max(Disk.Committed, commit.HighWatermark);
                 Replay(commit.HighWatermark);
                 break;
             case ChangeLeader change:

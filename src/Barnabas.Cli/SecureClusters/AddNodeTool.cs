@@ -47,6 +47,10 @@ internal sealed class AddNodeTool(ClusterTool cluster) : SecureClusterTool(clust
             }
 
             directory.AddNode(files, plan, authority, node, run.Context);
+            if (node <= ClusterPlan.Controllers)
+            {
+                directory.MarkAsReplacement(node);
+            }
         });
         Show(run, plan, [node], directory.FolderOf, "Move the folder to its machine, and start it there:", $"  {StartOf(node)}");
     }

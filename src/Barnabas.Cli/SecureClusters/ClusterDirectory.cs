@@ -1,5 +1,7 @@
 using Barnabas.Cli.LocalClusters;
 using Barnabas.Metadata.Records;
+using Barnabas.Raft.Quorum;
+using Barnabas.Storage.Disk;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.SecureClusters;
@@ -63,6 +65,9 @@ internal sealed class ClusterDirectory(string root)
         files.Add(folder, ClusterPlan.TrustStore, authority.Certificate);
         files.AddFolder(Path.GetFullPath(Path.Combine(folder, ClusterPlan.Data)), data => ClusterFiles.Format(data, node, plan.Id, context, users));
     }
+
+    public void MarkAsReplacement(int node) =>
+        ReplacementMark.Write(FileDisk.Instance, Path.GetFullPath(Path.Combine(FolderOf(node), ClusterPlan.Data)));
 
     private static string HostName(int node) => $"{NameOf(node)}.host";
 }

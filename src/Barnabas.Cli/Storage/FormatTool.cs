@@ -4,6 +4,7 @@ using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Records;
 using Barnabas.Raft;
 using Barnabas.Raft.Formatting;
+using Barnabas.Raft.Quorum;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
@@ -38,7 +39,7 @@ internal sealed class FormatTool : Tool
     internal override string[] Examples => ["--config config/server.properties --cluster-id tUhPDcXgTYqq51kyxS8Cjg --standalone"];
 
     internal override IEnumerable<Option> Options =>
-        [Config, ClusterId, Cluster.AddScram, IgnoreFormatted, Release, Feature, Cluster.Standalone, Cluster.NoInitialControllers, Cluster.InitialControllers];
+        [Config, ClusterId, Cluster.AddScram, IgnoreFormatted, Replace, Release, Feature, Cluster.Standalone, Cluster.NoInitialControllers, Cluster.InitialControllers];
 
     private NewClusterFlags Cluster { get; } = new();
 
@@ -47,6 +48,9 @@ internal sealed class FormatTool : Tool
     private Option<string?> ClusterId { get; } = Flags.Text("--cluster-id", "id", "The id of the cluster; random-uuid generates one.");
 
     private Option<bool> IgnoreFormatted { get; } = Flags.Switch("--ignore-formatted", "Skips directories that are already formatted, and formats the others.");
+
+    private Option<bool> Replace { get; } = Flags.Switch(
+        "--replace", "The node replaces a lost node or disk: it joins the cluster, takes over its vote, and never creates a cluster. Skips formatted directories.");
 
     private Option<string?> Release { get; } =
         Flags.Text("--release-version", "release", "The release whose features the cluster starts with, for example 4.4 (default: 4.3).");
@@ -57,7 +61,12 @@ internal sealed class FormatTool : Tool
     {
         var configuration = NodeConfiguration.Load(run.Require(Config));
         string clusterId = run.Require(ClusterId);
-        var voters = Cluster.VotersOf(run, configuration);
+        if (run.Has(Replace) && (run.Has(Cluster.Standalone) || run.Has(Cluster.InitialControllers)))
+        {
+            throw new UsageException("--replace joins an existing cluster, so it cannot be used with --standalone or --initial-controllers.");
+        }
+
+        var voters = Cluster.VotersOf(run, configuration, run.Has(Replace));
         var features = new InitialFeatures(run.Get(Release), run.All(Feature), isDynamic: configuration.QuorumVoters.Count == 0 && Cluster.Quorums.Any(run.Has));
         Format(run, configuration, clusterId, features, [.. features.Records, .. Cluster.Credentials(run, features.Version)], voters);
         return Task.FromResult(0);
@@ -67,15 +76,20 @@ internal sealed class FormatTool : Tool
     {
         string[] directories = NodeConfiguration.DirectoriesOf(configuration);
         string[] empty = [.. directories.Where(directory => IsEmpty(run, directory, clusterId, configuration.NodeId))];
-        if (empty.Length == 0)
-        {
-            run.Results.Tell("All of the log directories are already formatted.");
-            return;
-        }
-
         var formatter = new StorageFormatter(new StorageContext(run.Context.Time, run.Context.Random), run.Context.Random);
         try
         {
+            if (run.Has(Replace) && configuration.IsController)
+            {
+                ReplacementMark.Write(FileDisk.Instance, LogDirectory.FullPath(configuration.MetadataLogDir));
+            }
+
+            if (empty.Length == 0)
+            {
+                run.Results.Tell("All of the log directories are already formatted.");
+                return;
+            }
+
             var formatted = formatter.Format(new FormatOptions
             {
                 LogDirectories = directories,
@@ -143,7 +157,7 @@ internal sealed class FormatTool : Tool
             throw new ToolException($"Stored node id {meta.NodeId} doesn't match previous node id {nodeId} in {file}. If you moved your data, make sure your configured node id matches.");
         }
 
-        return run.Has(IgnoreFormatted)
+        return run.Has(IgnoreFormatted) || run.Has(Replace)
             ? false
             : throw new ToolException($"Log directory {directory} is already formatted. Use --ignore-formatted to ignore this directory and format the others.");
     }

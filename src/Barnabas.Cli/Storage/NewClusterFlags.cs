@@ -24,7 +24,7 @@ internal sealed class NewClusterFlags
     public Option[] Quorums => [Standalone, InitialControllers, NoInitialControllers];
 
     /// <returns>The initial voters, or null if they are configured or other nodes start the quorum.</returns>
-    public InitialVoter[]? VotersOf(Invocation run, BrokerConfiguration configuration)
+    public InitialVoter[]? VotersOf(Invocation run, BrokerConfiguration configuration, bool isReplacement = false)
     {
         if (Quorums.Count(run.Has) > 1)
         {
@@ -57,7 +57,7 @@ internal sealed class NewClusterFlags
         }
 
         // Without either key this broker forms a quorum of its own and needs no further information.
-        return isStatic || run.Has(NoInitialControllers) || !configuration.IsController || configuration.QuorumBootstrapServers.Count == 0
+        return isStatic || isReplacement || run.Has(NoInitialControllers) || !configuration.IsController || configuration.QuorumBootstrapServers.Count == 0
             ? null
             : throw new ToolException(
                 "Because controller.quorum.voters is not set on this controller, you must specify one of the following: --standalone, --initial-controllers, or --no-initial-controllers.");

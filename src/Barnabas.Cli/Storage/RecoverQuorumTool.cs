@@ -152,11 +152,12 @@ internal sealed class RecoverQuorumTool : Tool
             writer.WriteLines(
                 $"Node {node.NodeId} has the metadata up to epoch {survivor.End.Epoch}, offset {survivor.End.Offset}. "
                 + $"Its last record is from {changed.ToString("u", CultureInfo.InvariantCulture)}.",
+                $"Number of topics: {survivor.Image.Topics.ById.Count}. Do not recover from a node that was formatted after the failure.",
                 "Any later changes of topics, assignments, settings, users and ACLs are lost.",
                 "If there were any, logs that are set aside may be the only copies, and an old retention could delete records.",
                 "So a recovery pauses retention and compaction, and the disks fill. Check the topics' settings afterwards, and resume with",
                 $"  barnabas configs --bootstrap-server HOST:PORT --alter --broker-defaults --delete-config {LogsConfigs.LogCleanupPaused.Name}",
-                $"These nodes lose their vote: {string.Join(", ", others)}.",
+                others.Length == 0 ? "No other node has a vote." : $"These nodes lose their vote: {string.Join(", ", others)}.",
                 risks.Length == 0
                     ? "At that time, every partition had a complete replica on another node."
                     : "If their disks are gone, these partitions lose records:");
@@ -174,11 +175,7 @@ internal sealed class RecoverQuorumTool : Tool
     private static IEnumerable<string> NextSteps(BrokerConfiguration node, string copy)
     {
         yield return $"Node {node.NodeId} is now the only voter. Its metadata log as it was is kept in {copy}.";
-        if (node.QuorumVoters.Count > 0)
-        {
-            yield return "On every node, remove controller.quorum.voters, and list the addresses in controller.quorum.bootstrap.servers.";
-        }
-
-        yield return "Start this node, restart the brokers, and replace the lost nodes: see docs/operate/controllers.md.";
+        yield return "Start this node, restart the brokers, and replace the lost nodes: see docs/operate/lost-majority.md.";
+        yield return "Until then, partitions with fewer replicas than min.insync.replicas take no writes with acks=all.";
     }
 }

@@ -26,6 +26,12 @@ internal sealed class Elections(ReplicaKey self, QuorumTimes times, Random rando
             return (ErrorCode.InvalidVoterKey, false);
         }
 
+        if (state.IsReplacement && vote.Voter.DirectoryId == Guid.Empty)
+        {
+            // The candidate takes this node for the lost one, which may have had records that the candidate lacks.
+            return (ErrorCode.None, false);
+        }
+
         bool isComplete = vote.LogEnd.CompareTo(log.End) >= 0;
         if (vote.IsPreVote && state.Role == QuorumRole.Prospective && IsAheadOf(vote))
         {

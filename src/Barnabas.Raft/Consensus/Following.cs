@@ -21,6 +21,9 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     /// <summary>Whether this node has had everything that the leader had committed, at some time in this epoch.</summary>
     public bool HasCaughtUp { get; private set; }
 
+    /// <summary>Whether the leader has accepted the end of this log, and has responded ever since.</summary>
+    public bool IsMatched { get; private set; }
+
     /// <summary>The next request to the leader.</summary>
     public QuorumRequest NextFetch(ReplicaKey self, int maxWait) => _snapshot is { } snapshot
         ? new FetchSnapshotRequest(leader.Epoch, self, snapshot.Id, snapshot.Position)
@@ -33,13 +36,18 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     public long OnFailure(long now)
     {
         Release();
+        IsMatched = false;
         return now - (_failingSince ??= now);
     }
 
     /// <summary>The leader refused the request. If it was for a snapshot, a fetch finds out which snapshot the leader has now.</summary>
-    public void OnRefused() => _snapshot = null;
+    public void OnRefused()
+    {
+        _snapshot = null;
+        IsMatched = false;
+    }
 
-    /// <exception cref="InvalidOperationException">The leader lacks committed records.</exception>
+    /// <exception cref="ConflictingLogException">The leader lacks committed records.</exception>
     public void OnFetched(FetchResponse fetched)
     {
         (HasFetched, _failingSince) = (true, null);
@@ -49,10 +57,12 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         }
         else if (fetched.Snapshot is { } snapshot)
         {
+            RequireCommittedBelow(snapshot.Offset);
             _snapshot = (snapshot, 0);
         }
         else
         {
+            IsMatched = true;
             if (fetched.Batches.Count > 0)
             {
                 effects.Add(new AppendFetched(fetched.Batches));
@@ -95,16 +105,20 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
 
     private void Truncate(long endOffset)
     {
-        if (endOffset < log.HighWatermark)
-        {
-            throw new InvalidOperationException(
-                $"The leader {leader.LeaderId} of epoch {leader.Epoch} has a different record at offset {endOffset}, " +
-                $"but everything below {log.HighWatermark} is committed.");
-        }
-
+        RequireCommittedBelow(endOffset);
         effects.Add(new TruncateLog(endOffset));
         log.Truncate(endOffset);
         voters.Truncate(endOffset);
+    }
+
+    private void RequireCommittedBelow(long offset)
+    {
+        if (offset < log.KnownCommit)
+        {
+            throw new ConflictingLogException(
+                $"Controller {leader.LeaderId}, which leads epoch {leader.Epoch}, lacks this node's metadata from offset {offset} on, "
+                + $"although everything below {log.KnownCommit} was committed.");
+        }
     }
 
     private void Commit(long highWatermark)

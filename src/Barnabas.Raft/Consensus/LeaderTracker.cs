@@ -8,7 +8,7 @@ namespace Barnabas.Raft.Consensus;
 internal sealed class LeaderTracker(ReplicaKey self, QuorumTimes times, LogOutline log, RoleState state)
 {
     /// <summary>Adopts a newer epoch, or the leader of the current one.</summary>
-    /// <exception cref="InvalidOperationException">There are two leaders in one epoch. Continuing would lose records.</exception>
+    /// <exception cref="ConflictingLogException">There are two leaders in one epoch. Continuing would lose records.</exception>
     /// <exception cref="OutdatedLogException">The quorum was recovered without this node.</exception>
     public void Learn(long now, LeaderAndEpoch reported)
     {
@@ -31,7 +31,7 @@ internal sealed class LeaderTracker(ReplicaKey self, QuorumTimes times, LogOutli
 
         if (reported.Epoch == known.Epoch && reported.LeaderId >= 0 && known.LeaderId >= 0 && reported.LeaderId != known.LeaderId)
         {
-            throw new InvalidOperationException($"Epoch {reported.Epoch} of the metadata quorum has two leaders, {known.LeaderId} and {reported.LeaderId}.");
+            throw new ConflictingLogException($"Epoch {reported.Epoch} of the metadata quorum has two leaders, {known.LeaderId} and {reported.LeaderId}.");
         }
 
         if (reported.Epoch > known.Epoch && reported.LeaderId < 0)

@@ -25,6 +25,12 @@ internal sealed class LogOutline
     /// <summary>The offset below which this node knows everything to be committed. It never decreases.</summary>
     public long HighWatermark { get; private set; }
 
+    /// <summary>The high watermark before this start. It only guards the log: nothing is applied until a leader confirms it.</summary>
+    public long EarlierCommit { get; init; }
+
+    /// <summary>The records below this offset must never be given up.</summary>
+    public long KnownCommit => Math.Max(Math.Max(HighWatermark, EarlierCommit), LatestSnapshot?.Offset ?? 0);
+
     public OffsetAndEpoch Start { get; private set; }
 
     public long EndOffset { get; private set; }

@@ -62,6 +62,12 @@ internal sealed class QuorumMachine
 
     public bool IsCurrentVoter => CommittedVoters > 0 && Voters.Current.Voters.Contains(_node.Key);
 
+    /// <inheritdoc cref="QuorumNode.IsReplacement"/>
+    public bool IsReplacement => _state.IsReplacement;
+
+    /// <inheritdoc cref="Following.IsMatched"/>
+    public bool IsMatched => _state.Following is { IsMatched: true };
+
     /// <summary>Returns what has to be done now, in order.</summary>
     public IReadOnlyList<QuorumEffect> TakeEffects()
     {
@@ -106,9 +112,10 @@ internal sealed class QuorumMachine
     /// <summary>Does any work that is due. Every other input does this too.</summary>
     public void Tick(long now)
     {
-        if (_node.JoinsOnce && IsCurrentVoter)
+        if (IsCurrentVoter)
         {
-            _report.StopJoining();
+            _report.OnVoter();
+            _state.IsReplacement = false;
         }
 
         if (now >= _state.Until)
@@ -332,6 +339,9 @@ internal sealed class QuorumMachine
                 break;
             case QuorumRole.Follower when !_state.MayLead:
                 _state.Detach(now, Leader with { LeaderId = -1 });
+                break;
+            case QuorumRole.Unattached when IsReplacement && !_state.MayLead:
+                _state.BecomeUnattached(now);
                 break;
             default:
                 _state.BecomeProspective(now);

@@ -21,6 +21,7 @@ internal sealed class RoleState
         QuorumNode node, VoterHistory voters, QuorumTimes times, Random random, LogOutline log, PendingRequests requests, ICollection<QuorumEffect> effects)
     {
         _node = node;
+        IsReplacement = node.IsReplacement;
         _voters = voters;
         _times = times;
         _random = random;
@@ -60,10 +61,14 @@ internal sealed class RoleState
     /// Whether this node may become leader. A removed voter still may until its removal is known to be committed, because it may be the only node with the
     /// records that the others need to continue without it.
     /// </summary>
-    public bool MayLead => Voters.Contains(_node.Key)
-        || (_voters.LastChange >= _log.HighWatermark && _voters.At(_voters.LastChange).Voters.Contains(_node.Key));
+    public bool MayLead => (!IsReplacement || _voters.Current.IsDynamic)
+        && (Voters.Contains(_node.Key)
+            || (_voters.LastChange >= _log.HighWatermark && _voters.At(_voters.LastChange).Voters.Contains(_node.Key)));
 
-    public bool IsOnlyVoter => Voters.Ids.Count == 1 && Voters.Contains(_node.Key);
+    /// <inheritdoc cref="QuorumNode.IsReplacement"/>
+    public bool IsReplacement { get; set; }
+
+    public bool IsOnlyVoter => Voters.Ids.Count == 1 && Voters.Contains(_node.Key) && MayLead;
 
     private VoterSet Voters => _voters.Current.Voters;
 

@@ -10,6 +10,7 @@ using Barnabas.Raft.Voters;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Segments;
 
 namespace Barnabas.Raft.Log;
 
@@ -71,6 +72,13 @@ public sealed class MetadataLog : IDisposable
         {
             throw new RaftStorageException(
                 $"The metadata log in {Directory} starts at offset {_log.LogStartOffset}, and no snapshot holds what was before it.");
+        }
+
+        if (_log.NotedCommit > EndOffset)
+        {
+            // The records that come next are not those that the note meant.
+            Check(_log.Note(NoteKind.Committed, EndOffset));
+            LogSyncer.Beside(_disk, Directory).SyncDirectory(Directory);
         }
     }
 
@@ -237,8 +245,18 @@ public sealed class MetadataLog : IDisposable
         OffsetAndEpoch start = Start;
         IReadOnlyList<EpochEntry> epochs = _log.Epochs.Entries;
         int first = Math.Max(epochs.Count(entry => entry.StartOffset <= start.Offset) - 1, 0);
-        return new LogOutline(start, EndOffset, epochs.Skip(first).Select(entry => (entry.Epoch, entry.StartOffset)), LatestSnapshot);
+        return new LogOutline(start, EndOffset, epochs.Skip(first).Select(entry => (entry.Epoch, entry.StartOffset)), LatestSnapshot)
+        {
+            // Other software leaves no note. But no controller writes metadata before the log's first record is committed.
+            EarlierCommit = _log.NotedCommit ?? (StartOffset == 0 && Read(0, VoterSetState.Static, static _ => { }).Any() ? 1 : 0),
+        };
     }
+
+    /// <summary>The timestamp of the batch that has an offset, or null if the log lacks that offset.</summary>
+    internal long? TimestampAt(long offset) =>
+        offset >= StartOffset && offset < EndOffset && ReadReplicated(offset, 1) is [var batch, ..]
+            ? new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp
+            : null;
 
     /// <summary>Flushes everything appended, so that it survives a power failure.</summary>
     public void Flush() => Check(_log.Flush());
@@ -258,7 +276,14 @@ public sealed class MetadataLog : IDisposable
     public void AddSnapshot(OffsetAndEpoch id) => _snapshots.Add(id);
 
     /// <summary>Sets the end of the committed records. Snapshots and retention stay below it.</summary>
-    public void UpdateHighWatermark(long offset) => _log.UpdateHighWatermark(offset);
+    public void UpdateHighWatermark(long offset)
+    {
+        _log.UpdateHighWatermark(offset);
+        if (offset > (_log.NotedCommit ?? 0))
+        {
+            Check(_log.Note(NoteKind.Committed, offset));
+        }
+    }
 
     /// <summary>
     /// Deletes the oldest snapshots beyond retention but always keeps the latest, then the log below the oldest snapshot left, then segments whose
@@ -302,7 +327,8 @@ public sealed class MetadataLog : IDisposable
         _isGivenUp = !isVoter;
         return _isGivenUp
             ? "Start it again. It sets its copy of the metadata log aside, and fetches the new one."
-            : $"To let it join as a new controller, move {Directory} out of the log directories, and start it. Its partitions stay.";
+            : $"To let it join as a new controller, move {Directory} out of the log directories, "
+                + "run 'barnabas storage format' with --replace, and start the node. Its partitions stay.";
     }
 
     public void Dispose()

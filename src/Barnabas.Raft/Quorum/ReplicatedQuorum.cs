@@ -188,6 +188,12 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 _addresses.Learn(begin.LeaderId, begin.LeaderAddress);
             }
 
+            if (request is FetchRequest fetch && IsOfAnotherHistory(fetch))
+            {
+                Complete(asked, new FetchResponse(ErrorCode.None, Machine.Leader, -1) { DivergingEnd = new OffsetAndEpoch(0, 0) });
+                return;
+            }
+
             Drive((machine, now) => machine.OnRequest(now, asked, request));
         });
         return asked.Response.Task;
@@ -226,6 +232,18 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private static bool IsSavedAgain(IReadOnlyList<QuorumEffect> effects, int index) =>
         effects.Skip(index + 1).FirstOrDefault(static effect => effect is not (ChangeLeader or Consensus.FlushLog)) is SaveElection;
 
+    private bool IsOfAnotherHistory(FetchRequest fetch) =>
+        fetch.LastCommit is var (offset, timestamp) && Machine.Role == QuorumRole.Leader && fetch.Epoch == Machine.Leader.Epoch
+        && _log.TimestampAt(offset) is { } own && own != timestamp;
+
+    private SendRequest WithLastCommit(SendRequest send)
+    {
+        long offset = Machine.Log.KnownCommit - 1;
+        return send.Request is FetchRequest fetch && Machine is { Role: QuorumRole.Follower, IsMatched: false } && _log.TimestampAt(offset) is { } timestamp
+            ? send with { Request = fetch with { LastCommit = (offset, timestamp) } }
+            : send;
+    }
+
     private void RequireOnlyVoter(IReadOnlyList<int> voters)
     {
         if (voters.Any(id => id != _options.Node.Id))
@@ -239,6 +257,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private void Drive(Action<QuorumMachine, long> input)
     {
         long now = Now;
+        bool wasReplacement = Machine.IsReplacement;
         try
         {
             input(Machine, now);
@@ -248,6 +267,14 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             string advice = _log.GiveUp(Machine.Voters.Current, _options.Node.Key);
             throw new RaftStorageException($"{outdated.Message} {advice}", outdated);
         }
+        catch (ConflictingLogException conflict)
+        {
+            throw new RaftStorageException(
+                $"{conflict.Message} Most controllers seem to have lost their disks. This node stops and keeps {_log.Directory}, which may "
+                + "be the last copy of the metadata. Stop all controllers, and run 'barnabas storage recover-quorum' on a node that has kept "
+                + "its disk: see docs/operate/lost-majority.md.",
+                conflict);
+        }
 
         IReadOnlyList<QuorumEffect> effects = Machine.TakeEffects();
         for (int i = 0; i < effects.Count; i++)
@@ -256,6 +283,11 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             {
                 Execute(effects[i]);
             }
+        }
+
+        if (wasReplacement && !Machine.IsReplacement)
+        {
+            _options.OnReplaced?.Invoke();
         }
 
         Announce();
@@ -305,7 +337,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 _listener!.OnSnapshot(snapshot);
                 break;
             case SendRequest send:
-                Task sending = SendAsync(send);
+                Task sending = SendAsync(WithLastCommit(send));
                 _resignations?.Add(sending);
                 break;
             case Answer answer:

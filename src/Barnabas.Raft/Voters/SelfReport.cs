@@ -4,7 +4,7 @@ using Barnabas.Raft.Quorum;
 namespace Barnabas.Raft.Voters;
 
 /// <summary>
-/// Sends a follower's own requests to the leader: a voter reports its endpoints, and a controller with auto-join asks to become a voter. Owned by
+/// Sends a follower's own requests to the leader: a voter reports its endpoints, and a controller that is due a vote asks for it. Owned by
 /// <see cref="QuorumMachine"/>.
 /// </summary>
 internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTimes times)
@@ -12,7 +12,7 @@ internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTim
     private LeaderAndEpoch _leader;
     private bool _isReported;
     private long _nextAt;
-    private bool _joins = node.AutoJoins;
+    private bool _hasBeenVoter;
 
     /// <summary>Sends a request if one is due, instead of the next fetch.</summary>
     public bool TrySend(long now, LeaderAndEpoch leader, PendingRequests requests)
@@ -35,7 +35,12 @@ internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTim
     /// <summary>The leader needs no further report.</summary>
     public void OnReported() => _isReported = true;
 
-    public void StopJoining() => _joins = false;
+    public void OnVoter() => _hasBeenVoter = true;
+
+    /// <summary>Only auto-join brings back a voter that was removed while it ran.</summary>
+    private bool Joins(int epoch) => _hasBeenVoter
+        ? node.AutoJoins && !node.JoinsOnce
+        : node.AutoJoins || node.IsReplacement || (node.IsConfiguredVoter && QuorumRecovery.Separates(0, epoch));
 
     private QuorumRequest? Next(int epoch)
     {
@@ -48,7 +53,7 @@ internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTim
             return isDue ? new UpdateVoterRequest(epoch, node.Self) : null;
         }
 
-        return !_joins || !current.IsDynamic ? null
+        return !Joins(epoch) || !current.IsDynamic ? null
             : known is not null ? new RemoveVoterRequest(known.Key)
             : new AddVoterRequest(node.Self, AwaitsCommit: false);
     }

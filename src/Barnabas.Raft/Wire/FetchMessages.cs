@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
@@ -45,6 +46,14 @@ internal static class FetchMessages
                 },
             ],
         };
+        if (request.LastCommit is var (offset, timestamp))
+        {
+            byte[] data = new byte[2 * sizeof(long)];
+            BinaryPrimitives.WriteInt64BigEndian(data, offset);
+            BinaryPrimitives.WriteInt64BigEndian(data.AsSpan(sizeof(long)), timestamp);
+            message.UnknownTaggedFields = [new RawTaggedField(ExtensionTags.LastCommit, data)];
+        }
+
         if (version >= FirstVersionWithReplicaState)
         {
             message.ReplicaState = new() { ReplicaId = request.Replica.Id };
@@ -72,7 +81,11 @@ internal static class FetchMessages
 
         var replica = new ReplicaKey(Math.Max(message.ReplicaState.ReplicaId, message.ReplicaId), fetch.ReplicaDirectoryId);
         var logEnd = new OffsetAndEpoch(fetch.FetchOffset, fetch.LastFetchedEpoch);
-        return new FetchRequest(fetch.CurrentLeaderEpoch, replica, logEnd, fetch.HighWatermark, message.MaxWaitMs) { MaxBytes = message.MaxBytes };
+        return new FetchRequest(fetch.CurrentLeaderEpoch, replica, logEnd, fetch.HighWatermark, message.MaxWaitMs)
+        {
+            MaxBytes = message.MaxBytes,
+            LastCommit = LastCommitIn(message.UnknownTaggedFields),
+        };
     }
 
     public static Messages.FetchResponse Write(QuorumResponse response, short version)
@@ -136,6 +149,11 @@ internal static class FetchMessages
             LeaderAddress = message.NodeEndpoints.Find(node => node.NodeId == leader.LeaderId) is { } node ? new NodeAddress(node.Host, node.Port) : null,
         };
     }
+
+    private static (long, long)? LastCommitIn(List<RawTaggedField>? fields) =>
+        fields?.Find(static tagged => tagged.Tag == ExtensionTags.LastCommit) is { Data: { Length: 2 * sizeof(long) } data }
+            ? (BinaryPrimitives.ReadInt64BigEndian(data.Span), BinaryPrimitives.ReadInt64BigEndian(data.Span[sizeof(long)..]))
+            : null;
 
     /// <summary>A message has either the topic's id or, in version 12, its name.</summary>
     private static bool IsMetadata(Guid topicId, string topic) => topicId == KafkaUuid.MetadataTopicId || topic == LocalReplica.Topic;

@@ -143,7 +143,7 @@ public sealed class QuorumMachineTests
         QuorumMachine machine = Following();
         machine.OnResponse(2, 2, Requests(machine).Single().RequestId, new FetchResponse(ErrorCode.None, machine.Leader, 8));
 
-        Assert.Throws<InvalidOperationException>(() => machine.OnResponse(
+        Assert.Throws<ConflictingLogException>(() => machine.OnResponse(
             3, 2, Requests(machine).Single().RequestId, new FetchResponse(ErrorCode.None, machine.Leader, 8) { DivergingEnd = new OffsetAndEpoch(7, 3) }));
     }
 

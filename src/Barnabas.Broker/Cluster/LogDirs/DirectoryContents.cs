@@ -1,5 +1,6 @@
 using Barnabas.Raft.Formatting;
 using Barnabas.Raft.Log;
+using Barnabas.Raft.Quorum;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
@@ -23,6 +24,8 @@ internal sealed record DirectoryContents(string Path)
     public bool HasMetadataLog { get; init; }
 
     public bool HasRestoreFile { get; init; }
+
+    public bool HasReplacementMark { get; init; }
 
     /// <summary>The name of one partition's directory; null if there is none.</summary>
     public string? Partition { get; init; }
@@ -51,6 +54,7 @@ internal sealed record DirectoryContents(string Path)
             ClusterId = clusterId,
             HasMetadataLog = disk.DirectoryExists(MetadataLog.PathIn(path)),
             HasRestoreFile = files.Contains(RestoreFile),
+            HasReplacementMark = files.Contains(ReplacementMark.FileName),
             Partition = directories.Where(IsPartition).Min(StringComparer.Ordinal),
             HasOtherData = directories.Concat(files).Any(IsData),
             WasInService = files.Contains(CreationFile) || WasClosedByBroker(disk, path, files),
@@ -69,6 +73,7 @@ internal sealed record DirectoryContents(string Path)
 
     private static bool IsData(string name) => !name.StartsWith('.')
         && !name.StartsWith(StorageFormatter.BootstrapFileName, StringComparison.Ordinal)
+        && !name.StartsWith(ReplacementMark.FileName, StringComparison.Ordinal)
         && !name.StartsWith(RestoreFile, StringComparison.Ordinal)
         && !name.StartsWith(MetaProperties.FileName, StringComparison.Ordinal);
 }

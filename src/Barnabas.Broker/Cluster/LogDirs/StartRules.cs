@@ -45,6 +45,14 @@ internal static class StartRules
             return new StartDecision.Join(voters);
         }
 
+        if (facts.MetadataDirectory.HasReplacementMark)
+        {
+            return new StartDecision.Refuse(
+                $"Node {configuration.NodeId} replaces the only controller, so no quorum is left to join. Copy {LogName} from a stopped broker to "
+                + $"{facts.MetadataDirectory.Path}, and run 'barnabas storage recover-quorum': see docs/operate/lost-majority.md. Without such a "
+                + "broker, restore the backup.");
+        }
+
         return (WhyNoNewCluster(facts) ?? WhyUnknown(facts)) is { } reason ? new StartDecision.Refuse(reason) : new StartDecision.Create(voters);
     }
 
@@ -111,7 +119,7 @@ internal static class StartRules
         return !facts.IsFormatted && facts.Directories.FirstOrDefault(static directory => directory.ClusterId is not null) is { } formatted
             ? $"{metadata.Path} should hold the cluster's metadata but is empty, while {formatted.Path} belongs to cluster {formatted.ClusterId}. Is its disk "
                 + "mounted, and was metadata.log.dir or the order of log.dirs changed? If the disk was replaced and other nodes have the metadata, run "
-                + "kafka-storage.sh format with --ignore-formatted."
+                + "'barnabas storage format' with --ignore-formatted --replace."
             : null;
 
         // The decision to create a cluster is recorded before formatting, so an interrupted first start leaves a blank log.

@@ -63,7 +63,14 @@ internal sealed partial class QuorumMember : IAsyncDisposable
             Contacts = [.. contacts.Keys.Order()],
             AutoJoins = configuration is { IsController: true, JoinsQuorum: true },
             JoinsOnce = options.HasManagedQuorum,
+            IsReplacement = configuration.IsController && ReplacementMark.IsIn(log.Storage.Disk, log.LogDirectory),
+            IsConfiguredVoter = configuration.IsController && configuration.QuorumVoters.Any(voter => voter.Id == identity.NodeId),
         };
+        if (node.IsReplacement)
+        {
+            LogReplacing(logger);
+        }
+
         _network = new QuorumNetwork(_quorumLinks, self, _reachability);
         Quorum = new ReplicatedQuorum(
             new()
@@ -76,6 +83,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
                 Threads = options.Threads,
                 Random = new Random(random.Next()),
                 Times = configuration.QuorumTimes,
+                OnReplaced = () => ReplacementMark.Remove(log.Storage.Disk, log.LogDirectory),
                 OnSeveralVoters = configuration is { IsBroker: true, QuorumVoters.Count: 0 } && !options.HasManagedQuorum
                     ? () => _threads.Post(() => WarnIfAlone(configuration, logger))
                     : null,
@@ -168,6 +176,12 @@ internal sealed partial class QuorumMember : IAsyncDisposable
         int leader = Quorum.Leader.LeaderId;
         return (leader, Quorum.AddressOf(leader));
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "This node replaces a lost controller, and votes once it has copied the metadata from the active controller. If most "
+            + "controllers have lost their disks, none becomes active until you run 'barnabas storage recover-quorum' on a survivor")]
+    private static partial void LogReplacing(ILogger logger);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

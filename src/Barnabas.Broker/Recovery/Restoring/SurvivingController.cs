@@ -39,7 +39,10 @@ internal sealed class SurvivingController : IDisposable
         }));
         VoterHistory history = log.ReadVoters(configured, snapshot);
         Others = history.Current.Voters.Without(self.Id).Voters;
-        IsOnlyVoter = Others.Count == 0 && history.Current.Voters.Contains(self.Key);
+
+        // A replacement has only a copy of a broker's log, which may be outdated.
+        bool isCopy = !history.Current.IsDynamic && ReplacementMark.IsIn(storage.Disk, LogDirectory.FullPath(node.MetadataLogDir));
+        IsOnlyVoter = Others.Count == 0 && history.Current.Voters.Contains(self.Key) && !isCopy;
     }
 
     /// <summary>Everything in the log, committed or not: the node cannot know which records the others have confirmed.</summary>
@@ -62,7 +65,8 @@ internal sealed class SurvivingController : IDisposable
         if (QuorumEndpoints.OfSelf(node) is not [_, ..] endpoints)
         {
             throw new RestoreException(
-                $"Node {node.NodeId} is no controller. Choose one that is. If none is left, give this broker the role and a controller listener.");
+                $"Node {node.NodeId} is no controller. Choose one that is. If none is left, copy this broker's metadata "
+                + "to a new controller: see docs/operate/lost-majority.md.");
         }
 
         if (MetaProperties.Read(storage.Disk, directory) is not { } identity

@@ -1,0 +1,89 @@
+using Barnabas.Raft.Quorum;
+using Barnabas.Raft.Voters;
+
+namespace Barnabas.Simulation;
+
+/// <summary>
+/// The last act of a run: the power fails, and some voters return with empty disks. A minority has to take its votes back
+/// by itself. A majority must cost the survivors no committed record, whether it was formatted with --replace or not.
+/// </summary>
+internal sealed class ReplacedControllers(Cluster cluster, Random random)
+{
+    private const long MaxWait = 120_000;
+    private const long Observation = 15_000;
+
+    public void Run()
+    {
+        cluster.HealAll(cluster.Nodes);
+        RunFor(Observation);
+        long committed = cluster.Ledger.EndOffset;
+        VoterState voters = cluster.Ledger.VotersAt(committed);
+        SimulatedNode[] voting = [.. voters.Voters.Ids.Select(id => cluster.Nodes[id])];
+        if (!voting.All(static node => node.IsCurrentVoter) || cluster.Nodes.Any(node => node.HighWatermark != committed || node.Disk.EndOffset != committed))
+        {
+            // The chaos has left a voter without its disk, or a change unfinished.
+            return;
+        }
+
+        SimulatedNode[] lost = [.. voting.OrderBy(_ => random.Next()).Take(random.Next(2) == 0 ? 1 : 1 + random.Next(voting.Length))];
+        SimulatedNode[] survivors = [.. cluster.Nodes.Except(lost)];
+        var end = voting[0].Disk.End;
+        Array.ForEach(survivors, static node => node.Crash());
+        if (lost.Length > voting.Length / 2 && random.Next(2) == 0)
+        {
+            FoundAgain(lost, VoterSet.Of(voters.Voters.Ids));
+        }
+        else
+        {
+            foreach (SimulatedNode node in lost)
+            {
+                node.ReplaceDisk(VoterSet.Of(voters.Voters.Ids));
+                node.Disk.IsReplacement = true;
+            }
+        }
+
+        cluster.HealAll(cluster.Nodes);
+        if (2 * lost.Length < voting.Length)
+        {
+            RunUntil("a replacement does not vote", () => lost.All(static node => node.IsCurrentVoter && !node.Disk.IsReplacement));
+            return;
+        }
+
+        RunFor(Observation);
+        if (Array.Find(survivors, node => node.Disk.End != end) is { } changed)
+        {
+            throw new InvariantException($"without a majority, the log of node {changed.Id} has changed from {end} to {changed.Disk.End}");
+        }
+    }
+
+    /// <summary>The new cluster gets later epochs, as after some restarts, so that the survivors follow it.</summary>
+    private void FoundAgain(SimulatedNode[] founders, VoterSet configured)
+    {
+        int epoch = 100 + cluster.Nodes.Max(static node => node.Disk.Election?.LeaderEpoch ?? 0);
+        var ledger = new Ledger(cluster.Nodes, new VoterState(0, configured), 0, ReplayedState.Empty);
+        foreach (SimulatedNode node in founders)
+        {
+            node.ReplaceDisk(configured);
+            node.Disk.Save(new QuorumState(-1, epoch, -1, Guid.Empty, configured.Ids));
+            node.SecondLedger = ledger;
+        }
+
+        cluster.HealAll(founders);
+        RunUntil("the founders elect nobody", () => founders.All(static node => node.HighWatermark > 0));
+    }
+
+    private void RunFor(long ms) => cluster.Events.RunUntil(cluster.Events.Now + ms);
+
+    private void RunUntil(string failure, Func<bool> isDone)
+    {
+        for (long waited = 0; !isDone(); waited += 1000)
+        {
+            if (waited >= MaxWait)
+            {
+                throw new InvariantException($"{failure}; {string.Join("; ", cluster.Nodes.Select(node => $"node {node.Id} {node.State}"))}");
+            }
+
+            RunFor(1000);
+        }
+    }
+}
