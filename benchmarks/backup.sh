@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures what the backup costs three nodes, and how a restore compares with its store. Prints the tables of benchmarks/details.md.
 # Needs Linux, SeaweedFS (./test.sh --all --install), Python, curl, script and GNU time.
-# Usage: benchmarks/backup.sh [load] [restore]     (both)
+# Usage: benchmarks/backup.sh [load] [history] [restore]     (all)
 # BROKER and CLIENT_LOAD name finished executables of Barnabas and Barnabas.ClientLoad; with both, nothing is built. WARM_UP is the seconds of load before
 # each measurement (40), INTERVAL the seconds of the backup's interval and of each measurement (60), SMALL the MiB of the smaller restore (200), RATE the
 # records a second (2000), and PORT the first of 20 ports (24900).
@@ -10,8 +10,8 @@ broker=${BROKER:+$(realpath -s "$BROKER")}
 client_load=${CLIENT_LOAD:+$(realpath -s "$CLIENT_LOAD")}
 cd "$(dirname "$0")/.."
 . benchmarks/brokers.sh
-[ $# -gt 0 ] || set -- load restore
-for part in "$@"; do [[ $part == load || $part == restore ]] || fail "$part is neither load nor restore."; done
+[ $# -gt 0 ] || set -- load history restore
+for part in "$@"; do [[ $part == load || $part == history || $part == restore ]] || fail "$part is not load, history or restore."; done
 PATH=$PWD/artifacts/conda/seaweedfs/bin:$PATH
 for program in weed python3 curl script /usr/bin/time; do command -v $program >/dev/null || fail "There is no $program."; done
 [[ $broker && $client_load ]] || build Barnabas.ClientLoad
@@ -99,6 +99,47 @@ measure_load() {
     awk -v to="$ended" -v seconds="$interval" '
         $1 > to - seconds && $1 <= to { count[$2] += 60 / seconds }
         END { printf "| requests a minute, of each broker | | %.0f, %.0f, %.0f | | under 30 |\n\n", count[1], count[2], count[3] }' "$work/requests"
+}
+
+# bytes_in DIRECTORY FIND-TESTS...
+bytes_in() { find "$1" -ignore_readdir_race -type f "${@:2}" -printf '%s\n' | awk '{ sum += $1 } END { print sum + 0 }'; }
+
+# start_on_directory NAME SETTINGS...: a node whose store is the directory NAME.store, and which has the topic records.
+start_on_directory() {
+    mkdir "$work/$1.store"
+    start_single "$1" "$broker" "$port" "barnabas.remote.storage.url=$work/$1.store" "${@:2}"
+    "$broker" topics create records --bootstrap-server "127.0.0.1:$port" >/dev/null
+}
+
+# produce RECORDS RATE SETTINGS...
+produce() {
+    "$broker" producer-perf-test --topic records --num-records "$1" --throughput "$2" --record-size 1024 \
+        --producer-props "bootstrap.servers=127.0.0.1:$port" "${@:3}" >/dev/null
+}
+
+measure_history() {
+    local backup=barnabas.remote.storage.backup rate=500 seconds=48
+    echo "| | measured | aim |"
+    echo "|---|---|---|"
+    start_on_directory idle num.partitions=3000 $backup.interval.ms=500
+    produce 30000 -1 batch.size=0
+    until_true "the backup" is_saved idle 30000
+
+    # A day's history has about 110 points, and this one at least 60.
+    sleep 40
+    kill_nodes idle
+    local point
+    point=$(find "$work/idle.store" -name '*.point' -printf '%f\n' | sort -n | tail -n 1)
+    echo "| a round with 3,000 idle partitions | $(($(bytes_in "$work/idle.store" \( -name "$point" -o -name points.json -o -path '*/heartbeats/*' \)) / 1000)) kB | under 60 kB |"
+
+    # As by default, the history lasts for 24 sweeps.
+    start_on_directory busy num.partitions=3 $backup.interval.ms=1000 barnabas.remote.storage.sweep.interval.ms=2000 $backup.history.ms=${seconds}000 \
+        log.retention.ms=${seconds}000 log.roll.ms=2000 log.retention.check.interval.ms=1000 log.initial.task.delay.ms=0
+    produce $((3 * seconds * rate)) $rate
+    kill_nodes busy
+    awk -v stored="$(bytes_in "$work/busy.store")" -v live="$(bytes_in "$work/busy" -path '*/records-*.log')" -v written=$((seconds * rate * 1024)) '
+        BEGIN { printf "| the store, with %.0f MB live and %.0f MB written during the history | %.0f MB | at most %.0f MB |\n\n",
+            live / 1e6, written / 1e6, stored / 1e6, (1.5 * live + written) / 1e6 }'
 }
 
 # is_saved NAME RECORDS

@@ -137,6 +137,10 @@ internal sealed class BrokerParts
             parts.Add(new BackupPart(
                 node, metadata, remote.Tier, points, replication.Partitions, groups.Coordinator.AskAsync, shares!.Coordinator.AskAsync, context.Threads));
         }
+        else if (isKRaft && isBroker)
+        {
+            BackupLog.Absent(node.Logging.CreateLogger<BackupPart>());
+        }
 
         if (node.Configuration.ZooKeeper.Endpoint is { } address)
         {

@@ -16,7 +16,7 @@ internal sealed partial record RestoreAs(string ClusterId, IReadOnlyList<string>
         return Syntax().IsMatch(text)
             ? new RestoreAs(words[0], words[1..])
             : throw new BrokerStartException(
-                "The value for a restore must be a new cluster id, followed at most by --point, --from and --accept-loss.");
+                "The value for a restore must be a new cluster id, followed at most by --at, --point, --from and --accept-loss.");
     }
 
     /// <summary>
@@ -30,6 +30,6 @@ internal sealed partial record RestoreAs(string ClusterId, IReadOnlyList<string>
             + "would start an empty cluster. Stop all nodes, empty their volumes, and restore as a new id from barnabas storage random-uuid.",
     };
 
-    [GeneratedRegex(@"^\S+( +(--(point|from)[ =]\S+|--accept-loss))*\z")]
+    [GeneratedRegex(@"^\S+( +(--(at|point|from)[ =]\S+|--accept-loss))*\z")]
     private static partial Regex Syntax();
 }

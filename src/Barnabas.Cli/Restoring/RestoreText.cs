@@ -1,4 +1,5 @@
 using Barnabas.Broker.Restoring;
+using Barnabas.Metadata.Balancing;
 using Barnabas.Tools.Presenting;
 using static Barnabas.Broker.Restoring.RestoreWords;
 
@@ -20,7 +21,12 @@ internal static class RestoreText
 
         RestoreReport report = plan.Report;
         string age = plan.BackedUpAtMs < 0 ? "" : $", {Math.Max(0, plan.MadeAtMs - plan.BackedUpAtMs) / 1000} s ago";
-        string scope = report.IsConsistent ? "It is consistent, and all that came later is lost." : "Its records may be much older.";
+        string scope = report switch
+        {
+            { IsConsistent: true } => "It is consistent, and all that came later is lost.",
+            { IsUsable: true } => "Only the offline partitions that are named below are older.",
+            _ => "Its records may be much older.",
+        };
         results.Tell($"The backup of cluster {plan.OldClusterId} is from {Time(plan.BackedUpAtMs)}{age}. {scope}");
         results.Show(Partitions(report.Partitions), writer => WriteEach(writer, report.Partitions.Select(Describe)));
         Show(results, report.Aborted);
@@ -30,6 +36,25 @@ internal static class RestoreText
         }
 
         results.Tell([Summary(plan), .. Warnings(report), .. refusals.Select(static reason => $"A restore would stop: {reason}")]);
+    }
+
+    /// <summary>Shows the age and the size of a backup. Nothing is being restored, so the text does not speak of losses.</summary>
+    public static void ShowChecked(Presenter results, RestorePlan plan, BackupCheck check)
+    {
+        if (results.Form == OutputForm.Json)
+        {
+            Listing all = Everything(plan, []);
+            var sized = new Listing(all.Title, [.. all.Columns, "Backup Bytes", "Tiered Bytes"]);
+            results.Show(sized.Add([.. all.Rows[0], check.BackupBytes, check.TieredBytes]), static _ => { });
+            return;
+        }
+
+        string age = plan.BackedUpAtMs < 0 ? "unknown" : $"{Math.Max(0, plan.MadeAtMs - plan.BackedUpAtMs) / 1000} s";
+        results.Tell(
+            $"Age: {age}. The backup of cluster {plan.OldClusterId} is from {Time(plan.BackedUpAtMs)}.",
+            $"Size: {BalanceText.Size(check.BackupBytes)} with the history, and {BalanceText.Size(check.TieredBytes)} of tiered segments.",
+            Summary(plan));
+        results.Tell(plan.Report.Warnings);
     }
 
     public static void Show(Presenter results, TopicCopy copy)

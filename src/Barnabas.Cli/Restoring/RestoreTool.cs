@@ -7,6 +7,7 @@ using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
 using Barnabas.Client.Administration;
 using Barnabas.Metadata.Features;
+using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 using Barnabas.Raft;
@@ -15,6 +16,7 @@ using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Threading;
 using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Groups;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
@@ -25,19 +27,21 @@ internal sealed class RestoreTool : Tool
     internal override string Name => "restore";
 
     internal override string Summary =>
-        "Checks the backup in the remote store, or brings back a deleted topic or, node by node, a lost cluster.";
+        "Checks the backup in the remote store, or restores a topic or, node by node, a cluster, also to an earlier time.";
 
     internal override string[] Examples =>
     [
         "--config config/server.properties --verify --bootstrap-server localhost:9092",
         "--config config/server.properties --topic orders --bootstrap-server localhost:9092",
+        "--config config/server.properties --list",
+        "--config config/server.properties --topic orders --at 2h --as orders-before --bootstrap-server localhost:9092",
         "--config config/server.properties --dry-run",
         "--config config/server.properties --cluster-id tUhPDcXgTYqq51kyxS8Cjg",
     ];
 
     internal override IEnumerable<Option> Options =>
     [
-        Config, Container, ClusterId, DryRun, Verify, Deep, Force, Brokers, From, Point, AcceptLoss,
+        Config, Container, ClusterId, DryRun, List, Verify, Deep, Force, Brokers, From, RehearseFrom, At, Point, AcceptLoss,
         .. Cluster.Quorums, Cluster.AddScram, .. OneTopic.Options, .. Connection.All,
     ];
 
@@ -66,6 +70,14 @@ internal sealed class RestoreTool : Tool
     private Option<string?> From { get; } =
         Flags.Text("--from", "backup", "The id of the backup (default: that of the cluster that owns the store).");
 
+    private Option<bool> List { get; } = Flags.Switch("--list", "Shows the times that can be restored, and the deleted topics.");
+
+    private Option<string?> RehearseFrom { get; } = Flags.Text(
+        "--rehearse-from", "file", "Only reads the backup, from the store that this configuration names. The node's own store must be empty.");
+
+    private Option<string?> At { get; } = Flags.Text(
+        "--at", "time", "The newest consistent restore point at or before a time such as 2026-01-31T12:00 (UTC), or a while ago such as 2h.");
+
     private Option<string?> Point { get; } = Flags.Text(
         "--point", "number|latest", "The restore point (default: the newest consistent one). With latest, transactions may be partial.");
 
@@ -93,6 +105,7 @@ internal sealed class RestoreTool : Tool
             From = BackupOf(run.Get(From)),
             Brokers = BrokersOf(run.Get(Brokers)),
             Point = run.Get(Point),
+            AtMs = TimeOf(run),
             AcceptsLoss = run.Has(AcceptLoss),
             IsForced = run.Has(Force),
             IsDryRun = run.Has(DryRun),
@@ -122,10 +135,10 @@ internal sealed class RestoreTool : Tool
         }
     }
 
-    internal static IObjectStore Open(StoreAddress address, TimeProvider time) =>
-        ObjectStoreFactory.Open(address, new StoreContext(Threads.System, time) { ExpectsObjects = static () => true });
+    internal static IObjectStore Open(StoreAddress address, TimeProvider time, bool mayBeEmpty = false) =>
+        ObjectStoreFactory.Open(address, new StoreContext(Threads.System, time) { ExpectsObjects = () => !mayBeEmpty });
 
-    private static StoreAddress AddressOf(BrokerConfiguration node)
+    private static StoreAddress AddressOf(BrokerConfiguration node, bool isOfRehearsal = false)
     {
         if (node.ZooKeeper.IsMode || node.ZooKeeper.IsMigrating)
         {
@@ -134,9 +147,10 @@ internal sealed class RestoreTool : Tool
         }
 
         var settings = RemoteStoreSettings.Read(node);
+        string place = isOfRehearsal ? "to an empty bucket, prefix or directory for the rehearsal" : "as in the old cluster";
         return settings.Address ?? throw new ToolException(settings.Unsupported is { } reason
             ? $"The store cannot be read: {reason}."
-            : $"The configuration names no store. Set {TieredStorageConfigs.RemoteStorageUrl.Name} as in the old cluster.");
+            : $"The configuration names no store. Set {TieredStorageConfigs.RemoteStorageUrl.Name} {place}.");
     }
 
     private static BrokerConfiguration OfContainer(string? file)
@@ -171,10 +185,16 @@ internal sealed class RestoreTool : Tool
 
     private async Task<int> RestoreAsync(Invocation run, RestoreRequest request)
     {
-        BrokerConfiguration node = request.Node;
-        StoreAddress address = AddressOf(node);
-        using IObjectStore store = Open(address, run.Context.Time);
+        StoreAddress address = AddressOf(request.Node, isOfRehearsal: run.Has(RehearseFrom));
+        using IObjectStore store = Open(address, run.Context.Time, mayBeEmpty: run.Has(RehearseFrom));
         var segments = new RemoteSegments(store, address.KeyPrefix);
+        if (run.Has(List))
+        {
+            PointHistory history = await PointHistory.RequireAsync(store, request.From, run.Cancellation).ConfigureAwait(false);
+            await HistoryText.ShowAsync(run, history).ConfigureAwait(false);
+            return 0;
+        }
+
         if (run.Has(OneTopic.Topic))
         {
             return await OneTopic.RunAsync(run, Connection, segments, request).ConfigureAwait(false);
@@ -188,26 +208,43 @@ internal sealed class RestoreTool : Tool
         };
         if (run.Has(Verify))
         {
-            return Conclude(await VerifyAsync(run, segments, request, context).ConfigureAwait(false));
+            run.Results.Tell($"Verdict: {await VerifyAsync(run, segments, request, context).ConfigureAwait(false)}");
+            return 0;
         }
 
+        run.Results.Tell(await RestoreNodeAsync(run, segments, request, context).ConfigureAwait(false));
+        return 0;
+    }
+
+    /// <summary>Returns the conclusion.</summary>
+    private async Task<string> RestoreNodeAsync(Invocation run, RemoteSegments segments, RestoreRequest request, RestoreContext context)
+    {
+        BrokerConfiguration node = request.Node;
+        StoreAddress? address = run.Get(RehearseFrom) is { } file ? AddressOf(NodeConfiguration.Load(file)) : null;
+        using IObjectStore? original = address is null ? null : Open(address, run.Context.Time);
+        var users = Cluster.Credentials(run, MetadataVersion.Latest).Select(static record => (UserScramCredentialRecord)record.Message);
+        request = request with
+        {
+            Original = original is null ? null : new RemoteSegments(original, address!.KeyPrefix),
+            AddedMechanisms = HasMetadata(run, node) ? [.. users.Select(static user => user.Mechanism)] : null,
+        };
         var restore = new NodeRestore(segments, request, context, run.Cancellation);
         if (request.IsDryRun)
         {
             var (provisional, refusals) = await restore.DryRunAsync().ConfigureAwait(false);
             RestoreText.Show(run.Results, provisional, refusals);
-            return Conclude("This was a dry run, so nothing has changed.");
+            return "This was a dry run, so nothing has changed.";
         }
 
         RestorePlan plan = await restore.RunAsync(version => QuorumOf(run, node, version)).ConfigureAwait(false);
         RestoreText.Show(run.Results, plan, []);
-        return Conclude($"Node {node.NodeId} is restored for cluster {plan.Cluster.ClusterId}. Start it when all nodes are.");
-
-        int Conclude(string line)
+        string id = plan.Cluster.ClusterId;
+        if (!plan.IsRehearsal && run.Get(Config) is { } own && InitFolder.AfterRestore(own, node.NodeId, id) is { } note)
         {
-            run.Results.Tell(line);
-            return 0;
+            run.Results.Tell(note);
         }
+
+        return $"Node {node.NodeId} is restored for cluster {id}. Start it when all nodes are.";
     }
 
     /// <summary>Returns the conclusion. Only a flag names the cluster, since a default one may have nothing to do with this store.</summary>
@@ -219,7 +256,7 @@ internal sealed class RestoreTool : Tool
             DescribeClusterAsync = admin is null ? null : () => LiveClusterReader.ReadAsync(admin, run.Cancellation),
         };
         var (plan, shortfalls) = await check.RunAsync(run.Has(Deep)).ConfigureAwait(false);
-        RestoreText.Show(run.Results, plan, []);
+        RestoreText.ShowChecked(run.Results, plan, check);
         if (shortfalls.Count > 0)
         {
             throw new ToolException(["A restore would fail or fall short.", .. shortfalls]);
@@ -233,6 +270,17 @@ internal sealed class RestoreTool : Tool
     /// <summary>Refuses flags that the task would ignore, so that a forgotten one never restores the whole cluster.</summary>
     private string? ClusterIdOf(Invocation run)
     {
+        if (run.Has(List))
+        {
+            run.Refuse("--list", [ClusterId, Force, Brokers, Verify, Deep, RehearseFrom, At, Point, AcceptLoss, .. OneTopic.Options]);
+            return null;
+        }
+
+        if (run.Has(RehearseFrom))
+        {
+            run.Refuse("--rehearse-from", [Force, Verify, .. OneTopic.Options]);
+        }
+
         if (run.Has(OneTopic.Topic))
         {
             run.Refuse("--topic", ClusterId, Force, Brokers, Verify, Deep);
@@ -241,7 +289,7 @@ internal sealed class RestoreTool : Tool
 
         if (run.Has(Verify))
         {
-            run.Refuse("--verify", [ClusterId, Force, Point, AcceptLoss, .. OneTopic.Options]);
+            run.Refuse("--verify", [ClusterId, Force, At, Point, AcceptLoss, .. OneTopic.Options]);
             return null;
         }
 
@@ -249,8 +297,20 @@ internal sealed class RestoreTool : Tool
         return run.Has(DryRun) ? run.Get(ClusterId) : run.Require(ClusterId);
     }
 
+    private long? TimeOf(Invocation run)
+    {
+        if (run.Get(At) is not { } text)
+        {
+            return null;
+        }
+
+        run.Refuse(At.Name, Point);
+        return text == "start" ? PointHistory.Start : TimeArguments.Past(At.Name, text, run.Context.NowMs, "start");
+    }
+
+    private bool HasMetadata(Invocation run, BrokerConfiguration node) =>
+        node.IsController && (node.QuorumVoters.Count > 0 || !run.Has(Cluster.NoInitialControllers));
+
     private FirstQuorum QuorumOf(Invocation run, BrokerConfiguration node, MetadataVersion version) =>
-        new(HasMetadata: node.IsController && (node.QuorumVoters.Count > 0 || !run.Has(Cluster.NoInitialControllers)),
-            Cluster.VotersOf(run, node),
-            Cluster.Credentials(run, version));
+        new(HasMetadata(run, node), Cluster.VotersOf(run, node), Cluster.Credentials(run, version));
 }

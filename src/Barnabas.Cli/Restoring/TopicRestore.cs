@@ -46,8 +46,10 @@ internal sealed class TopicRestore
         Guid? liveId = admin is null ? null : await IdOfAsync(admin, saved, run.Cancellation).ConfigureAwait(false);
         TopicCopy copy = await TopicCopy.FindAsync(segments, request, saved, liveId, run.Cancellation).ConfigureAwait(false);
         RestoreText.Show(run.Results, copy);
+        TopicGroups groups = await copy.ReadGroupsAsync().ConfigureAwait(false);
         if (admin is null)
         {
+            GroupRestore.Preview(run, groups);
             run.Results.Tell("This was a dry run, so nothing has changed.");
             return 0;
         }
@@ -71,6 +73,7 @@ internal sealed class TopicRestore
         try
         {
             await CopyAsync(run, admin, appender, copy, name).ConfigureAwait(false);
+            await new GroupRestore(run, admin, name).RunAsync(groups).ConfigureAwait(false);
             await ApplySettingsAsync(admin, topic, run.Cancellation).ConfigureAwait(false);
         }
         catch
@@ -81,12 +84,12 @@ internal sealed class TopicRestore
 
         await appender.WaitUntilReleasedAsync().ConfigureAwait(false);
         RestoreText.Show(run.Results, copy.Undecided);
-        run.Results.Tell($"Copied {Count(appender.Records, "record")} into {name}, at their old offsets. No group has a position there.");
-        run.Results.Tell("The offsets after the point will be used again, so reset any later ones that applications store elsewhere.");
+        run.Results.Tell($"Copied {Count(appender.Records, "record")} into {name}, at their old offsets.");
+        run.Results.Tell("The offsets after the restore point will be used again, so reset any later ones that applications store elsewhere.");
         string before = copy.Topic.Settings.GetValueOrDefault(RetentionMs) ?? $"{copy.Point.Cluster.DefaultRetention?.Ms}";
-        if (before != "-1")
+        if (before != "-1" && topic.Settings.GetValueOrDefault("cleanup.policy") != "compact")
         {
-            run.Results.Tell($"Its {RetentionMs} is -1, because the records have aged since the deletion. It was {before}: set it again.");
+            run.Results.Tell($"The topic has {RetentionMs}=-1, so that the restored records do not expire at once. It was {before}: set it again.");
         }
 
         return 0;

@@ -53,6 +53,9 @@ internal sealed class ClusterDirectory(string root)
         files.Add(AuthorityFolder, TokenName, $"{plan.MetricsToken}\n");
     }
 
+    /// <summary>A restored cluster has a new id.</summary>
+    public void SetId(string clusterId) => File.WriteAllText(Path.Combine(AuthorityFolder, IdName), $"{clusterId}\n");
+
     public void AddHost(NewFiles files, ClusterPlan plan, int node) => files.Add(AuthorityFolder, HostName(node), $"{plan.HostOf(node)}\n");
 
     /// <summary>The <paramref name="users"/> count only if this node becomes the cluster's first active controller.</summary>

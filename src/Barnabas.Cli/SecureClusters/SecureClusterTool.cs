@@ -18,7 +18,7 @@ internal abstract class SecureClusterTool(ClusterTool cluster) : Tool
     };
 
     public static IEnumerable<Tool> All(ClusterTool cluster) =>
-        [new InitClusterTool(cluster), new AddNodeTool(cluster), new RenewCertificatesTool(cluster)];
+        [new InitClusterTool(cluster), new AddNodeTool(cluster), new RenewCertificatesTool(cluster), new SetIdTool(cluster)];
 
     internal sealed override Task<int> RunAsync(Invocation run)
     {

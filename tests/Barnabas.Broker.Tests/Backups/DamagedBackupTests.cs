@@ -76,7 +76,8 @@ public sealed class DamagedBackupTests
 
     private static async Task<TieredSite> StartWithDeletedTopicAsync()
     {
-        TieredSite site = await SavingSite.StartAsync(settings: "barnabas.remote.storage.sweep.interval.ms=100");
+        TieredSite site = await SavingSite.StartAsync(
+            settings: ["barnabas.remote.storage.sweep.interval.ms=100", "barnabas.remote.storage.backup.history.ms=0"]);
         await site.CreateTopicAsync("orders");
         await site.ProduceAsync("orders", 4);
         await site.UntilLocalStartAsync("orders", 3);

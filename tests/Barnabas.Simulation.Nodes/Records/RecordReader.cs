@@ -106,7 +106,7 @@ internal sealed class RecordReader(World world, Client client, TopicPlan topic, 
     }
 
     /// <summary>Returns the offset after the batches, or null if there are none.</summary>
-    private static long? Add(ReadOnlyMemory<byte> batches, SortedDictionary<long, int> records)
+    public static long? Add(ReadOnlyMemory<byte> batches, SortedDictionary<long, int> records)
     {
         long? next = null;
         while (!batches.IsEmpty)

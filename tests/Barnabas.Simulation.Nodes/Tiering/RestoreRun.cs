@@ -14,6 +14,7 @@ namespace Barnabas.Simulation.Nodes.Tiering;
 /// <summary>
 /// Three whole nodes back up their topics, and lose all disks at any step of the chaos, or after it. Three others are restored
 /// from the store, at times while the first still run. They must have all that was acknowledged before the point.
+/// The <see cref="PointAuditor"/> checks the other points of the history.
 /// </summary>
 internal sealed class RestoreRun
 {
@@ -40,6 +41,9 @@ internal sealed class RestoreRun
     private readonly Dictionary<Attempt, long> _commitsAtMs = [];
     private TimeSpan _markerDelay;
 
+    /// <summary>The points before it may lack some of the topics.</summary>
+    private long _firstRound;
+
     private RestoreRun(int seed, TextWriter? log, FeatureDraw draw)
     {
         _random = new Random(seed);
@@ -50,7 +54,11 @@ internal sealed class RestoreRun
         TieringRun.Configure(_settings.Properties, _random);
         _settings.Properties["barnabas.remote.storage.backup.interval.ms"] = $"{Interval.TotalMilliseconds}";
         _settings.Properties["barnabas.remote.storage.sweep.interval.ms"] = "6000";
-        TopicPlan[] written = [.. TopicPlan.OfWriters(_settings, _random), new TopicPlan("tiered") { LocalRetentionMs = _random.Next(2000) }];
+        _settings.Properties["barnabas.remote.storage.backup.history.ms"] = $"{_random.Next(3000, 16_000)}";
+        _settings.Properties["barnabas.remote.storage.backup.deleted.retention.ms"] = "20000";
+        var tiered = new TopicPlan("tiered") { LocalRetentionMs = _random.Next(2000) };
+        tiered = _settings.Has(Features.Retention) ? tiered with { IsTrimmed = true, RetentionMs = _random.Next(4000, 12_000) } : tiered;
+        TopicPlan[] written = [.. TopicPlan.OfWriters(_settings, _random), tiered];
         TopicPlan[] topics = [.. written, .. TopicPlan.OfCoordinators(_settings)];
         _world.Trace.Line(0, "world", $"seed {seed}, {_settings}, {string.Join<TopicPlan>(", ", written)}");
         _ledger = new Ledger(_world, _settings.Home, topics);
@@ -71,6 +79,10 @@ internal sealed class RestoreRun
         _transactions.Start();
         _observer.Start(ObserveAsync);
         AwaitPoint();
+        _firstRound = List()?.LastUsable?.Round ?? 0;
+        var auditing = new Process(_world, 97, "auditor", new Random(_random.Next()));
+        PointAuditor auditor = NewAuditor(auditing);
+        auditor.Start();
         _operator.Start();
         _store.Start();
         _machines.PlanFault();
@@ -91,17 +103,40 @@ internal sealed class RestoreRun
         }
 
         _store.Heal();
+        auditor.Finish(Recovery);
+        auditing.End();
         if (mistake == TieringMistake.ForgottenCommits)
         {
             ForgetCommits();
         }
 
-        var (plan, disks) = Restore();
+        var (plan, disks) = Restore(ChooseTime(isEarlier: seed % 4 >= 2));
         _machines.Destroy();
         string? failure = plan is null ? null : Check(plan, disks);
         string work = $"{plan?.Report.Partitions.Sum(static one => one.End - one.Start)} offsets restored, "
-            + $"{plan?.Logs.Count(static log => log.Packed?.Commits is not null)} logs with open commits";
+            + $"{plan?.Logs.Count(static log => log.Packed?.Commits is not null)} logs with open commits, "
+            + $"{auditor.Restored} points read, {auditor.Expired} expired meanwhile";
         return new Outcome(seed, _world.Trace.Hash, work, _settings.Features, _world.Failure ?? _transactions.Failure ?? failure);
+    }
+
+    private PointAuditor NewAuditor(Process process)
+    {
+        var segments = new RemoteSegments(new ProcessStore(_store.Store, process));
+        var request = new RestoreRequest(new NodeConfiguration(_settings, 1).Create(isMigrated: false), ClusterId: null);
+        return new PointAuditor(_world, _observer, segments, request, _writers, () => List()!);
+    }
+
+    /// <summary>Returns null for the default point. The checks need one without offline partitions.</summary>
+    private long? ChooseTime(bool isEarlier)
+    {
+        if (List() is not { LastUsable: { } usable } list || (!isEarlier && usable.Grade == PointGrade.Consistent))
+        {
+            return null;
+        }
+
+        KeptPoint[] points = [.. list.Points.Where(static point => point is { IsWhole: true, Grade: PointGrade.Consistent })];
+        points = [.. points.Where(point => point.Round >= _firstRound)];
+        return points[isEarlier ? _random.Next(points.Length) : ^1].TimeMs;
     }
 
     private async Task ObserveAsync()
@@ -182,7 +217,7 @@ internal sealed class RestoreRun
     private void ForgetCommits() =>
         _store.Store[ListKey()!] = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(_store.Store[ListKey()!]!).Replace("\"commits\"", "\"other\""));
 
-    private (RestorePlan? Plan, PowerCutDisk[] Disks) Restore()
+    private (RestorePlan? Plan, PowerCutDisk[] Disks) Restore(long? atMs)
     {
         var process = new Process(_world, 98, "restore", new Random(_random.Next()));
         var time = new SimulatedTime(process);
@@ -199,7 +234,7 @@ internal sealed class RestoreRun
                 Threads = new DiskThreads(process, "disk", static () => 1),
             };
             var node = new NodeConfiguration(_settings, index + 1).Create(isMigrated: false);
-            var request = new RestoreRequest(node, Node.RestoredClusterId) { IsForced = true, AcceptsOldPoint = true };
+            var request = new RestoreRequest(node, Node.RestoredClusterId) { IsForced = true, AcceptsOldPoint = true, AtMs = atMs };
             var restore = new NodeRestore(segments, request, new RestoreContext(storage, random), CancellationToken.None);
             _observer.Start(async () => plans.Add(await restore.RunAsync(static _ => new FirstQuorum(HasMetadata: true, null, []))));
         }

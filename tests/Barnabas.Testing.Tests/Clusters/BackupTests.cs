@@ -3,7 +3,7 @@ using Barnabas.Client.Consuming;
 
 namespace Barnabas.Testing.Tests.Clusters;
 
-/// <summary>The procedure of <c>docs/operate/backups.md</c>: the directories of stopped nodes are copied, and later put back.</summary>
+/// <summary>The procedure of <c>docs/operate/file-backups.md</c>: the directories of stopped nodes are copied, and later put back.</summary>
 public sealed class BackupTests
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);

@@ -50,7 +50,7 @@ public sealed class ClusterToolsTests(ToolsCluster cluster)
     }
 
     [Theory]
-    [InlineData("cluster", "", "Specify a command: cluster-id, list-endpoints, api-versions, unregister, unregister-controller, start, status, stop, kill, delete, init, add-node, renew.")]
+    [InlineData("cluster", "", "Specify a command: cluster-id, list-endpoints, api-versions, unregister, unregister-controller, start, status, stop, kill, delete, init, add-node, renew, set-id.")]
     [InlineData("cluster", "cluster-id --config a --command-config b", "are the same flag")]
     [InlineData("cluster", "list-endpoints --bootstrap-controller 127.0.0.1:1", "--bootstrap-server and --bootstrap-controller cannot be used together")]
     [InlineData("metadata-quorum", "add-controller", "You must supply the configuration file of the controller you are adding when using add-controller")]

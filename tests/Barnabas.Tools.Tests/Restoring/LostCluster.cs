@@ -16,6 +16,8 @@ internal sealed class LostCluster : IAsyncDisposable
     /// <summary>The backup of a cluster whose operator has not agreed to more.</summary>
     public static readonly (string, string) OnlySegments = ("barnabas.remote.storage.backup.records", "false");
 
+    public static readonly (string, string) NoHistory = ("barnabas.remote.storage.backup.history.ms", "0");
+
     private readonly TemporaryDirectory _directory = new();
     private readonly KafkaClusterOptions _options;
 

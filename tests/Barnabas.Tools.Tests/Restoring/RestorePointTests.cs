@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Barnabas.Broker.Backups;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Topics;
@@ -130,7 +131,7 @@ public sealed class RestorePointTests
     [Fact]
     public async Task A_manifest_without_its_records_is_damage_only_if_the_point_needs_them()
     {
-        await using var site = await StartAsync(1);
+        await using var site = await StartAsync(1, LostCluster.NoHistory);
         await using var producer = site.Kafka.CreateProducer<string, string>();
         await LostCluster.SendAsync(producer, Orders, "a2", "a3");
         await Poll.UntilAsync(
@@ -195,10 +196,15 @@ public sealed class RestorePointTests
     }
 
     [Fact]
-    public async Task With_a_partition_offline_the_others_are_still_saved_and_only_the_operator_gives_them_up()
+    public async Task With_a_partition_offline_the_others_are_still_saved_and_only_the_operator_accepts_partial_transactions()
     {
         await using var site = await StartAsync(3);
         (await site.Kafka.Admin.CreateTopicsAsync([new NewTopic("single") { Assignments = [[3]] }])).EnsureSuccess();
+        await using var payer = site.Kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "payer" });
+        await payer.InitTransactionsAsync();
+        payer.BeginTransaction();
+        await LostCluster.SendAsync(payer, new TopicPartition("single", 0), "s0");
+        await payer.CommitTransactionAsync();
         await site.NextPointAsync();
         await site.Kafka.Node(3).StopAsync();
         long stoppedAt = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
@@ -209,16 +215,17 @@ public sealed class RestorePointTests
 
         await site.UntilPromisedAsync(
             "the record", static now => EndOf(now, "plain") == 3 && $"{now}".Contains("single-0 has no leader"), "--point latest");
-        JsonElement promise = await site.DryRunAsync();
-        Assert.True(promise.GetProperty("consistent").GetBoolean());
-        Assert.Equal(2, EndOf(promise, "plain"));
+        await site.UntilPromisedAsync("the default", static now => EndOf(now, "plain") == 3 && !now.GetProperty("consistent").GetBoolean());
         string verdict = (await VerifyAsync(site, site.Kafka.Node(1).Address)).Failed().Error;
-        Assert.Contains("plain-0 has the offsets 2 to 2, which the restore point lacks", verdict);
+        Assert.DoesNotContain("plain-0", verdict);
         Assert.Contains("single-0 has no leader that responds", verdict);
 
         await site.LoseDisksAsync();
         string[] objects = site.Objects();
-        Assert.Contains("Give those up with --point", (await site.RestoreAsync(1, "--cluster-id new --force")).Failed().Error);
+        string choice = (await site.RestoreAsync(1, "--cluster-id new --force")).Failed().Error;
+        Assert.Contains("single-0 was offline, so the last transactions", choice);
+        string earlier = choice[choice.LastIndexOf("--point", StringComparison.Ordinal)..].Split('.')[0];
+        await site.UntilPromisedAsync("the earlier point", static now => EndOf(now, "plain") == 2 && now.GetProperty("consistent").GetBoolean(), earlier);
         await Assert.ThrowsAsync<BrokerStartException>(RestoreAtStartTests.StartOf(site, 1, "new").InContainerAsync);
         Assert.Equal(objects, site.Objects());
 
@@ -289,8 +296,9 @@ public sealed class RestorePointTests
     private static long LastRoundOf(string list)
     {
         using var file = new FileStream(list, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        using var json = JsonDocument.Parse(file);
-        return json.RootElement.GetProperty("latest").GetProperty("takenAtMs").GetInt64();
+        using var content = new MemoryStream();
+        file.CopyTo(content);
+        return BackupJson.Parse(content.ToArray(), BackupJson.Default.PointList).Latest.TakenAtMs;
     }
 
     private static Task<ToolResult> VerifyAsync(LostCluster site, string servers) =>

@@ -65,7 +65,7 @@ public sealed class TopicRestoreTests
     [Fact]
     public async Task A_compacted_topic_comes_back_with_its_records_without_keys_although_another_point_is_lost()
     {
-        await using var site = await LostCluster.StartAsync(1);
+        await using var site = await LostCluster.StartAsync(1, LostCluster.NoHistory);
         await site.Kafka.CreateTopicAsync("other", 1);
         await DeleteAsync(site, "other");
         string[] ofOther = [.. site.Files("*.point").Where(static path => File.ReadAllText(path).Contains("\"other\""))];
@@ -182,7 +182,7 @@ public sealed class TopicRestoreTests
     [Fact]
     public async Task A_topic_comes_back_without_a_setting_that_only_earlier_versions_of_Kafka_accept()
     {
-        await using var site = await LostCluster.StartAsync(1);
+        await using var site = await LostCluster.StartAsync(1, LostCluster.NoHistory);
         await FillAsync(site, [("segment.bytes", "2000000"), ("segment.ms", "3600000")], "a0");
         await DeleteAsync(site);
         foreach (string point in site.Files("*.point"))

@@ -26,6 +26,10 @@ internal sealed class RemoteTier
     /// <summary>Tells whether the backup still needs the segments of a deleted topic. Set before the node starts.</summary>
     public Func<Guid, Task<bool>> KeepsDeletedAsync { get; set; } = static _ => Task.FromResult(false);
 
+    /// <summary>Returns a test for the expired segments that restore points still need. Set before the node starts.</summary>
+    public Func<Task<Predicate<RemoteSegment>>> FindHeldAsync { get; set; } =
+        static () => Task.FromResult<Predicate<RemoteSegment>>(static _ => false);
+
     /// <summary>Brings the <see cref="Catalog"/> of a partition up to date. Concurrent calls share their requests.</summary>
     /// <exception cref="ObjectStoreException">The metadata topic cannot be read now.</exception>
     public Task RefreshAsync(RemotePartition partition, CancellationToken cancellation) =>

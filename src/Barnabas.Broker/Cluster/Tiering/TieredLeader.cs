@@ -25,6 +25,7 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
 
     private readonly HashSet<Guid> _failed = [];
     private readonly PartitionDeletions _deletions = new(context.Transfers);
+    private Predicate<RemoteSegment> _isHeld = static _ => true;
     private int _isRunning;
     private int _uploadFailures;
     private int _passesToSkip;
@@ -217,10 +218,17 @@ internal sealed class TieredLeader(Partition replica, TieringContext context)
     private TieringEvent.Gap? GapIn(TieredLog? log) =>
         log is not null && ExpiryPlan.FirstGap(log) is var (from, to) ? new TieringEvent.Gap(replica.Id, from, to) : null;
 
-    private IEnumerable<RemoteSegment> Deletable() => Observe() is { } log ? ExpiryPlan.Deletable(log, _failed) : [];
+    private static bool HasExpired(TieredLog log, RemoteSegment segment) =>
+        segment.State == RemoteSegmentState.CopyFinished && segment.EndOffset < log.LogStart;
+
+    private IEnumerable<RemoteSegment> Deletable() => Observe() is { } log
+        ? ExpiryPlan.Deletable(log, _failed).Where(segment => !HasExpired(log, segment) || !_isHeld(segment))
+        : [];
 
     private async Task<bool> DeleteSomeAsync()
     {
+        bool hasExpired = Observe() is { Remote.Finished.Min: { } first } log && HasExpired(log, first);
+        _isHeld = hasExpired ? await context.Tier.FindHeldAsync().ConfigureAwait(false) : static _ => true;
         if (await _deletions.DeleteSomeAsync(Deletable()).ConfigureAwait(false))
         {
             return true;

@@ -32,6 +32,9 @@ internal sealed class TieringPart : BackgroundPart
     /// <summary>Other brokers may still be starting, or a leader changing, so a single failure is no news.</summary>
     private const int QuietFailures = 3;
 
+    /// <summary>A new cluster also has to wait for its brokers, and to create the metadata topic. This is half a minute.</summary>
+    private const int QuietFailuresOfNewCluster = 6;
+
     private readonly NodeContext _node;
     private readonly RemoteTier _tier;
     private readonly TimeSpan _interval;
@@ -87,6 +90,7 @@ internal sealed class TieringPart : BackgroundPart
     private async Task RepeatAsync(TieringWork work, Func<Task> step)
     {
         int failures = 0;
+        int quietFailures = _tier.Metadata.Image is null ? QuietFailuresOfNewCluster : QuietFailures;
         while (true)
         {
             try
@@ -94,10 +98,11 @@ internal sealed class TieringPart : BackgroundPart
                 await step().ConfigureAwait(false);
                 _tier.Problems.OnSucceeded(work, partition: null);
                 failures = 0;
+                quietFailures = QuietFailures;
             }
             catch (ObjectStoreException failure) when (!Tasks.IsStopping)
             {
-                if (++failures > QuietFailures || failure.Fault != StoreFault.Unavailable)
+                if (++failures > quietFailures || failure.Fault != StoreFault.Unavailable)
                 {
                     _tier.Problems.OnFailed(work, partition: null, failure);
                 }

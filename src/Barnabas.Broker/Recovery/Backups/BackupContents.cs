@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Coordination.ShareState;
@@ -15,9 +16,10 @@ internal static class BackupContents
     private const string ThrottledReplicas = ".replication.throttled.replicas";
 
     /// <summary>Takes only what is known to be no secret, so that new kinds of metadata stay out until somebody adds them here.</summary>
-    public static ClusterBackup OfCluster(MetadataImage image, string clusterId, long writerEpoch)
+    public static ClusterBackup OfCluster(MetadataImage image, string clusterId, long writerEpoch, BrokerConfiguration? writer = null)
     {
-        var omitted = new SortedSet<string>(SecretsOf(image), StringComparer.Ordinal);
+        bool savesCredentials = writer?.Get(TieredStorageConfigs.RemoteStorageBackupScramCredentials) == true;
+        var omitted = new SortedSet<string>(SecretsOf(image, savesCredentials), StringComparer.Ordinal);
         SavedTopic[] topics =
         [
             .. from topic in image.Topics.ById.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal)
@@ -55,6 +57,9 @@ internal static class BackupContents
             ],
             Acls = [.. AclsOf(image.Acls)],
             Quotas = [.. QuotasOf(image.ClientQuotas)],
+            DefaultRetention = writer is null ? null : SavedRetention.Of(writer.TopicDefaults.Log),
+            Credentials = savesCredentials ? [.. CredentialsOf(image.Scram)] : null,
+            RequiredMechanisms = writer is null ? null : ScramLogins.RequiredBy(writer),
             Omitted = [.. omitted],
         };
 
@@ -154,9 +159,15 @@ internal static class BackupContents
     private static SavedPartition Save(PartitionRegistration partition) =>
         new(partition.Replicas.RemoveRange(partition.RemovingReplicas), partition.LeaderEpoch);
 
-    private static IEnumerable<string> SecretsOf(MetadataImage image) => image.Scram.Credentials.Values
+    private static IEnumerable<string> SecretsOf(MetadataImage image, bool savesCredentials) => image.Scram.Credentials.Values
+        .Where(_ => !savesCredentials)
         .Select(static credential => $"the SCRAM credentials of user {credential.Name}")
         .Concat(image.DelegationTokens.Tokens.Values.Select(static token => $"the delegation tokens of {token.Owner}"));
+
+    private static IEnumerable<SavedCredential> CredentialsOf(ScramImage scram) =>
+        from user in scram.Credentials.Values.OrderBy(static user => user.Name, StringComparer.Ordinal).ThenBy(static user => user.Mechanism)
+        select new SavedCredential(
+            user.Name, user.Mechanism, user.Salt.ToArray(), user.StoredKey.ToArray(), user.ServerKey.ToArray(), user.Iterations);
 
     private static IEnumerable<SavedAcl> AclsOf(AclsImage acls) =>
         from acl in acls.Entries.Values

@@ -31,6 +31,8 @@ internal sealed partial class BackupJson : JsonSerializerContext
     public static T Parse<T>(ReadOnlySpan<byte> json, JsonTypeInfo<T> type)
         where T : BackupDocument
     {
+        json = BackupCompression.Expand(json);
+
         // An editor may have added it.
         json = json.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
         Check(json);

@@ -152,9 +152,9 @@ internal sealed class BackupPart : BackgroundPart, IMetadataPublisher
     private async Task<bool> WriteClusterAsync(BackupStore backup)
     {
         Interlocked.Exchange(ref _isUrgent, false);
-        var retention = SavedRetention.Of(_node.Current.Value.TopicDefaults.Log);
+        var settings = _node.Current.Value;
         bool isWritten = await TryAsync(
-            () => _writer.WriteClusterAsync(backup, _metadata.Image(), retention, _points.Consent, _node.Identity.ClusterId, _node.Id))
+            () => _writer.WriteClusterAsync(backup, _metadata.Image(), settings, _points.Consent, _node.Identity.ClusterId, _node.Id))
             .ConfigureAwait(false);
         if (!isWritten)
         {

@@ -16,10 +16,10 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
     public const string Heartbeats = "heartbeats/";
     public const string Positions = "positions/";
     public const string Superseded = "superseded/";
+    public const int MaxObjectBytes = FirstLimit * LimitGrowth * LimitGrowth;
 
     private const int FirstLimit = 4 << 20;
     private const int LimitGrowth = 16;
-    private const int MaxObjectBytes = FirstLimit * LimitGrowth * LimitGrowth;
 
     public Guid Id => id;
 
@@ -165,13 +165,16 @@ internal sealed class BackupStore(IObjectStore store, Guid id)
         }
     }
 
-    public byte[] Encode<T>(string name, T document, JsonTypeInfo<T> type)
+    public byte[] Encode<T>(string name, T document, JsonTypeInfo<T> type, bool mayCompress = false)
     {
         byte[] content = JsonSerializer.SerializeToUtf8Bytes(document, type);
-        return content.Length <= MaxObjectBytes
-            ? content
-            : throw new ObjectStoreException(
+        if (content.Length > MaxObjectBytes)
+        {
+            throw new ObjectStoreException(
                 StoreFault.Unreadable, $"{KeyOf(name)} would have {content.Length} bytes, but the limit is {MaxObjectBytes}.");
+        }
+
+        return mayCompress ? BackupCompression.CompressIfLarge(content) : content;
     }
 
     private async Task<bool> ReplaceAsync(string name, StoredObject? stored, byte[] content, long epoch, CancellationToken cancellation)

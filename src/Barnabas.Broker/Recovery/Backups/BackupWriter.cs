@@ -1,4 +1,5 @@
 using Barnabas.Broker.Background;
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Runtime;
@@ -38,7 +39,7 @@ internal sealed class BackupWriter(
 
     /// <summary>The writer is the leader of the first partition of <c>__remote_log_metadata</c>.</summary>
     public async Task<bool> WriteClusterAsync(
-        BackupStore backup, MetadataImage image, SavedRetention retention, BackupConsent consent, string clusterId, int brokerId)
+        BackupStore backup, MetadataImage image, BrokerConfiguration settings, BackupConsent consent, string clusterId, int brokerId)
     {
         // The epoch comes from the same image, so a later epoch always goes with later metadata.
         PartitionRegistration? first = image.Topics.Partition(backup.Id, 0);
@@ -49,13 +50,12 @@ internal sealed class BackupWriter(
         }
 
         bool hasPoints = await consent.IsGivenAsync(backup, first.LeaderEpoch, tasks.Stopping).ConfigureAwait(false);
-        var state = (image with { Provenance = MetadataProvenance.Empty }, retention, hasPoints);
+        var state = (image with { Provenance = MetadataProvenance.Empty }, settings, hasPoints);
         return await IfChangedAsync(backup, BackupStore.Cluster, state, name =>
         {
-            var document = BackupContents.OfCluster(image, clusterId, first.LeaderEpoch) with
+            var document = BackupContents.OfCluster(image, clusterId, first.LeaderEpoch, settings) with
             {
                 Version = hasPoints ? BackupDocument.VersionWithPoints : BackupDocument.FirstVersion,
-                DefaultRetention = retention,
             };
             return backup.WriteAsync(name, document, BackupJson.Default.ClusterBackup, tasks.Stopping);
         }).ConfigureAwait(false);

@@ -2,7 +2,7 @@ using Barnabas.Storage;
 
 namespace Barnabas.Broker.Backups;
 
-/// <summary>The cluster's metadata without its secrets. Immutable.</summary>
+/// <summary>The cluster's metadata, by default without any secrets. Immutable.</summary>
 internal sealed record ClusterBackup : BackupDocument
 {
     public required string ClusterId { get; init; }
@@ -32,6 +32,12 @@ internal sealed record ClusterBackup : BackupDocument
 
     public required IReadOnlyList<SavedQuota> Quotas { get; init; }
 
+    /// <summary>Null unless the operator has chosen to save them.</summary>
+    public IReadOnlyList<SavedCredential>? Credentials { get; init; }
+
+    /// <summary>The writer's <see cref="ScramLogins.RequiredBy"/>, for controllers, which do not know the brokers' listeners.</summary>
+    public IReadOnlyList<string>? RequiredMechanisms { get; init; }
+
     /// <summary>Names what was left out, in words for the operator.</summary>
     public required IReadOnlyList<string> Omitted { get; init; }
 }
@@ -47,6 +53,9 @@ internal sealed record SavedTopic(
     string Name, Guid Id, IReadOnlyDictionary<string, string> Settings, IReadOnlyList<SavedPartition> Partitions);
 
 internal sealed record SavedPartition(IReadOnlyList<int> Replicas, int LeaderEpoch);
+
+/// <summary>A SCRAM verifier, from which the password can only be guessed.</summary>
+internal sealed record SavedCredential(string Name, sbyte Mechanism, byte[] Salt, byte[] StoredKey, byte[] ServerKey, int Iterations);
 
 internal sealed record SavedSettings(string Name, IReadOnlyDictionary<string, string> Values);
 

@@ -10,6 +10,9 @@ internal sealed class LogCopier(RoundSetup setup, PackWriter packs, TimeSpan lim
 {
     private const string Renewing = "it is being saved anew";
 
+    /// <summary>Each costs one more request in a round.</summary>
+    private const int MaxSeparateTopics = 3;
+
     private readonly long _began = tasks.Time.GetTimestamp();
     private readonly PageReader _pages = new(disk, tasks);
 
@@ -28,22 +31,39 @@ internal sealed class LogCopier(RoundSetup setup, PackWriter packs, TimeSpan lim
                    orderby !SavedTopics.HasState(log.Topic), log.End - last.Copy.End
                    select (log, last);
         List<(MarkedLog Log, LogOutcome Outcome)> continued = [];
-        foreach (var (log, last) in work)
+        foreach (var together in Separate([.. work]))
         {
-            var (copy, shortfall) = await ExtendAsync(log, last.Copy, limit, maySkip: true).ConfigureAwait(false);
-            continued.Add((log, new LogOutcome(last with { Copy = copy }) { Shortfall = shortfall }));
+            await packs.SealAsync().ConfigureAwait(false);
+            foreach (var (log, last) in together)
+            {
+                var (copy, shortfall) = await ExtendAsync(log, last.Copy, limit, maySkip: true).ConfigureAwait(false);
+                continued.Add((log, new LogOutcome(last with { Copy = copy }) { Shortfall = shortfall }));
+            }
         }
 
         List<LogOutcome> outcomes = [];
         foreach (var (log, outcome) in continued)
         {
             SavedLog now = outcome.Log;
-            bool isDue = outcome.Shortfall == Renewing || now.Draft is not null || log.IsBloated(now.Copy)
+            bool isDue = outcome.Shortfall == Renewing || now.Draft is not null || log.IsBloated(now.Copy, setup)
                 || await IsRepairedAsync(log, now.Copy).ConfigureAwait(false);
             outcomes.Add(isDue && now.Copy.Generation < setup.Round ? await RenewAsync(log, outcome).ConfigureAwait(false) : outcome);
         }
 
         return outcomes;
+    }
+
+    /// <summary>The busiest topics come last, in packs of their own, which even a full store can delete without rewriting them.</summary>
+    private static IEnumerable<IEnumerable<(MarkedLog Log, SavedLog Last)>> Separate(List<(MarkedLog Log, SavedLog Last)> work)
+    {
+        var large = from one in work
+                    where !SavedTopics.HasState(one.Log.Topic)
+                    group one.Log.BytesAfter(one.Last.Copy) by one.Log.Topic into topic
+                    where topic.Sum() >= PackWriter.SmallPackBytes
+                    orderby topic.Sum()
+                    select topic.Key;
+        List<string> busiest = [.. large.TakeLast(MaxSeparateTopics)];
+        return work.GroupBy(one => busiest.IndexOf(one.Log.Topic)).OrderBy(static group => group.Key);
     }
 
     /// <summary>Whether the log now has records that the copy had to leave out.</summary>
@@ -146,6 +166,7 @@ internal sealed class LogCopier(RoundSetup setup, PackWriter packs, TimeSpan lim
 
         var range = new PackRange(log.Id.TopicId, log.Id.Partition, copy.Generation, copy.End, page.End);
         await packs.AddAsync(range, page.Batches).ConfigureAwait(false);
+        copy = copy with { HasTransactions = copy.HasTransactions || page.HasTransactions };
         return (copy with { End = page.End, LastEpoch = epoch, Bytes = copy.Bytes + page.Batches.Length, Commits = null }, null);
     }
 

@@ -39,7 +39,13 @@ internal sealed class MarkedLog(Partition replica, PartitionRole role)
     public bool CanContinue(LogCopy copy) =>
         !copy.IsDamaged && !HasLost(copy) && (Log.Config.Tiering is not null || copy.From <= Math.Max(copy.Start, _start));
 
-    public bool IsBloated(LogCopy copy) => Log.Config.IsCompacted && copy.Bytes > 2 * Log.Size;
+    /// <summary>Only a new copy is without the records that compaction has removed, so an old copy is replaced for even one.</summary>
+    public bool IsBloated(LogCopy copy, RoundSetup setup) =>
+        Log.Config.IsCompacted && (copy.Bytes > 2 * Log.Size || (copy.Generation < setup.RenewsBefore && copy.Bytes != Log.Size));
+
+    /// <summary>Estimates what the copy lacks, from the average size of the local records.</summary>
+    public double BytesAfter(LogCopy copy) =>
+        Log.Size * Math.Clamp((double)(End - copy.End) / Math.Max(1, Log.LogEndOffset - Log.LocalLogStartOffset), 0, 1);
 
     /// <summary>
     /// Whether compaction may have removed a tombstone or a marker whose records are in the copy. As for a consumer,

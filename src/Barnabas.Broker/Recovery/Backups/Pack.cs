@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Segments;
 
 namespace Barnabas.Broker.Backups;
 
@@ -26,4 +27,18 @@ internal sealed record PackRange(Guid TopicId, int Partition, long Generation, l
     public (Guid TopicId, int Partition) Key => (TopicId, Partition);
 
     public static uint ChecksumOf(ReadOnlySpan<byte> bytes) => Crc32C.Compute(bytes);
+
+    /// <summary>Returns the batches that end at or after one offset, and before another.</summary>
+    public static ReadOnlyMemory<byte> Within(ReadOnlyMemory<byte> batches, long from, long to)
+    {
+        int start = 0;
+        int end = 0;
+        while (BatchFrame.TryParse(batches.Span[end..], out BatchFrame frame) && frame.LastOffset < to)
+        {
+            end += (int)frame.Size;
+            start = frame.LastOffset < from ? end : start;
+        }
+
+        return batches[start..end];
+    }
 }

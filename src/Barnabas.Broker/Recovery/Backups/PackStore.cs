@@ -14,6 +14,9 @@ internal sealed class PackStore(BackupStore backup, Guid series, CancellationTok
     public const string Root = "records/";
 
     private readonly string _folder = FolderOf(series);
+    private long _writtenBytes;
+
+    public long WrittenBytes => Interlocked.Read(ref _writtenBytes);
 
     public static string FolderOf(Guid series) => $"{Root}{KafkaUuid.ToText(series)}/";
 
@@ -25,10 +28,14 @@ internal sealed class PackStore(BackupStore backup, Guid series, CancellationTok
 
     public string KeyOf(string name) => backup.KeyOf(_folder + name);
 
-    public Task PutAsync(string name, ReadOnlyMemory<byte> pack) => backup.Store.PutAsync(KeyOf(name), ObjectContent.Of(pack), cancellation);
+    public Task PutAsync(string name, ReadOnlyMemory<byte> content)
+    {
+        Interlocked.Add(ref _writtenBytes, content.Length);
+        return backup.Store.PutAsync(KeyOf(name), ObjectContent.Of(content), cancellation);
+    }
 
-    public Task PutAsync<T>(string name, T document, JsonTypeInfo<T> type)
-        where T : BackupDocument => backup.CreateAsync(_folder + name, document, type, cancellation);
+    public Task PutAsync<T>(string name, T document, JsonTypeInfo<T> type, bool mayCompress = false)
+        where T : BackupDocument => PutAsync(name, backup.Encode(_folder + name, document, type, mayCompress));
 
     /// <summary>Returns its name.</summary>
     public async Task<string> PutIndexAsync(long round, IReadOnlyList<Pack> packs, Random random)
@@ -45,9 +52,11 @@ internal sealed class PackStore(BackupStore backup, Guid series, CancellationTok
         return index?.Packs.All(IsFilled) == true ? index : null;
     }
 
-    public async Task<RestorePoint> ReadPointAsync(KeptPoint kept) =>
+    public async Task<RestorePoint> ReadPointAsync(KeptPoint kept) => kept.Narrow(
         await backup.ReadAsync(_folder + kept.Name, BackupJson.Default.RestorePoint, cancellation).ConfigureAwait(false)
-        ?? throw backup.Unreadable(_folder + kept.Name, $"It is missing, and with it point {kept.Round}. Put a copy in its place.");
+        ?? throw backup.Unreadable(
+            _folder + kept.Name,
+            $"The object is missing, so restore point {kept.Round} cannot be used. Unless it has just expired, put a copy in its place."));
 
     /// <summary>
     /// Reads ranges with one request, to the positions that they have in the pack. Returns false if they are missing or
@@ -82,7 +91,27 @@ internal sealed class PackStore(BackupStore backup, Guid series, CancellationTok
         return sizes;
     }
 
-    public Task DeleteAsync(string name) => backup.Store.DeleteAsync(KeyOf(name), cancellation);
+    public async Task DeleteAllAsync(IEnumerable<string> names)
+    {
+        ObjectStoreException? refusal = null;
+        foreach (string name in names.Order(StringComparer.Ordinal))
+        {
+            try
+            {
+                await backup.Store.DeleteAsync(KeyOf(name), cancellation).ConfigureAwait(false);
+            }
+            catch (ObjectStoreException failure) when (failure.Fault == StoreFault.AccessDenied)
+            {
+                // A locked object must not keep the others.
+                refusal ??= failure;
+            }
+        }
+
+        if (refusal is not null)
+        {
+            throw refusal;
+        }
+    }
 
     private static bool IsFilled(Pack pack)
     {

@@ -8,18 +8,14 @@ namespace Barnabas.Broker.Backups;
 /// which never need a range again. It deletes only what the list no longer names, so what one sweep drops stays until
 /// the next, for readers that are under way. Used once.
 /// </summary>
-/// <remarks>Each sweep leaves <c>keptLogs</c> to the next, so that a kept point is read only once.</remarks>
-internal sealed class PackSweeper(
-    PackStore store, PointList list, Dictionary<string, IReadOnlyList<SavedLog>> keptLogs, Random random, Threads threads)
+internal sealed class PackSweeper(PackStore store, PointList list, PointNeeds earlier, Random random, Threads threads)
 {
     private const int IndexRanges = 20_000;
-    private const int SmallPackBytes = 1 << 20;
 
     /// <summary>A pack is rewritten when it is this many times as large as what is needed of it.</summary>
-    private const int MaxBloat = 4;
+    private const double MaxBloat = 1.5;
 
     private readonly Dictionary<(Guid, int), SavedLog> _latest = list.Latest.Logs.ToDictionary(static log => log.Key);
-    private readonly Dictionary<(Guid, int), List<LogCopy>> _copies = [];
     private readonly HashSet<((Guid, int), long)> _damaged = [];
     private readonly List<(PackRange Range, byte[] Batches)> _gathered = [];
     private readonly List<Pack> _packs = [];
@@ -31,35 +27,28 @@ internal sealed class PackSweeper(
     private long _gatheredBytes;
     private string? _firstDamage;
 
-    /// <summary>Why a kept point cannot be read. Then it is unknown which packs are needed, so all stay.</summary>
-    private ObjectStoreException? _lostPoint;
+    /// <summary>A full store refuses the new packs, which must not keep the garbage from being deleted.</summary>
+    private ObjectStoreException? _rewriteFailure;
 
     /// <summary>The packs up to this round may belong to a lost index, which somebody may put back.</summary>
     private long _lostRound = -1;
 
+    /// <summary>Whether to rewrite every pack that has any unneeded record.</summary>
+    public bool ErasesAll { get; init; }
+
+    public PointNeeds Needs { get; private set; } = earlier;
+
     private long Round => list.Latest.Round;
 
-    public async Task<SweepResult> CompactAsync()
+    /// <summary>Returns null if the new objects could not be written. <see cref="DeleteGarbageAsync"/> then throws the cause.</summary>
+    public async Task<SweepResult?> CompactAsync()
     {
         _unnamed = await store.ListAsync().ConfigureAwait(false);
-        Need(list.Latest.Logs);
-        foreach (string name in keptLogs.Keys.Except(list.Kept.Select(static kept => kept.Name).Where(_unnamed.ContainsKey)).ToList())
-        {
-            keptLogs.Remove(name);
-        }
-
+        long listedBytes = _unnamed.Values.Sum();
+        Needs = await Needs.NextAsync(store, list, _unnamed.ContainsKey).ConfigureAwait(false);
         foreach (KeptPoint kept in list.Kept)
         {
             _unnamed.Remove(kept.Name);
-            try
-            {
-                keptLogs[kept.Name] = keptLogs.GetValueOrDefault(kept.Name) ?? (await store.ReadPointAsync(kept).ConfigureAwait(false)).Logs;
-                Need(keptLogs[kept.Name]);
-            }
-            catch (ObjectStoreException failure) when (failure.Fault == StoreFault.Unreadable)
-            {
-                _lostPoint ??= failure;
-            }
         }
 
         foreach (string name in list.Indexes)
@@ -67,11 +56,23 @@ internal sealed class PackSweeper(
             _unnamed.Remove(name);
             PackIndex? index = await store.ReadIndexAsync(name).ConfigureAwait(false);
             await threads.Yield().ConfigureAwait(false);
-            await (index is null ? TakeLostAsync(name) : TakeAsync(name, index)).ConfigureAwait(false);
+            if (index is not null)
+            {
+                CheckSizes(index);
+                await RewriteAsync(() => TakeAsync(name, index)).ConfigureAwait(false);
+            }
+            else if (IsLostIndexNeeded(name))
+            {
+                await RewriteAsync(() => KeepAsync(name)).ConfigureAwait(false);
+            }
         }
 
-        await EndIndexAsync().ConfigureAwait(false);
-        return new SweepResult(Round, list.Indexes.Count, _indexes, _damaged);
+        await RewriteAsync(EndIndexAsync).ConfigureAwait(false);
+        return _rewriteFailure is not null ? null : new SweepResult(Round, list.Indexes.Count, _indexes, _damaged, Needs)
+        {
+            AddedBytes = listedBytes - _unnamed.Values.Sum() + store.WrittenBytes - (list.Bytes ?? 0),
+            ErasedAtMs = ErasesAll && Needs.LostPoint is null ? list.Latest.TakenAtMs : list.ErasedAtMs,
+        };
     }
 
     /// <exception cref="ObjectStoreException">The backup is damaged, so nothing was deleted. Or a deletion failed.</exception>
@@ -85,50 +86,38 @@ internal sealed class PackSweeper(
                 + "Check that no lifecycle rule deletes objects.");
         }
 
-        if (_lostPoint is not null)
+        if (Needs.LostPoint is not null)
         {
-            throw _lostPoint;
+            throw Needs.LostPoint;
         }
 
-        ObjectStoreException? refusal = null;
         var garbage = _unnamed.Keys.Where(name => PackStore.RoundOf(name) is { } round && round > _lostRound && round < Round);
-        foreach (string name in garbage.Order(StringComparer.Ordinal))
+        await store.DeleteAllAsync(garbage).ConfigureAwait(false);
+        if (_rewriteFailure is not null)
         {
-            try
-            {
-                await store.DeleteAsync(name).ConfigureAwait(false);
-            }
-            catch (ObjectStoreException failure) when (failure.Fault == StoreFault.AccessDenied)
-            {
-                // A locked object must not keep the others.
-                refusal ??= failure;
-            }
-        }
-
-        if (refusal is not null)
-        {
-            throw refusal;
+            throw _rewriteFailure;
         }
     }
 
-    private void Need(IReadOnlyList<SavedLog> logs)
+    private async Task RewriteAsync(Func<Task> step)
     {
-        foreach (SavedLog log in logs)
+        try
         {
-            _copies.TryAdd(log.Key, []);
-            _copies[log.Key].AddRange(log.Copies);
+            await (_rewriteFailure is null ? step() : Task.CompletedTask).ConfigureAwait(false);
+        }
+        catch (ObjectStoreException failure)
+        {
+            _rewriteFailure = failure;
         }
     }
-
-    private bool IsNeeded(PackRange range) => _copies.GetValueOrDefault(range.Key)?.Exists(copy => copy.Needs(range)) == true;
 
     /// <summary>Small packs are joined only once. The records of an erased or excluded topic go however few they are.</summary>
     private bool IsWorthRewriting(Pack pack) =>
-        (pack.Size < SmallPackBytes && PackStore.RoundOf(pack.Name) > list.SweptRound)
-        || pack.Ranges.Where(IsNeeded).Sum(static range => (long)range.Length) * MaxBloat < pack.Size
-        || pack.Ranges.Any(range => !_copies.ContainsKey(range.Key));
+        (pack.Size < PackWriter.SmallPackBytes && PackStore.RoundOf(pack.Name) > list.SweptRound)
+        || pack.Ranges.Where(Needs.Includes).Sum(static range => (long)range.Length) * MaxBloat < pack.Size
+        || pack.Ranges.Any(range => ErasesAll ? Needs.FirstOffsetIn(range) != range.Start : !Needs.HasLog(range.Key));
 
-    private async Task TakeAsync(string name, PackIndex index)
+    private void CheckSizes(PackIndex index)
     {
         foreach (Pack pack in index.Packs)
         {
@@ -137,16 +126,19 @@ internal sealed class PackSweeper(
                 OnDamaged(pack);
             }
         }
+    }
 
+    private async Task TakeAsync(string name, PackIndex index)
+    {
         bool isAlone = name == list.Indexes[^1] && _packs.Count + _gathered.Count == 0;
         bool isLarge = index.Packs.Sum(static pack => pack.Ranges.Count) >= IndexRanges / 2;
-        if (_lostPoint is not null || ((isAlone || isLarge) && !index.Packs.Any(IsWorthRewriting)))
+        if (Needs.LostPoint is not null || ((isAlone || isLarge) && !index.Packs.Any(IsWorthRewriting)))
         {
             await KeepAsync(name).ConfigureAwait(false);
             return;
         }
 
-        foreach (Pack pack in index.Packs.Where(pack => pack.Ranges.Any(IsNeeded)))
+        foreach (Pack pack in index.Packs.Where(pack => pack.Ranges.Any(Needs.Includes)))
         {
             if (!IsWorthRewriting(pack) || !await TryGatherAsync(pack).ConfigureAwait(false))
             {
@@ -162,7 +154,7 @@ internal sealed class PackSweeper(
     }
 
     /// <summary>Any copy that is old enough may have had ranges in it.</summary>
-    private async Task TakeLostAsync(string name)
+    private bool IsLostIndexNeeded(string name)
     {
         long round = PackStore.RoundOf(name) ?? Round;
         foreach (SavedLog log in list.Latest.Logs)
@@ -170,11 +162,9 @@ internal sealed class PackSweeper(
             OnDamaged(name, log, copy => copy.Generation <= round);
         }
 
-        if (_lostPoint is not null || _copies.Values.Any(copies => copies.Exists(copy => copy.Generation <= round)))
-        {
-            _lostRound = Math.Max(_lostRound, round);
-            await KeepAsync(name).ConfigureAwait(false);
-        }
+        bool isNeeded = Needs.LostPoint is not null || Needs.HasCopyBegunBy(round);
+        _lostRound = isNeeded ? Math.Max(_lostRound, round) : _lostRound;
+        return isNeeded;
     }
 
     private async Task KeepAsync(string index)
@@ -185,7 +175,7 @@ internal sealed class PackSweeper(
 
     private async Task<bool> TryGatherAsync(Pack pack)
     {
-        PackRange[] needed = [.. pack.Ranges.Where(IsNeeded)];
+        PackRange[] needed = [.. pack.Ranges.Where(Needs.Includes)];
         _buffer = _buffer.Length < pack.Size ? new byte[pack.Size] : _buffer;
         if (!await store.TryReadAsync(pack, needed, _buffer).ConfigureAwait(false))
         {
@@ -201,8 +191,10 @@ internal sealed class PackSweeper(
                 await EndPackAsync().ConfigureAwait(false);
             }
 
-            _gathered.Add((range, _buffer.AsSpan(range.Position, range.Length).ToArray()));
-            _gatheredBytes += range.Length;
+            long start = Needs.FirstOffsetIn(range)!.Value;
+            ReadOnlyMemory<byte> batches = PackRange.Within(_buffer.AsMemory(range.Position, range.Length), start, range.End);
+            _gathered.Add((range with { Start = start }, batches.ToArray()));
+            _gatheredBytes += batches.Length;
         }
 
         return true;

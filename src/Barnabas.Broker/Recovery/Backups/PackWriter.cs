@@ -8,6 +8,9 @@ internal sealed class PackWriter(PackStore store, long round, Random random) : I
     /// <summary>The most that goes to S3 in one request. Only a larger batch makes a larger pack.</summary>
     public const int PackBytes = 8 << 20;
 
+    /// <summary>A sweep joins the packs below this size.</summary>
+    public const int SmallPackBytes = 1 << 20;
+
     private const int MaxUploads = 3;
     private const int SmallBuffer = 64 * 1024;
 
@@ -59,7 +62,8 @@ internal sealed class PackWriter(PackStore store, long round, Random random) : I
         }
     }
 
-    private async Task SealAsync()
+    /// <summary>Ends the current pack.</summary>
+    public async Task SealAsync()
     {
         if (_ranges.Count == 0)
         {

@@ -20,6 +20,8 @@ internal sealed record LogPage(ErrorCode Error, long End) : IDisposable
     /// <summary>Whether the batches have a record for every offset.</summary>
     public bool IsDense { get; init; }
 
+    public bool HasTransactions { get; init; }
+
     public void Dispose() => Owner?.Dispose();
 }
 
@@ -83,6 +85,7 @@ internal sealed class PageReader(DiskThreads disk, NodeTasks tasks)
         (int Length, long Next) taken = (0, offset);
         (int Length, long Next) certain = taken;
         bool isDense = true;
+        bool hasTransactions = false;
         while (BatchFrame.TryParse(batches.Span[taken.Length..], out BatchFrame frame) && frame.LastOffset < end)
         {
             if (frame.LastOffset < taken.Next || (taken.Length > 0 && frame.BaseOffset < taken.Next))
@@ -95,12 +98,13 @@ internal sealed class PageReader(DiskThreads disk, NodeTasks tasks)
             bool follows = frame.BaseOffset <= taken.Next;
             isDense &= follows && !frame.IsLegacy
                 && new RecordBatchHeader(batches.Span[taken.Length..]).RecordCount > frame.LastOffset - frame.BaseOffset;
+            hasTransactions |= !frame.IsLegacy && new RecordBatchHeader(batches.Span[taken.Length..]).Attributes.IsTransactional;
             (int, long) next = (taken.Length + (int)frame.Size, frame.LastOffset + 1);
             certain = follows ? next : taken;
             taken = next;
         }
 
         ErrorCode error = taken.Length == 0 ? ErrorCode.CorruptMessage : ErrorCode.None;
-        return new LogPage(error, taken.Next) { Batches = batches[..taken.Length], IsDense = isDense };
+        return new LogPage(error, taken.Next) { Batches = batches[..taken.Length], IsDense = isDense, HasTransactions = hasTransactions };
     }
 }

@@ -1,52 +1,91 @@
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
+
 namespace Barnabas.Broker.Backups;
 
-/// <summary>Decides which earlier points stay when a new one is added. Pure.</summary>
-internal static class PointKeeping
+/// <summary>
+/// Decides which restore points stay. Every point stays for <paramref name="HistoryMs"/>, unless it is thinned out. The last
+/// point that has a deleted, excluded or lost log stays for <paramref name="DeletedMs"/>. Pure.
+/// </summary>
+internal sealed record PointKeeping(long HistoryMs, long DeletedMs)
 {
-    /// <summary>Returns those of the kept points that stay.</summary>
-    public static IEnumerable<KeptPoint> Remaining(PointList list, RestorePoint next, bool hasLost, long retentionMs)
-    {
-        foreach (KeptPoint kept in list.Kept)
-        {
-            bool isLastConsistent = kept.Reason == KeptFor.Consistency;
-            if (isLastConsistent ? next.Flaw is not null : next.TakenAtMs - kept.KeptAtMs < retentionMs)
-            {
-                yield return kept;
-            }
+    private const long Minute = 60_000;
+    private const long Hour = 60 * Minute;
+    private const long Day = 24 * Hour;
+    private const int UnthinnedRounds = 60;
 
-            if (isLastConsistent && hasLost && retentionMs > 0 && list.Kept.Count(other => other.Name == kept.Name) == 1)
-            {
-                yield return kept with { Reason = KeptFor.Loss, KeptAtMs = next.TakenAtMs };
-            }
-        }
+    public static PointKeeping Of(BrokerConfiguration settings, bool hasDefaultHistory)
+    {
+        long deletedMs = settings.Get(TieredStorageConfigs.RemoteStorageBackupDeletedRetentionMs);
+        long historyMs = settings.Get(TieredStorageConfigs.RemoteStorageBackupHistoryMs) ?? (hasDefaultHistory ? Day : 0);
+        return new PointKeeping(Math.Min(historyMs, deletedMs), deletedMs);
     }
 
-    /// <summary>Returns what must be kept of the point that is being replaced.</summary>
-    public static IEnumerable<(KeptFor Reason, RestorePoint Point)> Added(RestorePoint last, RestorePoint next, bool hasLost, long retentionMs)
+    /// <summary>Returns the points that stay beside the next one. If the list's latest point stays, it gets the given name.</summary>
+    public List<KeptPoint> After(PointList list, RestorePoint next, bool hasLost, string name)
     {
-        if (last.Flaw is null && next.Flaw is not null)
+        List<KeptPoint> points = [.. list.Kept];
+        if (list.Latest.Round > 0)
         {
-            yield return (KeptFor.Consistency, last);
+            Guid[] ended = [.. list.Latest.Logs.Select(static log => log.TopicId).Except(next.Logs.Select(static log => log.TopicId))];
+            points.Add(KeptPoint.Of(list.Latest, name, next.TakenAtMs) with { Topics = ended, PrecedesLoss = hasLost });
         }
 
-        if (retentionMs == 0)
+        // A partition is usually offline before it loses records, so the point just before the loss is not consistent.
+        if (hasLost && list.LastConsistent is { PrecedesLoss: false } consistent)
         {
-            yield break;
+            points[points.IndexOf(consistent)] = consistent with { PrecedesLoss = true, KeptAtMs = next.TakenAtMs };
         }
 
-        if (hasLost)
-        {
-            yield return (KeptFor.Loss, last);
-        }
+        return Remaining(points, next, next.TakenAtMs);
+    }
 
-        HashSet<Guid> deleted = [.. last.Logs.Select(static log => log.TopicId).Except(next.Cluster.Topics.Select(static topic => topic.Id))];
-        if (deleted.Count > 0)
+    public List<KeptPoint> Remaining(IReadOnlyList<KeptPoint> points, RestorePoint latest, long nowMs)
+    {
+        KeptPoint[] whole = [.. points.Where(static point => point.IsWhole).OrderBy(static point => point.Round)];
+        KeptPoint? lastUsable = LastOf(PointGrade.ConsistentExceptOffline);
+        KeptPoint? lastConsistent = LastOf(PointGrade.Consistent);
+        HashSet<KeptPoint> history =
+        [
+            .. from point in whole
+               where AgeOf(point) < HistoryMs
+               group point by PeriodOf(point, latest.Round, nowMs) into period
+               select period.MaxBy(static point => (point.Grade, -point.Round)),
+        ];
+        return
+        [
+            .. from point in points
+               let reason = ReasonFor(point)
+               where reason is not null
+               select point with { Reason = reason.Value, Grade = point.Grade, PrecedesLoss = point.PrecedesLoss },
+        ];
+
+        long AgeOf(KeptPoint point) => Math.Max(0, nowMs - point.KeptAtMs);
+
+        KeptPoint? LastOf(PointGrade grade) => latest.Grade >= grade ? null : whole.LastOrDefault(point => point.Grade >= grade);
+
+        KeptFor? ReasonFor(KeptPoint point) => AgeOf(point) switch
         {
-            yield return (KeptFor.Deletion, last with
-            {
-                Cluster = last.Cluster with { Topics = [.. last.Cluster.Topics.Where(topic => deleted.Contains(topic.Id))], Acls = [] },
-                Logs = [.. last.Logs.Where(log => deleted.Contains(log.TopicId))],
-            });
-        }
+            // A partition that stays offline must not keep the expired records of all others for ever.
+            long age when point == lastConsistent && (point == lastUsable || age < Math.Max(DeletedMs, Hour)) => KeptFor.Consistency,
+            long age when point is { IsWhole: true, PrecedesLoss: true } && age < DeletedMs => KeptFor.Loss,
+            _ when point == lastUsable || history.Contains(point) => KeptFor.History,
+            long age when point is { IsWhole: true, Topics.Count: > 0 } && age < HistoryMs => KeptFor.History,
+            long age when point.Topics.Count > 0 && age < DeletedMs => KeptFor.Deletion,
+            _ => null,
+        };
+    }
+
+    /// <summary>One point stays in each period. The periods nest, so a longer one never wants a point that was thinned out.</summary>
+    private static (long Length, long Index) PeriodOf(KeptPoint point, long latestRound, long nowMs)
+    {
+        long length = (nowMs - point.TakenAtMs) switch
+        {
+            < Hour => Minute,
+            < 6 * Hour => 10 * Minute,
+            < 7 * Day => Hour,
+            _ => Day,
+        };
+        return latestRound - point.Round <= UnthinnedRounds ? (0, point.Round) : (length, point.TakenAtMs / length);
     }
 }

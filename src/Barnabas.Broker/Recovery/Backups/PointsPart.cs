@@ -33,7 +33,9 @@ internal sealed class PointsPart : BackgroundPart
     private readonly RoundMember _member;
     private readonly RoundLeader _leader;
     private readonly StoreComparison _comparison;
-    private volatile Tuple<long, Predicate<Guid>>? _kept;
+    private readonly RoundLinks _members;
+    private readonly ILogger _logger;
+    private long? _loggedHistoryMs;
     private int _failures;
 
     public PointsPart(
@@ -61,12 +63,15 @@ internal sealed class PointsPart : BackgroundPart
         };
         _peers = new PeerLinks(listener, options, Tasks, node.NewRandom());
         _member = new RoundMember(partitions, commits, shards, tier.Store, disk, Tasks, node.NewRandom());
-        var members = new RoundLinks(node.Id, _member, _peers, () => cluster.Image, Tasks);
+        _members = new RoundLinks(node.Id, _member, _peers, () => cluster.Image, Tasks);
         var metadata = new MetadataBarrier(cluster, Tasks);
-        _leader = new RoundLeader(node, members, metadata, new StoredList(Tasks, logger), tier.Problems, _interval, Tasks);
-        _comparison = new StoreComparison(node, tier, members, () => cluster.Image, Tasks, logger);
+        _leader = new RoundLeader(node, _members, metadata, new StoredList(Tasks, logger), tier.Problems, _interval, Tasks);
+        _comparison = new StoreComparison(node, tier, _members, () => cluster.Image, Tasks, logger);
         Consent = new BackupConsent(node, logger);
-        tier.KeepsDeletedAsync = KeepsDeletedAsync;
+        _logger = logger;
+        var holds = new SegmentHolds(node, tier, Consent, _interval, Tasks);
+        tier.KeepsDeletedAsync = holds.KeepsDeletedAsync;
+        tier.FindHeldAsync = holds.FindHeldAsync;
         node.History.BackupStatus = EventsOf;
     }
 
@@ -89,6 +94,7 @@ internal sealed class PointsPart : BackgroundPart
 
     public override Task StartAsync(CancellationToken cancellation)
     {
+        BackupLog.Started(_logger, _tier.Store.Location, _interval.TotalSeconds, Consent.Configured == false ? ", without records" : "");
         Tasks.StartLoop("making restore points", LeadAsync);
         Tasks.StartLoop("comparing the remote store with that of the other brokers", _comparison.RunAsync);
         Tasks.Every("ending abandoned rounds of the backup", RoundLinks.SaveTimeout / 3, _member.EndAbandoned);
@@ -100,35 +106,85 @@ internal sealed class PointsPart : BackgroundPart
         instruments.Gauge(
             "barnabas.backup.age.seconds", "Age of the newest consistent restore point; -1 if this broker knows none.", () => AgeSeconds);
         instruments.Gauge(
+            "barnabas.backup.size.bytes",
+            "Size of the whole cluster's backup with its history, without tiered segments; -1 if this broker does not know it.",
+            () => _member.Latest?.Bytes ?? -1);
+        instruments.Gauge(
             "barnabas.backup.pause.microseconds",
             "How long the last round of the backup held commit markers.",
             () => (long)_commits.LastPause.TotalMicroseconds);
     }
 
+    /// <summary>Requests a last restore point, while this broker still leads its partitions.</summary>
+    public override async Task StopAsync()
+    {
+        var key = TieredStorageConfigs.RemoteStorageBackupShutdownTimeoutMs;
+        var timeout = TimeSpan.FromMilliseconds(_node.Current.Value.Get(key));
+        if (timeout == TimeSpan.Zero || Consent.Configured == false || _tier.Metadata.Image is null)
+        {
+            return;
+        }
+
+        string? error = $"Saving took longer than {key.Name}.";
+        Task saving = Tasks.RunAsync("requesting a last restore point", async () => error = await RequestRoundAsync().ConfigureAwait(false));
+        await saving.WaitAsync(timeout, _node.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (error is { } reason && _member.Latest is not null)
+        {
+            BackupLog.NotSavedAtShutdown(_logger, reason);
+        }
+    }
+
     public override ValueTask DisposeAsync() => _peers.DisposeAsync();
+
+    /// <summary>Returns null after a success, and otherwise the reason.</summary>
+    private async Task<string?> RequestRoundAsync()
+    {
+        while (_tier.Metadata.Image?.Partitions[0].Leader is >= 0 and int leader)
+        {
+            RoundReply reply = await _members.AskAsync(leader, new RoundQuery(RoundStep.Request, Token: 0)).ConfigureAwait(false);
+            if (!reply.HasMore && _tier.Metadata.Image?.Partitions[0].Leader == leader)
+            {
+                return reply.Error is null ? null : $"Broker {leader} leads the backup. {reply.Error}";
+            }
+        }
+
+        return "No broker leads the backup.";
+    }
 
     private async Task LeadAsync()
     {
         TimeSpan wait = Tick;
         while (true)
         {
-            await Tasks.DelayAsync(wait > TimeSpan.Zero ? wait : TimeSpan.Zero).ConfigureAwait(false);
+            Completion<RoundReply> ended = await _member.Requests.NextAsync(wait).ConfigureAwait(false);
+            long began = _node.Time.GetTimestamp();
+            BackupStore? backup = null;
+            RoundResult? result = null;
             try
             {
-                wait = await LeadOnceAsync().ConfigureAwait(false);
+                backup = await FindLedAsync().ConfigureAwait(false);
+                result = backup is null ? null : await _leader.RunAsync(backup).ConfigureAwait(false);
+                string? error = result is { IsUsable: true } ? null : result?.Flaw ?? "It makes no restore points now.";
+                ended.Complete(new RoundReply { Error = error, HasMore = result?.HasMore == true });
+                wait = OnEnded(result, began);
             }
             catch (ObjectStoreException failure)
             {
+                ended.Complete(new RoundReply { Error = failure.Message });
                 wait = OnFailed(failure);
+            }
+
+            if (backup is not null && _failures > QuickRetries && result is null or { IsUsable: false, HasMore: false })
+            {
+                await _leader.RecoverSpaceAsync(backup).ConfigureAwait(false);
             }
         }
     }
 
-    /// <summary>Returns the time until the next round.</summary>
-    private async Task<TimeSpan> LeadOnceAsync()
+    /// <summary>Returns the time until the next round. The result is null if this broker does not lead the rounds.</summary>
+    private TimeSpan OnEnded(RoundResult? result, long began)
     {
-        long began = _node.Time.GetTimestamp();
-        if (await FindLedAsync().ConfigureAwait(false) is not { } backup)
+        if (result is not var (flaw, damage, hasMore))
         {
             _failures = 0;
             _tier.Problems.Forget(TieringWork.Points, partition: null);
@@ -136,15 +192,21 @@ internal sealed class PointsPart : BackgroundPart
             return Tick;
         }
 
-        var (flaw, damage, hasMore) = await _leader.RunAsync(backup).ConfigureAwait(false);
+        if (result.List is { } list && list.HistoryMs != _loggedHistoryMs)
+        {
+            _loggedHistoryMs = list.HistoryMs;
+            BackupLog.DescribeHistory(_logger, list, _node.Current.Value);
+        }
+
+        // A partition that stays offline is not a failure of the backup, but its election may be only seconds away.
         TimeSpan wait = _interval - _node.Time.GetElapsedTime(began);
-        if (flaw is not null)
+        if (flaw is not null && (!result.IsUsable || _failures < QuickRetries))
         {
             wait = OnFailed(new ObjectStoreException(StoreFault.Unavailable, flaw));
             return hasMore ? TimeSpan.Zero : wait;
         }
 
-        _failures = 0;
+        _failures = flaw is null ? 0 : QuickRetries;
         if (damage is null)
         {
             _tier.Problems.OnSucceeded(TieringWork.Points, partition: null);
@@ -183,34 +245,6 @@ internal sealed class PointsPart : BackgroundPart
         return ExponentialBackoff.After(_failures - QuickRetries, 2 * Tick, _interval);
     }
 
-    /// <summary>Only a yes is remembered, because a no leads to a deletion.</summary>
-    private async Task<bool> KeepsDeletedAsync(Guid topicId)
-    {
-        long retentionMs = _node.Current.Value.Get(TieredStorageConfigs.RemoteStorageBackupDeletedRetentionMs);
-        if (Consent.Configured == false || retentionMs == 0 || _tier.Metadata.Image is not { } topic)
-        {
-            return false;
-        }
-
-        if (_kept is { } known && known.Item2(topicId) && _node.Time.GetElapsedTime(known.Item1) < 10 * _interval)
-        {
-            return true;
-        }
-
-        var backup = new BackupStore(_tier.Store, topic.Id);
-        if (await backup.ReadAsync(PointList.Name, BackupJson.Default.PointList, Tasks.Stopping).ConfigureAwait(false) is not { } list)
-        {
-            // A lost list may have kept any topic, and may be put back.
-            return await backup.HasRecordsAsync(Tasks.Stopping).ConfigureAwait(false);
-        }
-
-        bool keepsAll = NowMs - list.ReplacedLostAtMs < retentionMs;
-        HashSet<Guid> kept = [.. list.Latest.Logs.Select(static log => log.TopicId), .. list.Kept.SelectMany(static point => point.Topics)];
-        Predicate<Guid> keeps = id => keepsAll || kept.Contains(id);
-        _kept = Tuple.Create(_node.Time.GetTimestamp(), keeps);
-        return keeps(topicId);
-    }
-
     /// <summary>Only the leader of the rounds answers, so that the sentence comes once.</summary>
     private IEnumerable<HistoryEvent> EventsOf(HistoryQuery query)
     {
@@ -223,6 +257,7 @@ internal sealed class PointsPart : BackgroundPart
         {
             < 0 => "the store has no consistent restore point, so what a restore would lose is unknown",
             _ when !SavedTopics.CanSave(topic.Name) || _member.Latest!.Excluded.Contains(topic.Id) => "the topic is excluded",
+            _ when topic.Partitions.Any(static one => one.Leader < 0) => "the last records of the offline partitions may not be saved",
             long age => $"the newest restore point is {age} s old, and later records are not saved yet",
         };
         return [new HistoryEvent(NowMs, _node.Id, $"backup: {text}") { Topic = topic.Name }];

@@ -28,7 +28,30 @@ internal sealed record PointList : BackupDocument
     /// <summary>When it took the place of a lost list, which may have kept any topic that was deleted by then.</summary>
     public long? ReplacedLostAtMs { get; init; }
 
-    /// <summary>Null if the latest point is consistent, or none ever was.</summary>
+    /// <summary>False if release 0.5.0 has written the list, because its operator has not agreed to pay for a history.</summary>
+    public bool HasDefaultHistory { get; init; }
+
+    /// <summary>The length of the history in the last round.</summary>
+    public long HistoryMs { get; init; }
+
+    /// <summary>When a sweep last erased all records that no point needs.</summary>
+    public long ErasedAtMs { get; init; }
+
+    /// <summary>The size of the packs, indexes and points; null until a sweep has measured a list of release 0.5.0.</summary>
+    public long? Bytes { get; init; }
+
+    /// <summary>The tiered offsets that earlier points may need, although the latest point does not.</summary>
+    public IReadOnlyList<HeldOffsets>? Held { get; init; }
+
+    /// <summary>All points, the oldest first. The latest point has no object, so its name is empty.</summary>
+    [JsonIgnore]
+    public IEnumerable<KeptPoint> Points => Kept.OrderBy(static kept => kept.Round).Append(KeptPoint.Of(Latest, "", Latest.TakenAtMs));
+
+    /// <summary>The newest point that is consistent, except perhaps for offline partitions.</summary>
+    [JsonIgnore]
+    public KeptPoint? LastUsable => Points.LastOrDefault(static point => point is { IsWhole: true, IsUsable: true });
+
+    /// <summary>Null if the latest point is consistent, or no kept point is.</summary>
     [JsonIgnore]
     public KeptPoint? LastConsistent => Kept.FirstOrDefault(static kept => kept.Reason == KeptFor.Consistency);
 
@@ -53,22 +76,23 @@ internal sealed record RestorePoint : BackupDocument
 
     /// <summary>A sentence that says why the logs do not belong together; null if the point is consistent.</summary>
     public string? Flaw { get; init; }
+
+    /// <summary>Null unless partitions without a leader are the only flaw. All other logs then belong together.</summary>
+    public IReadOnlyList<OfflineLog>? Offline { get; init; }
+
+    /// <summary>The point has nothing that happened after this time. Release 0.5.0 does not record it.</summary>
+    public long? MarkedAtMs { get; init; }
+
+    [JsonIgnore]
+    public PointGrade Grade => (Flaw, Offline) switch
+    {
+        (null, _) => PointGrade.Consistent,
+        (_, null) => PointGrade.Flawed,
+        _ => PointGrade.ConsistentExceptOffline,
+    };
 }
 
-/// <summary>An earlier point, in an object of its own. It has the records of <paramref name="Topics"/>, if they are deleted.</summary>
-internal sealed record KeptPoint(string Name, KeptFor Reason, long Round, long TakenAtMs, long KeptAtMs, IReadOnlyList<Guid> Topics);
-
-/// <summary>The numbers are stored.</summary>
-internal enum KeptFor
-{
-    /// <summary>No later point is consistent.</summary>
-    Consistency = 0,
-
-    /// <summary>The cluster has lost records of it, as in an unclean election.</summary>
-    Loss = 1,
-
-    Deletion = 2,
-}
+internal sealed record OfflineLog(Guid TopicId, int Partition);
 
 /// <summary>What a point has of one partition.</summary>
 internal sealed record SavedLog(Guid TopicId, int Partition, LogCopy Copy)
@@ -114,6 +138,10 @@ internal sealed record LogCopy(long Generation, long Start, long From, long End)
     /// <summary>Whether the store has lost a part of it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDamaged { get; init; }
+
+    /// <summary>Whether any of the packed batches belongs to a transaction.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasTransactions { get; init; }
 
     /// <summary>Spans the offsets that no pack has, because they were damaged on the leader.</summary>
     public CopyGap? Gap { get; init; }

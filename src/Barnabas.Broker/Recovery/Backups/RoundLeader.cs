@@ -13,7 +13,14 @@ namespace Barnabas.Broker.Backups;
 /// <param name="Flaw">Why it gave no consistent point.</param>
 /// <param name="Damage">Names records that the point lacks, because they are damaged in the cluster.</param>
 /// <param name="HasMore">Whether it has left records for lack of time.</param>
-internal sealed record RoundResult(string? Flaw, string? Damage = null, bool HasMore = false);
+internal sealed record RoundResult(string? Flaw, string? Damage = null, bool HasMore = false)
+{
+    /// <summary>Whether the point is consistent, except perhaps for offline partitions.</summary>
+    public bool IsUsable { get; init; }
+
+    /// <summary>Null if the round has written none.</summary>
+    public PointList? List { get; init; }
+}
 
 /// <summary>
 /// Leads the rounds on the broker that leads <c>__remote_log_metadata-0</c>. Each continues from the <see cref="PointList"/>
@@ -32,21 +39,33 @@ internal sealed class RoundLeader(
     private const int MinSaveMs = 10_000;
     private const int MaxSaveMs = 60_000;
     private const int MaxRoundsBetweenSweeps = 60;
+    private const int MaxMsBetweenRecoveries = 300_000;
+
+    /// <summary>A new copy uploads the whole log, so compacted records are erased less often than expired ones.</summary>
+    private const int ErasuresPerRenewal = 7;
 
     private readonly Random _random = node.NewRandom();
-    private readonly Dictionary<string, IReadOnlyList<SavedLog>> _keptLogs = [];
+    private PointNeeds _needs = new();
+    private long? _recoveredAt;
     private int _pauseLimitMs = FirstPauseLimitMs;
     private Sweep? _sweep;
     private bool _isSweepUrgent;
 
     private long NowMs => node.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
+    private long ErasureIntervalMs => node.Configuration.Get(TieredStorageConfigs.RemoteStorageSweepIntervalMs);
+
+    private long RoundsPerErasure => ErasureIntervalMs / (long)interval.TotalMilliseconds;
+
     /// <exception cref="ObjectStoreException">The store failed.</exception>
     public async Task<RoundResult> RunAsync(BackupStore backup)
     {
         PointList list = await ReadAsync(backup).ConfigureAwait(false);
         MetadataImage image = metadata.Known;
-        var setup = new RoundSetup(backup.Id, list.Series, list.Latest.Round + 1, NowMs, ExcludedIn(image));
+        var setup = new RoundSetup(backup.Id, list.Series, list.Latest.Round + 1, NowMs, ExcludedIn(image))
+        {
+            RenewsBefore = list.Latest.Round - (ErasuresPerRenewal * Math.Max(RoundsPerErasure, 2)),
+        };
         var reports = new RoundReports(image.Cluster.Brokers.Where(static one => !one.Value.Fenced).Select(static one => one.Key));
         long token = _random.NextInt64();
         await AskAsync(reports, _ => new RoundQuery(RoundStep.Prepare, token) { Setup = setup, Consistent = AgeOf(list) })
@@ -56,6 +75,7 @@ internal sealed class RoundLeader(
         // Without a controller nobody is elected, and the backup matters most. A leader that is only cut off has older metadata.
         MetadataImage? confirmed = await metadata.LatestAsync().ConfigureAwait(false);
         image = confirmed ?? metadata.Known;
+        long markedAtMs = NowMs;
         reports.IsConfirmed = confirmed is not null;
         await tasks.Threads.Yield().ConfigureAwait(false);
         if (image.Topics.Partition(backup.Id, 0) is not { } first
@@ -72,17 +92,58 @@ internal sealed class RoundLeader(
             Outdated = [.. reports.OutdatedOf(broker, image.Topics)],
         }).ConfigureAwait(false);
         RestorePoint point = reports.ToPoint(setup, before, image.Topics, ClusterOf(image, first.LeaderEpoch));
-        var packs = new PackStore(backup, list.Series, tasks.Stopping);
-        list = await AddAsync(packs, list, point, reports).ConfigureAwait(false);
-        if (!await stored.TryReplaceAsync(backup, list).ConfigureAwait(false))
+        list = await AddAsync(backup, list, point with { MarkedAtMs = markedAtMs }, reports).ConfigureAwait(false);
+        if (!await stored.TryReplaceAsync(backup, list, MayCompress(list.HistoryMs, reports)).ConfigureAwait(false))
         {
             return new RoundResult($"{backup.KeyOf(PointList.Name)} cannot be replaced. Check that the store honours If-Match.");
         }
 
-        await AskAsync(reports, _ => new RoundQuery(RoundStep.Finish, token) { Consistent = AgeOf(list) }).ConfigureAwait(false);
-        SweepIfDue(packs, list);
-        return new RoundResult(point.Flaw, DamageOf(point, image.Topics), reports.HasMore);
+        await AskAsync(reports, _ => new RoundQuery(RoundStep.Finish, token) { Consistent = AgeOf(list), Bytes = list.Bytes })
+            .ConfigureAwait(false);
+        SweepIfDue(new PackStore(backup, list.Series, tasks.Stopping), list);
+        return new RoundResult(point.Flaw, DamageOf(point, image.Topics), reports.HasMore)
+        {
+            IsUsable = point.Grade != PointGrade.Flawed,
+            List = list,
+        };
     }
+
+    /// <summary>Called while rounds fail, because stores have no common error for being full.</summary>
+    public async Task RecoverSpaceAsync(BackupStore backup)
+    {
+        if (_recoveredAt is { } last && node.Time.GetElapsedTime(last).TotalMilliseconds < Math.Min(ErasureIntervalMs, MaxMsBetweenRecoveries))
+        {
+            return;
+        }
+
+        _recoveredAt = node.Time.GetTimestamp();
+        try
+        {
+            // After a recovery of the quorum, the metadata may lack a topic that nobody has deleted.
+            if (await backup.ReadAsync(PointList.Name, BackupJson.Default.PointList, tasks.Stopping).ConfigureAwait(false) is not { } list
+                || await metadata.LatestAsync().ConfigureAwait(false) is not { } image
+                || image.Provenance.LastOffset < list.Latest.Cluster.MetadataOffset
+                || node.Current.Value.TopicDefaults.Log.IsCleanupPaused)
+            {
+                return;
+            }
+
+            var packs = new PackStore(backup, list.Series, tasks.Stopping);
+            var keeping = PointKeeping.Of(node.Current.Value, list.HasDefaultHistory);
+            var saved = image.Topics.ById.Keys.Except(ExcludedIn(image));
+            _isSweepUrgent |= await SpaceRecovery.RunAsync(packs, list, keeping, saved, NowMs).ConfigureAwait(false) > 0;
+        }
+        catch (ObjectStoreException failure)
+        {
+            // The sweep after the next round ends the report.
+            tasks.Stopping.ThrowIfCancellationRequested();
+            _isSweepUrgent = true;
+            problems.OnFailed(TieringWork.BackupSweep, partition: null, failure);
+        }
+    }
+
+    /// <summary>Without a history, the backup stays as release 0.5.0 can read it, so that an upgrade can be rolled back.</summary>
+    private static bool MayCompress(long historyMs, RoundReports reports) => historyMs > 0 && !reports.HasEarlierRelease;
 
     private static string? DamageOf(RestorePoint point, TopicsImage topics) =>
         point.Logs.FirstOrDefault(static log => log.Copy.Gap is not null) is { Copy.Gap: { } gap } log
@@ -96,11 +157,8 @@ internal sealed class RoundLeader(
         return [.. from topic in image.Topics.ById.Values where SavedTopics.IsExcluded(topic.Name, patterns) orderby topic.Id select topic.Id];
     }
 
-    private ClusterBackup ClusterOf(MetadataImage image, int epoch) => BackupContents.OfCluster(image, node.Identity.ClusterId, epoch) with
-    {
-        Version = BackupDocument.VersionWithPoints,
-        DefaultRetention = SavedRetention.Of(node.Current.Value.TopicDefaults.Log),
-    };
+    private ClusterBackup ClusterOf(MetadataImage image, int epoch) =>
+        BackupContents.OfCluster(image, node.Identity.ClusterId, epoch, node.Current.Value) with { Version = BackupDocument.VersionWithPoints };
 
     private async Task<PointList> ReadAsync(BackupStore backup)
     {
@@ -111,17 +169,20 @@ internal sealed class RoundLeader(
         {
             // Another leader takes the objects of this one's sweep for garbage.
             _sweep?.IsValid = false;
+            _isSweepUrgent |= list.Bytes is null;
         }
 
         return _sweep is { IsValid: true, Result: { } swept } && swept.Round > list.SweptRound ? swept.ApplyTo(list) : list;
     }
 
-    private PointAge? AgeOf(PointList list) => list.ConsistentAtMs is { } at ? new PointAge(at, Math.Max(0, NowMs - at)) : null;
+    private PointAge? AgeOf(PointList list) => list.LastUsable?.TakenAtMs is { } at ? new PointAge(at, Math.Max(0, NowMs - at)) : null;
 
     private PointList NewList() => new()
     {
         WriterEpoch = 0,
         Series = KafkaUuid.Create(_random),
+        HasDefaultHistory = true,
+        Bytes = 0,
         Kept = [],
         Indexes = [],
         Latest = new RestorePoint
@@ -159,16 +220,17 @@ internal sealed class RoundLeader(
     }
 
     /// <summary>Writes the objects that the next list names, and returns that list.</summary>
-    private async Task<PointList> AddAsync(PackStore packs, PointList list, RestorePoint point, RoundReports reports)
+    private async Task<PointList> AddAsync(BackupStore backup, PointList list, RestorePoint point, RoundReports reports)
     {
-        long retentionMs = node.Current.Value.Get(TieredStorageConfigs.RemoteStorageBackupDeletedRetentionMs);
-        List<KeptPoint> kept = [.. PointKeeping.Remaining(list, point, reports.HasLost, retentionMs)];
-        foreach (var (reason, old) in PointKeeping.Added(list.Latest, point, reports.HasLost, retentionMs))
+        var packs = new PackStore(backup, list.Series, tasks.Stopping);
+        var keeping = PointKeeping.Of(node.Current.Value, list.HasDefaultHistory);
+        string name = PackStore.NewName(point.Round, "point", _random);
+        List<KeptPoint> kept = keeping.After(list, point, reports.HasLost, name);
+        if (kept.Find(one => one.Name == name) is { } added)
         {
-            string name = PackStore.NewName(point.Round, "point", _random);
-            await packs.PutAsync(name, old, BackupJson.Default.RestorePoint).ConfigureAwait(false);
-            Guid[] deleted = reason == KeptFor.Deletion ? [.. old.Cluster.Topics.Select(static topic => topic.Id)] : [];
-            kept.Add(new KeptPoint(name, reason, old.Round, old.TakenAtMs, point.TakenAtMs, deleted));
+            // A restore takes the newest credentials, so replaced ones need not stay in the store.
+            RestorePoint last = added.Narrow(list.Latest) with { Cluster = list.Latest.Cluster with { Credentials = null } };
+            await packs.PutAsync(name, last, BackupJson.Default.RestorePoint, MayCompress(keeping.HistoryMs, reports)).ConfigureAwait(false);
         }
 
         if (reports.Packs.Count > 0)
@@ -178,29 +240,41 @@ internal sealed class RoundLeader(
         }
 
         await tasks.Threads.Yield().ConfigureAwait(false);
-        return list with { WriterEpoch = point.WriterEpoch, Latest = point, Kept = kept, IntervalMs = (long)interval.TotalMilliseconds };
+        return list with
+        {
+            WriterEpoch = point.WriterEpoch,
+            Latest = point,
+            Kept = kept,
+            Held = HeldOffsets.After(list, point),
+            HistoryMs = keeping.HistoryMs,
+            IntervalMs = (long)interval.TotalMilliseconds,
+            Bytes = list.Bytes + packs.WrittenBytes + reports.Packs.Sum(static pack => (long)pack.Size),
+        };
     }
 
     /// <summary>A sweep begins only from a list that this broker has written, and only when that has the last sweep's result.</summary>
     private void SweepIfDue(PackStore packs, PointList list)
     {
-        long wanted = node.Configuration.Get(TieredStorageConfigs.RemoteStorageSweepIntervalMs) / list.IntervalMs;
         long last = Math.Max(list.SweptRound, _sweep is { IsValid: true } ? _sweep.Round : 0);
         bool isPending = _sweep is { Running.IsCompleted: false } || (_sweep is { IsValid: true, Result: not null } && last > list.SweptRound);
-        if (isPending || (!_isSweepUrgent && list.Latest.Round - last < Math.Clamp(wanted, 2, MaxRoundsBetweenSweeps)))
+        if (isPending || (!_isSweepUrgent && list.Latest.Round - last < Math.Clamp(RoundsPerErasure, 2, MaxRoundsBetweenSweeps)))
         {
             return;
         }
 
         _isSweepUrgent = false;
         var sweep = new Sweep(list.Latest.Round);
-        var sweeper = new PackSweeper(packs, list, _keptLogs, new Random(_random.Next()), tasks.Threads);
+        var sweeper = new PackSweeper(packs, list, _needs, new Random(_random.Next()), tasks.Threads)
+        {
+            ErasesAll = Math.Abs(list.Latest.TakenAtMs - list.ErasedAtMs) >= ErasureIntervalMs,
+        };
         _sweep = sweep;
         sweep.Running = tasks.RunAsync("sweeping the backup", async () =>
         {
             try
             {
                 sweep.Result = await sweeper.CompactAsync().ConfigureAwait(false);
+                _needs = sweeper.Needs;
                 await sweeper.DeleteGarbageAsync().ConfigureAwait(false);
                 problems.OnSucceeded(TieringWork.BackupSweep, partition: null);
             }

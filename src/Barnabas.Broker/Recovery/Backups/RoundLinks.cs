@@ -31,7 +31,7 @@ internal sealed class RoundLinks(int brokerId, RoundMember own, PeerLinks links,
 
         return asked.IsCompleted ? await asked.ConfigureAwait(false) : new RoundReply { Error = "It did not respond in time." };
 
-        bool MayBeSaving() => query.Step == RoundStep.Save
+        bool MayBeSaving() => query.Step is RoundStep.Save or RoundStep.Request
             && image().Cluster.Broker(broker) is { Fenced: false }
             && tasks.Time.GetElapsedTime(began) < SaveTimeout;
     }

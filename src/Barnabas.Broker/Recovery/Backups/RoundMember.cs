@@ -29,11 +29,18 @@ internal sealed class RoundMember(
     /// <summary>What the leader of the last round has said; null if there was none since the start.</summary>
     public News? Latest => _news;
 
+    public RoundRequests Requests { get; } = new(tasks);
+
     public async Task<RoundReply> AnswerAsync(RoundQuery query)
     {
         if (query.Step == RoundStep.IdentifyStore)
         {
             return await RunAsync(IdentifyStoreAsync).ConfigureAwait(false);
+        }
+
+        if (query.Step == RoundStep.Request)
+        {
+            return await RunAsync(Requests.RequestAsync).ConfigureAwait(false);
         }
 
         if (Interlocked.Exchange(ref _isBusy, true))
@@ -97,13 +104,13 @@ internal sealed class RoundMember(
     {
         if (query is { Step: RoundStep.Prepare, Setup: { } setup })
         {
-            _news = new News(PointOf(query), setup.Excluded, _news?.SavedAt);
+            _news = new News(PointOf(query), setup.Excluded, _news?.SavedAt, _news?.Bytes);
             return await PrepareAsync(query.Token, setup).ConfigureAwait(false);
         }
 
         if (query.Step == RoundStep.Finish)
         {
-            _news = new News(PointOf(query), _news?.Excluded ?? [], tasks.Time.GetTimestamp());
+            _news = new News(PointOf(query), _news?.Excluded ?? [], tasks.Time.GetTimestamp(), query.Bytes);
             return new RoundReply();
         }
 
@@ -146,7 +153,7 @@ internal sealed class RoundMember(
                select new MarkedLog(replica, role),
         ];
         _attempt = new Attempt(token, setup, logs, roles, await CoordinatorsAsync().ConfigureAwait(false));
-        return new RoundReply { Led = [.. logs.Select(static log => log.Id)] };
+        return new RoundReply { Led = [.. logs.Select(static log => log.Id)], ReadsCompressed = true };
     }
 
     private IEnumerable<LedLog> Roles() =>
@@ -252,7 +259,7 @@ internal sealed class RoundMember(
     }
 
     /// <summary><paramref name="SavedAt"/> is the timestamp at which a point last took in this broker's logs.</summary>
-    internal sealed record News(KnownPoint? Consistent, IReadOnlyList<Guid> Excluded, long? SavedAt);
+    internal sealed record News(KnownPoint? Consistent, IReadOnlyList<Guid> Excluded, long? SavedAt, long? Bytes);
 
     /// <summary><paramref name="ReceivedAt"/> is the timestamp at which the point had its age.</summary>
     internal sealed record KnownPoint(PointAge Point, long ReceivedAt);

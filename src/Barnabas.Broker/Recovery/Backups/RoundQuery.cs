@@ -23,6 +23,9 @@ internal enum RoundStep
 
     /// <summary>No part of a round: reads the id of the broker's store.</summary>
     IdentifyStore = 7,
+
+    /// <summary>No part of a round: a stopping broker requests one from the leader, which responds when it has ended.</summary>
+    Request = 8,
 }
 
 /// <summary>A step that the leader of a round asks of a broker. <paramref name="Token"/> is new for each attempt. Immutable.</summary>
@@ -41,12 +44,19 @@ internal sealed record RoundQuery(RoundStep Step, long Token)
 
     /// <summary>In the first step and the last: the newest consistent point.</summary>
     public PointAge? Consistent { get; init; }
+
+    /// <summary>For <see cref="RoundStep.Finish"/>: the size of the backup.</summary>
+    public long? Bytes { get; init; }
 }
 
 /// <summary>When a point was taken, and how long ago that is by the clock of the round's leader.</summary>
 internal sealed record PointAge(long TakenAtMs, long AgeMs);
 
-internal sealed record RoundSetup(Guid Backup, Guid Series, long Round, long TakenAtMs, IReadOnlyList<Guid> Excluded);
+internal sealed record RoundSetup(Guid Backup, Guid Series, long Round, long TakenAtMs, IReadOnlyList<Guid> Excluded)
+{
+    /// <summary>Copies of compacted logs that were begun before this round are made again, if compaction has changed the log.</summary>
+    public long RenewsBefore { get; init; }
+}
 
 internal sealed record RoundReply
 {
@@ -55,6 +65,9 @@ internal sealed record RoundReply
 
     /// <summary>After <see cref="RoundStep.Prepare"/>, the logs to save. After the release, the coordinators that kept still.</summary>
     public IReadOnlyList<LedLog>? Led { get; init; }
+
+    /// <summary>After <see cref="RoundStep.Prepare"/>; false from release 0.5.0.</summary>
+    public bool ReadsCompressed { get; init; }
 
     /// <summary>Whether a commit has gone on before the release.</summary>
     public bool HasTimedOut { get; init; }

@@ -6,6 +6,8 @@ namespace Barnabas.Broker.Backups;
 /// <summary>Collects what the brokers report in one round, and makes the point from it. No I/O; owned by the round.</summary>
 internal sealed class RoundReports(IEnumerable<int> brokers)
 {
+    private const string SlowBroker = "The restore point may contain partial transactions, because a broker responded too slowly.";
+
     private readonly Dictionary<int, string> _errors = [];
     private readonly Dictionary<int, IReadOnlyList<LedLog>> _led = [];
     private readonly HashSet<LedLog> _coordinators = [];
@@ -25,6 +27,9 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
 
     public bool HasMore { get; private set; }
 
+    /// <summary>Whether a broker of release 0.5.0 takes part, which may lead the next round.</summary>
+    public bool HasEarlierRelease { get; private set; }
+
     public bool HasLost => _outcomes.Exists(static outcome => outcome.HasLost);
 
     /// <summary>Returns the logs that a broker has marked, although newer metadata has another leader epoch.</summary>
@@ -43,6 +48,7 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
         else if (step == RoundStep.Prepare)
         {
             _led[broker] = reply.Led ?? [];
+            HasEarlierRelease |= !reply.ReadsCompressed;
         }
         else
         {
@@ -66,9 +72,11 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
     {
         var outcomes = _outcomes.ToDictionary(static outcome => outcome.Log.Key);
         var commits = _commits.ToLookup(static open => (open.Topic, open.Partition), static open => open.ProducerId);
-        string? flaw = HasTimedOut ? "The brokers responded more slowly than commits may be held." : FlawOfCoordinators(topics);
+        string? flaw = HasTimedOut ? SlowBroker : FlawOfCoordinators(topics);
         flaw ??= IsConfirmed || HaveAllAgreed(topics) ? null : "No controller confirms who leads the partitions, and not all brokers do.";
         List<SavedLog> logs = [];
+        List<OfflineLog> offline = [];
+        string? firstOffline = null;
         var wanted = cluster.Topics.Where(static topic => SavedTopics.CanSave(topic.Name)).ExceptBy(setup.Excluded, static topic => topic.Id);
         foreach (SavedTopic topic in wanted)
         {
@@ -82,7 +90,17 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
                     continue;
                 }
 
-                flaw ??= Describe($"{topic.Name}-{index}", partition, outcome?.Shortfall ?? "its leader is new, or lacks replicas in sync");
+                string reason = Describe($"{topic.Name}-{index}", partition, outcome?.Shortfall ?? "its leader is new, or lacks replicas in sync");
+                if (partition.Leader == PartitionRegistration.NoLeader)
+                {
+                    offline.Add(new OfflineLog(topic.Id, index));
+                    firstOffline ??= reason;
+                }
+                else
+                {
+                    flaw ??= reason;
+                }
+
                 if ((outcome?.Log ?? before.GetValueOrDefault((topic.Id, index))) is { } behind)
                 {
                     logs.Add(behind);
@@ -98,7 +116,8 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
             Cluster = cluster,
             Logs = logs,
             Excluded = setup.Excluded,
-            Flaw = flaw,
+            Flaw = flaw ?? firstOffline,
+            Offline = flaw is null && offline.Count > 0 ? offline : null,
         };
     }
 

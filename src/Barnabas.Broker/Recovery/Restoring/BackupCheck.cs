@@ -13,6 +13,12 @@ internal sealed class BackupCheck(RemoteSegments segments, RestoreRequest reques
     /// <summary>Asks the running brokers; null to check the store alone.</summary>
     public Func<Task<LiveCluster>>? DescribeClusterAsync { get; init; }
 
+    /// <summary>After the check, the size of the backup with its history.</summary>
+    public long BackupBytes { get; private set; }
+
+    /// <summary>After the check, the size of the tiered segments of existing topics.</summary>
+    public long TieredBytes { get; private set; }
+
     /// <summary>Returns a sentence for each way in which a restore would fail or fall short.</summary>
     /// <param name="isDeep">Also reads all records, and checks their checksums.</param>
     public async Task<(RestorePlan Plan, List<string> Shortfalls)> RunAsync(bool isDeep)
@@ -25,11 +31,13 @@ internal sealed class BackupCheck(RemoteSegments segments, RestoreRequest reques
 
         long beganMs = context.NowMs;
         var takeover = new StoreTakeover(
-            segments, request with { IsDryRun = true, IsForced = true, AcceptsLoss = true }, context, cancellation);
+            segments, request with { IsDryRun = true, IsForced = true, AcceptsLoss = true, UploadedByMs = beganMs }, context, cancellation);
         RestorePlan plan = await takeover.RunAsync(static _ => { }).ConfigureAwait(false);
         RestoreFacts facts = takeover.Facts!;
+        BackupBytes = facts.Packs?.ListedBytes ?? 0;
+        TieredBytes = facts.Stored.Values.SelectMany(static stored => stored.Segments).Sum(static segment => (long)segment.SizeInBytes);
         List<string> shortfalls = [.. takeover.Refusals, .. plan.Report.Damage ?? []];
-        if (facts.Point is not { IsConsistent: true } chosen)
+        if (facts.Point is not { IsUsable: true } chosen)
         {
             shortfalls.Add("The backup has no consistent restore point.");
         }
@@ -40,6 +48,7 @@ internal sealed class BackupCheck(RemoteSegments segments, RestoreRequest reques
         }
         else
         {
+            shortfalls.AddRange(RestoreWarnings.OfOffline(chosen));
             shortfalls.AddRange(await MissingStartsAsync(plan, chosen.List).ConfigureAwait(false));
         }
 
@@ -104,7 +113,7 @@ internal sealed class BackupCheck(RemoteSegments segments, RestoreRequest reques
     {
         PlannedLog[] shorter = [.. plan.Logs.Where(static log => log.Start > log.Packed?.Start)];
         long surveyedMs = context.NowMs;
-        for (int i = 0; shorter.Length > 0 && i < BoundIntervals * PollsPerInterval && !(list.ConsistentAtMs > surveyedMs); i++)
+        for (int i = 0; shorter.Length > 0 && i < BoundIntervals * PollsPerInterval && !(list.LastUsable?.TakenAtMs > surveyedMs); i++)
         {
             if (i == 0)
             {

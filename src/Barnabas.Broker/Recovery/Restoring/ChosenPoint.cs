@@ -14,45 +14,78 @@ internal sealed record ChosenPoint(PointList List, RestorePoint Point, bool Take
 
     private readonly Dictionary<(Guid, int), LogCopy> _copies = Point.Logs.ToDictionary(static log => log.Key, static log => log.Copy);
 
+    /// <summary>Whether the topics and the settings go back to the point too, as they must to undo a mistake.</summary>
+    public bool Rewinds { get; init; }
+
     public bool IsConsistent => Point.Flaw is null && !TakesAll;
+
+    /// <summary>Whether the point is consistent, except perhaps for offline partitions.</summary>
+    public bool IsUsable => Point.Grade != PointGrade.Flawed && !TakesAll;
 
     public string Name => TakesAll ? Latest : $"{Point.Round}";
 
-    /// <summary>Without a wish, it is the newest consistent point. Returns null if the backup has no points.</summary>
+    /// <summary>The partitions that had no leader, each with its last copy, if it has one.</summary>
+    public IEnumerable<(string Name, LogCopy? Copy)> Offline =>
+        from log in Point.Offline ?? []
+        join topic in Point.Cluster.Topics on log.TopicId equals topic.Id
+        select ($"{topic.Name}-{log.Partition}", _copies.GetValueOrDefault((log.TopicId, log.Partition)));
+
+    /// <summary>Without a wish or a time, it is the newest consistent point. Returns null if the backup has no points.</summary>
     /// <exception cref="RestoreException">There is no such point.</exception>
-    public static async Task<ChosenPoint?> ReadAsync(BackupStore backup, ClusterBackup cluster, string? wish, CancellationToken cancellation)
+    public static async Task<ChosenPoint?> ReadAsync(
+        BackupStore backup, ClusterBackup cluster, string? wish, long? atMs, CancellationToken cancellation)
     {
-        PointList? list = await backup.ReadAsync(PointList.Name, BackupJson.Default.PointList, cancellation).ConfigureAwait(false);
-        if (list is null)
+        if (await PointHistory.ReadAsync(backup, cancellation).ConfigureAwait(false) is not { List: var list } history)
         {
-            return wish is null or Latest ? null : throw new RestoreException("The backup has no restore points. Leave out --point.");
+            return wish is null or Latest && atMs is null
+                ? null
+                : throw new RestoreException("The backup has no restore points. Leave out --point and --at.");
         }
 
         // Such a cluster has stopped making points, as after a return to an earlier release.
         bool hasEnded = cluster.Version < BackupDocument.VersionWithPoints;
-        if (wish == Latest || (wish is null && (hasEnded || list.ConsistentAtMs is null)))
+        if (wish == Latest || (wish is null && atMs is null && (hasEnded || list.LastUsable is null)))
         {
             return new ChosenPoint(list, list.Latest, TakesAll: true);
         }
 
-        wish ??= $"{list.LastConsistent?.Round ?? list.Latest.Round}";
-        if (wish == $"{list.Latest.Round}")
+        KeptPoint kept = wish is null
+            ? PreferConsistent(history, history.At(atMs ?? long.MaxValue))
+            : history.Whole.FirstOrDefault(point => $"{point.Round}" == wish)
+                ?? throw new RestoreException($"The backup has no point {wish} of the whole cluster. See barnabas restore --list.");
+        return new ChosenPoint(list, await history.ReadAsync(kept).ConfigureAwait(false), TakesAll: false)
         {
-            return new ChosenPoint(list, list.Latest, TakesAll: false);
-        }
-
-        KeptPoint kept = list.Kept.FirstOrDefault(kept => kept.Reason != KeptFor.Deletion && $"{kept.Round}" == wish)
-            ?? throw new RestoreException($"The backup has no point {wish}. A dry run without --point names those that it has.");
-        RestorePoint point = await new PackStore(backup, list.Series, cancellation).ReadPointAsync(kept).ConfigureAwait(false);
-        return new ChosenPoint(list, point, TakesAll: false);
+            Rewinds = atMs is not null || (wish is not null && kept.Reason == KeptFor.History && kept.Round < list.Latest.Round),
+        };
     }
 
-    /// <summary>The metadata is the newest, so that no deleted topic or revoked right returns.</summary>
-    public ClusterBackup NewestOf(ClusterBackup saved)
+    /// <summary>ACLs, quotas and users are always the newest, so that no revoked right returns.</summary>
+    public ClusterBackup MetadataOf(ClusterBackup saved)
     {
         ClusterBackup ofPoint = List.Latest.Cluster;
         bool isLater = (ofPoint.WriterEpoch, ofPoint.MetadataOffset).CompareTo((saved.WriterEpoch, saved.MetadataOffset)) > 0;
-        return isLater && saved.Version == ofPoint.Version ? ofPoint : saved;
+        ClusterBackup newest = isLater && saved.Version == ofPoint.Version ? ofPoint : saved;
+        return !Rewinds ? newest : newest with
+        {
+            Brokers = Point.Cluster.Brokers,
+            Topics = Point.Cluster.Topics,
+            BrokerSettings = Point.Cluster.BrokerSettings,
+            DefaultRetention = Point.Cluster.DefaultRetention,
+            GroupSettings = Point.Cluster.GroupSettings,
+        };
+    }
+
+    /// <summary>Nothing of a point is deleted while the list has it, so what was read of it until now is complete.</summary>
+    /// <exception cref="RestoreException">The running cluster has dropped the point.</exception>
+    public async Task RequireKeptAsync(BackupStore backup, IEnumerable<SavedTopic> topics, CancellationToken cancellation)
+    {
+        bool isOfHistory = Rewinds && Point.Round < List.Latest.Round;
+        if (isOfHistory
+            && await PointHistory.ReadAsync(backup, cancellation).ConfigureAwait(false) is { } now
+            && !now.List.Kept.Any(kept => kept.Round == Point.Round && (kept.IsWhole || topics.All(topic => kept.Topics.Contains(topic.Id)))))
+        {
+            throw new RestoreException($"Restore point {Point.Round} has just expired. Choose another from barnabas restore --list.");
+        }
     }
 
     /// <summary>Returns null if the partition does not come from the point.</summary>
@@ -63,7 +96,8 @@ internal sealed record ChosenPoint(PointList List, RestorePoint Point, bool Take
         if (!_copies.TryGetValue(key, out LogCopy? copy))
         {
             // It did not exist yet.
-            return IsConsistent && !Point.Excluded.Contains(key.TopicId) ? new LogCopy(Point.Round, 0, 0, 0) : null;
+            bool isOffline = Point.Offline?.Contains(new OfflineLog(key.TopicId, key.Partition)) == true;
+            return IsUsable && !isOffline && !Point.Excluded.Contains(key.TopicId) ? new LogCopy(Point.Round, 0, 0, 0) : null;
         }
 
         bool isBehind = other is not null && (other.LeaderEpoch, other.Offset).CompareTo((copy.LastEpoch, copy.End)) >= 0;
@@ -73,4 +107,11 @@ internal sealed record ChosenPoint(PointList List, RestorePoint Point, bool Take
     /// <inheritdoc cref="CopyOf"/>
     public LogCopy? CopyBeside((Guid TopicId, int Partition) key, RemoteSegment? other) =>
         CopyOf(key, other is null ? null : new SavedRecord(other.EndOffset, other.LastEpoch));
+
+    /// <summary>When brokers fail one after another, a point from just before has all partitions, and is still within the bound.</summary>
+    private static KeptPoint PreferConsistent(PointHistory history, KeptPoint newest) => history.Whole.LastOrDefault(
+        point => point.Grade == PointGrade.Consistent
+            && point.Round <= newest.Round
+            && newest.TakenAtMs - point.TakenAtMs <= RestoreRules.BoundIntervals * history.List.IntervalMs,
+        newest);
 }

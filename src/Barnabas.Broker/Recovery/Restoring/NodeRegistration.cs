@@ -53,7 +53,7 @@ internal sealed class NodeRegistration(BackupStore backup, BrokerConfiguration n
 
     /// <summary>Has nothing that depends on the password, because a reader of the store could test guesses against it.</summary>
     private static string MechanismOf(UserScramCredentialRecord user) =>
-        $"SCRAM-SHA-{(user.Mechanism == 1 ? 256 : 512)}=[name={user.Name},iterations={user.Iterations}]";
+        $"{ScramLogins.NameOf(user.Mechanism)}=[name={user.Name},iterations={user.Iterations}]";
 
     private static RestoreException Differs(string first, string own) => new(
         $"The first controller was restored with {first}, but this one has {own}. Give all the same --add-scram and "

@@ -45,8 +45,8 @@ internal sealed class NodeRestore(RemoteSegments segments, RestoreRequest reques
         }
 
         await registration.RequireOnlyCopyAsync(plan, _directories.Token()).ConfigureAwait(false);
-        await _directories.FillAsync(plan, quorum, new LogFilling(plan, segments.Store, context.OnProgress, cancellation))
-            .ConfigureAwait(false);
+        var filling = new LogFilling(plan, (request.Original ?? segments).Store, context.OnProgress, cancellation);
+        await _directories.FillAsync(plan, quorum, filling).ConfigureAwait(false);
         return plan;
     }
 }

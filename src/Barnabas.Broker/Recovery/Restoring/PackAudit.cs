@@ -11,6 +11,9 @@ namespace Barnabas.Broker.Restoring;
 internal sealed record PackAudit(
     PackSource Source, IReadOnlyDictionary<(Guid, int), LogCopy> Copies, ILookup<(Guid, int), Hole> Holes, IReadOnlyList<string> Damage)
 {
+    /// <summary>The size of all objects of the series, whichever point needs them.</summary>
+    public long ListedBytes { get; init; }
+
     /// <summary>Compares the indexes with one listing. It reads no pack.</summary>
     public static async Task<PackAudit> RunAsync(
         IObjectStore store,
@@ -70,6 +73,6 @@ internal sealed record PackAudit(
                select $"{names[one.Key.TopicId]}-{one.Key.Partition} has no pack for offsets {one.Hole}.",
         ];
         var byLog = holes.ToLookup(static one => one.Key, static one => one.Hole);
-        return new PackAudit(source with { Missing = [.. missing] }, found, byLog, damage);
+        return new PackAudit(source with { Missing = [.. missing] }, found, byLog, damage) { ListedBytes = sizes.Values.Sum() };
     }
 }

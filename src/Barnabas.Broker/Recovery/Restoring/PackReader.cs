@@ -1,5 +1,4 @@
 using Barnabas.Broker.Backups;
-using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.Broker.Restoring;
@@ -50,7 +49,8 @@ internal sealed class PackReader(IObjectStore store, PackSource source, Cancella
                 // The audit has seen only the first indexes, so a copy stops at a gap in later ones.
                 foreach (PackRange range in download.Ranges.Where(range => swept is null || range.Start <= left[range.Key].From))
                 {
-                    if (Within(left[range.Key], download.Buffer.AsMemory(range.Position, range.Length)) is { IsEmpty: false } batches)
+                    Memory<byte> packed = download.Buffer.AsMemory(range.Position, range.Length);
+                    if (PackRange.Within(packed, left[range.Key].From, left[range.Key].End) is { IsEmpty: false } batches)
                     {
                         yield return (range, batches);
                     }
@@ -65,21 +65,9 @@ internal sealed class PackReader(IObjectStore store, PackSource source, Cancella
 
         if (left.Values.Any(static copy => copy.From < copy.End))
         {
-            throw new RestoreException("The running cluster has dropped records of the point while they were read. Run the command again.");
+            throw new RestoreException(
+                "The restore point has expired while its records were read. Start over with another from barnabas restore --list.");
         }
-    }
-
-    private static ReadOnlyMemory<byte> Within(LogCopy copy, ReadOnlyMemory<byte> batches)
-    {
-        int start = 0;
-        int end = 0;
-        while (BatchFrame.TryParse(batches.Span[end..], out BatchFrame frame) && frame.LastOffset < copy.End)
-        {
-            end += (int)frame.Size;
-            start = frame.LastOffset < copy.From ? end : start;
-        }
-
-        return batches[start..end];
     }
 
     private async IAsyncEnumerable<Download> DownloadAsync(IEnumerable<string> indexes, Dictionary<(Guid, int), LogCopy> copies)

@@ -49,7 +49,8 @@ internal static class PartitionPlanner
         RestoreFacts facts, SavedTopic topic, int index, IReadOnlyList<SavedPosition> positions, long committed, long nowMs)
     {
         StoredPartition? stored = facts.Stored.GetValueOrDefault((topic.Id, index));
-        LogCopy? copy = SavedTopics.HasState(topic.Name) ? null : facts.Packs?.Copies.GetValueOrDefault((topic.Id, index));
+        bool isRebuilt = SavedTopics.HasState(topic.Name) && !facts.IsCopy;
+        LogCopy? copy = isRebuilt ? null : facts.Packs?.Copies.GetValueOrDefault((topic.Id, index));
 
         // After an unclean election, the start of an earlier epoch may lie above records that were written later.
         long oldStart = positions.MaxBy(static position => (position.LeaderEpoch, position.Start))?.Start ?? 0;

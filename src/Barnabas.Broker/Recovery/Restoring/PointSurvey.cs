@@ -25,7 +25,7 @@ internal static class PointSurvey
                 }
 
                 copies[(topic.Id, index)] = copy;
-                if (SavedTopics.HasState(topic.Name))
+                if (SavedTopics.HasState(topic.Name) && !facts.IsCopy)
                 {
                     states[(topic.Id, index)] = new StateReplay(topic.Name);
                 }

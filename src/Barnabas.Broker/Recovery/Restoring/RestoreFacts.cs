@@ -14,6 +14,9 @@ internal sealed record RestoreFacts(ClusterBackup Cluster)
     /// <summary>Null if the backup has no restore points.</summary>
     public ChosenPoint? Point { get; init; }
 
+    /// <summary>Whether one topic is copied as it is, even if the cluster keeps its own state there.</summary>
+    public bool IsCopy { get; init; }
+
     /// <summary>Whether the backup has any pack, even if nothing names it.</summary>
     public bool HasPacks { get; init; }
 

@@ -34,6 +34,9 @@ internal sealed record RestorePlan : BackupDocument
     /// <summary>Null if the backup has no restore points.</summary>
     public PackSource? Packs { get; init; }
 
+    /// <summary>Whether the packs are in another store than this plan.</summary>
+    public bool IsRehearsal { get; init; }
+
     public required ClusterBackup Cluster { get; init; }
 
     public required IReadOnlyList<PlannedLog> Logs { get; init; }

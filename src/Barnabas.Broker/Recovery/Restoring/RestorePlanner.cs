@@ -108,6 +108,7 @@ internal sealed class RestorePlanner
                 Warnings = [.. RestoreWarnings.Of(_facts, cluster), .. RestoreWarnings.OfOtherHistories(_facts, ofUsers)],
                 Damage = damage,
                 IsConsistent = _facts.Point?.IsConsistent == true && damage is [],
+                IsUsable = _facts.Point?.IsUsable == true && damage is [],
             },
         };
         var positions = new PositionsBackup { WriterEpoch = FirstWriter, Positions = [.. ofUsers.Select(PositionOf)] };

@@ -22,6 +22,9 @@ internal sealed record RestoreReport
 
     /// <summary>Whether transactions are whole or absent, and no group is ahead of its output.</summary>
     public bool IsConsistent { get; init; }
+
+    /// <summary>Whether that holds at least for the partitions that were online.</summary>
+    public bool IsUsable { get; init; }
 }
 
 /// <summary>The offsets from <paramref name="Start"/> to <paramref name="End"/> (exclusive) come back, except for the holes.</summary>

@@ -58,9 +58,9 @@ internal static class RestoreRules
         : null;
 
     /// <summary>Of what the store has, a restore gives up no more than its bound, unless the operator chooses so.</summary>
-    public static string? WhyNoDefaultPoint(RestoreFacts facts)
+    public static string? WhyNoDefaultPoint(RestoreFacts facts, long? uploadedByMs = null)
     {
-        if (facts.Point is not { IsConsistent: true, List: var list, Point: var point } chosen)
+        if (facts.Point is not { IsUsable: true, List: var list, Point: var point } chosen)
         {
             return null;
         }
@@ -69,6 +69,7 @@ internal static class RestoreRules
         var uploads = from stored in facts.Stored
                       from segment in stored.Value.Segments
                       where segment.EndOffset >= chosen.CopyOf(stored.Key, other: null)?.End
+                      where segment.EventTimestampMs <= (uploadedByMs ?? long.MaxValue)
                       select segment.EventTimestampMs;
         bool hasGrown = list.Latest.Logs.Any(log => log.Copy.End != chosen.CopyOf(log.Key, other: null)?.End);
         long newest = uploads.Append(hasGrown ? list.GrewAtMs : point.TakenAtMs).Max();
@@ -77,6 +78,37 @@ internal static class RestoreRules
                 + $"{RestoreWords.Time(newest)}. Give those up with --point {point.Round}, or accept partial transactions "
                 + $"with --point {ChosenPoint.Latest}. {list.Latest.Flaw}".TrimEnd()
             : null;
+    }
+
+    /// <summary>Only the operator may choose a point that probably has parts of transactions.</summary>
+    public static string? WhyPartialTransactions(RestoreFacts facts)
+    {
+        if (facts.Point is not { IsUsable: true } chosen
+            || chosen.Offline.FirstOrDefault(static log => log.Copy?.HasTransactions == true).Name is not { } name)
+        {
+            return null;
+        }
+
+        KeptPoint? earlier = chosen.List.Points.LastOrDefault(
+            point => point is { IsWhole: true, Grade: PointGrade.Consistent } && point.Round < chosen.Point.Round);
+        return $"{name} was offline, so the last transactions that wrote to it may be partial. Accept that with --point {chosen.Name}"
+            + (earlier is null ? "." : $", or give up all records after {RestoreWords.Time(earlier.TakenAtMs)} with --point {earlier.Round}.");
+    }
+
+    public static string? WhyNoLogin(ClusterBackup cluster, RestoreRequest request)
+    {
+        IReadOnlyList<string>? required = request.Node.IsBroker ? ScramLogins.RequiredBy(request.Node) : cluster.RequiredMechanisms;
+        if (required is not [var mechanism, ..] || request.AddedMechanisms is not { } added)
+        {
+            return null;
+        }
+
+        var saved = (cluster.Credentials ?? []).Select(static user => user.Mechanism);
+        return saved.Concat(added).Select(ScramLogins.NameOf).Intersect(required).Any()
+            ? null
+            : $"Nobody could log in to the restored cluster: its clients need {mechanism}, and the backup has no such credentials. "
+                + $"On every controller, add --add-scram '{mechanism}=[name=admin,password=PASSWORD]' for a super user. "
+                + "For a cluster from cluster init, take the password from admin.properties.";
     }
 
     /// <summary>Consumers stop at a missing segment, but would pass the records of a missing pack without noticing.</summary>

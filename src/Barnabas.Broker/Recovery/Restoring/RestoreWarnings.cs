@@ -55,6 +55,11 @@ internal static class RestoreWarnings
         select $"{topic.Name}-{log.Partition} lacks the segments for offsets {new Hole(log.Packed!.Start, log.Start)}. "
             + "The cluster has deleted them since the point, or the store has lost them.";
 
+    public static IEnumerable<string> OfOffline(ChosenPoint chosen) =>
+        from log in chosen.Offline
+        let state = log.Copy is null ? "was never saved" : $"is saved only as of {RestoreWords.Time(log.Copy.AsOfMs)}"
+        select $"{log.Name} has no leader at this restore point, and {state}. Later writes to it are missing, even parts of transactions.";
+
     public static IEnumerable<string> OfPoints(RestoreFacts facts)
     {
         if (facts.Point is not var (list, point, takesAll))
@@ -63,22 +68,31 @@ internal static class RestoreWarnings
             yield break;
         }
 
-        if (takesAll || point.Flaw is not null)
+        foreach (string offline in OfOffline(facts.Point))
+        {
+            yield return offline;
+        }
+
+        if (!facts.Point.IsUsable)
         {
             yield return $"Transactions may be partial, and groups ahead of their output. {point.Flaw}".TrimEnd();
         }
 
-        if (list.Latest.Round > point.Round)
+        if (facts.Point.Rewinds)
+        {
+            yield return $"Topics and settings go back to restore point {point.Round} too. ACLs, quotas and users are the newest.";
+        }
+        else if (list.Latest.Round > point.Round)
         {
             yield return $"--point {ChosenPoint.Latest} has records up to {RestoreWords.Time(list.Latest.TakenAtMs)}, "
                 + $"but may have partial transactions. {list.Latest.Flaw}".TrimEnd();
         }
-        else if (takesAll && list.ConsistentAtMs is { } time)
+        else if (!facts.Point.IsConsistent && list.ConsistentAtMs is { } time)
         {
             yield return $"--point {list.LastConsistent?.Round ?? point.Round}, from {RestoreWords.Time(time)}, is consistent.";
         }
 
-        foreach (KeptPoint kept in list.Kept.Where(kept => kept.Reason == KeptFor.Loss && kept.Round != point.Round))
+        foreach (KeptPoint kept in list.Kept.Where(kept => kept is { IsWhole: true, PrecedesLoss: true } && kept.Round != point.Round))
         {
             yield return $"--point {kept.Round}, from {RestoreWords.Time(kept.TakenAtMs)}, has records that the cluster lost "
                 + "afterwards, as in an unclean election or a start on empty disks.";
@@ -86,7 +100,8 @@ internal static class RestoreWarnings
 
         foreach (SavedTopic topic in facts.Cluster.Topics.IntersectBy(point.Excluded, static topic => topic.Id))
         {
-            yield return $"{topic.Name} is excluded from the backup, so it gets only its tiered segments, if it has any.";
+            yield return $"{topic.Name} is excluded from the backup, so it gets only its tiered segments, if it has any."
+                + (list.Kept.Any(kept => kept.Topics.Contains(topic.Id)) ? " --topic can restore the records from before the exclusion." : "");
         }
     }
 
@@ -107,7 +122,7 @@ internal static class RestoreWarnings
             }
         }
 
-        bool hasAll = facts.Point?.IsConsistent == true;
+        bool hasAll = facts.Point?.IsUsable == true;
         var partitions = old.Topics.SelectMany(static topic => topic.Partitions);
         if (!hasAll && partitions.Any(one => one.Replicas.All(facts.BrokersWithoutPositions.Contains)))
         {

@@ -53,6 +53,7 @@ internal static class RestoredMetadata
             static metrics => Settings(ConfigResourceType.ClientMetrics, metrics.Name, metrics.Values)));
         records.AddRange(cluster.Quotas.SelectMany(Quotas));
         records.AddRange(cluster.Acls.Select(Acl));
+        records.AddRange((cluster.Credentials ?? []).Select(Credential));
         var producerIds = new ProducerIdsRecord { BrokerId = -1, BrokerEpoch = -1, NextProducerId = cluster.NextProducerId };
         records.Add(new VersionedRecord(producerIds, 0));
         return records;
@@ -92,6 +93,18 @@ internal static class RestoredMetadata
             Value = value.Value,
         },
         0));
+
+    private static VersionedRecord Credential(SavedCredential user) => new(
+        new UserScramCredentialRecord
+        {
+            Name = user.Name,
+            Mechanism = user.Mechanism,
+            Salt = user.Salt,
+            StoredKey = user.StoredKey,
+            ServerKey = user.ServerKey,
+            Iterations = user.Iterations,
+        },
+        0);
 
     private static VersionedRecord Acl(SavedAcl acl) => new(
         new AccessControlEntryRecord

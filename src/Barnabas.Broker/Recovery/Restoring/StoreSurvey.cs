@@ -68,7 +68,7 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
         [.. (await ReadAllAsync(backup, BackupStore.Heartbeats, BackupJson.Default.Heartbeat).ConfigureAwait(false)).Values];
 
     /// <summary>Returns null if there is no such backup.</summary>
-    public async Task<RestoreFacts?> ReadAsync(BackupStore backup, string? point)
+    public async Task<RestoreFacts?> ReadAsync(BackupStore backup, string? point, long? atMs = null)
     {
         var cluster = await backup.ReadAsync(BackupStore.Cluster, BackupJson.Default.ClusterBackup, cancellation).ConfigureAwait(false);
         if (cluster is null)
@@ -76,8 +76,8 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
             return null;
         }
 
-        ChosenPoint? chosen = await ChosenPoint.ReadAsync(backup, cluster, point, cancellation).ConfigureAwait(false);
-        cluster = chosen?.NewestOf(cluster) ?? cluster;
+        ChosenPoint? chosen = await ChosenPoint.ReadAsync(backup, cluster, point, atMs, cancellation).ConfigureAwait(false);
+        cluster = chosen?.MetadataOf(cluster) ?? cluster;
         if (RestoreRules.WhyUnusable(cluster) is { } reason)
         {
             throw backup.Unreadable(BackupStore.Cluster, reason);
@@ -115,7 +115,13 @@ internal sealed class StoreSurvey(RemoteSegments segments, CancellationToken can
     public async Task<RestoreFacts> WithRecordsAsync(RestoreFacts facts, IReadOnlyList<SavedPosition> restored, string prefix)
     {
         facts = await WithSegmentsAsync(facts, restored, prefix).ConfigureAwait(false);
-        return facts.Point is { } chosen ? await PointSurvey.AddAsync(facts, chosen, Store, cancellation).ConfigureAwait(false) : facts;
+        if (facts.Point is { } chosen)
+        {
+            facts = await PointSurvey.AddAsync(facts, chosen, Store, cancellation).ConfigureAwait(false);
+            await chosen.RequireKeptAsync(new BackupStore(Store, facts.Id), facts.Cluster.Topics, cancellation).ConfigureAwait(false);
+        }
+
+        return facts;
     }
 
     /// <summary>Starts no threads, so a simulation can run it.</summary>

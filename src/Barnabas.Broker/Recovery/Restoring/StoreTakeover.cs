@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Wire;
@@ -9,30 +8,6 @@ using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.Broker.Restoring;
-
-/// <summary>What the operator asks for.</summary>
-/// <param name="Node">The node that the command runs for.</param>
-/// <param name="ClusterId">The new cluster's id. A dry run needs none.</param>
-internal sealed record RestoreRequest(BrokerConfiguration Node, string? ClusterId)
-{
-    /// <summary>The backup; null for that of the store's owner.</summary>
-    public Guid? From { get; init; }
-
-    public IReadOnlyList<int>? Brokers { get; init; }
-
-    /// <summary>The number of a restore point, or <see cref="ChosenPoint.Latest"/>; null for the newest consistent one.</summary>
-    public string? Point { get; init; }
-
-    /// <summary>Whether to take the newest consistent point however much the store has beyond it.</summary>
-    public bool AcceptsOldPoint { get; init; }
-
-    /// <summary>Whether to go on although packs are missing.</summary>
-    public bool AcceptsLoss { get; init; }
-
-    public bool IsForced { get; init; }
-
-    public bool IsDryRun { get; init; }
-}
 
 /// <summary>
 /// Finds the plan for a new cluster. Unless the claim names one, a node fences the old owner, waits until that has stopped
@@ -69,6 +44,11 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
             return await JoinAsync(claim.Owner).ConfigureAwait(false);
         }
 
+        if (request.Original is { } original)
+        {
+            return await RehearseAsync(original, claim, check).ConfigureAwait(false);
+        }
+
         Guid source = request.From ?? await FindSourceAsync(claim.Owner).ConfigureAwait(false);
         await RequireStoppedAsync(claim.Owner, source).ConfigureAwait(false);
         RestorePlan provisional = (await PlanAsync(source).ConfigureAwait(false)).Plan;
@@ -91,15 +71,47 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         claim = await FenceAsync(claim, fence).ConfigureAwait(false);
         if (claim.Owner == fence)
         {
-            claim = await ProposeAsync(claim).ConfigureAwait(false);
+            // The plan that counts is made from the store as the old owner has left it.
+            source = request.From ?? await FindSourceAsync(fence).ConfigureAwait(false);
+            claim = await ProposeAsync(claim, await PlanAsync(source).ConfigureAwait(false)).ConfigureAwait(false);
         }
 
-        return claim.Owner?.ClusterId == ClusterId
+        return await JoinWinnerAsync(claim).ConfigureAwait(false);
+    }
+
+    /// <summary>Plans from the original store as a dry run does, and claims only a store that has no owner, so it needs no fence.</summary>
+    private async Task<RestorePlan> RehearseAsync(RemoteSegments original, Claim claim, Action<RestorePlan> check)
+    {
+        var reader = new StoreTakeover(original, request with { UploadedByMs = context.NowMs }, context, cancellation);
+        Claim live = await reader.ReadClaimAsync().ConfigureAwait(false);
+        Guid source = request.From ?? await reader.FindSourceAsync(live.Owner).ConfigureAwait(false);
+        if (claim.Owner is not null || (await _survey.ListBackupsAsync().ConfigureAwait(false)).Contains(source))
+        {
+            Refuse($"{Store.Location} is the store of another cluster, and a rehearsal never takes a store over. "
+                + "Set barnabas.remote.storage.url in this node's configuration to an empty bucket, prefix or directory.");
+        }
+
+        Refuse(live.Owner?.ClusterId == ClusterId ? MustBeNew(ClusterId) : null);
+        Restoration restoration = await reader.PlanAsync(source).ConfigureAwait(false);
+        _refusals.AddRange(reader.Refusals);
+        RestorePlan plan = restoration.Plan with { IsRehearsal = true };
+        if (request.IsDryRun)
+        {
+            return plan;
+        }
+
+        check(plan);
+        await SegmentCopies.RunAsync(original.Store, Store, reader.Facts!, plan, context.OnProgress, cancellation).ConfigureAwait(false);
+        claim = await ProposeAsync(claim, restoration with { Plan = plan }).ConfigureAwait(false);
+        return await JoinWinnerAsync(claim).ConfigureAwait(false);
+    }
+
+    private async Task<RestorePlan> JoinWinnerAsync(Claim claim) =>
+        claim.Owner?.ClusterId == ClusterId
             ? await JoinAsync(claim.Owner).ConfigureAwait(false)
             : throw new RestoreException(
                 $"{StoreClaims.Key} in {Store.Location} has changed during the restore, and now names "
                 + $"{claim.Owner?.ClusterId ?? "no cluster"}. Stop all other clusters and restores that use this store.");
-    }
 
     private static string MustBeNew(string clusterId) =>
         $"{clusterId} is the id of the old cluster, whose nodes must never be able to join the new one. "
@@ -146,14 +158,12 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         return await ReadClaimAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Plans from the store as the old owner has left it. Returns the claim that has replaced the fence.</summary>
-    private async Task<Claim> ProposeAsync(Claim fence)
+    /// <summary>Returns the claim that has replaced the given one.</summary>
+    private async Task<Claim> ProposeAsync(Claim before, Restoration restoration)
     {
-        Guid source = request.From ?? await FindSourceAsync(fence.Owner).ConfigureAwait(false);
-        Restoration restoration = await PlanAsync(source).ConfigureAwait(false);
         BackupStore backup = restoration.Plan.BackupIn(Store);
         List<string> written = await WriteAsync(backup, restoration).ConfigureAwait(false);
-        Claim claim = await ReplaceAsync(fence, new StoreOwner(ClusterId, backup.Id)).ConfigureAwait(false);
+        Claim claim = await ReplaceAsync(before, new StoreOwner(ClusterId, backup.Id)).ConfigureAwait(false);
         if (claim.Owner?.MetadataTopicId != backup.Id)
         {
             // Another node was faster. Nothing names this plan.
@@ -189,6 +199,18 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
                 + "To use another, start over with a new --cluster-id, --point and --force.");
         }
 
+        if (request.AtMs is { } atMs and not PointHistory.Start && atMs < plan.BackedUpAtMs)
+        {
+            Refuse($"Cluster {owner.ClusterId} was planned from a later restore point, of {RestoreWords.Time(plan.BackedUpAtMs)}. "
+                + "To use another, start over with a new --cluster-id, --at and --force.");
+        }
+
+        if (plan.IsRehearsal != (request.Original is not null))
+        {
+            Refuse($"Cluster {owner.ClusterId} was planned {(plan.IsRehearsal ? "with" : "without")} --rehearse-from. "
+                + "Use the same flags on all nodes.");
+        }
+
         bool isPlanned = (request.Brokers ?? plan.Cluster.Brokers).ToHashSet().SetEquals(plan.Cluster.Brokers);
         if (!isPlanned || RestoreRules.WhyNoMember(plan.Cluster, request.Node) is not null)
         {
@@ -198,6 +220,7 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
         }
 
         Refuse(RestoredRetention.WhyShorter(plan.Cluster, request.Node));
+        Refuse(RestoreRules.WhyNoLogin(plan.Cluster, request));
         return plan;
     }
 
@@ -231,10 +254,16 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
     private async Task<Restoration> PlanAsync(Guid source)
     {
         var target = new RestoreTarget(ClusterId, KafkaUuid.Create(context.Random), request.Brokers, context.NowMs);
-        RestoreFacts facts = await _survey.ReadAsync(new BackupStore(Store, source), request.Point).ConfigureAwait(false)
+        RestoreFacts facts = await _survey.ReadAsync(new BackupStore(Store, source), request.Point, request.AtMs).ConfigureAwait(false)
             ?? throw await ChooseAsync($"{Store.Location} has no backup {KafkaUuid.ToText(source)}.").ConfigureAwait(false);
         Refuse(facts.Cluster.ClusterId == target.ClusterId ? MustBeNew(target.ClusterId) : null);
-        Refuse(request is { Point: null, AcceptsOldPoint: false } ? RestoreRules.WhyNoDefaultPoint(facts) : null);
+        if (request is { Point: null, AcceptsOldPoint: false })
+        {
+            Refuse(request.AtMs is null ? RestoreRules.WhyNoDefaultPoint(facts, request.UploadedByMs) : null);
+            Refuse(RestoreRules.WhyPartialTransactions(facts));
+        }
+
+        Refuse(RestoreRules.WhyNoLogin(facts.Cluster, request));
         Refuse(request.AcceptsLoss ? null : RestoreRules.WhyIncomplete(facts));
         Facts = facts;
         Restoration restoration = RestorePlanner.Plan(facts, target);
@@ -290,7 +319,7 @@ internal sealed class StoreTakeover(RemoteSegments segments, RestoreRequest requ
     private async Task<bool> AwaitsFirstPointAsync(BackupStore backup) =>
         await backup.ReadAsync(BackupStore.Cluster, BackupJson.Default.ClusterBackup, cancellation).ConfigureAwait(false)
             is { Version: BackupDocument.VersionWithPoints }
-        && (await backup.ReadAsync(PointList.Name, BackupJson.Default.PointList, cancellation).ConfigureAwait(false))?.ConsistentAtMs is null;
+        && (await backup.ReadAsync(PointList.Name, BackupJson.Default.PointList, cancellation).ConfigureAwait(false))?.LastUsable is null;
 
     private async Task<Guid> FindOnlyBackupAsync() => await _survey.ListBackupsAsync().ConfigureAwait(false) is [var only]
         ? only

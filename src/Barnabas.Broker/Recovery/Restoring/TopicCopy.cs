@@ -1,8 +1,9 @@
 using Barnabas.Broker.Backups;
+using Barnabas.Metadata;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Producers;
-using Barnabas.Storage.Tiering.Claims;
 using Barnabas.Storage.Tiering.Layout;
+using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.Broker.Restoring;
 
@@ -21,7 +22,7 @@ internal sealed class TopicCopy
         _cancellation = cancellation;
 
         // A partition that comes from its segments alone must not begin below its log start.
-        var positions = Point.Logs.ToLookup(
+        var positions = Point.Logs.Where(log => log.TopicId == Topic.Id).ToLookup(
             static log => log.Partition, static log => new SavedPosition(log.TopicId, log.Partition, 0, log.Copy.Start, log.Copy.End));
         _partitions =
         [
@@ -48,15 +49,46 @@ internal sealed class TopicCopy
     public static async Task<TopicCopy> FindAsync(
         RemoteSegments segments, RestoreRequest request, string name, Guid? liveId, CancellationToken cancellation)
     {
-        Guid id = request.From
-            ?? (await StoreClaims.ReadAsync(segments.Store, cancellation).ConfigureAwait(false))?.Owner.MetadataTopicId
-            ?? throw new RestoreException($"No cluster owns {segments.Store.Location}. Check the bucket and the prefix, or add --from.");
-        var search = new TopicSearch(new BackupStore(segments.Store, id), request, name, cancellation);
-        var (chosen, others) = await search.FindAsync(liveId).ConfigureAwait(false);
-        var facts = new RestoreFacts(chosen.Point.Cluster) { Id = id, Point = chosen };
-        string prefix = ObjectKeys.PrefixOf(name, chosen.Point.Cluster.Topics[0].Id);
+        PointHistory history = await PointHistory.RequireAsync(segments.Store, request.From, cancellation).ConfigureAwait(false);
+        var (chosen, others) = await new TopicSearch(history, request, name, cancellation).FindAsync(liveId).ConfigureAwait(false);
+        SavedTopic topic = chosen.Point.Cluster.Topics.First(topic => topic.Name == name);
+        var facts = new RestoreFacts(chosen.Point.Cluster with { Topics = [topic] }) { Id = history.Backup.Id, Point = chosen, IsCopy = true };
+        string prefix = ObjectKeys.PrefixOf(name, topic.Id);
         facts = await new StoreSurvey(segments, cancellation).WithRecordsAsync(facts, [], prefix).ConfigureAwait(false);
         return new TopicCopy(segments, facts, cancellation) { Others = others };
+    }
+
+    /// <summary>Reads the offsets that groups had in the topic at the point. Their loss must not keep the records from coming back.</summary>
+    public async Task<TopicGroups> ReadGroupsAsync()
+    {
+        SavedTopic[] topics = [.. Point.Cluster.Topics.Where(static topic => SavedTopics.HasPositions(topic.Name))];
+        var facts = new RestoreFacts(Point.Cluster with { Topics = topics })
+        {
+            Id = _facts.Id,
+            Offsets = ShardsOf(TopicName.ConsumerOffsets),
+            Queues = ShardsOf(TopicName.ShareGroupState),
+        };
+        try
+        {
+            facts = await PointSurvey.AddAsync(facts, _facts.Point!, _segments.Store, _cancellation).ConfigureAwait(false);
+            return new TopicGroups(OfTopic(facts.Offsets), OfTopic(facts.Queues), facts.Packs!.Damage);
+        }
+        catch (ObjectStoreException failure) when (failure.Fault == StoreFault.Unreadable)
+        {
+            return new TopicGroups([], [], [failure.Message]);
+        }
+
+        OffsetsBackup?[] ShardsOf(string name) => new OffsetsBackup?[Array.Find(topics, topic => topic.Name == name)?.Partitions.Count ?? 0];
+
+        OffsetOfGroup[] OfTopic(IEnumerable<OffsetsBackup?> shards) =>
+        [
+            .. from saved in shards.SelectMany(static shard => shard?.Groups ?? []).OrderBy(static saved => saved.Group, StringComparer.Ordinal)
+               where saved.TopicId == Topic.Id
+               from offset in saved.Offsets
+               join partition in Partitions on offset.Partition equals partition.Partition
+               where offset.Offset >= 0
+               select new OffsetOfGroup(saved.Group, offset.Partition, Math.Clamp(offset.Offset, partition.Start, partition.End), offset.Metadata),
+        ];
     }
 
     /// <summary>Returns the batches that <c>read_committed</c> would, each partition's in order. The first may begin below the start.</summary>

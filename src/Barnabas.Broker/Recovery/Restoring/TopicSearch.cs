@@ -4,9 +4,11 @@ using Barnabas.Storage.Tiering.Stores;
 namespace Barnabas.Broker.Restoring;
 
 /// <summary>Finds the point from which a topic comes back. Several topics may have had its name. Used once.</summary>
-internal sealed class TopicSearch(BackupStore backup, RestoreRequest request, string name, CancellationToken cancellation)
+internal sealed class TopicSearch(PointHistory history, RestoreRequest request, string name, CancellationToken cancellation)
 {
     private readonly List<string> _unreadable = [];
+
+    private PointList List => history.List;
 
     /// <summary>
     /// Prefers a deleted topic to the present one, which a client may have created since. Among several deleted ones the operator
@@ -16,28 +18,39 @@ internal sealed class TopicSearch(BackupStore backup, RestoreRequest request, st
     /// <remarks>The live id is that of the cluster's present topic; empty if it has none, and null if it was not asked.</remarks>
     public async Task<(ChosenPoint Chosen, IReadOnlyList<string> Others)> FindAsync(Guid? liveId)
     {
-        PointList list = await backup.ReadAsync(PointList.Name, BackupJson.Default.PointList, cancellation).ConfigureAwait(false)
-            ?? throw new RestoreException(RestoreWarnings.NoPoints);
-        List<Found> found = await ReadPointsAsync(list).ConfigureAwait(false);
-        Found? chosen = request.Point is { } wish
-            ? found.Find(one => wish == $"{one.Point.Round}" || (wish == ChosenPoint.Latest && one.Reason is null))
-            : Choose(found, liveId ?? await SavedIdAsync(list).ConfigureAwait(false));
+        // The rest of the history has only earlier states of the same topics.
+        var lastOnes = List.Points.Where(point => point.Topics.Count > 0 || point.Reason != KeptFor.History || point.Round == List.Latest.Round);
+        List<Found> found = await ReadAsync(lastOnes).ConfigureAwait(false);
+        found.RemoveAll(one => one.Kept is { Reason: KeptFor.History, Topics: [_, ..] ended } && !ended.Contains(one.TopicId));
+        string? wish = request switch
+        {
+            { AtMs: { } atMs } => $"{history.At(atMs, found.Select(static one => one.Kept with { Grade = one.Point.Grade })).Round}",
+            { Point: ChosenPoint.Latest } => $"{List.Latest.Round}",
+            _ => request.Point,
+        };
+        Found? chosen = wish is null
+            ? Choose(found, liveId ?? await SavedIdAsync().ConfigureAwait(false))
+            : (await ReadAsync(List.Points.Where(point => $"{point.Round}" == wish)).ConfigureAwait(false)).FirstOrDefault();
+        string[] others = [.. found.Where(other => other.Point.Round != chosen?.Point.Round).Select(Describe).Union(_unreadable)];
         if (chosen is null)
         {
-            string reason = $"{(request.Point is null ? "The backup" : $"Point {request.Point}")} has no records of a topic {name}. "
-                + "It is internal or excluded, did not exist at any point, or was deleted too long ago or before a restore (see --from).";
-            throw new RestoreException([reason, .. _unreadable]);
+            string reason = $"{(wish is null ? "The backup" : $"Point {wish}")} has no records of a topic {name}. The topic is internal, "
+                + "was excluded or did not exist then, or the restore point has expired. See barnabas restore --list. "
+                + "For a topic that was deleted before the cluster was restored, add --from.";
+            throw new RestoreException([reason, .. others]);
         }
 
-        // After a loss, later segments have the history that the operator does not want.
-        bool takesAll = chosen.Point.Flaw is not null && chosen.Reason != KeptFor.Loss;
-        var others = found.Where(other => other.Point.Round != chosen.Point.Round).Select(Describe).Distinct();
-        return (new ChosenPoint(list, chosen.Point, takesAll), [.. others, .. _unreadable]);
+        // After a loss or a mistake, later segments have the history that the operator does not want.
+        bool rewinds = request.AtMs is not null || (wish is not null && chosen.Point.Round < List.Latest.Round);
+        bool isLast = chosen.Point.Round == List.Latest.Round || chosen.Kept.Topics.Contains(chosen.TopicId);
+        bool takesAll = chosen.Point.Flaw is not null && isLast && request.AtMs is null && !chosen.Kept.PrecedesLoss;
+        return (new ChosenPoint(List, chosen.Point, takesAll) { Rewinds = rewinds }, others);
     }
 
     private static string Describe(Found found)
     {
-        string offsets = RestoreWords.Count(found.Point.Logs.Sum(static log => log.Copy.End - log.Copy.Start), "offset");
+        var logs = found.Point.Logs.Where(log => log.TopicId == found.TopicId);
+        string offsets = RestoreWords.Count(logs.Sum(static log => log.Copy.End - log.Copy.Start), "offset");
         return $"--point {found.Point.Round} has a topic of that name with {offsets}, as of {RestoreWords.Time(found.Point.TakenAtMs)}.";
     }
 
@@ -55,22 +68,27 @@ internal sealed class TopicSearch(BackupStore backup, RestoreRequest request, st
     }
 
     /// <summary>The metadata is saved sooner than the next point.</summary>
-    private async Task<Guid> SavedIdAsync(PointList list)
+    private async Task<Guid> SavedIdAsync()
     {
-        var cluster = await backup.ReadIfIntactAsync(BackupStore.Cluster, BackupJson.Default.ClusterBackup, cancellation).ConfigureAwait(false);
-        return (cluster ?? list.Latest.Cluster).Topics.FirstOrDefault(topic => topic.Name == name)?.Id ?? Guid.Empty;
+        var cluster = await history.Backup.ReadIfIntactAsync(BackupStore.Cluster, BackupJson.Default.ClusterBackup, cancellation)
+            .ConfigureAwait(false);
+        return (cluster ?? List.Latest.Cluster).Topics.FirstOrDefault(topic => topic.Name == name)?.Id ?? Guid.Empty;
     }
 
-    /// <summary>Returns those that have records of the topic, the newest first.</summary>
-    private async Task<List<Found>> ReadPointsAsync(PointList list)
+    /// <summary>Returns the points that have records of the topic, the newest first.</summary>
+    private async Task<List<Found>> ReadAsync(IEnumerable<KeptPoint> points)
     {
-        var packs = new PackStore(backup, list.Series, cancellation);
-        List<Found> points = [new Found(Only(list.Latest), Reason: null)];
-        foreach (KeptPoint kept in list.Kept)
+        List<Found> found = [];
+        foreach (KeptPoint kept in points.OrderByDescending(static point => point.Round))
         {
             try
             {
-                points.Add(new Found(Only(await packs.ReadPointAsync(kept).ConfigureAwait(false)), kept.Reason));
+                RestorePoint point = await history.ReadAsync(kept).ConfigureAwait(false);
+                Guid? id = point.Cluster.Topics.FirstOrDefault(topic => topic.Name == name && !SavedTopics.HasPositions(name))?.Id;
+                if (point.Logs.FirstOrDefault(log => log.TopicId == id) is { } first)
+                {
+                    found.Add(new Found(kept, Only(point, first.TopicId), first.TopicId));
+                }
             }
             catch (ObjectStoreException failure) when (failure.Fault == StoreFault.Unreadable)
             {
@@ -78,19 +96,21 @@ internal sealed class TopicSearch(BackupStore backup, RestoreRequest request, st
             }
         }
 
-        return [.. points.Where(static one => one.Point.Logs.Count > 0).OrderByDescending(static one => one.Point.Round)];
+        return found;
     }
 
-    private RestorePoint Only(RestorePoint point)
+    /// <summary>Keeps the topic and the groups' offsets. Other topics that were offline do not concern them.</summary>
+    private static RestorePoint Only(RestorePoint point, Guid id)
     {
-        SavedTopic[] topics = [.. point.Cluster.Topics.Where(topic => topic.Name == name && !SavedTopics.HasState(name))];
-        SavedLog[] logs = [.. point.Logs.Where(log => topics is [var topic] && log.TopicId == topic.Id)];
-        return point with { Cluster = point.Cluster with { Topics = topics }, Logs = logs };
+        SavedTopic[] topics = [.. point.Cluster.Topics.Where(topic => topic.Id == id || SavedTopics.HasPositions(topic.Name))];
+        HashSet<Guid> ids = [.. topics.Select(static topic => topic.Id)];
+        return point with
+        {
+            Cluster = point.Cluster with { Topics = topics },
+            Logs = [.. point.Logs.Where(log => ids.Contains(log.TopicId))],
+            Flaw = point.Offline?.Any(log => ids.Contains(log.TopicId)) == false ? null : point.Flaw,
+        };
     }
 
-    /// <summary>The latest point has no <paramref name="Reason"/>.</summary>
-    private sealed record Found(RestorePoint Point, KeptFor? Reason)
-    {
-        public Guid TopicId => Point.Logs[0].TopicId;
-    }
+    private sealed record Found(KeptPoint Kept, RestorePoint Point, Guid TopicId);
 }

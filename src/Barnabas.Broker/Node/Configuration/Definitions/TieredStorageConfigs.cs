@@ -19,7 +19,7 @@ internal static class TieredStorageConfigs
 
     public static readonly ConfigKey<long> RemoteStorageSweepIntervalMs =
         Theme.Long("barnabas.remote.storage.sweep.interval.ms", Low).Default(86_400_000).AtLeast(1).Internal().ActedOn()
-            .Doc("Interval between listings of the whole remote store, which delete what abandoned uploads have left.");
+            .Doc("Interval between listings of the whole remote store, which delete what abandoned uploads have left, and between erasures of expired records from the backup.");
 
     public static readonly ConfigKey<int> RemoteStorageBackupIntervalMs =
         Theme.Int("barnabas.remote.storage.backup.interval.ms", Low).Default(60_000).AtLeast(10).Internal().ActedOn()
@@ -37,7 +37,21 @@ internal static class TieredStorageConfigs
     public static readonly ConfigKey<long> RemoteStorageBackupDeletedRetentionMs =
         Theme.Long("barnabas.remote.storage.backup.deleted.retention.ms", Medium, ClusterWide).Default(604_800_000).AtLeast(0)
             .Internal().ActedOn()
-            .Doc("How long the backup keeps a deleted topic, and the restore point from before a loss of records; 0 keeps neither.");
+            .Doc("How long the backup keeps a deleted or excluded topic, and the restore point from before a loss of records; 0 keeps neither.");
+
+    public static readonly ConfigKey<long?> RemoteStorageBackupHistoryMs =
+        Theme.Long("barnabas.remote.storage.backup.history.ms", Medium, ClusterWide).AtLeast(0).Internal().ActedOn()
+            .Doc("How long the backup keeps earlier restore points, at most as long as deleted topics; 0 keeps none. "
+                + "If not set: 24 hours, or 0 for a backup that release 0.5.0 has written.");
+
+    public static readonly ConfigKey<bool> RemoteStorageBackupScramCredentials =
+        Theme.Boolean("barnabas.remote.storage.backup.scram.credentials", Medium, ClusterWide).Default(false).Internal().ActedOn()
+            .Doc("Save the salted SCRAM verifiers, so that users can log in after a restore. Readers of the store can then try to guess passwords.");
+
+    public static readonly ConfigKey<int> RemoteStorageBackupShutdownTimeoutMs =
+        Theme.Int("barnabas.remote.storage.backup.shutdown.timeout.ms", Low, ClusterWide).Default(5000).Between(0, 180_000)
+            .Internal().ActedOn()
+            .Doc("How long a clean shutdown waits for a last restore point; 0 requests none.");
 
     public static readonly ConfigKey<bool> RemoteLogStorageSystemEnable =
         Theme.Boolean("remote.log.storage.system.enable", Medium).Default(false).ActedOn()

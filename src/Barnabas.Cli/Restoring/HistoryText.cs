@@ -1,0 +1,59 @@
+using Barnabas.Broker.Backups;
+using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Broker.Restoring;
+using Barnabas.Tools.Presenting;
+using Barnabas.Tools.Running;
+using static Barnabas.Broker.Restoring.RestoreWords;
+
+namespace Barnabas.Cli.Restoring;
+
+/// <summary><c>barnabas restore --list</c>. Stateless.</summary>
+internal static class HistoryText
+{
+    public static async Task ShowAsync(Invocation run, PointHistory history)
+    {
+        var points = new Listing("Restore points", "Time", "Point", "State");
+        foreach (KeptPoint point in history.Whole)
+        {
+            points.Add(At(point.TimeMs), point.Round, StateOf(point));
+        }
+
+        var topics = new Listing("Deleted and excluded topics", "Topic", "State", "Last Saved", "Point");
+        foreach (var (topic, point) in await history.ReadEndedTopicsAsync(run.Context.Error.WriteLine).ConfigureAwait(false))
+        {
+            bool exists = point.Round < history.List.Latest.Round && history.List.Latest.Cluster.Topics.Any(one => one.Id == topic.Id);
+            topics.Add(topic.Name, exists ? "excluded" : "deleted", At(point.TimeMs), point.Round);
+        }
+
+        if (run.Results.Form == OutputForm.Json)
+        {
+            var all = new Listing("Backup", "History Ms", "Points", "Deleted Topics");
+            run.Results.Show(all.Add(history.List.HistoryMs, points, topics), isWide: true);
+            return;
+        }
+
+        run.Results.Show(points, isWide: true);
+        if (topics.Rows.Count > 0)
+        {
+            run.Results.Tell("");
+            run.Results.Show(topics, isWide: true);
+        }
+
+        run.Results.Tell("", "Choose a restore point with --at TIME, and a single topic with --topic.");
+        if (history.List.HistoryMs == 0)
+        {
+            run.Results.Tell($"The backup keeps no history. To keep one, set {TieredStorageConfigs.RemoteStorageBackupHistoryMs.Name}.");
+        }
+    }
+
+    private static string StateOf(KeptPoint point)
+    {
+        string grade = point.Grade switch
+        {
+            PointGrade.Consistent => "consistent",
+            PointGrade.ConsistentExceptOffline => "consistent, except for offline partitions",
+            _ => "may have partial transactions; needs --point",
+        };
+        return point.PrecedesLoss ? $"{grade}; has records that the cluster lost afterwards" : grade;
+    }
+}

@@ -1,0 +1,103 @@
+using System.Text.Json;
+using Barnabas.Broker.Backups;
+using Barnabas.Metadata.Images;
+
+namespace Barnabas.Broker.Tests.Backups;
+
+/// <summary>Which restore points stay, with one round a minute.</summary>
+public sealed class PointKeepingTests
+{
+    private const long Minute = 60_000;
+    private const int MinutesOfDay = 24 * 60;
+
+    private static readonly Guid Orders = Guid.AllBitsSet;
+    private static readonly RestorePoint Consistent = new()
+    {
+        WriterEpoch = 0,
+        Round = 0,
+        TakenAtMs = 0,
+        Cluster = BackupContents.OfCluster(MetadataImage.Empty, "id", 0),
+        Logs = [new SavedLog(Orders, 0, new LogCopy(1, 0, 0, 1))],
+        Excluded = [],
+    };
+
+    private PointKeeping _keeping = new(HistoryMs: 10 * Minute, DeletedMs: 100 * Minute);
+    private PointList _list = new() { WriterEpoch = 0, Series = Orders, Latest = Consistent, Kept = [], Indexes = [] };
+
+    private IEnumerable<long> Rounds => _list.Kept.Select(static kept => kept.Round);
+
+    [Fact]
+    public void History_has_every_minute_of_an_hour_then_every_tenth_then_every_hour()
+    {
+        _keeping = new PointKeeping(MinutesOfDay * Minute, 7 * MinutesOfDay * Minute);
+
+        Run(1500, Consistent);
+
+        Assert.Equal([.. Every(60, 60, 1140), .. Every(10, 1150, 1430), .. Every(1, 1440, 1499)], Rounds);
+
+        static IEnumerable<long> Every(long step, long first, long last) => Enumerable.Sequence(first, last, step);
+    }
+
+    [Fact]
+    public void Last_point_of_a_topic_outlives_the_history_but_only_with_that_topic()
+    {
+        Run(5, Consistent);
+        Run(100, Consistent with { Logs = [] });
+
+        Assert.Equal((5, false, Orders), (_list.Kept[0].Round, _list.Kept[0].IsWhole, _list.Kept[0].Topics.Single()));
+        Run(1, Consistent with { Logs = [] });
+        Assert.Equal(96, Rounds.First());
+    }
+
+    [Fact]
+    public void Last_consistent_point_stays_until_another_can_be_used()
+    {
+        _keeping = new PointKeeping(0, 0);
+        Run(5, Consistent);
+        Assert.Empty(Rounds);
+
+        Run(200, Consistent with { Flaw = "A broker is slow." });
+        Assert.Equal([5], Rounds);
+
+        Run(1, Consistent with { Flaw = "It has no leader.", Offline = [new OfflineLog(Orders, 0)] });
+        Assert.Empty(Rounds);
+    }
+
+    [Fact]
+    public void Points_before_a_loss_stay_whole_as_long_as_deleted_topics()
+    {
+        Run(5, Consistent);
+        Run(20, Consistent with { Flaw = "A broker is down." });
+        Run(1, Consistent, hasLost: true);
+        Run(99, Consistent);
+
+        Assert.Equal([(5, true), (25, true)], _list.Kept.Take(2).Select(static kept => (kept.Round, kept.IsWhole)));
+        Run(1, Consistent);
+        Assert.Equal(116, Rounds.First());
+    }
+
+    [Fact]
+    public void Large_point_is_compressed_and_its_damage_is_noticed()
+    {
+        SavedLog[] logs = [.. Enumerable.Range(0, 3000).Select(static index => new SavedLog(Orders, index, new LogCopy(1, 0, 0, index)))];
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(Consistent with { Logs = logs }, BackupJson.Default.RestorePoint);
+
+        byte[] stored = BackupCompression.CompressIfLarge(json);
+
+        Assert.InRange(stored.Length, 1, 30_000);
+        Assert.Equal(logs, BackupJson.Parse(stored, BackupJson.Default.RestorePoint).Logs);
+        Assert.ThrowsAny<JsonException>(() => BackupJson.Parse(stored.AsSpan(0, 5000), BackupJson.Default.RestorePoint));
+        stored[5000] ^= 1;
+        Assert.ThrowsAny<JsonException>(() => BackupJson.Parse(stored, BackupJson.Default.RestorePoint));
+    }
+
+    private void Run(int rounds, RestorePoint state, bool hasLost = false)
+    {
+        for (int i = 0; i < rounds; i++)
+        {
+            long round = _list.Latest.Round + 1;
+            RestorePoint next = state with { Round = round, TakenAtMs = round * Minute };
+            _list = _list with { Kept = _keeping.After(_list, next, hasLost, $"{round}.point"), Latest = next };
+        }
+    }
+}
