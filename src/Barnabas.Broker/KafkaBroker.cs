@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Barnabas.Broker.Changes;
+using Barnabas.Broker.Checks;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Http;
 using Barnabas.Broker.Lifecycle;
@@ -75,6 +76,8 @@ public sealed class KafkaBroker : IAsyncDisposable
     internal LocalRequests Local => _parts.Local;
 
     internal ChangeLog Changes => _parts.Node.Changes;
+
+    internal NodeChecks Checks => _parts.Node.Checks;
 
     /// <summary>The schema registry.</summary>
     internal SchemasPart Schemas => _parts.Schemas;

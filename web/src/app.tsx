@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { Access } from "./access/access";
 import { Broker } from "./cluster/broker";
 import { Cluster } from "./cluster/cluster";
+import { ProblemCount } from "./cluster/problems";
 import { Why } from "./cluster/why";
 import { Group } from "./groups/group";
 import { Groups } from "./groups/groups";
@@ -32,9 +33,10 @@ const pages = new Map<string, FunctionComponent>(
     }),
 );
 
-const sectionsOf = ({ hasHistory }: Session) => ["Topics", "Groups", "Subjects", "Access", "Cluster", ...(hasHistory === false ? [] : ["Why"])];
+const sectionsOf = ({ hasHistory }: Session) => ["Topics", "Groups", "Schemas", "Access", "Cluster", ...(hasHistory === false ? [] : ["Why"])];
 
-const isOpen = (section: string) => section.toLowerCase().startsWith(page() === "broker" ? "cluster" : page());
+const pageOf = (section: string) => (section === "Schemas" ? "subjects" : section.toLowerCase());
+const isOpen = (section: string) => pageOf(section).startsWith(page() === "broker" ? "cluster" : page());
 
 function whereabouts({ user, node, cluster }: Session) {
     if (node === null) return [user, cluster].filter(Boolean).join(" on ");
@@ -101,13 +103,14 @@ function App() {
                 {session?.needsLogin === false && (
                     <nav aria-label="Main">
                         {sectionsOf(session).map((name) => (
-                            <a href={`#/${name.toLowerCase()}`} aria-current={isOpen(name) ? "page" : undefined}>
+                            <a href={`#/${pageOf(name)}`} aria-current={isOpen(name) ? "page" : undefined}>
                                 {name}
                             </a>
                         ))}
                     </nav>
                 )}
                 <div class="row">
+                    {session?.needsLogin === false && page() !== "cluster" && <ProblemCount />}
                     {session?.isReadOnly && <Badge>Read-only</Badge>}
                     {session?.clusterName && <ClusterMenu names={session.clusters} shown={session.clusterName} />}
                     {session && <span class="muted">{whereabouts(session)}</span>}

@@ -35,6 +35,7 @@ using Barnabas.Broker.Schemas;
 using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Sharing;
 using Barnabas.Broker.Sharing.DeadLetters;
+using Barnabas.Broker.Status;
 using Barnabas.Broker.Telemetry;
 using Barnabas.Broker.Tiering;
 using Barnabas.Broker.Tls;
@@ -69,6 +70,7 @@ internal sealed class BrokerParts
             parts.Add(new CertificateWatch(node, tls));
         }
 
+        node.Checks.AddInstant("its certificates", new CertificateCheck(tls).Run);
         var storage = parts.Add(new StoragePart(node, context));
         var stalls = parts.Add(new StalledDisks(node, context.Watch, storage.Logs));
         if (node.Configuration.ZooKeeper.HasMetadataLog)
@@ -111,7 +113,7 @@ internal sealed class BrokerParts
             parts.Add(new StreamsGroupsPart(node, metadata, groups.Coordinator));
         }
 
-        var transactions = parts.Add(new TransactionsPart(node, links, metadata, replication.Partitions, groups.Coordinator));
+        var transactions = parts.Add(new TransactionsPart(node, links, metadata, replication.Partitions, groups.Coordinator, cluster.Peers));
         parts.Add(new CoordinatorLookupPart(node, metadata, topics, groups, transactions, shares?.Coordinator));
         Schemas = parts.Add(new SchemasPart(node, links, metadata, context, replication.Partitions, groups.Coordinator, authorization.Authorizer));
         RegistryEndpoint = new(() => new(node, tls, authentication.Sasl, Schemas, metadata.Image));
@@ -132,6 +134,7 @@ internal sealed class BrokerParts
         {
             Func<Task> createTopic = () => topics.Creation.CreateAsync([RemoteMetadataRecords.Topic]);
             tiering = parts.Add(new TieringPart(node, links, remote, quorum, replication.Partitions, context.Threads, createTopic));
+            node.Checks.AddInstant("tiered storage", tiering.Report.Check);
             var points = parts.Add(new PointsPart(
                 node, links, quorum, remote.Tier, replication.Partitions, transactions.Commits, transactions.Shards, context.Threads));
             parts.Add(new BackupPart(
@@ -165,6 +168,7 @@ internal sealed class BrokerParts
 
         parts.Add(new MemoryReport(
             node, producers.RefreshAsync, groups.Coordinator.Memory!.RefreshAsync, transactions.Coordinator.Memory!.RefreshAsync));
+        parts.Add(new StatusPart(node, links, metadata.Source, replication.Partitions));
         Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, pushed.Instances, _clients, _controllers) { Tiering = tiering?.Report });
 
         metadata.Subscribe(parts.Parts);
@@ -172,7 +176,7 @@ internal sealed class BrokerParts
             parts.Parts,
             metadata.Source,
             node.Configuration.InterBrokerListenerName,
-            handler => node.Options.Decorate(authorization.Guard(node.Changes.Watch(handler))));
+            handler => node.Options.Decorate(authorization.Guard(node.Changes.Watch(handler, metadata.Image))));
         Node = node;
         List = parts;
         Tls = tls;

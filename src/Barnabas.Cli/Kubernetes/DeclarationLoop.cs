@@ -1,9 +1,11 @@
 using Barnabas.Broker;
+using Barnabas.Broker.Checks;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Status;
 using Barnabas.Tools.Running;
 using Microsoft.Extensions.Logging;
 
@@ -23,7 +25,7 @@ internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFil
     private Dictionary<string, string> _passwords = [];
     private IReadOnlyDictionary<string, string>? _followed;
     private volatile AppliedDeclarations _applied = new();
-    private string? _lastWait;
+    private volatile string? _lastWait;
 
     /// <summary>As of the last step. Thread-safe.</summary>
     public AppliedDeclarations Applied => _applied;
@@ -37,6 +39,18 @@ internal sealed partial class DeclarationLoop(KafkaBroker broker, int id, PodFil
         catch (Exception failure) when (failure is KafkaException or ToolException or IOException or InvalidDataException)
         {
             Wait(failure.Message);
+        }
+    }
+
+    /// <summary>Reports the declarations that the cluster has refused, or that are waiting. Thread-safe.</summary>
+    public void Check(Inspection inspection)
+    {
+        if (_applied.Mistakes.Append(_lastWait).OfType<string>().ToArray() is [_, ..] reasons)
+        {
+            Problem problem = ProblemKind.DeclarationsNotApplied.Of(
+                "Some topics, users, ACLs or quotas that the Helm release declares have not been applied.",
+                "Correct the values, and run `helm upgrade` again. Declarations that only wait are applied by themselves.");
+            inspection.Report(problem with { Details = reasons });
         }
     }
 

@@ -103,6 +103,7 @@ internal sealed partial class PodNode
     {
         _broker = broker;
         _declarations = new DeclarationLoop(broker, _id, _files, options);
+        broker.Checks.AddInstant("the declarations", _declarations.Check);
         _resizing = new ResizingLoop(broker, _id, _files, options);
     }
 

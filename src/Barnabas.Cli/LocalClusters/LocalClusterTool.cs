@@ -13,6 +13,8 @@ internal abstract class LocalClusterTool(ClusterTool cluster) : Tool
 
     internal override IEnumerable<Option> Options => [DirectoryOption];
 
+    protected ClusterTool Parent => cluster;
+
     /// <summary>The argument that selects a node, for commands that take one.</summary>
     protected Argument<string?> NodeArgument { get; } = new("node") { Description = "The number of a node.", Arity = ArgumentArity.ZeroOrOne };
 
@@ -21,7 +23,7 @@ internal abstract class LocalClusterTool(ClusterTool cluster) : Tool
     public static IEnumerable<Tool> All(ClusterTool cluster) =>
         [new StartClusterTool(cluster), new ClusterStatusTool(cluster), new StopClusterTool(cluster), new KillNodeTool(cluster), new DeleteClusterTool(cluster)];
 
-    internal sealed override Task<int> RunAsync(Invocation run)
+    internal override Task<int> RunAsync(Invocation run)
     {
         run.Refuse($"cluster {Name}, which finds the nodes by --directory", [.. cluster.Options]);
         return RunHereAsync(run);

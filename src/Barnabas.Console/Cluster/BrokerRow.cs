@@ -1,17 +1,12 @@
+using Barnabas.Metadata.Status;
 using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Cluster;
 
 /// <summary>A broker on the cluster page, with its counts of replicas and of partitions that it leads.</summary>
 internal sealed record BrokerRow(
-    int Id, BrokerState State, string? Address = null, string? Rack = null, int Replicas = 0, int Leaders = 0, BrokerFacts.LogDirectory[]? Directories = null);
-
-internal enum BrokerState
+    int Id, BrokerState State, string? Address = null, string? Rack = null, int Replicas = 0, int Leaders = 0, BrokerFacts.LogDirectory[]? Directories = null)
 {
-    Up,
-
-    /// <summary>The metadata lists the broker as running, but it does not respond.</summary>
-    Unknown,
-
-    Down,
+    /// <summary>Null unless the broker reports its release.</summary>
+    public string? Version { get; init; }
 }

@@ -1,15 +1,8 @@
-using System.Collections.Immutable;
-using System.Globalization;
-using Barnabas.Client;
-using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Clusters;
-using Barnabas.Client.Administration.Configs;
-using Barnabas.Client.Administration.Topics;
-using Barnabas.Client.Clusters;
-using Barnabas.Client.Errors;
-using Barnabas.Protocol.Apis;
+using Barnabas.Metadata.Status;
+using Barnabas.Operations.Status;
+using Barnabas.Protocol.Copying;
+using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Cluster;
@@ -17,138 +10,95 @@ namespace Barnabas.WebConsole.Cluster;
 /// <summary>The API calls of the cluster page. Stateless.</summary>
 internal static class ClusterApi
 {
-    private static readonly CallOptions ShortTimeout = new() { Timeout = BrokerCalls.RequestTimeout };
+    private const int MaxLaggingGroups = 5;
 
     public static async Task<object> DescribeAsync(ApiCall call, BalanceJobs jobs)
     {
-        bool hasQuorum = await call.Session.Brokers.OffersAsync(ApiKey.DescribeQuorum);
+        var checking = call.StatusAsync();
         var surveying = call.SurveyAsync();
-        var controller = call.Session.Brokers.ForController;
-        QuorumDescription? quorum = null;
-        ImmutableArray<BrokerNode> fenced = [];
-        var moving = ImmutableDictionary<TopicPartition, PartitionReassignment>.Empty;
-        var withFenced = new DescribeClusterOptions { IncludeFencedBrokers = hasQuorum, Timeout = ShortTimeout.Timeout };
-        var failures = await Task.WhenAll(
-            FailureOfAsync(async () => quorum = hasQuorum ? await controller.DescribeMetadataQuorumAsync(ShortTimeout, call.Aborted) : null),
-            FailureOfAsync(async () => moving = await controller.ListPartitionReassignmentsAsync(null, ShortTimeout, call.Aborted)),
-            FailureOfAsync(async () => fenced = (await call.Admin.DescribeClusterAsync(withFenced, call.Aborted)).FencedNodes));
-        var survey = await surveying;
-
-        // Only the controller responds to the first two requests. A refusal, such as for lack of a right, does not show that it is missing.
-        bool lacksController = IsSilence(failures[1])
-            && (hasQuorum ? IsSilence(failures[0]) : survey.Brokers.GetValueOrDefault(survey.Controller ?? -1) is not { Fault: null });
-        survey.Voters = quorum?.Voters.Select(static voter => voter.Id).ToArray() ?? survey.Voters;
-        var state = new ClusterState(BrokersOf(survey, fenced), TroublesOf(survey, moving, lacksController))
-        {
-            LacksController = lacksController,
-            Quorum = quorum,
-            Voters = !hasQuorum ? null : survey.Voters ?? (lacksController ? await ConfiguredVotersAsync(call, survey) : []),
-        };
-        string?[] gaps = lacksController
-            ? ["Reassignments are unknown until there is a controller.", Gap("Stopped brokers", failures[2])]
-            : [Gap("Controllers", failures[0]), Gap("Reassignments", failures[1]), Gap("Stopped brokers", failures[2])];
+        await Task.WhenAll(checking, surveying);
+        ClusterStatus status = await checking;
+        Survey survey = await surveying;
+        var quorum = status.Controller.Quorum;
         return new Fields
         {
-            ["clusterId"] = survey.ClusterId,
-            ["problems"] = state.Problems(),
-            ["gaps"] = survey.Gaps.Concat(gaps.OfType<string>()),
-            ["partitions"] = survey.Partitions.Count(),
-            ["hasQuorum"] = hasQuorum,
-            ["lacksController"] = lacksController,
-            ["controller"] = lacksController ? null : hasQuorum ? quorum?.LeaderId : survey.Controller,
-            ["voters"] = quorum?.Voters.Select(voter => new Fields
+            ["clusterId"] = status.ClusterId,
+            ["time"] = status.TimeMs,
+            ["problems"] = status.Problems.Select(Describe),
+            ["unchecked"] = status.Unchecked.ToArray(),
+            ["gaps"] = survey.Gaps.Concat(status.Facts.LacksController ? ["Reassignments are unknown until there is a controller."] : []),
+            ["partitions"] = status.Topics.Values.Sum(),
+            ["hasQuorum"] = status.Facts.Voters is not null,
+            ["lacksController"] = status.Facts.LacksController,
+            ["controller"] = status.Controller.Id,
+            ["voters"] = quorum?.CurrentVoters.Select(voter => new Fields
             {
-                ["id"] = voter.Id,
+                ["id"] = voter.ReplicaId,
                 ["behind"] = voter.LogEndOffset < 0 ? (long?)null : Math.Max(quorum.HighWatermark - voter.LogEndOffset, 0),
-                ["lastHeard"] = voter.LastFetchTimestamp,
+                ["lastHeard"] = StatusField.TimeOf(voter.LastFetchTimestamp),
             }),
-            ["brokers"] = state.Brokers,
-            ["troubles"] = state.Troubles,
+            ["brokers"] = BrokersOf(survey, status),
+            ["troubles"] = status.Troubles,
             ["job"] = jobs.StatusFor(call.Session),
-            ["moves"] = moving.Select(pair => Progress(pair.Key, pair.Value, survey.Find(pair.Key.Topic, pair.Key.Partition))),
+            ["moves"] = status.Controller.Moves.Select(pair => Progress(pair.Key, pair.Value, survey.Find(pair.Key.Topic, pair.Key.Index))),
+            ["traffic"] = !status.HasAllReports ? null : status.Reports.Select(
+                static report => new Fields { ["node"] = report.NodeId, ["bytesIn"] = report.BytesIn, ["bytesOut"] = report.BytesOut }),
+            ["backup"] = status.HasBackup || !status.HasAllReports ? new Fields { ["ageMs"] = status.BackupAgeMs } : null,
+            ["mirror"] = status.HasMirrors ? new Fields { ["ageMs"] = status.MirrorAgeMs } : null,
+            ["lagging"] = survey.Groups.All.Where(static group => group is { Lag: > 0, Name: not MirrorProgress.Group })
+                .OrderByDescending(static group => group.Lag)
+                .Take(MaxLaggingGroups),
         };
     }
 
-    private static async Task<KafkaException?> FailureOfAsync(Func<Task> ask)
+    /// <summary>For the header of every page.</summary>
+    public static async Task<object> CountProblemsAsync(ApiCall call)
     {
-        try
+        ClusterStatus status = await call.StatusAsync();
+        return new Fields
         {
-            await ask();
-            return null;
-        }
-        catch (KafkaException e)
-        {
-            return e;
-        }
+            ["count"] = status.Problems.Count,
+            ["isSevere"] = status.Problems.Any(static problem => problem.IsCritical),
+            ["isComplete"] = status.Unchecked.Count == 0,
+        };
     }
 
-    private static bool IsSilence(KafkaException? failure) => failure is KafkaTimeoutException or { IsRetriable: true };
-
-    private static string? Gap(string part, KafkaException? failure) => failure is null ? null : $"{part} are unknown. {failure.Message}";
-
-    /// <summary>The voters of a static quorum, from a broker's configuration. Empty if the quorum is dynamic, or the user may not see it.</summary>
-    private static async Task<int[]> ConfiguredVotersAsync(ApiCall call, Survey survey)
+    private static Fields Describe(Problem problem) => new()
     {
-        if (survey.Brokers.Values.FirstOrDefault(static broker => broker.Fault is null) is not { } running)
-        {
-            return [];
-        }
+        ["code"] = problem.Code,
+        ["text"] = problem.Text,
+        ["isSevere"] = problem.IsCritical,
+        ["affected"] = problem.Affected,
+        ["since"] = problem.SinceMs,
+        ["details"] = problem.Details.ToArray(),
+        ["fix"] = problem.Fix,
+    };
 
-        var broker = ConfigResource.Broker(running.Id);
-        var described = (await call.Admin.DescribeConfigsAsync([broker], new() { Timeout = ShortTimeout.Timeout }, call.Aborted))[broker];
-        string voters = (described.IsSuccess ? described.Value.Find("controller.quorum.voters")?.Value : null) ?? "";
-        var ids = voters.Split(',').Select(static voter => int.TryParse(voter.Split('@')[0], CultureInfo.InvariantCulture, out int id) ? id : -1);
-        return [.. ids.Where(static id => id >= 0)];
-    }
-
-    private static BrokerRow[] BrokersOf(Survey survey, ImmutableArray<BrokerNode> fenced)
+    private static BrokerRow[] BrokersOf(Survey survey, ClusterStatus status)
     {
         var replicas = survey.Partitions.SelectMany(static partition => partition.Replicas).CountBy(static broker => broker).ToDictionary();
         var leaders = survey.Partitions.CountBy(static partition => partition.Leader).ToDictionary();
-        var running = survey.Brokers.Values.Select(static broker =>
-            new BrokerRow(
-                broker.Id, broker.Fault is null ? BrokerState.Up : BrokerState.Unknown, broker.Address, broker.Rack, Directories: broker.Directories));
-        // In ZooKeeper mode, a stopped broker shows up only in replica lists.
-        var stopped = fenced.Select(static node => new BrokerRow(node.Id, BrokerState.Down, $"{node.Host}:{node.Port}", node.Rack))
-            .Concat(replicas.Keys.Select(static id => new BrokerRow(id, BrokerState.Down)));
+        var fenced = status.Fenced.ToDictionary(
+            static broker => broker.BrokerId, static broker => new BrokerFacts(broker.BrokerId, $"{broker.Host}:{broker.Port}", broker.Rack));
         return
         [
-            .. from broker in running.UnionBy(stopped, static broker => broker.Id)
-               orderby broker.Id
-               select broker with { Replicas = replicas.GetValueOrDefault(broker.Id), Leaders = leaders.GetValueOrDefault(broker.Id) },
+            .. from id in status.Facts.Brokers.Keys.Order()
+               let known = survey.Brokers.GetValueOrDefault(id) ?? fenced.GetValueOrDefault(id)
+               select new BrokerRow(id, status.Facts.StateOf(id), known?.Address, known?.Rack)
+               {
+                   Replicas = replicas.GetValueOrDefault(id),
+                   Leaders = leaders.GetValueOrDefault(id),
+                   Directories = known?.Directories,
+                   Version = status.ReportOf(id)?.Version,
+               },
         ];
     }
 
-    private static Trouble[] TroublesOf(Survey survey, ImmutableDictionary<TopicPartition, PartitionReassignment> moving, bool lacksController) =>
-    [
-        .. from topic in survey.Topics
-           from partition in topic.Partitions
-           let move = moving.GetValueOrDefault(new(topic.Name, partition.Index))
-           where partition.IsUnreachable || LacksReplicas(partition, move)
-           let state = partition.Leader < 0 || (partition.IsUnreachable && lacksController) ? PartitionState.Offline
-               : partition.IsUnreachable ? PartitionState.Unreachable
-               : PartitionState.UnderReplicated
-           let missing = partition.Replicas.Where(broker =>
-               partition.OutOfSync.Contains(broker) || partition.Offline.Contains(broker) || survey.Brokers.GetValueOrDefault(broker) is not { Fault: null })
-           let reasons = missing.Order().Select(broker => Explain(partition, broker, survey, move))
-           select new Trouble(topic.Name, partition.Index, topic.IsInternal, state, [.. reasons]),
-    ];
-
-    /// <summary>As in Kafka's metrics, replicas that a move is still adding do not count.</summary>
-    private static bool LacksReplicas(PartitionFacts partition, PartitionReassignment? move) => partition.Leader < 0 || partition.OutOfSync.Length > (move?.Adding.Length ?? 0);
-
-    private static string Explain(PartitionFacts partition, int broker, Survey survey, PartitionReassignment? move) =>
-        !survey.Brokers.TryGetValue(broker, out var facts) ? $"Broker {broker} is down."
-        : partition.Offline.Contains(broker) ? $"Its log directory on broker {broker} has failed."
-        : facts.Fault is not null ? $"Broker {broker} cannot be reached."
-        : move?.Adding.Contains(broker) == true ? $"Broker {broker} is still copying it."
-        : $"Broker {broker} is behind.";
-
-    private static Move Progress(TopicPartition partition, PartitionReassignment move, PartitionFacts? facts) => new(
-        partition.Topic,
-        partition.Partition,
-        [.. move.Replicas.Except(move.Removing)],
-        [.. move.Replicas.Except(move.Adding)],
-        facts?.Bytes * move.Adding.Length,
-        move.Adding.Aggregate((long?)0, (sum, broker) => sum + facts?.BytesOn(broker)));
+    private static Move Progress(PartitionName id, ListPartitionReassignmentsResponse.OngoingPartitionReassignment move, PartitionFacts? facts) => new(
+        id.Topic,
+        id.Index,
+        [.. move.Replicas.Except(move.RemovingReplicas)],
+        [.. move.Replicas.Except(move.AddingReplicas)],
+        facts?.Bytes * move.AddingReplicas.Count,
+        move.AddingReplicas.Aggregate((long?)0, (sum, broker) => sum + facts?.BytesOn(broker)));
 }

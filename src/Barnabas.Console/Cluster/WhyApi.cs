@@ -1,5 +1,7 @@
 using Barnabas.Client.Administration.Calls;
 using Barnabas.Client.Administration.Groups;
+using Barnabas.Operations.Status;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
 
@@ -17,13 +19,14 @@ internal static class WhyApi
             "producer" => HistoryKind.Producer,
             "transaction" => HistoryKind.Transaction,
             "balancer" => HistoryKind.Balancer,
-            _ => throw new Refusal("The parameter kind must be topic, group, producer, transaction or balancer."),
+            "changes" => HistoryKind.Changes,
+            _ => throw new Refusal("The parameter kind must be topic, group, producer, transaction, balancer or changes."),
         };
-        var query = new HistoryQuery(kind, kind == HistoryKind.Balancer ? "" : call["name"], call.Number("partition") ?? -1);
+        var query = new HistoryQuery(kind, kind is HistoryKind.Balancer or HistoryKind.Changes ? "" : call["name"], call.Number("partition") ?? -1);
         var report = await call.Session.Brokers.HistoryAsync(query) ?? throw new Refusal("This broker keeps no events. Open the console of a Barnabas broker.");
-        Failure.ThrowIf(report.Error);
+        Failure.ThrowIf(report.Error, report.Error == ErrorCode.InvalidRequest ? "This broker's release does not keep these events." : null);
         var queues = await QueueEvents.FindAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
-        var (lags, gap) = await LagEvents.FindAsync(call.Admin, query, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
+        var (lags, gap) = await PresentState.FindAsync(call.Admin, call.StatusAsync, query, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
         report = await SkipEvents.AddAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
         return new Fields
         {

@@ -4,6 +4,7 @@ using Barnabas.Broker;
 using Barnabas.Broker.Changes;
 using Barnabas.Client.Administration;
 using Barnabas.Memory;
+using Barnabas.Operations.Status;
 using Barnabas.Protocol.Errors;
 using Barnabas.Schemas.Rest;
 using Barnabas.WebConsole.Sessions;
@@ -61,6 +62,8 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
     public string? Text(string name) => http.Request.Query[name];
 
     public Task<Survey> SurveyAsync() => session.Surveys.CurrentAsync().WaitAsync(Aborted);
+
+    public Task<ClusterStatus> StatusAsync() => session.Status.CurrentAsync().WaitAsync(Aborted);
 
     /// <summary>The brokers log the details of a change, but see this node's address instead of the browser's.</summary>
     public void LogChange() => node?.Changes.Write(

@@ -8,6 +8,7 @@ using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Metadata.Status;
 using Barnabas.Operations.Offsets;
 using Barnabas.Operations.Settings;
 using Barnabas.Schemas.Languages;
@@ -39,7 +40,6 @@ namespace Barnabas.WebConsole.Serving;
 [JsonSerializable(typeof(BalanceJobs.Status))]
 [JsonSerializable(typeof(BrokerLoad))]
 [JsonSerializable(typeof(BrokerRow))]
-[JsonSerializable(typeof(ClusterState.Problem))]
 [JsonSerializable(typeof(ConfigSource))]
 [JsonSerializable(typeof(GroupFacts))]
 [JsonSerializable(typeof(GroupState))]

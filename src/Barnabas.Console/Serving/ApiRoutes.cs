@@ -68,6 +68,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "GET /quotas" => AccessApi.ListQuotasAsync(call),
         "PUT /quotas" => ChangeAsync(call, AccessApi.AlterQuotaAsync),
         "GET /cluster" => ClusterApi.DescribeAsync(call, _balancer.Jobs),
+        "GET /cluster/problems" => ClusterApi.CountProblemsAsync(call),
         "GET /cluster/balance" => BalanceApi.PlanAsync(call),
         "POST /cluster/balance" => ChangeAsync(call, BalanceApi.StartAsync),
         "DELETE /cluster/balance" => ChangeAsync(call, _balancer.CancelAsync),
@@ -89,6 +90,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         await change(call);
         call.LogChange();
         call.Session.Surveys.Outdate();
+        call.Session.Status.Outdate();
         return new Fields();
     }
 }

@@ -18,6 +18,7 @@ internal sealed class Session : IAsyncDisposable
         Began = LastUsed = options.Time.GetTimestamp();
         Brokers = new(nodeId, options, own);
         Surveys = new(Brokers, options.Time);
+        Status = new StatusCache(options);
         _admin = new(() => new(options));
     }
 
@@ -40,6 +41,8 @@ internal sealed class Session : IAsyncDisposable
 
     public SurveyCache Surveys { get; }
 
+    public StatusCache Status { get; }
+
     public AdminClient Admin => _admin.Value;
 
     public bool HasEnded { get; private set; }
@@ -50,6 +53,7 @@ internal sealed class Session : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         HasEnded = true;
+        await Status.DisposeAsync();
         await Brokers.DisposeAsync();
         if (_admin.IsValueCreated)
         {

@@ -23,9 +23,6 @@ internal sealed class Survey
     /// <summary>Meaningful only in ZooKeeper mode: a cluster with a quorum names any broker.</summary>
     public int? Controller { get; private set; }
 
-    /// <summary>The quorum's voters when the cluster page last saw them, for the time when no controller can name them.</summary>
-    public int[]? Voters { get; set; }
-
     public Dictionary<int, BrokerFacts> Brokers { get; private set; } = [];
 
     public GroupSurvey Groups { get; }

@@ -22,4 +22,7 @@ internal enum HistoryKind : sbyte
 
     /// <summary>The balancer's state on each broker that runs it and, if the name is empty, its events.</summary>
     Balancer = 6,
+
+    /// <summary>The latest changes that users have made to any resource. The name is empty.</summary>
+    Changes = 7,
 }

@@ -8,6 +8,7 @@ internal static class ExtensionTags
 {
     public const int AwaitedShareState = 0xBA41;
     public const int BackupRound = 0xBA42;
+    public const int Changes = 0xBA43;
     public const int LogSurvey = 0xBA45;
     public const int SurveyStarts = 0xBA46;
     public const int LastCommit = 0xBA47;
@@ -15,5 +16,6 @@ internal static class ExtensionTags
     public const int History = 0xBA4A;
     public const int RemoteSizes = 0xBA4A;
     public const int CopySupport = 0xBA4D;
+    public const int Status = 0xBA50;
     public const int Registry = 0xBA53;
 }

@@ -175,6 +175,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     /// <summary>The address of a quorum node, or null if it is unknown. Thread-safe.</summary>
     public NodeAddress? AddressOf(int id) => _addresses.Find(id);
 
+    /// <summary>Thread-safe after the start.</summary>
+    public int[] VoterIds() => [.. Machine.Voters.Current.Voters.Ids];
+
     /// <summary>The other voters' addresses, with null for one whose address is not known. Thread-safe after the start.</summary>
     public IReadOnlyList<NodeAddress?> AddressesOfOthers() => [.. Machine.Voters.Current.Voters.Ids.Where(id => id != _options.Node.Id).Select(AddressOf)];
 

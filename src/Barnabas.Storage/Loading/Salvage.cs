@@ -10,6 +10,9 @@ internal sealed class Salvage(StorageContext context, TopicPartition partition, 
     /// <summary>An empty file that lets retention delete the stray.</summary>
     public const string ExpiryMarker = "expires";
 
+    /// <summary>An empty file in a stray with committed records, which the node reports as a problem.</summary>
+    public const string CommittedMarker = "committed";
+
     private const int BufferBytes = 64 * 1024;
 
     /// <summary>One sync of a whole segment could take so long that the disk would count as hanging.</summary>
@@ -70,11 +73,11 @@ internal sealed class Salvage(StorageContext context, TopicPartition partition, 
     }
 
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public void LetExpire()
+    public void Mark(string marker)
     {
         if (Directory is not null)
         {
-            _disk.Open(Path.Combine(Directory, ExpiryMarker), create: true).Dispose();
+            _disk.Open(Path.Combine(Directory, marker), create: true).Dispose();
         }
     }
 

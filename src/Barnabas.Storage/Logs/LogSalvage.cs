@@ -149,9 +149,9 @@ internal sealed class LogSalvage(LogState state)
                 return;
             }
 
-            if (reason == SalvageReason.Unconfirmed)
+            if (reason != SalvageReason.Damaged)
             {
-                salvage.LetExpire();
+                salvage.Mark(reason == SalvageReason.Committed ? Salvage.CommittedMarker : Salvage.ExpiryMarker);
             }
 
             salvage.Sync();

@@ -21,7 +21,7 @@ internal sealed class ClusterTool : Tool
 
     internal override string Name => "cluster";
 
-    internal override string Summary => "Shows the cluster's id and its brokers, unregisters nodes, sets up a secure cluster, and runs one on this machine.";
+    internal override string Summary => "Shows the cluster's health, id and brokers, unregisters nodes, sets up a secure cluster, and runs one on this machine.";
 
     internal override string[] Examples => ["cluster-id --bootstrap-server localhost:9092", "start"];
 
@@ -40,6 +40,13 @@ internal sealed class ClusterTool : Tool
     internal override Task<int> RunAsync(Invocation run) => throw new UsageException($"Specify a command: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");
 
     internal bool AsksControllers(Invocation run) => Connection.AsksControllers(run.Parsed);
+
+    /// <summary>The connection of <c>cluster status</c>, which has the defaults of our own commands.</summary>
+    internal Connection ForStatus(Invocation run)
+    {
+        run.Refuse("cluster status", Connection.BootstrapController, Config);
+        return Connection.WithDefaults();
+    }
 
     internal async Task<AdminClient> OpenAdminAsync(Invocation run)
     {

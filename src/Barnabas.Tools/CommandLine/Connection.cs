@@ -69,6 +69,16 @@ internal sealed class Connection
     public Connection WithCommandConfig(Option<string?> flag) =>
         new() { BootstrapServer = BootstrapServer, BootstrapController = BootstrapController, Profile = Profile, CommandConfig = flag };
 
+    /// <summary>The same flags, for a command of our own within one of Kafka's tools that changes nothing.</summary>
+    public Connection WithDefaults() => new()
+    {
+        BootstrapServer = BootstrapServer,
+        CommandConfig = CommandConfig,
+        Profile = Profile,
+        HasDefaults = true,
+        OnlyReads = static _ => true,
+    };
+
     /// <summary>Whether the tool connects to controllers instead of brokers.</summary>
     public bool AsksControllers(ParseResult parsed) => parsed.Has(BootstrapController);
 

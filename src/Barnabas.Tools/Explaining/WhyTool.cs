@@ -4,12 +4,15 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Status;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
+using Barnabas.Tools.Clusters;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Tools.Explaining;
 
@@ -30,7 +33,11 @@ internal sealed class WhyTool : Tool
 
     private Connection Connection { get; } = Connection.ForReading();
 
-    private Argument<string?> Kind { get; } = new("kind") { Description = $"One of {Kinds}; or memory, for who holds the brokers' memory.", Arity = ArgumentArity.ZeroOrOne };
+    private Argument<string?> Kind { get; } = new("kind")
+    {
+        Description = $"One of {Kinds}; memory, for who holds the brokers' memory; or changes (the default), for who changed what.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
 
     private Argument<string?> Subject { get; } = new("name")
     {
@@ -40,10 +47,13 @@ internal sealed class WhyTool : Tool
 
     internal override async Task<int> RunAsync(Invocation run)
     {
-        var (kind, name) = (run.Parsed.GetValue(Kind), run.Parsed.GetValue(Subject));
-        name ??= kind is "memory" or "balancer" ? "" : null;
+        var (kind, name) = (run.Parsed.GetValue(Kind) ?? "changes", run.Parsed.GetValue(Subject));
+        name ??= kind is "memory" or "balancer" or "changes" ? "" : null;
         var query = QueryOf(kind, name ?? throw new UsageException($"Name a {Kinds}, for example: barnabas why group billing."));
         var options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
+
+        // The result names the brokers that cannot be reached. The client would guess at the reason in a warning.
+        options = options with { Logging = NullLoggerFactory.Instance };
         var report = await AskAsync(run, options, query).ConfigureAwait(false);
         if (report.Error == ErrorCode.InvalidRequest)
         {
@@ -57,7 +67,8 @@ internal sealed class WhyTool : Tool
 
         await using var admin = new AdminClient(options);
         var queues = await QueueEvents.FindAsync(admin, query, report, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
-        var (lags, gap) = await LagEvents.FindAsync(admin, query, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
+        var (lags, gap) = await PresentState.FindAsync(admin, () => StatusRun.CheckAsync(run, options), query, run.Context.NowMs, run.Cancellation)
+            .ConfigureAwait(false);
         report = await SkipEvents.AddAsync(admin, query, report, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
         Show(run, $"Events of {kind} {name}", [.. report.Events, .. queues, .. lags]);
         if (gap is not null)
@@ -67,9 +78,12 @@ internal sealed class WhyTool : Tool
 
         if (report.Events.Count + queues.Count + lags.Count == 0)
         {
-            run.Context.Error.WriteLine(query.Kind == HistoryKind.Balancer
-                ? "The brokers have balanced nothing since they started, and barnabas.balancer.mode is off."
-                : $"No events of {kind} {name} are known. Check the name; brokers also forget their events when they restart.");
+            run.Context.Error.WriteLine(query.Kind switch
+            {
+                HistoryKind.Changes => "No changes are known. Brokers forget them when they restart; their logs have all.",
+                HistoryKind.Balancer => "The brokers have balanced nothing since they started, and barnabas.balancer.mode is off.",
+                _ => $"No events of {kind} {name} are known. Check the name; brokers also forget their events when they restart.",
+            });
         }
 
         foreach (int node in report.UnknownNodes)
@@ -121,6 +135,7 @@ internal sealed class WhyTool : Tool
             : throw new UsageException($"'{name}' is not a partition: write its topic and number, for example orders-0."),
         "memory" => new(HistoryKind.Memory, name),
         "balancer" => new(HistoryKind.Balancer, ""),
+        "changes" => new(HistoryKind.Changes, ""),
         "group" => new(HistoryKind.Group, name),
         "producer" => long.TryParse(name, out long id) ? new(HistoryKind.Producer, $"{id}") : new(HistoryKind.Transaction, name),
         "transaction" => new(HistoryKind.Transaction, name),

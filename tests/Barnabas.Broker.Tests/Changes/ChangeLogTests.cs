@@ -61,7 +61,7 @@ public sealed class ChangeLogTests
 
         await ChangeEverythingAsync();
         await ExpectAsync(Set(OfBroker, "1", "listener.name.other.ssl.key.password", "s3cret"), 1,
-            "set 'listener.name.other.ssl.key.password'=[hidden] for broker '1'");
+            "set 'listener.name.other.ssl.key.password'=[hidden] for broker '1' (was not set)");
         await ExpectAsync(new UnregisterBrokerRequest { BrokerId = 7 }, 0);
         await ExpectAsync(Set(OfLoggers, "1", ChangeLog.Name, "FATAL"), 1, "changed the log levels of this node");
 
@@ -124,20 +124,22 @@ public sealed class ChangeLogTests
         await ZooKeeperSite.ProduceAsync(_broker, "orders");
         await ExpectAsync(
             new CreatePartitionsRequest { TimeoutMs = 60_000, Topics = [new() { Name = "orders", Count = 2, Assignments = null }] }, 3,
-            "raised the partitions of topic 'orders' to 2");
+            "raised the partitions of topic 'orders' to 2 (was 1)");
         await ExpectAsync(Set(OfTopic, "orders", "segment.ms", "soon"), 1);
         await ExpectAsync(Set(OfTopic, "orders", "segment.ms", "60000", isDry: true), 1);
-        await ExpectAsync(Set(OfTopic, "orders", "segment.ms", "60000"), 1, "set 'segment.ms'='60000' for topic 'orders'");
-        await ExpectAsync(Set(OfBroker, "", "plugin.key", "s3cret"), 1, "set 'plugin.key'=[hidden] for all brokers");
+        await ExpectAsync(Set(OfTopic, "orders", "segment.ms", "60000"), 1, "set 'segment.ms'='60000' for topic 'orders' (was not set)");
+        await ExpectAsync(Set(OfBroker, "", "plugin.key", "s3cret"), 1, "set 'plugin.key'=[hidden] for all brokers (was not set)");
+        await ExpectAsync(Set(OfBroker, "", "plugin.key", "other"), 1, "set 'plugin.key'=[hidden] for all brokers (was [hidden])");
         await ExpectAsync(
             new AlterConfigsRequest { Resources = [new() { ResourceType = OfTopic, ResourceName = "orders" }] }, 2,
-            "replaced all settings of topic 'orders'");
+            "replaced all settings of topic 'orders'",
+            "removed 'segment.ms' for topic 'orders' (was '60000')");
         await ExpectAsync(
             new DeleteRecordsRequest { Topics = [new() { Name = "orders", Partitions = [new() { Offset = 1 }, new() { PartitionIndex = 5 }] }] }, 2,
             "deleted records of topic 'orders': partition 0 before 1");
         await ExpectAsync(
             new AlterPartitionReassignmentsRequest { Topics = [new() { Name = "orders", Partitions = [new() { Replicas = [1] }] }] }, 0,
-            "reassigned topic 'orders': partition 0 to [1]");
+            "reassigned topic 'orders': partition 0 to [1] (was [1])");
     }
 
     private async Task ChangeAccessAsync()
@@ -158,7 +160,7 @@ public sealed class ChangeLogTests
         {
             Entries = [new() { Entity = [new() { EntityType = "user", EntityName = "bob" }], Ops = [new() { Key = "producer_byte_rate", Value = 1000 }] }],
         };
-        await ExpectAsync(quota, 1, "set the quota 'producer_byte_rate'=1000 for 'user'='bob'");
+        await ExpectAsync(quota, 1, "set the quota 'producer_byte_rate'=1000 for 'user'='bob' (was not set)");
     }
 
     private async Task ChangeGroupAsync()
@@ -169,7 +171,7 @@ public sealed class ChangeLogTests
             return (await ZooKeeperSite.CallAsync(_broker, Commit(5), 8)).Topics[0].Partitions[0].ErrorCode == ErrorCode.None;
         });
         await ExpectAsync(Commit(6), 8);
-        await ExpectAsync(Commit(2), 8, "reset the offsets of group 'billing' in topic 'orders': partition 0 to 2");
+        await ExpectAsync(Commit(2), 8, "reset the offsets of group 'billing' in topic 'orders': partition 0 to 2 (was 6)");
         await using (var admin = ZooKeeperSite.AdminOf(_broker))
         {
             await admin.DescribeConsumerGroupsAsync(["billing"]);
@@ -179,7 +181,7 @@ public sealed class ChangeLogTests
 
         await ExpectAsync(
             new OffsetDeleteRequest { GroupId = "billing", Topics = [new() { Name = "orders", Partitions = [new()] }] }, 0,
-            "deleted the offsets of group 'billing' in topic 'orders': partition 0");
+            "deleted the offsets of group 'billing' in topic 'orders': partition 0 (was 2)");
         await ExpectAsync(new DeleteGroupsRequest { GroupsNames = ["billing", "none"] }, 2, "deleted group 'billing'");
     }
 

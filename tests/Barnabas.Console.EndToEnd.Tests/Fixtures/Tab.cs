@@ -60,6 +60,9 @@ internal sealed class Tab(IPage page)
 
     public Task FollowAsync(string name) => PressAsync(name, AriaRole.Link);
 
+    /// <summary>Follows a link of the header, whose name a tab of the page may have too.</summary>
+    public Task OpenSectionAsync(string name) => page.Locator("header").GetByRole(AriaRole.Link, new() { Name = name }).PressAsync("Enter");
+
     /// <summary>Presses a dialog's button, and waits until the dialog has closed.</summary>
     public async Task ConfirmAsync(string name)
     {
@@ -93,7 +96,7 @@ internal sealed class Tab(IPage page)
             {
                 await page.EvaluateAsync("scrollTo(0, 0)");
                 string path = Machine.InCheckout($"{directory}/{name}{suffix}.png");
-                bool isLong = name is "cluster" or "moving" or "no-controller" or "subject" or "check";
+                bool isLong = name is "cluster" or "overview" or "moving" or "no-controller" or "subject" or "check";
                 await page.ScreenshotAsync(new() { Path = path, Caret = ScreenshotCaret.Initial, FullPage = isLong });
                 // Only for pictures, because it depends on the machine's fonts.
                 Assert.Empty(await page.EvaluateAsync<string[]>("[...document.querySelectorAll('.table')].filter(box => box.scrollWidth > box.clientWidth).map(box => `${box.ariaLabel} is cut off`)"));

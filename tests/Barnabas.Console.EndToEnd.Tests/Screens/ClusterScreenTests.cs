@@ -16,6 +16,29 @@ namespace Barnabas.WebConsole.EndToEnd.Tests.Screens;
 public sealed class ClusterScreenTests(ShopInBrowser shop)
 {
     [Fact]
+    public async Task A_healthy_cluster_shows_its_traffic_disks_lag_and_changes()
+    {
+        await using var site = await Site.StartAsync(new() { InMemoryDisk = true });
+        await site.FillAsync("orders", 1, 50, Shop.Order);
+        await site.CommitAsync("billing", "orders", 40);
+        await site.CommitAsync("billing", "orders", 10);
+        var tab = await shop.OpenAsync("topics", site);
+
+        await tab.FollowAsync("No problems");
+        await tab.SeeAsync("No problems. Brokers up 1 of 1");
+        await tab.SeeAsync("Backup age No backup");
+        await tab.SeeAsync("Groups with the most lag billing 40");
+        await tab.SeeAsync("partition 0 to 10 (was 40)");
+        await site.CallAsync("POST records?topic=orders", new { value = new byte[200_000] });
+        await Assertions.Expect(tab.Page.Locator("figcaption").First).ToContainTextAsync("KiB/s");
+        await tab.InspectAsync("overview");
+
+        await tab.FollowAsync("All changes");
+        await tab.SeeAsync("Show events");
+        await tab.SeeAsync("created topic \"orders\"");
+    }
+
+    [Fact]
     public async Task A_lost_broker_is_explained_and_drained()
     {
         await using var site = await Site.StartAsync(new() { Brokers = 3 });
@@ -30,9 +53,10 @@ public sealed class ClusterScreenTests(ShopInBrowser shop)
         await tab.SeeAsync("scratch 1 offline 1 unknown unknown");
         await tab.FollowAsync("scratch");
         await tab.SeeAsync("The records of partition 0 are unknown");
-        await tab.FollowAsync("Cluster");
-        await tab.SeeAsync(
-            "Broker 3 is down. 1 partition is offline: clients can neither write nor read there. 1 partition is under-replicated. Brokers up 2 of 3");
+        await tab.FollowAsync("3 problems");
+        await tab.SeeAsync("1 partition is offline: clients can neither write nor read there. Broker 3 is down. The election waits for broker 3");
+        await tab.SeeAsync("Broker 3 is down. Fix: Start node 3.");
+        await tab.SeeAsync("Brokers up 2 of 3");
         await tab.SeeAsync("scratch-0 Offline Broker 3 is down.");
         await tab.SeeAsync($"2 {site.Cluster.Node(2).DataDirectory}");
         await tab.InspectAsync("cluster");
@@ -85,8 +109,8 @@ public sealed class ClusterScreenTests(ShopInBrowser shop)
         var tab = await shop.OpenAsync("nowhere");
         await tab.LoadAsync(console.Url, "cluster");
         await Assertions.Expect(tab.Page.Locator("main p").First)
-            .ToHaveTextAsync("No controller: only 1 of 3 can be reached, and a majority of 2 is needed. Start nodes 2 and 3.");
-        await tab.SeeAsync("Leaders and in-sync replicas below are from before. Broker 3 is down. Broker 2 cannot be reached.");
+            .ToHaveTextAsync("No controller: only 1 of 3 can be reached, and a majority of 2 is needed.");
+        await tab.SeeAsync("Leaders and in-sync replicas below are from before. Fix: Start nodes 2 and 3.");
         await tab.SeeAsync("Partitions that lack replicas Out of date Partition State Why orders-1 Offline");
         await tab.SeeAsync("orders-1 Offline Broker 2 cannot be reached. orders-0 Under-replicated Broker 3 is down. __consumer_offsets");
         Assert.InRange(await tab.Page.GetByRole(AriaRole.Link, new() { Name = "__consumer_offsets" }).CountAsync(), 1, 2);

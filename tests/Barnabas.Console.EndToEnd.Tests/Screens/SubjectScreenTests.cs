@@ -69,12 +69,12 @@ public sealed class SubjectScreenTests(ShopInBrowser shop)
         await tab.PressAsync("Delete");
         await Assertions.Expect(tab.Page.Locator("dialog").GetByRole(AriaRole.Alert)).ToContainTextAsync("refer");
         await tab.ConfirmAsync("Cancel");
-        await tab.FollowAsync("Subjects");
+        await tab.OpenSectionAsync("Schemas");
         await tab.SeeAsync("orders-value Avro 2 3");
         await tab.InspectAsync("subjects");
         await tab.FollowAsync("orders-value");
         await tab.FollowAsync("orders");
-        await tab.FollowAsync("Schemas");
+        await tab.Page.Locator("main").GetByText("Schemas", new() { Exact = true }).And(tab.Page.Locator("a")).PressAsync("Enter");
         await tab.FollowAsync("orders-value");
         await DeleteInStepsAsync(tab);
     }
@@ -102,7 +102,7 @@ public sealed class SubjectScreenTests(ShopInBrowser shop)
         await tab.PressAsync("Delete");
         await Assertions.Expect(tab.Page.Locator("dialog").GetByRole(AriaRole.Alert)).ToBeVisibleAsync();
         await tab.ConfirmAsync("Cancel");
-        await tab.FollowAsync("Subjects");
+        await tab.OpenSectionAsync("Schemas");
         await tab.SeeAsync("Mode Read-write");
         await ChangeAsync("Compatibility", "None", "Compatibility None");
         await ChangeAsync("Compatibility", "Backward", "Compatibility Backward");
@@ -131,7 +131,7 @@ public sealed class SubjectScreenTests(ShopInBrowser shop)
         await tab.SeeAsync(cluster);
         await tab.SeeAsync("Partitions Groups Configuration");
         await tab.MissAsync("Why");
-        await tab.FollowAsync("Subjects");
+        await tab.OpenSectionAsync("Schemas");
         await tab.SeeAsync("--schema-registry URL");
     }
 
@@ -147,7 +147,7 @@ public sealed class SubjectScreenTests(ShopInBrowser shop)
         await tab.PressAsync("Delete subject");
         await tab.ConfirmAsync("Delete");
         await tab.SeeAsync("This subject is deleted.");
-        await tab.FollowAsync("Subjects");
+        await tab.OpenSectionAsync("Schemas");
         await tab.SeeAsync("address Avro");
         await tab.MissAsync("orders-value");
         await tab.Page.GetByLabel("Show deleted subjects").CheckAsync();

@@ -52,7 +52,7 @@ public sealed class KafkaDefinitionTests
         }
 
         Assert.Equal(union.Keys.Order(), SchemaCatalog.Messages.Keys.Order());
-        foreach ((SchemaFile file, MessageDefinition ours) in SchemaCatalog.Files.SelectMany(f => f.Messages.Select(m => (f, m))))
+        foreach ((SchemaFile file, MessageDefinition ours) in SchemaCatalog.OfKafka.SelectMany(f => f.Messages.Select(m => (f, m))))
         {
             Assert.Equal((ours.Name, union[ours.Name]), (ours.Name, ours.Versions));
             (string key, string type) = keys[ours.Name];

@@ -7,6 +7,8 @@ internal static class SchemaCatalog
 {
     public static IReadOnlyList<SchemaFile> Files { get; } = SchemaFile.ReadAll(Path.Combine(Repository.Root, "protocol"));
 
+    public static IEnumerable<SchemaFile> OfKafka => Files.Where(static file => file.Area != "barnabas");
+
     public static IReadOnlyDictionary<string, MessageDefinition> Messages { get; } =
-        Files.SelectMany(f => f.Messages).ToDictionary(m => m.Name);
+        OfKafka.SelectMany(f => f.Messages).ToDictionary(m => m.Name);
 }

@@ -90,7 +90,7 @@ public sealed class WhyToolTests
         await cluster.CreateTopicAsync("old-orders", 1, ("retention.ms", "1"));
         (await OurTool.RunAsync("console-producer", $"--bootstrap-server {cluster.BootstrapServers} --topic old-orders", "a\n")).Succeeded();
         var told = await UntilToldAsync(cluster, "partition old-orders-0", "the log starts at 1");
-        Assert.Matches("^.*was created.*\n.*old-orders-0: deleted 1 segments .*retention", told.Out);
+        Assert.Matches("(?s)was created.*old-orders-0: deleted 1 segments .*retention", told.Out);
     }
 
     [Theory]
@@ -207,7 +207,7 @@ public sealed class WhyToolTests
         cluster.Replies.On(ApiKey.DescribeCluster, FakeReply.Answer(new DescribeClusterResponse()));
         Assert.Contains("keeps no events", (await WhyAsync(cluster, "topic orders")).Failed().Error);
         Assert.Contains("for example orders-0", (await WhyAsync(cluster, "partition orders")).Failed().Error);
-        Assert.Contains("Name a topic", (await WhyAsync(cluster, "")).Failed().Error);
+        Assert.Contains("Name a topic", (await WhyAsync(cluster, "topic")).Failed().Error);
     }
 
     [Fact]

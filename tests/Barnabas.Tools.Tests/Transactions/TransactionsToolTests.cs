@@ -10,6 +10,7 @@ using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Tools.Tests.Embedding;
 using Barnabas.Tools.Tests.Running;
+using Barnabas.Tools.Tests.Status;
 
 namespace Barnabas.Tools.Tests.Transactions;
 
@@ -59,6 +60,21 @@ public sealed class TransactionsToolTests
         var read = await OurTool.RunAsync("console-consumer", $"--bootstrap-server {cluster.BootstrapServers} --topic {Topic} --from-beginning --max-messages 1 --isolation-level read_committed");
         Assert.Equal("paid\n", read.Succeeded().Out);
         Assert.Single((await RunAsync(cluster, $"find-hanging --topic {Topic}")).Succeeded().Lines);
+    }
+
+    [Fact]
+    [Slow]
+    public async Task The_status_reports_a_hanging_transaction_but_not_one_with_old_timestamps()
+    {
+        await using var cluster = await StartAsync();
+        await HangAsync(cluster, producerId: 7);
+        await using var producer = await BeginAsync(cluster);
+        var person = new OnCall(cluster.BootstrapServers);
+
+        var stuck = await person.SeesAsync("transaction-stuck");
+        Assert.EndsWith("starts at offset 0.", $"{Assert.Single(stuck["details"]!.AsArray())}");
+        await person.FixAsync(stuck, ("TOPIC", Topic), ("N", "0"), ("OFFSET", "0"));
+        await person.SeesNoProblemAsync();
     }
 
     [Theory]

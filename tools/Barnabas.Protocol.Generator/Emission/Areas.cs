@@ -3,6 +3,9 @@ namespace Barnabas.Protocol.Generator.Emission;
 /// <summary>Where the C# of each schema directory goes.</summary>
 internal static class Areas
 {
+    /// <summary>The messages that Kafka lacks. Their types are internal.</summary>
+    public const string Own = "barnabas";
+
     public static string Folder(string area) => area switch
     {
         "api" => "Messages",
@@ -12,6 +15,7 @@ internal static class Areas
         "share" => "ShareRecords",
         "raft" => "RaftRecords",
         "storage" => "StorageRecords",
+        Own => "OwnMessages",
         _ => throw new ArgumentException($"there is no namespace for schemas in '{area}'", nameof(area)),
     };
 

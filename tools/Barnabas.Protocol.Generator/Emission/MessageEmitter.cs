@@ -41,7 +41,8 @@ internal sealed class MessageEmitter
     {
         VersionRange versions = _message.Versions;
         _code.Line($"/// <summary>{Summary()}</summary>");
-        _code.Open($"public sealed class {_message.Name} : {string.Join(", ", Interfaces())}");
+        string access = _file.Area == Areas.Own ? "internal" : "public";
+        _code.Open($"{access} sealed class {_message.Name} : {string.Join(", ", Interfaces())}");
         EmitIdentity();
         _code.Line($"public static short LowestVersion => {versions.Lowest};");
         _code.Line();

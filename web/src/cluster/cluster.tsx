@@ -3,12 +3,16 @@ import { Opens } from "../page/forms";
 import { alarm, Await, Badge, Facts, figure, Heading, Lines, Outdated } from "../page/layout";
 import { useResource } from "../page/live";
 import { href } from "../page/route";
+import { session } from "../page/session";
 import { actions, amount, minor, Table, text } from "../page/table";
 import { offsetAt, time } from "../page/time";
-import { bytes, number, total } from "../page/words";
+import { bytes, duration, number, total } from "../page/words";
 import { Balancing } from "./balance";
 import { Drain, JobStatus, Moves, type Job, type Move } from "./moves";
-import { Old, Problems, Troubles, type Problem, type Trouble } from "./troubles";
+import { DiskUse, MostLag, Traffic, type Counters } from "./overview";
+import { Problems, type Problem } from "./problems";
+import { Old, Troubles, type Trouble } from "./troubles";
+import { RecentChanges } from "./why";
 
 interface Directory {
     path: string;
@@ -22,6 +26,7 @@ interface Broker {
     id: number;
     address: string | null;
     rack: string | null;
+    version: string | null;
     state: keyof typeof tones;
     replicas: number;
     leaders: number;
@@ -48,9 +53,18 @@ interface Description {
     troubles: Trouble[];
     moves: Move[];
     job: Job | null;
+    unchecked: string[];
+    time: number;
+    traffic: Counters[] | null;
+    /** Null if the cluster has none. */
+    backup: { ageMs: Figure } | null;
+    mirror: { ageMs: Figure } | null;
+    lagging: { name: string; lag: number }[];
 }
 
 const tones = { Up: "good", Unknown: "warn", Down: "bad" } as const;
+
+const age = (ms: number) => (ms < 60_000 ? `${Math.floor(ms / 1000)} s` : duration(ms));
 
 export function Cluster() {
     const resource = useResource<Description>("cluster");
@@ -64,9 +78,27 @@ export function Cluster() {
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ partitions, hasQuorum, lacksController, problems, gaps, controller, voters, brokers, troubles, moves, job }) => (
+                {({
+                    partitions,
+                    hasQuorum,
+                    lacksController,
+                    problems,
+                    gaps,
+                    controller,
+                    voters,
+                    brokers,
+                    troubles,
+                    moves,
+                    job,
+                    unchecked,
+                    time,
+                    traffic,
+                    backup,
+                    mirror,
+                    lagging,
+                }) => (
                     <>
-                        <Problems problems={problems} lacksController={lacksController} />
+                        <Problems problems={problems} unchecked={unchecked} isCurrent={!resource.error} />
                         <Outdated error={resource.error} />
                         <Lines lines={gaps} most={8} />
                         <Facts
@@ -80,13 +112,22 @@ export function Cluster() {
                                     </>
                                 ),
                                 Offline: alarm(troubles.filter(({ state }) => state === "Offline").length, "bad"),
+                                "Backup age": backup ? figure(backup.ageMs, age) : <span class="muted">No backup</span>,
+                                ...(mirror && { "Mirror age": figure(mirror.ageMs, age) }),
                             }}
                         />
+                        <div class="charts">
+                            <Traffic title="Traffic in" direction="bytesIn" time={time} traffic={traffic} />
+                            <Traffic title="Traffic out" direction="bytesOut" time={time} traffic={traffic} />
+                            <DiskUse brokers={brokers} />
+                            <MostLag groups={lagging} isComplete={!gaps.length} />
+                        </div>
                         <Brokers brokers={brokers} isOld={lacksController} />
                         {brokers.length > 1 && !lacksController && <Balancing />}
                         {job && <JobStatus job={job} />}
                         {moves.length > 0 && <Moves moves={moves} />}
                         {troubles.length > 0 && <Troubles troubles={troubles} isOld={lacksController} />}
+                        {session().hasHistory !== false && <RecentChanges />}
                         <Directories brokers={brokers} />
                         {hasQuorum && !lacksController && <Controllers controller={controller} voters={voters} />}
                     </>
@@ -106,6 +147,7 @@ const Brokers = ({ brokers, isOld }: { brokers: Broker[]; isOld: boolean }) => (
                 text("Broker", (broker) => `${broker.id}`),
                 { title: "State", cell: ({ state }) => <Badge tone={tones[state]}>{state === "Unknown" ? "Unreachable" : state}</Badge> },
                 minor(text("Address", (broker) => broker.address ?? "unknown")),
+                minor(text("Version", (broker) => broker.version?.split("+")[0] ?? "unknown")),
                 minor(text("Rack", (broker) => broker.rack ?? "–")),
                 minor(amount(isOld ? "Led before" : "Leads", (broker) => broker.leaders)),
                 amount("Replicas", (broker) => broker.replicas),

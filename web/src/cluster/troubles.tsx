@@ -2,13 +2,8 @@ import { Badge } from "../page/layout";
 import { href } from "../page/route";
 import { session } from "../page/session";
 import { Table, text } from "../page/table";
-import { count, visible } from "../page/words";
+import { count } from "../page/words";
 import { byPartition } from "./moves";
-
-export interface Problem {
-    text: string;
-    isSevere: boolean;
-}
 
 /** The worst first. */
 const states = { Offline: "Offline", Unreachable: "Unreachable", UnderReplicated: "Under-replicated" };
@@ -22,24 +17,6 @@ export interface Trouble {
 }
 
 export const Old = () => <Badge>Out of date</Badge>;
-
-export function Problems({ problems, lacksController }: { problems: Problem[]; lacksController: boolean }) {
-    if (!problems.length) return null;
-    return (
-        <div class={`notice lines problems ${problems.some((problem) => problem.isSevere) ? "bad" : "warn"}`} role="alert">
-            {problems.map(({ text, isSevere }, at) => (
-                <>
-                    <p class={isSevere ? "severe" : undefined}>{visible(text)}</p>
-                    {lacksController && at === 0 && (
-                        <p>
-                            Until there is one, no leader is elected and nothing can be created or changed. Leaders and in-sync replicas below are from before.
-                        </p>
-                    )}
-                </>
-            ))}
-        </div>
-    );
-}
 
 type Row = Trouble & { partitions: number };
 

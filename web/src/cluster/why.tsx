@@ -1,7 +1,7 @@
-import { url } from "../page/api";
+import { url, type Loaded } from "../page/api";
 import { Field, submitting, valuesOf } from "../page/forms";
 import { Await, Badge, Heading } from "../page/layout";
-import { useResource } from "../page/live";
+import { useAnswer, useResource } from "../page/live";
 import { parameter, setParameters } from "../page/route";
 import { Table, text } from "../page/table";
 import { Offset, time } from "../page/time";
@@ -18,14 +18,36 @@ interface Entry {
 
 const sources: Partial<Record<number, string>> = { [-1]: "Controller", [-2]: "Client" };
 
-export function Events({ kind, name, partition }: { kind: string; name: string; partition?: string }) {
+interface History {
+    events: Entry[];
+}
+
+export const Events = ({ kind, name, partition }: { kind: string; name: string; partition?: string }) => (
+    <EventTable kind={kind} name={name} resource={useResource<History>(url("why", { kind, name, partition: partition || "-1" }))} />
+);
+
+export function RecentChanges() {
+    const { data, error } = useAnswer<History & { gaps: string[] }>(url("why", { kind: "changes" }));
     return (
-        <Await resource={useResource<{ events: Entry[] }>(url("why", { kind, name, partition: partition || "-1" }))}>
+        <>
+            <div class="row">
+                <h2>Recent changes</h2>
+                <a href="#/why">All changes</a>
+            </div>
+            {data && <EventTable kind="changes" name="" resource={{ data: { events: data.events.slice(0, 5) } }} />}
+            {(error || !!data?.gaps.length) && <small>{error ?? data?.gaps.join(" ")}</small>}
+        </>
+    );
+}
+
+function EventTable({ kind, name, resource }: { kind: string; name: string; resource: Loaded<History> }) {
+    return (
+        <Await resource={resource}>
             {({ events }) => (
                 <Table<Entry>
                     label="Events"
                     rows={events}
-                    empty={`The nodes remember no events of this ${kind}.`}
+                    empty={kind === "changes" ? "The nodes remember no changes." : `The nodes remember no events of this ${kind}.`}
                     columns={[
                         {
                             title: "Time",
@@ -40,7 +62,7 @@ export function Events({ kind, name, partition }: { kind: string; name: string; 
                             ),
                         },
                         text("Where", (entry) => sources[entry.node] ?? `Broker ${entry.node}`, "minor"),
-                        ...(!["group", "balancer"].includes(kind) || events.some((entry) => entry.partition >= 0)
+                        ...(!["group", "balancer", "changes"].includes(kind) || events.some((entry) => entry.partition >= 0)
                             ? [text<Entry>("Partition", (entry) => (entry.partition < 0 ? "–" : `${entry.topic ?? name}-${entry.partition}`), "short")]
                             : []),
                         {
@@ -79,7 +101,11 @@ export function Why() {
             {name ? (
                 <Events kind={kind} name={name} partition={kind === "topic" ? parameter("partition") : ""} />
             ) : (
-                <p class="card empty">Why did a leader change, a group rebalance or a producer fail? Name one to see its last events on all nodes.</p>
+                <>
+                    <p class="muted">Why did a leader change, a group rebalance or a producer fail? Name one to see its last events on all nodes.</p>
+                    <h2>Recent changes</h2>
+                    <Events kind="changes" name="" />
+                </>
             )}
         </>
     );

@@ -27,7 +27,11 @@ const sources: Values = {
 /** A description of this length may scroll, so keyboards must reach it. */
 const longText = 200;
 
-const rank = (setting: Setting) => Object.keys(sources).indexOf(setting.source);
+/** The settings that people change most often. They come first among those with the same source. */
+const common = ["retention.ms", "retention.bytes", "cleanup.policy", "min.insync.replicas", "max.message.bytes"];
+
+const rank = ({ source, name }: Setting) =>
+    Object.keys(sources).indexOf(source) + (common.includes(name) ? common.indexOf(name) : common.length) / (common.length + 1);
 
 const firstSentence = (text: string | null) => text?.split(/(?<=\.)(?<!e\.g\.|i\.e\.) (?=[A-Z])/)[0];
 

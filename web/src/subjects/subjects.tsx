@@ -83,7 +83,7 @@ const Welcome = () => (
 
 const NoRegistry = () => (
     <>
-        <Heading title="Subjects" />
+        <Heading title="Schemas" />
         <Notice>
             {session().node === null ? (
                 <>
@@ -106,7 +106,7 @@ function AllSubjects() {
     const showsDeleted = !!parameter("deleted");
     return (
         <>
-            <Heading title="Subjects">
+            <Heading title="Schemas">
                 <Opens style="primary" dialog={<Register />}>
                     Register a schema
                 </Opens>

@@ -115,7 +115,7 @@ export function Topics() {
                                         ),
                                 },
                                 {
-                                    title: "Replicas",
+                                    title: "State",
                                     order: (topic) =>
                                         topic.leaderless || topic.unreachable ? -Infinity : topic.outOfSync ? -topic.outOfSync : topic.moving ? 0 : 1,
                                     cell: health,

@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
+using Barnabas.Broker.Checks;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
 using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Status;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
@@ -47,6 +49,7 @@ internal sealed partial class ElectionsPart : BackgroundPart
         _logger = node.Logging.CreateLogger<ElectionsPart>();
         metadata.Source.Survey.Reporter = Report;
         node.History.ElectionStatus = ExplainAsync;
+        node.Checks.Add("the elections", CheckAsync);
     }
 
     private void Report(IReadOnlyList<LogQuestion> questions)
@@ -120,33 +123,47 @@ internal sealed partial class ElectionsPart : BackgroundPart
         };
     }
 
-    /// <summary>Asks the replicas anew, because the controller may be another process, or Apache Kafka.</summary>
+    private async Task CheckAsync(Inspection inspection)
+    {
+        if (!inspection.Query.IsForCluster)
+        {
+            return;
+        }
+
+        MetadataImage image = _metadata.Image();
+        foreach (var (id, candidates) in await CompareAsync(image, image.Topics.ById.Values, index: -1).ConfigureAwait(false))
+        {
+            inspection.Awaited[id] = candidates.Awaited();
+        }
+    }
+
     private async Task<List<(int Partition, string Text)>> ExplainAsync(HistoryQuery query)
     {
         MetadataImage image = _metadata.Image();
-        if (image.Topics.Find(query.Name) is not { } topic)
-        {
-            return [];
-        }
+        TopicImage[] topics = image.Topics.Find(query.Name) is { } topic ? [topic] : [];
+        var compared = await CompareAsync(image, topics, query.Partition).ConfigureAwait(false);
+        return [.. from partition in compared from text in partition.Candidates.DescribeWait() select (partition.Id.Index, text)];
+    }
 
-        var leaderless = topic.Partitions.Index()
-            .Where(found => found.Item.Leader == PartitionRegistration.NoLeader && (query.Partition < 0 || query.Partition == found.Index))
-            .Take(MaxExplainedPartitions)
-            .ToList();
-        var questions = from partition in leaderless
-                        from broker in partition.Item.Replicas.Select(image.Cluster.Broker)
+    /// <summary>Asks the replicas anew, because the controller may be another process, or Apache Kafka. The index -1 means all.</summary>
+    private async Task<List<(PartitionName Id, Candidates Candidates)>> CompareAsync(
+        MetadataImage image, IEnumerable<TopicImage> topics, int index)
+    {
+        var all = from topic in topics
+                  from found in topic.Partitions.Index()
+                  where found.Item.Leader == PartitionRegistration.NoLeader && (index < 0 || index == found.Index)
+                  select (Topic: topic, found.Index, State: found.Item);
+        var leaderless = all.Take(MaxExplainedPartitions).ToList();
+        var questions = from one in leaderless
+                        from broker in one.State.Replicas.Select(image.Cluster.Broker)
                         where broker is { Fenced: false }
-                        group new LogQuestion(topic.Id, partition.Index, partition.Item.LeaderEpoch, broker.Id, broker.Epoch) by broker.Id;
+                        group new LogQuestion(one.Topic.Id, one.Index, one.State.LeaderEpoch, broker.Id, broker.Epoch) by broker.Id;
         var logs = (await Task.WhenAll(questions.Select(AnswerAsync)).ConfigureAwait(false))
             .SelectMany(static reports => reports)
-            .ToDictionary(static report => (report.Question.Partition, report.Question.BrokerId), static report => report.Log);
-        return
-        [
-            .. from partition in leaderless
-               let candidates = new Candidates(image, topic, partition.Index, replica => logs.GetValueOrDefault((partition.Index, replica)))
-               from text in candidates.DescribeWait()
-               select (partition.Index, text),
-        ];
+            .ToDictionary(static one => (one.Question.TopicId, one.Question.Partition, one.Question.BrokerId), static one => one.Log);
+        return leaderless.ConvertAll(one => (
+            new PartitionName(one.Topic.Name, one.Index),
+            new Candidates(image, one.Topic, one.Index, replica => logs.GetValueOrDefault((one.Topic.Id, one.Index, replica)))));
     }
 
     [LoggerMessage(

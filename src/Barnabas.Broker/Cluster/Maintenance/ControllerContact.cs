@@ -9,7 +9,10 @@ internal sealed class ControllerContact(Func<long?> heartbeats, TimeSpan timeout
     private long? _count;
     private long _countedAt = time.GetTimestamp();
 
-    public bool IsRecent => heartbeats() is null || time.GetElapsedTime(Volatile.Read(ref _countedAt)) <= timeout;
+    public bool IsRecent => Age is not { } age || age <= timeout;
+
+    /// <summary>The time since the last heartbeat. Null in ZooKeeper mode.</summary>
+    public TimeSpan? Age => heartbeats() is null ? null : time.GetElapsedTime(Volatile.Read(ref _countedAt));
 
     /// <summary>Called once a second.</summary>
     public void Check()

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Checks;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.LogDirs;
@@ -5,6 +6,7 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Replication;
+using Barnabas.Metadata.Status;
 
 namespace Barnabas.Broker.Maintenance;
 
@@ -31,6 +33,7 @@ internal sealed class MaintenancePart : BackgroundPart
         _offline = new(replication.Partitions, storage.Logs, metadata.Source, mode.CheckElections);
         _contact = new(() => metadata.Source.Heartbeats, TimeSpan.FromMilliseconds(node.Configuration.BrokerSessionTimeoutMs), node.Time);
         _holds = new(replication.Partitions, storage.Logs, metadata.Image, () => _contact.IsRecent);
+        node.Checks.AddInstant("retention", Report);
     }
 
     public override void DeclareMetrics(Instruments instruments)
@@ -54,6 +57,18 @@ internal sealed class MaintenancePart : BackgroundPart
         }
 
         return Task.CompletedTask;
+    }
+
+    private void Report(Inspection inspection)
+    {
+        inspection.Figures.LastHeartbeatMs = inspection.NowMs - (long?)_contact.Age?.TotalMilliseconds ?? -1;
+        if (_node.Current.Value.TopicDefaults.Log.IsCleanupPaused)
+        {
+            inspection.Report(ProblemKind.RetentionPaused.Of(
+                "Retention and compaction are paused, as after a recovery of the quorum, so the disks fill up.",
+                "Check the retention settings of all topics, because resuming deletes records. Then run "
+                + $"`barnabas configs --bootstrap-server HOST:PORT --alter --broker-defaults --delete-config {LogsConfigs.LogCleanupPaused.Name}`."));
+        }
     }
 
     private async Task CheckAsync()

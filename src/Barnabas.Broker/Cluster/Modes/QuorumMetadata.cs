@@ -19,6 +19,7 @@ using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Messages;
 using Barnabas.Raft;
+using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Wire;
@@ -147,6 +148,9 @@ internal sealed class QuorumMetadata : INodeMetadata
     public MetadataImage Committed => Loop.Image;
 
     public QuorumDescription Quorum => Loop.Quorum;
+
+    /// <summary>The voters with their addresses. A node knows them even without a leader.</summary>
+    public Dictionary<int, NodeAddress?> Voters => _member.Quorum.VoterIds().ToDictionary(static id => id, _member.Quorum.AddressOf);
 
     /// <inheritdoc cref="ControllerLoop.AppliedEnd"/>
     public long AppliedEnd

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Barnabas.Broker.Checks;
 using Barnabas.Broker.Metrics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -23,6 +24,9 @@ internal sealed class TrafficMetrics
     private readonly Counter<long> _replicatedIn;
     private readonly Counter<long> _replicatedOut;
 
+    /// <summary>Set once a console has asked for the traffic.</summary>
+    private volatile bool _isWatched;
+
     public TrafficMetrics(Instruments instruments, PartitionTable partitions)
     {
         _partitions = partitions;
@@ -40,11 +44,11 @@ internal sealed class TrafficMetrics
         _replicatedOut = instruments.Counter(Prefix + "replicationbytesout", "Bytes of records sent to followers.");
     }
 
-    public bool CountsFetches => _bytesOut.Enabled || _fetches.Enabled || _replicatedOut.Enabled;
+    public bool CountsFetches => _isWatched || _bytesOut.Enabled || _fetches.Enabled || _replicatedOut.Enabled;
 
     public void OnAppended(Guid topicId, int bytes, long records)
     {
-        if (_bytesIn.Enabled || _messagesIn.Enabled || _produces.Enabled)
+        if (_isWatched || _bytesIn.Enabled || _messagesIn.Enabled || _produces.Enabled)
         {
             var totals = Of(topicId);
             Interlocked.Add(ref totals.BytesIn, bytes);
@@ -106,6 +110,16 @@ internal sealed class TrafficMetrics
             {
                 Interlocked.Add(ref Of(hosted.Id).BytesOut, topic.Partitions.Sum(static partition => (long)partition.Records.Length));
             }
+        }
+    }
+
+    public void Report(Inspection inspection)
+    {
+        if (inspection.Query.WithTraffic)
+        {
+            _isWatched = true;
+            inspection.Figures.BytesIn = _topics.Sum(static topic => topic.Value.BytesIn);
+            inspection.Figures.BytesOut = _topics.Sum(static topic => topic.Value.BytesOut);
         }
     }
 

@@ -59,6 +59,14 @@ internal sealed partial class TieringProblems(NodeHistory history, TimeProvider 
         .Select(static entry => $"{NameOf(entry.Key.Work)} fails: {entry.Value.Message}")
         .Order(StringComparer.Ordinal);
 
+    /// <summary>Describes the present failures of some kinds of work, one sentence for each kind.</summary>
+    public string[] Describe(params TieringWork[] kinds) =>
+    [
+        .. Current().Where(entry => kinds.Contains(entry.Key.Work))
+            .DistinctBy(static entry => entry.Key.Work)
+            .Select(static entry => $"Error while {NameOf(entry.Key.Work)}: {entry.Value.Message}"),
+    ];
+
     /// <summary>Records a failure of a partition or, with null, of the whole broker.</summary>
     public void OnFailed(TieringWork work, RemotePartition? partition, Exception failure)
     {

@@ -75,6 +75,9 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, Tasks, Report, _logger);
         Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
         Tasks.Every("handing over stalled replicas", CheckInterval, CheckStalls);
+        string? metadataDirectory = node.Configuration.ZooKeeper.HasMetadataLog ? node.Configuration.MetadataLogDir : null;
+        node.Checks.Add("its disks", new StorageCheck(storage, Unhealthy, metadataDirectory).RunAsync);
+        node.Checks.AddInstant("its traffic", Traffic.Report);
     }
 
     public PartitionTable Partitions { get; } = new();

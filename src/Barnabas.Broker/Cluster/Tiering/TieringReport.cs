@@ -1,7 +1,9 @@
 using System.Diagnostics.Metrics;
+using Barnabas.Broker.Checks;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.RemoteLogs;
+using Barnabas.Metadata.Status;
 using Barnabas.Protocol.History;
 using Barnabas.Storage.Tiering.Planning;
 
@@ -27,6 +29,21 @@ internal sealed class TieringReport(NodeContext node, RemoteTier tier, SegmentTr
             }
 
             return leaders().Any(static leader => leader.Gap is not null) ? "a tiered partition lacks records in both tiers" : null;
+        }
+    }
+
+    /// <summary>The backup has a check of its own, so a store that only the backup uses is not reported twice.</summary>
+    public void Check(Inspection inspection)
+    {
+        TieredLeader[] led = [.. leaders()];
+        TieringWork[] kinds = [.. Enum.GetValues<TieringWork>().Except([TieringWork.Backup, TieringWork.Points, TieringWork.BackupSweep])];
+        string[] details = [.. tier.Problems.Describe(kinds), .. from leader in led where leader.Gap is not null select $"{leader.Id}: {leader.Gap}"];
+        if (led.Length > 0 && details.Length > 0)
+        {
+            var problem = ProblemKind.TieringFailing.Of(
+                "Tiered storage is failing, so the disks may fill up, and old records may be unreadable.",
+                "Check the object store and the brokers' access to it. `barnabas why topic TOPIC` shows the state of each partition.");
+            inspection.Report(problem with { Nodes = [node.Id], Details = details });
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Sasl;
@@ -62,6 +63,9 @@ internal sealed class ListenerTls
     public SystemProperties Properties => _settings.Properties;
 
     public TlsIdentity? Identity { get; }
+
+    /// <summary>When the listener's certificate and those of its issuers expire.</summary>
+    public IReadOnlyList<(string Label, DateTimeOffset End)> Expiries => field ??= FindExpiries();
 
     public ClientAuth ClientAuth { get; }
 
@@ -186,5 +190,20 @@ internal sealed class ListenerTls
         {
             yield return $"Clients with a certificate from any public authority are let in: set {TlsSettings.TrustStore} to accept only your own.";
         }
+    }
+
+    private List<(string Label, DateTimeOffset End)> FindExpiries()
+    {
+        if (Identity is null)
+        {
+            return [];
+        }
+
+        // The stores may also hold expired certificates that no chain uses.
+        using var chain = new X509Chain { ChainPolicy = _trust.PolicyFor(TlsRole.Server) };
+        chain.ChainPolicy.ExtraStore.AddRange(Identity.Issuers.ToArray());
+        chain.Build(Identity.Certificate);
+        var certificates = chain.ChainElements.Select(static element => element.Certificate).DefaultIfEmpty(Identity.Certificate);
+        return [.. certificates.Select(static one => (one.Label, new DateTimeOffset(one.NotAfter.ToUniversalTime())))];
     }
 }

@@ -30,6 +30,9 @@ internal sealed partial class NodeTls
         current.ErrorOf = ErrorOf;
     }
 
+    /// <summary>The stores in use, by listener name.</summary>
+    public IReadOnlyDictionary<string, ListenerTls> Loaded => _listeners;
+
     /// <exception cref="ConfigurationException">The listener's stores cannot be used.</exception>
     public ListenerTls Of(string name)
     {

@@ -33,6 +33,7 @@ internal sealed class GroupsPart : BackgroundPart
         _lag = new(EndOffsets, node.Configuration.Monitoring.MaxSeries, node.Time);
         ShareLag = new ShareLag(shareState, EndOffsets, node.Time);
         node.History.GroupStatus = BlockersAsync;
+        node.Checks.Add("the mirror topics", new MirrorCheck(Coordinator, metadata.Image, node.Time).RunAsync);
     }
 
     public GroupCoordinator Coordinator { get; }

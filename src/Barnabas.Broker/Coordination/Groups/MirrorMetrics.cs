@@ -25,7 +25,7 @@ internal sealed class MirrorMetrics(GroupCoordinator groups, Func<MetadataImage>
             () => cache.Latest);
     }
 
-    private static List<TopicImage> CopiesIn(MetadataImage image) =>
+    public static List<TopicImage> CopiesIn(MetadataImage image) =>
     [
         .. from settings in image.Configurations.Resources
            where settings.Key.Type == ConfigResourceType.Topic

@@ -48,6 +48,12 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
             (shard, decision, reply) =>
             {
                 context.ResetsOffsets = OffsetResets.IsReset(context, request, shard);
+                if (context.ResetsOffsets)
+                {
+                    var reset = from topic in request.Topics from one in topic.Partitions select (topic.Name, one.PartitionIndex);
+                    context.OldOffsets = OffsetResets.OffsetsOf(shard, request.GroupId, reset);
+                }
+
                 shard.Offsets.Commit(decision, origin, request, reply);
             });
         var answer = await groups.AskLoadedAsync(request.GroupId, decide).ConfigureAwait(false);

@@ -20,7 +20,12 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<Metadata
         }
 
         var missing = TakeMissing(context, request, image());
-        var answer = await groups.AskAsync<OffsetDeleteResponse>(request.GroupId, (shard, decision, reply) => shard.Offsets.Delete(decision, request, reply)).ConfigureAwait(false);
+        var answer = await groups.AskAsync<OffsetDeleteResponse>(request.GroupId, (shard, decision, reply) =>
+        {
+            var deleted = from topic in request.Topics from one in topic.Partitions select (topic.Name, one.PartitionIndex);
+            context.OldOffsets = OffsetResets.OffsetsOf(shard, request.GroupId, deleted);
+            shard.Offsets.Delete(decision, request, reply);
+        }).ConfigureAwait(false);
         var response = answer.Response ?? new() { ErrorCode = answer.Error };
         if (response.ErrorCode != ErrorCode.None)
         {

@@ -14,6 +14,12 @@ internal static class OffsetResets
     public static bool IsReset(RequestContext context, OffsetCommitRequest request, GroupShard shard) =>
         request is { GenerationIdOrMemberEpoch: < 0, MemberId: "" } && (IsAdministrator(context) || Rewinds(request, shard));
 
+    /// <summary>The committed offsets, which an undo needs.</summary>
+    public static Dictionary<(string Topic, int Partition), long?> OffsetsOf(
+        GroupShard shard, string group, IEnumerable<(string Topic, int Partition)> partitions) => partitions.Distinct().ToDictionary(
+        static id => id,
+        id => shard.Offsets.TryGet(new OffsetKey(group, id.Topic, id.Partition), out CommittedOffset old) ? old.Offset : (long?)null);
+
     /// <summary>Tools first check that the group is empty. Java's admin client and the console also have telling ids.</summary>
     private static bool IsAdministrator(RequestContext context) => context.Connection.HasDescribedGroups
         || context.ClientId == "barnabas-console"

@@ -30,7 +30,8 @@ internal sealed class TransactionsPart : BackgroundPart
     private readonly MarkerWriter _writer;
     private readonly TransactionMarkers _markers;
 
-    public TransactionsPart(NodeContext node, NodeLinks links, MetadataPart metadata, PartitionTable partitions, GroupCoordinator groups)
+    public TransactionsPart(
+        NodeContext node, NodeLinks links, MetadataPart metadata, PartitionTable partitions, GroupCoordinator groups, PeerQuestions peers)
         : base(node.NewTasks(node.Logging.CreateLogger<TransactionsPart>()))
     {
         (_node, _metadata, _partitions, _groups) = (node, metadata, partitions, groups);
@@ -52,6 +53,7 @@ internal sealed class TransactionsPart : BackgroundPart
         Coordinator = new(node.Id, partitions, node.Current, ProducerIds, _markers.Send, OnRecorded, image, _metrics, node.DiskThreads, node.Time, node.Logging);
         Coordinator.Memory = new(Coordinator, TransactionSizes.Of, node.Memory, MemoryUse.Transactions, Tasks, logger);
         Gate = new(node.Id, Coordinator, _toCoordinators, image, () => TransactionGateSettings.Of(node.Current.Value), _metrics, node.Threads, node.Time);
+        node.Checks.Add("the transactions", new TransactionCheck(node, Coordinator, partitions, peers, image).RunAsync);
     }
 
     public ProducerIdAllocator ProducerIds { get; }

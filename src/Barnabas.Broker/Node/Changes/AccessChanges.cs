@@ -1,5 +1,7 @@
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Security;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using static Barnabas.Broker.Changes.Change;
 
@@ -33,13 +35,16 @@ internal static class AccessChanges
     }
 
     public static IEnumerable<Change> Of(CreateDelegationTokenResponse response) =>
-        [new(response.ErrorCode, $"created {Token(response.TokenId)} for {Quote($"{response.PrincipalType}:{response.PrincipalName}")}")];
+        [OfToken(response.ErrorCode, $"created {Token(response.TokenId)} for {Quote($"{response.PrincipalType}:{response.PrincipalName}")}")];
 
     public static IEnumerable<Change> Of(string? tokenId, RenewDelegationTokenResponse response) =>
-        [new(response.ErrorCode, $"renewed {Token(tokenId)} until timestamp {response.ExpiryTimestampMs}")];
+        [OfToken(response.ErrorCode, $"renewed {Token(tokenId)} until timestamp {response.ExpiryTimestampMs}")];
 
     public static IEnumerable<Change> Of(string? tokenId, ExpireDelegationTokenResponse response) =>
-        [new(response.ErrorCode, $"made {Token(tokenId)} expire at timestamp {response.ExpiryTimestampMs}")];
+        [OfToken(response.ErrorCode, $"made {Token(tokenId)} expire at timestamp {response.ExpiryTimestampMs}")];
+
+    /// <summary>Describing the cluster does not include other users' tokens.</summary>
+    private static Change OfToken(ErrorCode outcome, string text) => new Change(outcome, text).Needs(Right.AlterCluster, Acl.ClusterName);
 
     private static string Token(string? id) => id is null ? "a delegation token" : $"the delegation token {Quote(id)}";
 

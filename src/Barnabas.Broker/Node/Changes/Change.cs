@@ -1,3 +1,4 @@
+using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 
@@ -10,6 +11,9 @@ internal readonly record struct Change(ErrorCode Outcome, string Text)
 {
     private const int MaxQuoted = 300;
     private const int PartitionsPerLine = 20;
+
+    /// <summary>The permissions needed to see the change in <c>barnabas why</c>. Empty stands for Describe on the cluster.</summary>
+    public (Right Right, string Name)[] Rights { get; private init; } = [];
 
     /// <summary>Keeps a client's text from passing for the rest of the line, or from pushing that out.</summary>
     public static string Quote(string? text)
@@ -31,5 +35,11 @@ internal readonly record struct Change(ErrorCode Outcome, string Text)
         from alike in partitions.GroupBy(static partition => partition.Outcome, static partition => partition.Text)
         where !IsRefusal(alike.Key)
         from some in alike.Chunk(PartitionsPerLine)
-        select new Change(alike.Key, $"{action} topic {Quote(topic)}: partition {string.Join(", ", some)}");
+        select new Change(alike.Key, $"{action} topic {Quote(topic)}: partition {string.Join(", ", some)}")
+            .Needs(Right.DescribeTopic, topic);
+
+    /// <summary>Appends the value that an undo needs, if it is known.</summary>
+    public static string Was(object? old) => old is null ? "" : FormattableString.Invariant($" (was {old})");
+
+    public Change Needs(Right right, string name) => this with { Rights = [(right, name), .. Rights] };
 }

@@ -25,18 +25,18 @@ internal static class ChangingApis
         ApiKey.CreateTopics => static (_, request, response) =>
             TopicChanges.Of((CreateTopicsRequest)request, (CreateTopicsResponse)response),
         ApiKey.DeleteTopics => static (_, _, response) => TopicChanges.Of((DeleteTopicsResponse)response),
-        ApiKey.CreatePartitions => static (_, request, response) =>
-            TopicChanges.Of((CreatePartitionsRequest)request, (CreatePartitionsResponse)response),
+        ApiKey.CreatePartitions => static (context, request, response) =>
+            TopicChanges.Of((CreatePartitionsRequest)request, (CreatePartitionsResponse)response, context.Before!),
         ApiKey.DeleteRecords => static (_, request, response) =>
             TopicChanges.Of((DeleteRecordsRequest)request, (DeleteRecordsResponse)response),
         ApiKey.WriteTxnMarkers => static (_, request, response) =>
             TopicChanges.Of((WriteTxnMarkersRequest)request, (WriteTxnMarkersResponse)response),
-        ApiKey.AlterConfigs => static (_, request, response) =>
-            SettingChanges.Of((AlterConfigsRequest)request, (AlterConfigsResponse)response),
-        ApiKey.IncrementalAlterConfigs => static (_, request, response) =>
-            SettingChanges.Of((IncrementalAlterConfigsRequest)request, (IncrementalAlterConfigsResponse)response),
-        ApiKey.AlterClientQuotas => static (_, request, response) =>
-            SettingChanges.Of((AlterClientQuotasRequest)request, (AlterClientQuotasResponse)response),
+        ApiKey.AlterConfigs => static (context, request, response) =>
+            SettingChanges.Of((AlterConfigsRequest)request, (AlterConfigsResponse)response, context.Before!),
+        ApiKey.IncrementalAlterConfigs => static (context, request, response) =>
+            SettingChanges.Of((IncrementalAlterConfigsRequest)request, (IncrementalAlterConfigsResponse)response, context.Before!),
+        ApiKey.AlterClientQuotas => static (context, request, response) =>
+            SettingChanges.Of((AlterClientQuotasRequest)request, (AlterClientQuotasResponse)response, context.Before!),
         ApiKey.CreateAcls => static (_, request, response) =>
             AccessChanges.Of((CreateAclsRequest)request, (CreateAclsResponse)response),
         ApiKey.DeleteAcls => static (_, _, response) => AccessChanges.Of((DeleteAclsResponse)response),
@@ -48,10 +48,10 @@ internal static class ChangingApis
             AccessChanges.Of(context.TokenId, (RenewDelegationTokenResponse)response),
         ApiKey.ExpireDelegationToken => static (context, _, response) =>
             AccessChanges.Of(context.TokenId, (ExpireDelegationTokenResponse)response),
-        ApiKey.OffsetCommit => static (_, request, response) =>
-            GroupChanges.Of((OffsetCommitRequest)request, (OffsetCommitResponse)response),
-        ApiKey.OffsetDelete => static (_, request, response) =>
-            GroupChanges.Of((OffsetDeleteRequest)request, (OffsetDeleteResponse)response),
+        ApiKey.OffsetCommit => static (context, request, response) =>
+            GroupChanges.Of((OffsetCommitRequest)request, (OffsetCommitResponse)response, context),
+        ApiKey.OffsetDelete => static (context, request, response) =>
+            GroupChanges.Of((OffsetDeleteRequest)request, (OffsetDeleteResponse)response, context),
         ApiKey.DeleteGroups => static (_, _, response) => GroupChanges.Of((DeleteGroupsResponse)response),
         ApiKey.LeaveGroup => static (_, request, response) =>
             GroupChanges.Of((LeaveGroupRequest)request, (LeaveGroupResponse)response),
@@ -59,14 +59,14 @@ internal static class ChangingApis
             GroupChanges.Of((AlterShareGroupOffsetsRequest)request, (AlterShareGroupOffsetsResponse)response),
         ApiKey.DeleteShareGroupOffsets => static (_, request, response) =>
             GroupChanges.Of((DeleteShareGroupOffsetsRequest)request, (DeleteShareGroupOffsetsResponse)response),
-        ApiKey.AlterPartitionReassignments => static (_, request, response) =>
-            ClusterChanges.Of((AlterPartitionReassignmentsRequest)request, (AlterPartitionReassignmentsResponse)response),
+        ApiKey.AlterPartitionReassignments => static (context, request, response) =>
+            ClusterChanges.Of((AlterPartitionReassignmentsRequest)request, (AlterPartitionReassignmentsResponse)response, context.Before!),
         ApiKey.AlterReplicaLogDirs => static (_, request, response) =>
             ClusterChanges.Of((AlterReplicaLogDirsRequest)request, (AlterReplicaLogDirsResponse)response),
         ApiKey.ElectLeaders => static (_, request, response) =>
             ClusterChanges.Of((ElectLeadersRequest)request, (ElectLeadersResponse)response),
-        ApiKey.UpdateFeatures => static (_, request, response) =>
-            ClusterChanges.Of((UpdateFeaturesRequest)request, (UpdateFeaturesResponse)response),
+        ApiKey.UpdateFeatures => static (context, request, response) =>
+            ClusterChanges.Of((UpdateFeaturesRequest)request, (UpdateFeaturesResponse)response, context.Before!),
         ApiKey.UnregisterBroker => static (_, request, response) =>
             ClusterChanges.Of((UnregisterBrokerRequest)request, (UnregisterBrokerResponse)response),
         ApiKey.UnregisterController => static (_, request, response) =>

@@ -1,6 +1,8 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Security;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -11,7 +13,9 @@ namespace Barnabas.Broker.Changes;
 /// <summary>Describes changes of settings and quotas, without secrets. Stateless.</summary>
 internal static class SettingChanges
 {
-    public static IEnumerable<Change> Of(AlterConfigsRequest request, AlterConfigsResponse response)
+    private const string NotSet = "not set";
+
+    public static IEnumerable<Change> Of(AlterConfigsRequest request, AlterConfigsResponse response, MetadataImage before)
     {
         foreach (var (resource, result) in request.Resources.Zip(response.Responses))
         {
@@ -21,16 +25,22 @@ internal static class SettingChanges
             }
 
             var type = (ConfigResourceType)resource.ResourceType;
-            string owner = Owner(type, resource.ResourceName);
-            yield return new(result.ErrorCode, $"replaced all settings of {owner}");
+            var owner = new ConfigResource(type, resource.ResourceName);
+            yield return Of(owner, result.ErrorCode, $"replaced all settings of {Owner(type, owner.Name)}");
+            foreach (string key in before.Configurations.Of(owner).Keys.Except(resource.Configs.Select(static config => config.Name)))
+            {
+                yield return OfKey(owner, result.ErrorCode, $"removed {Key(type, key, SecretText.Hidden)}", key, before);
+            }
+
             foreach (var config in resource.Configs)
             {
-                yield return new(result.ErrorCode, $"set {Pair(type, config.Name, config.Value)} for {owner}");
+                yield return OfKey(owner, result.ErrorCode, $"set {Pair(type, config.Name, config.Value)}", config.Name, before);
             }
         }
     }
 
-    public static IEnumerable<Change> Of(IncrementalAlterConfigsRequest request, IncrementalAlterConfigsResponse response)
+    public static IEnumerable<Change> Of(
+        IncrementalAlterConfigsRequest request, IncrementalAlterConfigsResponse response, MetadataImage before)
     {
         foreach (var (resource, result) in request.Resources.Zip(response.Responses))
         {
@@ -44,12 +54,13 @@ internal static class SettingChanges
                     ConfigOperation.Subtract => $"subtracted {Pair(type, config.Name, config.Value)}",
                     _ => $"set {Pair(type, config.Name, config.Value)}",
                 };
-                yield return new(result.ErrorCode, $"{action} for {Owner(type, resource.ResourceName)}");
+                yield return OfKey(new ConfigResource(type, resource.ResourceName), result.ErrorCode, action, config.Name, before);
             }
         }
     }
 
-    public static IEnumerable<Change> Of(AlterClientQuotasRequest request, AlterClientQuotasResponse response)
+    public static IEnumerable<Change> Of(
+        AlterClientQuotasRequest request, AlterClientQuotasResponse response, MetadataImage before)
     {
         var outcomes = new Outcomes<string>(response.Entries.Select(static entry =>
             (Entity(entry.Entity.Select(static part => (part.EntityType, part.EntityName))), entry.ErrorCode)));
@@ -57,18 +68,38 @@ internal static class SettingChanges
         {
             string entity = Entity(entry.Entity.Select(static part => (part.EntityType, part.EntityName)));
             ErrorCode outcome = outcomes[entity];
+            var parts = entry.Entity.Select(static part => KeyValuePair.Create(part.EntityType, part.EntityName));
+            before.ClientQuotas.Entities.TryGetValue(new ClientQuotaEntity(parts), out var quotas);
             foreach (var quota in IsRefusal(outcome) ? [] : entry.Ops)
             {
                 string action = quota.Remove
                     ? $"removed the quota {Quote(quota.Key)}"
                     : FormattableString.Invariant($"set the quota {Quote(quota.Key)}={quota.Value}");
-                yield return new(outcome, $"{action} for {entity}");
+                string old = quotas is not null && quotas.TryGetValue(quota.Key, out double value) ? Was(value) : Was(NotSet);
+                yield return new Change(outcome, $"{action} for {entity}{old}").Needs(Right.DescribeClusterConfigs, Acl.ClusterName);
             }
         }
     }
 
+    public static string Pair(ConfigResourceType type, string key, string? value) => $"{Key(type, key, value)}={Value(type, key, value)}";
+
+    private static Change Of(ConfigResource owner, ErrorCode outcome, string text) => owner.Type switch
+    {
+        ConfigResourceType.Topic => new Change(outcome, text).Needs(Right.DescribeTopicConfigs, owner.Name),
+        ConfigResourceType.Group => new Change(outcome, text).Needs(Right.DescribeGroupConfigs, owner.Name),
+        _ => new Change(outcome, text).Needs(Right.DescribeClusterConfigs, Acl.ClusterName),
+    };
+
+    /// <summary>The metadata has no log levels, so their old values are unknown.</summary>
+    private static Change OfKey(ConfigResource owner, ErrorCode outcome, string action, string key, MetadataImage before)
+    {
+        string old = before.Configurations.Of(owner).GetValueOrDefault(key) is { } value ? Value(owner.Type, key, value) : NotSet;
+        string text = $"{action} for {Owner(owner.Type, owner.Name)}";
+        return Of(owner, outcome, owner.Type == ConfigResourceType.BrokerLogger ? text : text + Was(old));
+    }
+
     /// <summary>As in DescribeConfigs, the value of an unknown key counts as a secret.</summary>
-    public static string Pair(ConfigResourceType type, string key, string? value)
+    private static string Value(ConfigResourceType type, string key, string? value)
     {
         bool isPublic = type switch
         {
@@ -77,7 +108,7 @@ internal static class SettingChanges
             ConfigResourceType.Group => ConfigTable.Group.TryFind(key, out _),
             _ => true,
         };
-        return $"{Key(type, key, value)}={(isPublic ? Quote(SecretText.Redact(value ?? "")) : SecretText.Hidden)}";
+        return isPublic ? Quote(SecretText.Redact(value ?? "")) : SecretText.Hidden;
     }
 
     /// <summary>Only brokers accept unknown keys, which may be the lines of a secret that lacks its backslashes.</summary>

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
@@ -18,19 +19,25 @@ internal static class TopicChanges
                 : Size(topic.NumPartitions, topic.ReplicationFactor);
             var settings = topic.Configs.Select(
                 static config => $", {SettingChanges.Pair(ConfigResourceType.Topic, config.Name, config.Value)}");
-            yield return new(outcomes[topic.Name], $"created topic {Quote(topic.Name)}: {size}{string.Concat(settings)}");
+            yield return new Change(outcomes[topic.Name], $"created topic {Quote(topic.Name)}: {size}{string.Concat(settings)}")
+                .Needs(topic.Configs.Count == 0 ? Right.DescribeTopic : Right.DescribeTopicConfigs, topic.Name);
         }
     }
 
     public static IEnumerable<Change> Of(DeleteTopicsResponse response) =>
         from topic in response.Responses
-        select new Change(topic.ErrorCode, $"deleted topic {Quote(topic.Name ?? KafkaUuid.ToText(topic.TopicId))}");
+        let name = topic.Name ?? KafkaUuid.ToText(topic.TopicId)
+        select new Change(topic.ErrorCode, $"deleted topic {Quote(name)}").Needs(Right.DescribeTopic, name);
 
-    public static IEnumerable<Change> Of(CreatePartitionsRequest request, CreatePartitionsResponse response)
+    public static IEnumerable<Change> Of(
+        CreatePartitionsRequest request, CreatePartitionsResponse response, MetadataImage before)
     {
         var outcomes = new Outcomes<string>(response.Results.Select(static topic => (topic.Name, topic.ErrorCode)));
-        return request.ValidateOnly ? [] : request.Topics.Select(topic =>
-            new Change(outcomes[topic.Name], $"raised the partitions of topic {Quote(topic.Name)} to {topic.Count}"));
+        return from topic in request.Topics
+               where !request.ValidateOnly
+               let old = Was(before.Topics.Find(topic.Name)?.Partitions.Length)
+               select new Change(outcomes[topic.Name], $"raised the partitions of topic {Quote(topic.Name)} to {topic.Count}{old}")
+                   .Needs(Right.DescribeTopic, topic.Name);
     }
 
     public static IEnumerable<Change> Of(DeleteRecordsRequest request, DeleteRecordsResponse response) =>
@@ -38,13 +45,20 @@ internal static class TopicChanges
             "deleted records of",
             topic.First.Name,
             topic.First.Partitions.Zip(topic.Second.Partitions, static (asked, result) => new Change(
-                result.ErrorCode, $"{asked.PartitionIndex} before {(asked.Offset < 0 ? "its end" : asked.Offset)}"))));
+                result.ErrorCode, $"{asked.PartitionIndex} before {NewStart(asked.Offset, result.LowWatermark)}"))));
 
     public static IEnumerable<Change> Of(WriteTxnMarkersRequest request, WriteTxnMarkersResponse response) =>
         request.Markers.Zip(response.Markers).SelectMany(static marker => marker.Second.Topics.SelectMany(topic => OfPartitions(
             $"{(marker.First.TransactionResult ? "committed" : "aborted")} the transaction of producer {marker.First.ProducerId} in",
             topic.Name,
             topic.Partitions.Select(static partition => new Change(partition.ErrorCode, $"{partition.PartitionIndex}")))));
+
+    private static string NewStart(long asked, long lowWatermark) => (asked, lowWatermark) switch
+    {
+        { asked: >= 0 } => $"{asked}",
+        { lowWatermark: >= 0 } => $"{lowWatermark} (its end)",
+        _ => "its end",
+    };
 
     private static string Size(int partitions, int replicas) =>
         $"partitions {(partitions < 0 ? "default" : partitions)}, replicas {(replicas < 0 ? "default" : replicas)}";

@@ -17,6 +17,8 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
 
     private readonly EventRings _ofBalancer = new(MiB);
 
+    public ChangeHistory Changes { get; } = new(nodeId, time);
+
     /// <summary>Describes what the balancer is doing, if it runs on this broker.</summary>
     public Func<IEnumerable<string>>? BalancerStatus { get; set; }
 
@@ -42,7 +44,7 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     public Func<string, Task<List<(string Text, string? Topic)>>>? MemoryStatus { get; set; }
 
     public List<HistoryEvent> Find(HistoryQuery query) =>
-        query.Kind is HistoryKind.Queues or HistoryKind.Memory ? [] : Of(query.Kind).Find(query.Name, query.Partition);
+        query.Kind is HistoryKind.Queues or HistoryKind.Memory or HistoryKind.Changes ? [] : Of(query.Kind).Find(query.Name, query.Partition);
 
     /// <summary>The share partitions on this broker that a query concerns.</summary>
     public IEnumerable<QueueStatus> FindQueues(HistoryQuery query)

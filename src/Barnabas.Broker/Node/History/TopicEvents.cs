@@ -106,7 +106,8 @@ internal static class TopicEvents
             null => $"broker {id} was unregistered",
             { InControlledShutdown: true } => $"broker {id} shut down",
             { Fenced: true } => $"broker {id} stopped or lost contact with the controller",
-            var broker when !broker.IsOnline(now.DirectoryOf(id)) => $"a log directory of broker {id} failed",
+            var broker when !broker.IsOnline(now.DirectoryOf(id)) =>
+                $"broker {id} took its replica offline (a full, stalled or failed disk, or a damaged log)",
             _ => null,
         };
     }

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Changes;
+using Barnabas.Broker.Checks;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.History;
@@ -35,7 +36,9 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
 
     public NodeHistory History => history;
 
-    public ChangeLog Changes { get; } = new(options.Logging.CreateLogger(ChangeLog.Name));
+    public ChangeLog Changes { get; } = new(options.Logging.CreateLogger(ChangeLog.Name), history.Changes);
+
+    public NodeChecks Checks { get; } = new();
 
     public Threads Threads => options.Threads;
 

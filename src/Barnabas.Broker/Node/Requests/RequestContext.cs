@@ -1,4 +1,5 @@
 using Barnabas.Broker.Quotas;
+using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
 using Barnabas.Storage.Disk;
@@ -54,6 +55,12 @@ public sealed partial class RequestContext
 
     /// <summary>Whether a commit is a reset and not a consumer's progress. Set by the handler, for <see cref="Changes"/>.</summary>
     internal bool ResetsOffsets { get; set; }
+
+    /// <summary>The offsets that a reset or a deletion replaces. Set by the handler, for <see cref="Changes"/>.</summary>
+    internal Dictionary<(string Topic, int Partition), long?>? OldOffsets { get; set; }
+
+    /// <summary>The metadata when the request arrived. Set together with <see cref="Changes"/>.</summary>
+    internal MetadataImage? Before { get; set; }
 
     /// <summary>The delegation token that the request names by its secret. Set on the controller, for <see cref="Changes"/>.</summary>
     internal string? TokenId { get; set; }

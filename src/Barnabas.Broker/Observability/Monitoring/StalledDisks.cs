@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using Barnabas.Broker.Checks;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
+using Barnabas.Metadata.Status;
 using Barnabas.Protocol.History;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk.Watching;
@@ -35,6 +37,7 @@ internal sealed partial class StalledDisks : BackgroundPart
         _logs = logs;
         _logger = node.Logging.CreateLogger<StalledDisks>();
         node.History.DiskStatus = EventsOf;
+        node.Checks.AddInstant("for stalled disks", Check);
         Tasks.Every("checking the disks for stalls", SampleInterval, Sample);
     }
 
@@ -68,6 +71,26 @@ internal sealed partial class StalledDisks : BackgroundPart
 
     private static string Describe(DiskActivity activity, DiskStall stall) =>
         $"the disk of {activity.Directory} is stalled: a call to it has not returned for {stall.Seconds} s";
+
+    private void Check(Inspection inspection)
+    {
+        foreach (var activity in _watch.Directories)
+        {
+            if (StallOf(activity) is not { } stall)
+            {
+                continue;
+            }
+
+            Problem problem = ProblemKind.DiskStalled.Of(
+                $"The disk of {activity.Directory} on node {_node.Id} does not respond.",
+                "Check whether the file system is frozen, and look for errors of the device with `dmesg`.");
+            var partitions = from log in _logs.Logs
+                             where log.Activity == activity
+                             select new PartitionName(log.TopicPartition.Topic, log.TopicPartition.Partition);
+            long sinceMs = inspection.NowMs - (stall.Seconds * 1000L);
+            inspection.Report(problem with { Nodes = [_node.Id], Partitions = [.. partitions], SinceMs = sinceMs });
+        }
+    }
 
     private void Sample()
     {

@@ -17,6 +17,9 @@ internal sealed partial class BackupConsent(NodeContext node, ILogger logger)
     /// <summary>Null if the store decides.</summary>
     public bool? Configured => bool.TryParse(node.Current.Value.Get(TieredStorageConfigs.RemoteStorageBackupRecords), out bool isOn) ? isOn : null;
 
+    /// <summary>Whether this broker knows that no records are saved.</summary>
+    public bool IsRefused => (Configured ?? _found?.Item2) == false;
+
     /// <summary>Must be called before <c>cluster.json</c> is written, which records the answer.</summary>
     /// <exception cref="ObjectStoreException">The store failed.</exception>
     public async Task<bool> IsGivenAsync(BackupStore backup, int leaderEpoch, CancellationToken cancellation)

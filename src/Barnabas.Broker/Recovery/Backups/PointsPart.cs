@@ -73,6 +73,7 @@ internal sealed class PointsPart : BackgroundPart
         tier.KeepsDeletedAsync = holds.KeepsDeletedAsync;
         tier.FindHeldAsync = holds.FindHeldAsync;
         node.History.BackupStatus = EventsOf;
+        node.Checks.AddInstant("the backup", new BackupHealth(tier, Consent, () => AgeSeconds, _interval, node.Time).Check);
     }
 
     public BackupConsent Consent { get; }

@@ -1,9 +1,12 @@
+using Barnabas.Broker.Cluster;
 using Barnabas.Broker.History;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Security;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Discovery;
@@ -52,6 +55,14 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
             ? queue
             : queue with { DeadLetterProblem = "seeing the cause needs the DescribeConfigs permission on the group" };
 
+    private static IEnumerable<HistoryEvent> Visible(RequestContext context, IEnumerable<RecentChanges.RecentChange> changes) =>
+        from change in changes
+        where change.Rights.TrueForAll(one => context.Has(new Right((AclOperation)one.Operation, (ResourceType)one.ResourceType), one.Name))
+        select new HistoryEvent(change.TimeMs, change.NodeId, change.Text);
+
+    private static PeerHistory Read(DescribeClusterResponse response) =>
+        new(HistoryReport.Of(response), ExtensionField.Find<RecentChanges>(ExtensionTags.Changes, response.UnknownTaggedFields));
+
     /// <summary>If there are too many share partitions, those in trouble are kept.</summary>
     private static List<QueueStatus> MostUrgent(IEnumerable<QueueStatus> queues) =>
         [.. queues.OrderByDescending(static queue => (queue.DeadLetterProblem is not null, queue.IsFull, !queue.IsIdle)).Take(MaxQueues)];
@@ -61,14 +72,16 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
         // A topic may have tens of thousands of events, so they are sorted off the network thread.
         var (events, queues) = await context.Offload(() => (Newest(history.Find(query)), MostUrgent(history.FindQueues(query)))).ConfigureAwait(false);
         var pending = history.FindPendingAsync(query);
+        var changes = history.Changes.Find(query);
         List<int> unknown = [];
         var request = (query with { IsLocal = true }).ToRequest();
-        foreach (var (id, answer) in query.IsLocal ? [] : peers.Others.Select(id => (id, peers.AskAsync(id, request, HistoryReport.Of))).ToList())
+        foreach (var (id, answer) in query.IsLocal ? [] : peers.Others.Select(id => (id, peers.AskAsync(id, request, Read))).ToList())
         {
-            if (await answer.ConfigureAwait(false) is { Error: ErrorCode.None } report)
+            if (await answer.ConfigureAwait(false) is ({ Error: ErrorCode.None } report, var recent))
             {
                 events.AddRange(report.Events);
                 queues.AddRange(report.Queues);
+                changes.AddRange(recent?.Changes ?? []);
             }
             else
             {
@@ -80,6 +93,7 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
         if (!query.IsLocal)
         {
             events.RemoveAll(happened => happened.Topic is { } topic && !context.Has(Right.DescribeTopic, topic));
+            events.AddRange(Visible(context, changes));
         }
 
         events = Newest(events);
@@ -93,6 +107,15 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
             queues = await context.Offload(() => MostUrgent(Visible(context, queues))).ConfigureAwait(false);
         }
 
-        return new HistoryReport(ErrorCode.None, events, unknown) { Queues = queues }.ToResponse();
+        var response = new HistoryReport(ErrorCode.None, events, unknown) { Queues = queues }.ToResponse();
+        if (query.IsLocal && changes.Count > 0)
+        {
+            // Not among the events, which a broker of an earlier release would pass on without checking these permissions.
+            response.UnknownTaggedFields!.Insert(0, ExtensionField.Of(ExtensionTags.Changes, new RecentChanges { Changes = changes }));
+        }
+
+        return response;
     }
+
+    private sealed record PeerHistory(HistoryReport? Report, RecentChanges? Changes);
 }

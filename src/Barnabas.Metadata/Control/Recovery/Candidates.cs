@@ -95,7 +95,7 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
     private static string Names(string conjunction, IEnumerable<int> brokers) =>
         string.Join($" {conjunction} ", brokers.Select(static broker => $"broker {broker}"));
 
-    private string Awaited()
+    public string Awaited()
     {
         if (!_partition.IsLastInSyncDoubted && _partition.Isr.Union(_partition.EligibleLeaderReplicas).ToArray() is [_, ..] complete)
         {

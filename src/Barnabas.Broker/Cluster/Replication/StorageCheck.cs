@@ -1,0 +1,107 @@
+using Barnabas.Broker.Checks;
+using Barnabas.Broker.LogDirs;
+using Barnabas.Metadata.Status;
+using Barnabas.Storage;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Loading;
+
+namespace Barnabas.Broker.Replication;
+
+/// <summary>Reports the problems of this node's disks and of the logs on them. Thread-safe.</summary>
+/// <param name="storage">The log directories.</param>
+/// <param name="unhealthy">Knows the damaged replicas.</param>
+/// <param name="metadataDirectory">Null if the node has no metadata log.</param>
+internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unhealthy, string? metadataDirectory)
+{
+    private IDisk Disk => storage.Context.Disk;
+
+    public Task RunAsync(Inspection inspection) => storage.Context.Threads.Run(() =>
+    {
+        CheckReplicas(inspection);
+        var logs = storage.Logs.Logs.ToLookup(FullDisks.DirectoryOf);
+        var directories = storage.Logs.Directories.ToDictionary(static directory => directory.DirectoryPath);
+        foreach (string path in directories.Keys.Union(metadataDirectory is null ? [] : [LogDirectory.FullPath(metadataDirectory)]))
+        {
+            try
+            {
+                CheckDisk(inspection, path, directories.GetValueOrDefault(path), [.. logs[path]]);
+            }
+            catch (IOException)
+            {
+                // The message may name a topic. A disk that has failed goes offline at its next write.
+                inspection.Skip($"the disk of {path}", "it cannot be read");
+            }
+        }
+
+        return true;
+    });
+
+    private static PartitionName NameOf(TopicPartition id) => new(id.Topic, id.Partition);
+
+    private void CheckReplicas(Inspection inspection)
+    {
+        if (unhealthy.Damaged().Select(static replica => NameOf(replica.Id)).ToArray() is [_, ..] damaged)
+        {
+            Problem problem = ProblemKind.ReplicaDamaged.Of(
+                $"Broker {inspection.NodeId} has replicas with damaged or lost records.",
+                "Start the other replicas, from which the broker repairs its own. `barnabas why topic TOPIC` shows the progress.");
+            inspection.Report(problem with { Nodes = [inspection.NodeId], Partitions = damaged });
+        }
+    }
+
+    private void CheckDisk(Inspection inspection, string path, LogDirectory? directory, PartitionLog[] logs)
+    {
+        int node = inspection.NodeId;
+        var partitions = logs.Select(static log => NameOf(log.TopicPartition));
+        if (directory is { IsOnline: false })
+        {
+            inspection.Report(DiskProblems.Failed(node, path) with { Partitions = [.. partitions] });
+            return;
+        }
+
+        if (storage.Context.Watch.Of(path).IsStalled)
+        {
+            inspection.Skip($"the disk of {path}", "it does not respond");
+            return;
+        }
+
+        var (total, free) = Disk.SpaceOrPlenty(path);
+        if (directory is { Room.IsFull: true } || logs.Any(log => storage.Withdrawn.Unwritable.Contains(log.TopicPartition)))
+        {
+            string text = $"The disk of {path} on node {node} is full, so its replicas take no writes.";
+            inspection.Report(ProblemKind.DiskFull.Of(text, DiskProblems.MakeRoom) with { Nodes = [node], Partitions = [.. partitions] });
+        }
+        else if (DiskProblems.NearlyFull(node, path, total, free, logs.Sum(static log => log.Size)) is { } problem)
+        {
+            inspection.Report(problem);
+        }
+
+        foreach (string name in Disk.Directories(path))
+        {
+            if (PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out TopicPartition partition))
+            {
+                CheckStray(inspection, Path.Combine(path, name), partition);
+            }
+        }
+    }
+
+    private void CheckStray(Inspection inspection, string stray, TopicPartition partition)
+    {
+        string marker = Path.Combine(stray, Salvage.CommittedMarker);
+        if (Disk.FileExists(marker))
+        {
+            Problem problem = ProblemKind.RecordsSetAside.Of(
+                "Committed records were set aside, because a new leader lacked them. Consumers can no longer read these records.",
+                "Read the segments with `barnabas dump-log --print-data-log --files FILE`, and produce again the records that "
+                + "you need. Then delete the -stray directory, or move it out of log.dirs.");
+            inspection.Report(problem with
+            {
+                Nodes = [inspection.NodeId],
+                Partitions = [NameOf(partition)],
+                SinceMs = Disk.LastModified(marker),
+                Details = [$"Broker {inspection.NodeId} keeps them in {stray}"],
+            });
+        }
+    }
+}

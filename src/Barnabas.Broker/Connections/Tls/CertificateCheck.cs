@@ -1,0 +1,34 @@
+using Barnabas.Broker.Checks;
+using Barnabas.Metadata.Status;
+
+namespace Barnabas.Broker.Tls;
+
+/// <summary>Reports the certificates in use that expire soon, including those of their issuers. Thread-safe.</summary>
+internal sealed class CertificateCheck(NodeTls tls)
+{
+    private const long NoticeMs = 30 * TimeSpan.MillisecondsPerDay;
+
+    private const string Fix = "Replace the certificate, and reload or restart the node unless it watches the file. "
+        + "If cluster init made the node's certificate, `barnabas cluster renew DIRECTORY` writes a new one.";
+
+    public void Run(Inspection inspection)
+    {
+        foreach (var (name, listener) in tls.Loaded)
+        {
+            foreach (var (label, end) in listener.Expiries.Where(one => one.End.ToUnixTimeMilliseconds() - inspection.NowMs < NoticeMs))
+            {
+                long endMs = end.ToUnixTimeMilliseconds();
+                bool hasExpired = endMs <= inspection.NowMs;
+                string text = $"The certificate {label} {(hasExpired ? "expired" : "expires")} at {StatusWords.Time(endMs)}. "
+                    + "New connections fail from that time on.";
+                inspection.Report(ProblemKind.CertificateExpiring.Of(text, Fix) with
+                {
+                    IsCritical = hasExpired,
+                    SinceMs = hasExpired ? endMs : null,
+                    Nodes = [inspection.NodeId],
+                    Details = [$"Listener {name} uses {listener.Identity?.Source}"],
+                });
+            }
+        }
+    }
+}

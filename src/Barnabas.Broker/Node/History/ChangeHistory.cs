@@ -1,0 +1,47 @@
+using Barnabas.Metadata.Security;
+using Barnabas.Protocol.History;
+using Barnabas.Protocol.OwnMessages;
+
+namespace Barnabas.Broker.History;
+
+/// <summary>The latest changes that users have made through this node. Thread-safe.</summary>
+internal sealed class ChangeHistory(int nodeId, TimeProvider time)
+{
+    public const int MaxChanges = 1000;
+
+    private readonly Lock _gate = new();
+    private readonly List<RecentChanges.RecentChange> _changes = [];
+
+    /// <summary>The first right names the changed resource. A flood of changes to one resource evicts only its own.</summary>
+    public void Add(string text, List<RecentChanges.NeededRight> rights)
+    {
+        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        lock (_gate)
+        {
+            if (_changes.Count == MaxChanges)
+            {
+                _changes.RemoveAt(_changes.Count(IsOfResource) >= EventRings.EventsPerSubject ? _changes.FindIndex(IsOfResource) : 0);
+            }
+
+            _changes.Add(new RecentChanges.RecentChange { TimeMs = nowMs, NodeId = nodeId, Text = text, Rights = rights });
+        }
+
+        bool IsOfResource(RecentChanges.RecentChange change) => change.Rights[0].Name == rights[0].Name;
+    }
+
+    /// <summary>Returns the changes that a query concerns, oldest first.</summary>
+    public List<RecentChanges.RecentChange> Find(HistoryQuery query)
+    {
+        ResourceType? type = query.Kind switch
+        {
+            HistoryKind.Topic => ResourceType.Topic,
+            HistoryKind.Group => ResourceType.Group,
+            _ => null,
+        };
+        lock (_gate)
+        {
+            return _changes.FindAll(change => query.Kind == HistoryKind.Changes
+                || change.Rights.Exists(right => (ResourceType)right.ResourceType == type && right.Name == query.Name));
+        }
+    }
+}

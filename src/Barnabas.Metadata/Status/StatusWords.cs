@@ -1,0 +1,26 @@
+using System.Globalization;
+
+namespace Barnabas.Metadata.Status;
+
+/// <summary>Keeps the lists in a problem's sentences short. Stateless.</summary>
+internal static class StatusWords
+{
+    public const int MaxNames = 6;
+
+    public static string Listed(IEnumerable<string> names) => names.ToArray() switch
+    {
+        { Length: > MaxNames } many => $"{string.Join(", ", many[..MaxNames])} and {many.Length - MaxNames} more",
+        { Length: > 1 } some => $"{string.Join(", ", some[..^1])} and {some[^1]}",
+        var one => string.Concat(one),
+    };
+
+    /// <summary>Such as "node 2", or "nodes 2 and 3".</summary>
+    public static string Named(string noun, IReadOnlyCollection<int> ids) =>
+        $"{noun}{(ids.Count == 1 ? "" : "s")} {Listed(ids.Order().Select(static id => $"{id}"))}";
+
+    public static string Counted(long count, string noun) =>
+        string.Create(CultureInfo.InvariantCulture, $"{count:N0} {noun}{(count == 1 ? "" : "s")}");
+
+    public static string Time(long unixMs) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(unixMs).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+}

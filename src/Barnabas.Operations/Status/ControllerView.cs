@@ -1,0 +1,52 @@
+using Barnabas.Metadata;
+using Barnabas.Metadata.Status;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+
+namespace Barnabas.Operations.Status;
+
+/// <summary>What only the active controller knows, read with requests that Apache Kafka answers too. Immutable.</summary>
+internal sealed record ControllerView
+{
+    /// <summary>Null if there is no controller, or the user may not see it.</summary>
+    public int? Id { get; init; }
+
+    public bool IsMissing { get; init; }
+
+    public DescribeQuorumResponse.PartitionData? Quorum { get; init; }
+
+    /// <summary>The reassignments in progress.</summary>
+    public Dictionary<PartitionName, ListPartitionReassignmentsResponse.OngoingPartitionReassignment> Moves { get; init; } = [];
+
+    public string? Unchecked { get; init; }
+
+    /// <summary>Asks a broker, which forwards the requests to the leader of the quorum.</summary>
+    public static async Task<ControllerView> OfQuorumAsync(StatusCalls calls, int broker)
+    {
+        var request = new DescribeQuorumRequest { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] };
+        var response = (await calls.AskAsync(broker, request).ConfigureAwait(false)).Value;
+        return response switch
+        {
+            { ErrorCode: ErrorCode.ClusterAuthorizationFailed } =>
+                new ControllerView { Unchecked = "The quorum and reassignments: you lack the Describe permission on the cluster." },
+            { Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }] } =>
+                await OfBrokerAsync(calls, broker).ConfigureAwait(false) with { Id = quorum.LeaderId, Quorum = quorum },
+            _ => new ControllerView { IsMissing = true },
+        };
+    }
+
+    /// <summary>Asks the broker that is the controller in ZooKeeper mode.</summary>
+    public static async Task<ControllerView> OfBrokerAsync(StatusCalls calls, int broker)
+    {
+        var (response, failure) = await calls.AskAsync(broker, new ListPartitionReassignmentsRequest()).ConfigureAwait(false);
+        if (response is not { ErrorCode: ErrorCode.None })
+        {
+            return new ControllerView { Id = broker, Unchecked = $"Reassignments: {failure?.Message ?? response!.ErrorCode.Facts.Message}" };
+        }
+
+        var moves = from topic in response.Topics
+                    from move in topic.Partitions
+                    select (new PartitionName(topic.Name, move.PartitionIndex), move);
+        return new ControllerView { Id = broker, Moves = moves.ToDictionary() };
+    }
+}

@@ -1,0 +1,72 @@
+using Barnabas.Client.Clusters;
+using Barnabas.Client.Errors;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Operations.Status;
+
+/// <summary>Sends single requests with a short timeout and without retries, because a failure is a finding. Thread-safe.</summary>
+internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeProvider time, CancellationToken cancellation)
+{
+    public Task<Attempt<T>> AskAsync<T>(int broker, IRequest<T> request)
+        where T : class, IResponse, IMessageType<T>, new() => AskAsync<T, T>(broker, request.ApiKey, _ => request, static response => response);
+
+    /// <summary><paramref name="read"/> runs while the response's bytes are still valid.</summary>
+    public Task<Attempt<T>> AskAsync<TResponse, T>(int broker, ApiKey key, Func<short, IRequest<TResponse>> request, Func<TResponse, T?> read)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new()
+        where T : class => TryAsync(timeout, async limit =>
+        {
+            if (!cluster.View.Brokers.ContainsKey(broker))
+            {
+                await cluster.RefreshAsync(limit).ConfigureAwait(false);
+            }
+
+            // A broker holds these while there is no controller, and with them all later requests on their connection.
+            bool mayBeHeld = key is ApiKey.DescribeQuorum or ApiKey.ListPartitionReassignments;
+            using var answer = await cluster.AskAsync(broker, key, request, limit, isCoordination: mayBeHeld).ConfigureAwait(false);
+            return read(answer.Response);
+        });
+
+    /// <summary>Allows for bootstrap addresses that do not respond.</summary>
+    public Task<Attempt<ClusterView>> ConnectAsync() =>
+        TryAsync<ClusterView>(3 * timeout, async limit => await cluster.RequireBrokersAsync(limit).ConfigureAwait(false));
+
+    public Task<Attempt<BrokerVersions>> VersionsAsync(int broker) =>
+        TryAsync<BrokerVersions>(timeout, async limit => await cluster.VersionsAsync(broker, limit).ConfigureAwait(false));
+
+    private async Task<Attempt<T>> TryAsync<T>(TimeSpan wait, Func<CancellationToken, Task<T?>> call)
+        where T : class
+    {
+        using var timer = new CancellationTokenSource(wait, time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellation);
+        try
+        {
+            return new Attempt<T>(await call(limit.Token).ConfigureAwait(false), null);
+        }
+        catch (KafkaException failure)
+        {
+            return new Attempt<T>(null, failure);
+        }
+        catch (ProtocolException failure)
+        {
+            return new Attempt<T>(null, new KafkaException(ErrorCode.CorruptMessage, failure.Message));
+        }
+        catch (OperationCanceledException failure) when (!cancellation.IsCancellationRequested)
+        {
+            cluster.RequestUpdate();
+            string message = $"The broker did not respond within {wait.TotalSeconds} s. {cluster.LastMetadataError}".TrimEnd();
+            return new Attempt<T>(null, new KafkaTimeoutException(message, failure));
+        }
+    }
+}
+
+/// <summary>The result of one request, or its failure.</summary>
+internal readonly record struct Attempt<T>(T? Value, KafkaException? Failure)
+    where T : class
+{
+    /// <summary>A broker that is too old for a request has still shown that it is running.</summary>
+    public bool HasResponded => Failure is null or { Code: ErrorCode.UnsupportedVersion };
+
+    public T Require() => Value ?? throw Failure!;
+}

@@ -1,0 +1,190 @@
+using Barnabas.Client.Administration.Calls;
+using Barnabas.Client.Errors;
+using Barnabas.Metadata.Status;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.OwnMessages;
+
+namespace Barnabas.Operations.Status;
+
+/// <summary>
+/// One run of a <see cref="StatusCheck"/>. It first asks all brokers at once for their reports, and sends all later requests only
+/// to brokers that have responded. Used once.
+/// </summary>
+internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowMs)
+{
+    private const short FirstVersionWithFenced = 2;
+
+    private readonly Dictionary<int, Attempt<StatusReply>> _replies = [];
+    private readonly List<string> _unchecked = [];
+
+    private IEnumerable<int> Responding => _replies.Where(static reply => reply.Value.HasResponded).Select(static reply => reply.Key);
+
+    public async Task<ClusterStatus> RunAsync()
+    {
+        var (source, metadata) = await ReadMetadataAsync().ConfigureAwait(false);
+        var fenced = await FencedAsync(source).ConfigureAwait(false);
+        bool hasQuorum = (await calls.VersionsAsync(source).ConfigureAwait(false)).Require().Find(ApiKey.DescribeQuorum) is not null;
+        var explaining = ReportOf(source) is null ? Task.FromResult(default(Attempt<StatusReply>)) : AskAsync(source, isForCluster: true);
+        var asking = ControllerAsync(source, hasQuorum, metadata.ControllerId);
+        await Task.WhenAll(explaining, asking).ConfigureAwait(false);
+        StatusReply whole = (await explaining.ConfigureAwait(false)).Value ?? new StatusReply();
+        ControllerView controller = await asking.ConfigureAwait(false);
+
+        var brokers = StatesOf(metadata, fenced.Select(static broker => broker.BrokerId));
+        StatusReply.NodeReport[] reports = [.. Responding.Order().Select(ReportOf).OfType<StatusReply.NodeReport>(), .. whole.Nodes.Skip(1)];
+        int[] voters = [.. controller.Quorum?.CurrentVoters.Select(static voter => voter.ReplicaId) ?? ReportOf(source)?.Voters ?? []];
+        int[] unheard = [.. voters.Except(brokers.Keys).Except(reports.Select(static report => report.NodeId))];
+        NoteGaps(reports, controller, unasked: whole.Nodes.Count == 0 ? unheard : []);
+
+        var plain = new KafkaChecks(calls, _unchecked);
+        var disks = await plain.DisksAsync(Responding.Where(id => _replies[id].Value is null)).ConfigureAwait(false);
+        var partitions = await plain.MarkMinIsrAsync(SuspectsOf(metadata, brokers, controller, whole), Responding).ConfigureAwait(false);
+        var facts = new ClusterFacts(brokers, partitions)
+        {
+            Reported = [.. reports.SelectMany(static report => report.Problems).Select(Problem.Of), .. disks],
+            DownSinceMs = whole.DownBrokers.ToDictionary(static down => down.BrokerId, static down => StatusField.TimeOf(down.SinceMs)),
+            LacksController = controller.IsMissing,
+            LastHeartbeatMs = StatusField.TimeOf(ReportOf(source)?.LastHeartbeatMs ?? -1),
+            Voters = hasQuorum ? voters : null,
+            SilentControllers = whole.Nodes.Count == 0 ? [] : unheard,
+            LastFetches = [.. controller.Quorum?.CurrentVoters.Select(static voter => (voter.ReplicaId, voter.LastFetchTimestamp)) ?? []],
+        };
+        return new ClusterStatus(facts)
+        {
+            Unchecked = [.. _unchecked.Distinct()],
+            ClusterId = metadata.ClusterId,
+            TimeMs = nowMs,
+            Source = source,
+            Topics = metadata.Topics.ToDictionary(static topic => topic.Name!, static topic => topic.Partitions.Count),
+            Controller = controller,
+            Fenced = fenced,
+            Reports = reports,
+        };
+    }
+
+    private static List<PartitionFact> SuspectsOf(
+        MetadataResponse metadata, Dictionary<int, BrokerState> brokers, ControllerView controller, StatusReply whole)
+    {
+        var notes = whole.Partitions.ToLookup(static note => new PartitionName(note.Topic, note.Index));
+        return
+        [
+            .. from topic in metadata.Topics.OrderBy(static topic => topic.Name, StringComparer.Ordinal)
+               from one in topic.Partitions.Where(IsSuspect).OrderBy(static one => one.PartitionIndex)
+               let id = new PartitionName(topic.Name!, one.PartitionIndex)
+               let note = notes[id].FirstOrDefault()
+               select new PartitionFact(id, one.LeaderId, one.ReplicaNodes, one.IsrNodes)
+               {
+                   IsInternal = topic.IsInternal,
+                   Offline = one.OfflineReplicas,
+                   Adding = controller.Moves.GetValueOrDefault(id)?.AddingReplicas ?? [],
+                   SinceMs = StatusField.TimeOf(note?.SinceMs ?? -1),
+                   Awaited = note?.Awaited,
+               },
+        ];
+
+        bool IsSuspect(MetadataResponse.MetadataResponsePartition one) =>
+            one.LeaderId < 0 || one.IsrNodes.Count < one.ReplicaNodes.Count || one.ReplicaNodes.Exists(id => brokers[id] != BrokerState.Up);
+    }
+
+    private StatusReply.NodeReport? ReportOf(int broker) => _replies[broker].Value?.Nodes.FirstOrDefault();
+
+    /// <summary>Reads the newest metadata, because a broker that is cut off still describes the cluster as it was.</summary>
+    private async Task<(int Source, MetadataResponse Metadata)> ReadMetadataAsync()
+    {
+        await AskAllAsync((await calls.ConnectAsync().ConfigureAwait(false)).Require().Brokers.Keys).ConfigureAwait(false);
+        if (!Responding.Any())
+        {
+            throw _replies.Values.FirstOrDefault().Failure ?? new KafkaException(ErrorCode.BrokerNotAvailable, "No broker is in service.");
+        }
+
+        int source = Responding.Order().MaxBy(id => (ReportOf(id)?.LeaderId >= 0, ReportOf(id)?.MetadataOffset));
+        MetadataResponse metadata = (await calls.AskAsync<MetadataResponse, MetadataResponse>(
+            source, ApiKey.Metadata, static version => TopicMetadata.RequestFor(null, version), static response => response)
+            .ConfigureAwait(false)).Require();
+        await AskAllAsync(metadata.Brokers.Select(static broker => broker.NodeId).Except(_replies.Keys)).ConfigureAwait(false);
+        return (source, metadata);
+    }
+
+    private async Task AskAllAsync(IEnumerable<int> brokers)
+    {
+        int[] ids = [.. brokers];
+        foreach (var (id, reply) in ids.Zip(await Task.WhenAll(ids.Select(id => AskAsync(id, isForCluster: false))).ConfigureAwait(false)))
+        {
+            _replies[id] = reply;
+        }
+    }
+
+    private Task<Attempt<StatusReply>> AskAsync(int broker, bool isForCluster)
+    {
+        var request = StatusField.RequestOf(new StatusQuery { IsForCluster = isForCluster, WithTraffic = withTraffic });
+        return calls.AskAsync<DescribeClusterResponse, StatusReply>(broker, ApiKey.DescribeCluster, _ => request, StatusField.ReplyIn);
+    }
+
+    private async Task<List<DescribeClusterResponse.DescribeClusterBroker>> FencedAsync(int source)
+    {
+        var (response, failure) = await calls.AskAsync<DescribeClusterResponse, DescribeClusterResponse>(
+            source,
+            ApiKey.DescribeCluster,
+            static version => new DescribeClusterRequest { IncludeFencedBrokers = version >= FirstVersionWithFenced },
+            static response => response).ConfigureAwait(false);
+        if (failure is not null)
+        {
+            _unchecked.Add($"Stopped brokers without replicas: {failure.Message}");
+        }
+
+        return response?.Brokers.FindAll(static broker => broker.IsFenced) ?? [];
+    }
+
+    /// <summary>In ZooKeeper mode, a stopped broker shows up only in the lists of replicas.</summary>
+    private Dictionary<int, BrokerState> StatesOf(MetadataResponse metadata, IEnumerable<int> fenced)
+    {
+        var replicas = metadata.Topics.SelectMany(static topic => topic.Partitions).SelectMany(static partition => partition.ReplicaNodes);
+        var states = replicas.Union(fenced).ToDictionary(static id => id, static _ => BrokerState.Down);
+        foreach (int id in metadata.Brokers.Select(static broker => broker.NodeId))
+        {
+            states[id] = _replies[id].HasResponded ? BrokerState.Up : BrokerState.Unknown;
+        }
+
+        return states;
+    }
+
+    private async Task<ControllerView> ControllerAsync(int source, bool hasQuorum, int inZooKeeperMode)
+    {
+        bool isMissing = hasQuorum ? Responding.All(id => ReportOf(id)?.LeaderId < 0) : !Responding.Contains(inZooKeeperMode);
+        if (isMissing)
+        {
+            return new ControllerView { IsMissing = true };
+        }
+
+        var asking = hasQuorum ? ControllerView.OfQuorumAsync(calls, source) : ControllerView.OfBrokerAsync(calls, inZooKeeperMode);
+        return await asking.ConfigureAwait(false);
+    }
+
+    private void NoteGaps(StatusReply.NodeReport[] reports, ControllerView controller, int[] unasked)
+    {
+        Note(
+            "Full disks, damaged replicas, certificates, the backup, mirrors and transactions on {0}: Apache Kafka and earlier "
+            + "releases do not report these.",
+            [.. Responding.Where(id => _replies[id].Value is null)]);
+        Note(
+            "Disks, certificates, the backup, mirrors and transactions on {0}: you lack the Describe permission on the cluster.",
+            [.. Responding.Where(id => _replies[id].Value is { Nodes: [] })]);
+        Note("The disks and certificates of {0}: no broker has passed on the controllers' reports.", unasked);
+        if (reports.Any(static report => report.HasMirrors) && !reports.Any(static report => report.HasCheckedMirrors))
+        {
+            _unchecked.Add("The mirror topics: the group coordinator that holds their progress is unavailable.");
+        }
+
+        _unchecked.AddRange(reports.SelectMany(static report => report.Unchecked).Append(controller.Unchecked).OfType<string>());
+
+        void Note(string sentence, int[] nodes)
+        {
+            if (nodes.Length > 0)
+            {
+                _unchecked.Add(sentence.Replace("{0}", StatusWords.Named("node", nodes), StringComparison.Ordinal));
+            }
+        }
+    }
+}

@@ -1,0 +1,103 @@
+using Barnabas.Client.Administration;
+using Barnabas.Client.Errors;
+using Barnabas.Metadata.Status;
+using Barnabas.Operations;
+using Barnabas.Operations.Status;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Presenting;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Tools.Clusters;
+
+/// <summary><c>barnabas cluster status</c> for a cluster at an address. Stateless.</summary>
+internal static class StatusRun
+{
+    /// <summary>The probe of other commands waits longer, for a broker that is starting.</summary>
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(8);
+
+    /// <summary>The values are the exit codes.</summary>
+    private enum Verdict
+    {
+        Healthy = 0,
+        Unhealthy = 1,
+        Unknown = 2,
+    }
+
+    public static async Task<int> RunAsync(Invocation run, Connection connection)
+    {
+        try
+        {
+            AdminOptions options = await ConnectAsync(run, connection).ConfigureAwait(false);
+            return (int)Show(run, connection.NameOf(run.Parsed), await CheckAsync(run, options).ConfigureAwait(false));
+        }
+        catch (Exception failure) when (failure is KafkaException or OperationException or UsageException)
+        {
+            run.Context.Error.WriteLine($"The cluster's health is unknown. {failure.Message}");
+            if (run.Results.Form == OutputForm.Json)
+            {
+                run.Results.Show(ListingOf(Verdict.Unknown, status: null, [failure.Message]), isWide: true);
+            }
+
+            return (int)Verdict.Unknown;
+        }
+    }
+
+    public static async Task<ClusterStatus> CheckAsync(Invocation run, AdminOptions options)
+    {
+        await using var check = new StatusCheck(options, run.Context.Random);
+        return await check.RunAsync(run.Cancellation).ConfigureAwait(false);
+    }
+
+    private static async Task<AdminOptions> ConnectAsync(Invocation run, Connection connection)
+    {
+        using var timeout = new CancellationTokenSource(ProbeTimeout, run.Context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, run.Cancellation);
+        try
+        {
+            return await connection.AdminOptionsAsync(run.Parsed, run.Context, either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            throw new ToolException($"{connection.NameOf(run.Parsed)} accepts connections, but does not respond. Try another broker.");
+        }
+    }
+
+    private static Verdict Show(Invocation run, string name, ClusterStatus status)
+    {
+        Verdict verdict = status switch
+        {
+            { Problems.Count: > 0 } => Verdict.Unhealthy,
+            { Unchecked.Count: > 0 } => Verdict.Unknown,
+            _ => Verdict.Healthy,
+        };
+        if (run.Results.Form == OutputForm.Json)
+        {
+            run.Results.Show(ListingOf(verdict, status, status.Unchecked), isWide: true);
+        }
+        else
+        {
+            run.Results.Tell(StatusText.SummaryOf(status).Prepend($"Cluster     {status.ClusterId} at {name}"));
+            StatusText.Write(run.Out, status);
+        }
+
+        return verdict;
+    }
+
+    private static Listing ListingOf(Verdict verdict, ClusterStatus? status, IReadOnlyList<string> gaps)
+    {
+        var listing = new Listing(
+            "Cluster", "Status", "Cluster Id", "Brokers", "Brokers Up", "Controller", "Partitions", "Backup Age Ms", "Mirror Age Ms",
+            "Problems", "Unchecked");
+        return listing.Add(
+            $"{verdict}".ToLowerInvariant(),
+            status?.ClusterId,
+            status?.Facts.Brokers.Count,
+            status?.Facts.Brokers.Count(static broker => broker.Value == BrokerState.Up),
+            status?.Controller.Id,
+            status?.Topics.Values.Sum(),
+            status?.BackupAgeMs,
+            status?.MirrorAgeMs,
+            StatusText.ListingOf(status?.Problems ?? []),
+            gaps);
+    }
+}

@@ -1,0 +1,129 @@
+using System.Collections.Immutable;
+using Barnabas.Client;
+using Barnabas.Testing;
+using Barnabas.Tools.Tests.Monitoring;
+
+namespace Barnabas.Tools.Tests.Status;
+
+/// <summary>Problems between brokers: each is caused, seen, fixed and seen to be gone.</summary>
+[Slow]
+public sealed class ClusterProblemTests
+{
+    [Fact]
+    public async Task A_dead_broker_is_one_entry_and_a_lost_quorum_comes_first()
+    {
+        await using var cluster = await StartAsync(3);
+        var person = new OnCall(cluster.Node(1).Address);
+        using var scraper = new Scraper(cluster.Node(1).Broker);
+        await person.SeesNoProblemAsync();
+        await cluster.CreateTopicAsync("orders", 30);
+        await cluster.Node(3).StopAsync();
+
+        var down = await person.SeesAsync("broker-down");
+        Assert.Equal(30, (int)down["partitions"]!);
+        Assert.InRange(DateTime.UtcNow - (DateTime)down["since"]!, TimeSpan.Zero, TimeSpan.FromMinutes(5));
+        Assert.Contains("WARNING broker-down: Broker 3 is down.\n  Affects  node 3; 30 partitions of orders", (await person.TryAsync("cluster status")).Out);
+        await Wait.UntilAsync(async () => (await scraper.ScrapeAsync()).ContainsKey("""barnabas_problems{code="broker-down",severity="warning"}"""));
+
+        cluster.Node(2).CutOff();
+        await cluster.Node(2).KillAsync();
+        var lost = await person.SeesAsync("no-quorum", "partitions-offline", "broker-down", "node-unreachable");
+        Assert.StartsWith("Start nodes 2 and 3.", $"{lost["fix"]}");
+        var why = await person.TryAsync("why topic orders");
+        Assert.Contains("problem no-quorum", why.Out);
+        Assert.DoesNotContain("advertised", why.Error);
+
+        cluster.Node(2).Heal();
+        await cluster.StartAgainAsync();
+        await person.SeesNoProblemAsync();
+    }
+
+    [Fact]
+    public async Task Blocked_writes_name_their_cause_and_an_unclean_election_leaves_records_aside()
+    {
+        await using var cluster = await StartAsync(5);
+        var person = new OnCall(cluster.Node(5).Address);
+        await person.RunAsync("topics --create --topic orders --replica-assignment 1:2");
+        await person.RunAsync("console-producer --topic orders", "kept\n");
+        await cluster.Node(2).StopAsync();
+
+        var blocked = await person.SeesAsync("partitions-below-min-isr", "broker-down");
+        Assert.Contains("below min.insync.replicas", await person.RunAsync("why partition orders-0"));
+        await person.FixAsync(blocked);
+        await person.SeesAsync("broker-down");
+        await person.RunAsync("console-producer --topic orders", "lost\n");
+        await cluster.Node(1).StopAsync();
+        await cluster.Node(2).StartAgainAsync();
+        await person.SeesAmongOthersAsync("partitions-offline", "The election waits for broker 1, which had every acknowledged record");
+
+        await person.RunAsync("leader-election --election-type unclean --topic orders --partition 0");
+        await cluster.Node(1).StartAgainAsync();
+        await person.SeesAsync("records-set-aside");
+        await cluster.Node(1).RestartAsync();
+        var aside = await person.SeesAsync("records-set-aside");
+        cluster.Node(1).Disk.DeleteDirectory($"{aside["details"]![0]}".Split("keeps them in ")[1]);
+        await person.SeesNoProblemAsync();
+    }
+
+    [Fact]
+    public async Task A_node_that_is_cut_off_falls_behind_as_a_voter_and_as_a_follower()
+    {
+        await using var cluster = await StartAsync(3, ("replica.lag.time.max.ms", "5000"), ("broker.session.timeout.ms", "600000"));
+        var person = new OnCall(cluster.Node(3).Address);
+        await person.RunAsync("topics --create --topic orders --replica-assignment 1:2:3");
+        await cluster.LeaderAsync(new TopicPartition("orders", 0));
+        cluster.Node(3).CutOff();
+        await person.RunAsync("console-producer --topic orders --request-required-acks 1", "a\n");
+        cluster.Time.Advance(TimeSpan.FromSeconds(15));
+
+        await person.SeesAsync("voter-lagging", "partitions-under-replicated");
+        cluster.Node(3).Heal();
+        await person.SeesNoProblemAsync();
+    }
+
+    [Fact]
+    public async Task A_damaged_replica_is_repaired_when_an_intact_one_returns()
+    {
+        await using var cluster = await StartAsync(3, ("min.insync.replicas", "1"));
+        var person = new OnCall(cluster.Node(3).Address);
+        await person.RunAsync("topics --create --topic orders --replica-assignment 1:2");
+        await person.RunAsync("console-producer --topic orders", "first\n");
+        await cluster.Node(2).StopAsync();
+        string segment = Path.Combine(cluster.Node(1).DataDirectory, "orders-0", "00000000000000000000.log");
+        using (var file = cluster.Node(1).Disk.Open(segment, create: false))
+        {
+            file.Write("?"u8, file.Length - 3);
+        }
+
+        // Only a follower's failure to copy a batch makes the leader check it.
+        Dictionary<TopicPartition, ImmutableArray<int>?> move = new() { [new TopicPartition("orders", 0)] = [1, 2, 3] };
+        (await cluster.Admin.AlterPartitionReassignmentsAsync(move)).EnsureSuccess();
+        await person.SeesAmongOthersAsync("replica-damaged", "orders");
+
+        await cluster.Node(2).StartAgainAsync();
+        await person.SeesNoProblemAsync();
+    }
+
+    [Fact]
+    public async Task A_rolling_restart_under_load_leaves_no_problem()
+    {
+        await using var cluster = await StartAsync(3);
+        var person = new OnCall(cluster.BootstrapServers);
+        await cluster.CreateTopicAsync("orders", 6);
+        await using var producer = cluster.CreateProducer<string, string>();
+        foreach (var node in cluster.Nodes)
+        {
+            Task restart = node.RestartAsync();
+            for (int key = 0; !restart.IsCompleted; key++)
+            {
+                await producer.SendAsync(new("orders", $"{key}", "value"));
+            }
+
+            await restart;
+            await person.SeesNoProblemAsync();
+        }
+    }
+
+    private static Task<KafkaCluster> StartAsync(int brokers, params (string Key, string Value)[] settings) =>
+        KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = brokers, InMemoryDisk = true, Configuration = settings.ToDictionary() });
+}

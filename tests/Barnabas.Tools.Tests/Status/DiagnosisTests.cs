@@ -1,0 +1,49 @@
+using Barnabas.Metadata.Status;
+
+namespace Barnabas.Tools.Tests.Status;
+
+public sealed class DiagnosisTests
+{
+    private static readonly Dictionary<int, BrokerState> AllUp = new() { [1] = BrokerState.Up, [2] = BrokerState.Up };
+
+    [Theory]
+    [InlineData(new[] { 1, 2, 3 }, "Start nodes 2 and 3.")]
+    [InlineData(new[] { 7, 8, 9 }, "Check that a majority of controllers 7, 8 and 9 run")]
+    [InlineData(new int[0], "Check that a majority of the controllers run")]
+    [InlineData(null, "Check that the brokers can reach ZooKeeper.")]
+    public void A_missing_controller_comes_first_with_what_is_known_about_it(int[]? voters, string fix)
+    {
+        Dictionary<int, BrokerState> brokers = new() { [1] = BrokerState.Up, [2] = BrokerState.Unknown, [3] = BrokerState.Down };
+        var problems = new Diagnosis(new ClusterFacts(brokers, []) { LacksController = true, Voters = voters }).Problems;
+
+        Assert.Equal(["no-quorum", "broker-down", "node-unreachable"], problems.Select(static problem => problem.Code));
+        Assert.StartsWith(fix, problems[0].Fix);
+    }
+
+    [Fact]
+    public void An_offline_replica_has_the_reason_that_its_broker_reports()
+    {
+        var partition = new PartitionFact(new PartitionName("orders", 0), 1, [1, 2], [1]) { Offline = [2] };
+        Problem full = ProblemKind.DiskFull.Of("The disk is full.", "") with { Nodes = [2], Partitions = [partition.Id] };
+        var diagnosis = new Diagnosis(new ClusterFacts(AllUp, [partition]) { Reported = [full] });
+
+        Assert.Equal("disk-full", Assert.Single(diagnosis.Problems).Code);
+        Assert.Equal(["The disk is full."], Assert.Single(diagnosis.Troubles).Reasons);
+        Assert.Equal(["The replica on broker 2 is offline."], Assert.Single(new Diagnosis(new ClusterFacts(AllUp, [partition])).Problems).Details);
+    }
+
+    [Fact]
+    public void A_reassignment_is_not_a_problem()
+    {
+        var partition = new PartitionFact(new PartitionName("orders", 0), 1, [1, 2], [1]) { Adding = [2] };
+        Assert.Empty(new Diagnosis(new ClusterFacts(AllUp, [partition])).Problems);
+    }
+
+    [Theory]
+    [InlineData(140, 860, true)]
+    [InlineData(160, 840, false)]
+    [InlineData(50, 1, false)]
+    [InlineData(0, 0, true)]
+    public void A_large_disk_that_other_programs_fill_is_not_nearly_full(long freeGiB, long logGiB, bool expected) =>
+        Assert.Equal(expected, DiskProblems.NearlyFull(1, "/data", 1000L << 30, freeGiB << 30, logGiB << 30) is not null);
+}

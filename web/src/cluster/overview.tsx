@@ -1,0 +1,85 @@
+import type { ComponentChildren } from "preact";
+import { useMemo, useRef } from "preact/hooks";
+import type { Figure } from "../page/api";
+import { Chart, useSamples } from "../page/chart";
+import { link } from "../page/layout";
+import { bytes, number, total } from "../page/words";
+
+export interface Counters {
+    node: number;
+    bytesIn: number;
+    bytesOut: number;
+}
+
+interface Reading {
+    time: number;
+    traffic: Counters[] | null;
+}
+
+type Direction = "bytesIn" | "bytesOut";
+
+/** Unknown if a counter has fallen, as after a restart or the deletion of a topic. */
+function rateOf(before: Reading, now: Reading, direction: Direction) {
+    const added = now.traffic?.map((counters) => {
+        const old = before.traffic?.find(({ node }) => node === counters.node);
+        return old && counters[direction] >= old[direction] ? counters[direction] - old[direction] : null;
+    });
+    const sum = added ? total(added) : null;
+    return sum === null || now.time <= before.time ? null : Math.round((1000 * sum) / (now.time - before.time));
+}
+
+const perSecond = (rate: number) => `${bytes(rate)}/s`;
+
+export function Traffic({ title, direction, ...reading }: Reading & { title: string; direction: Direction }) {
+    const previous = useRef(reading);
+    const rate = useMemo(() => rateOf(previous.current, reading, direction), [reading.time]);
+    previous.current = reading;
+    const samples = useSamples(direction, reading.time, rate);
+    const pending = reading.traffic ? "Measuring…" : "Not every broker reports it";
+    return <Chart title={title} quantity={title} state={rate === null ? pending : perSecond(rate)} samples={samples} format={perSecond} />;
+}
+
+interface Bar {
+    name: ComponentChildren;
+    share: number;
+    text: string;
+}
+
+const Bars = ({ title, bars, empty }: { title: string; bars: Bar[]; empty: string }) => (
+    <figure class="card">
+        <figcaption>
+            <b>{title}</b>
+        </figcaption>
+        {bars.map(({ name, share, text }) => (
+            <div class="row gauge" style={{ "--share": `${100 * share}%` }}>
+                <span>{name}</span> <span class="muted">{text}</span>
+            </div>
+        ))}
+        {!bars.length && <p class="empty">{empty}</p>}
+    </figure>
+);
+
+interface Disks {
+    id: number;
+    directories: { bytes: number; freeBytes: Figure }[] | null;
+}
+
+/** Shows each broker's fullest directory, because several may share a disk, whose free space must not count twice. */
+export function DiskUse({ brokers }: { brokers: Disks[] }) {
+    const bars = brokers.map(({ id, directories }) => {
+        const uses = (directories ?? []).flatMap(({ bytes: used, freeBytes: free }) =>
+            free === null ? [] : [{ share: used / (used + free || 1), text: `${bytes(used)} used, ${bytes(free)} free` }],
+        );
+        const fullest = uses.sort((a, b) => b.share - a.share)[0] ?? { share: 0, text: "unknown" };
+        return { name: `Broker ${id}${uses.length > 1 ? ", fullest disk" : ""}`, ...fullest };
+    });
+    return <Bars title="Disk use" bars={bars} empty="No brokers." />;
+}
+
+export const MostLag = ({ groups, isComplete }: { groups: { name: string; lag: number }[]; isComplete: boolean }) => (
+    <Bars
+        title="Groups with the most lag"
+        bars={groups.map(({ name, lag }) => ({ name: link("group", name), share: lag / groups[0].lag, text: number(lag) }))}
+        empty={isComplete ? "No group has a known lag." : "Unknown."}
+    />
+);
