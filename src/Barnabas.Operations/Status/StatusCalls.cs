@@ -6,9 +6,13 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Operations.Status;
 
-/// <summary>Sends single requests with a short timeout and without retries, because a failure is a finding. Thread-safe.</summary>
+/// <summary>Sends single requests with a short timeout and few retries, because a failure is a finding. Thread-safe.</summary>
 internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeProvider time, CancellationToken cancellation)
 {
+    private const int MaxAttempts = 4;
+
+    private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(130);
+
     public Task<Attempt<T>> AskAsync<T>(int broker, IRequest<T> request)
         where T : class, IResponse, IMessageType<T>, new() => AskAsync<T, T>(broker, request.ApiKey, _ => request, static response => response);
 
@@ -35,6 +39,22 @@ internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeP
     public Task<Attempt<BrokerVersions>> VersionsAsync(int broker) =>
         TryAsync<BrokerVersions>(timeout, async limit => await cluster.VersionsAsync(broker, limit).ConfigureAwait(false));
 
+    /// <summary>For some seconds after losing the quorum, a broker keeps closing its clients' connections.</summary>
+    private async Task<T> ReconnectingAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken limit)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await call(limit).ConfigureAwait(false);
+            }
+            catch (KafkaException failure) when (failure.Code == ErrorCode.NetworkException && attempt < MaxAttempts)
+            {
+                await Task.Delay(Backoff, time, limit).ConfigureAwait(false);
+            }
+        }
+    }
+
     private async Task<Attempt<T>> TryAsync<T>(TimeSpan wait, Func<CancellationToken, Task<T?>> call)
         where T : class
     {
@@ -42,7 +62,7 @@ internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeP
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellation);
         try
         {
-            return new Attempt<T>(await call(limit.Token).ConfigureAwait(false), null);
+            return new Attempt<T>(await ReconnectingAsync(call, limit.Token).ConfigureAwait(false), null);
         }
         catch (KafkaException failure)
         {

@@ -36,6 +36,9 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         StatusReply.NodeReport[] reports = [.. Responding.Order().Select(ReportOf).OfType<StatusReply.NodeReport>(), .. whole.Nodes.Skip(1)];
         int[] voters = [.. controller.Quorum?.CurrentVoters.Select(static voter => voter.ReplicaId) ?? ReportOf(source)?.Voters ?? []];
         int[] unheard = [.. voters.Except(brokers.Keys).Except(reports.Select(static report => report.NodeId))];
+        _unchecked.AddRange(from broker in brokers
+                            where broker.Value == BrokerState.Unknown
+                            select $"Broker {broker.Key}: {_replies[broker.Key].Failure!.Message}");
         NoteGaps(reports, controller, unasked: whole.Nodes.Count == 0 ? unheard : []);
 
         var plain = new KafkaChecks(calls, _unchecked);
@@ -159,7 +162,12 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         }
 
         var asking = hasQuorum ? ControllerView.OfQuorumAsync(calls, source) : ControllerView.OfBrokerAsync(calls, inZooKeeperMode);
-        return await asking.ConfigureAwait(false);
+        ControllerView view = await asking.ConfigureAwait(false);
+
+        // A leader without a majority resigns, so a node's word that it leads counts above a timeout.
+        return view.IsMissing && Responding.Any(id => ReportOf(id)?.LeaderId == id)
+            ? new ControllerView { Unchecked = "The quorum and reassignments: the active controller did not respond in time." }
+            : view;
     }
 
     private void NoteGaps(StatusReply.NodeReport[] reports, ControllerView controller, int[] unasked)

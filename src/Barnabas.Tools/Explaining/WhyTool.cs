@@ -3,11 +3,11 @@ using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Clusters;
-using Barnabas.Client.Errors;
 using Barnabas.Operations.Status;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
+using Barnabas.Protocol.Messages;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
@@ -98,30 +98,18 @@ internal sealed class WhyTool : Tool
     private static async Task<HistoryReport> AskAsync(Invocation run, AdminOptions options, HistoryQuery query)
     {
         await using var cluster = new ClusterClient(options, run.Context.Random);
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(options.DefaultApiTimeoutMs), options.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, run.Cancellation);
+        var calls = new StatusCalls(cluster, TimeSpan.FromMilliseconds(options.DefaultApiTimeoutMs / 3), options.Time, run.Cancellation);
         string? problem = null;
-        try
+        foreach (int broker in (await calls.ConnectAsync().ConfigureAwait(false)).Require().Brokers.Keys)
         {
-            foreach (int broker in (await cluster.RequireBrokersAsync(either.Token).ConfigureAwait(false)).Brokers.Keys)
+            var (report, failure) = await calls.AskAsync<DescribeClusterResponse, HistoryReport>(
+                broker, ApiKey.DescribeCluster, _ => query.ToRequest(), HistoryReport.Of).ConfigureAwait(false);
+            if (report is not null)
             {
-                try
-                {
-                    using var answer = await cluster.AskAsync(broker, ApiKey.DescribeCluster, _ => query.ToRequest(), either.Token).ConfigureAwait(false);
-                    if (HistoryReport.Of(answer.Response) is { } report)
-                    {
-                        return report;
-                    }
-                }
-                catch (KafkaException failure)
-                {
-                    problem = failure.Message;
-                }
+                return report;
             }
-        }
-        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
-        {
-            problem = $"No broker answered within {options.DefaultApiTimeoutMs} ms (default.api.timeout.ms).";
+
+            problem = failure?.Message ?? problem;
         }
 
         throw new ToolException(problem ?? "This cluster keeps no events: its brokers run Apache Kafka or an older Barnabas.");

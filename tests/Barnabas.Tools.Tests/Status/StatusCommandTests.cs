@@ -30,6 +30,8 @@ public sealed class StatusCommandTests
         await using var cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions { InMemoryDisk = true });
         var person = new OnCall(cluster.BootstrapServers);
         await person.SeesNoProblemAsync();
+        cluster.Replies.Next(ApiKey.DescribeCluster, FakeReply.Drop);
+        await person.RunAsync("why");
 
         cluster.Replies.On(ApiKey.DescribeCluster, FakeReply.Change<DescribeClusterResponse>(static response => response.UnknownTaggedFields = null));
         await person.UntilAsync(2, static status => $"{status["unchecked"]}".Contains("on node 1: Apache Kafka and earlier releases"));
