@@ -147,7 +147,7 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
             Data and logs  {cluster.DirectoryPath}
 
             What to try next:
-              {Executable()} topics --bootstrap-server {cluster.Nodes[0].Address} --create --topic test
+              {Executable()} topics create test --bootstrap-server {cluster.Nodes[0].Address}
               {Command("kill 2", run)}
               {Command("status", run)}
               {Command("start 2", run)}

@@ -81,6 +81,8 @@ internal sealed class ClusterPlan(string id, string metricsToken, IReadOnlyList<
         security.protocol=SASL_SSL
         sasl.mechanism={Mechanism}
         sasl.jaas.config={JaasEntry.Format(Mechanism, ("username", Administrator), ("password", password))}
+        schema.registry.url={string.Join(',', hosts.Select(static host => $"https://{host.Name}:{host.HttpPort}"))}
+        basic.auth.credentials.source=SASL_INHERIT
         ssl.truststore.type=PEM
         ssl.truststore.certificates={authority.Certificate.Trim().ReplaceLineEndings("\\n\\\n  ")}
 

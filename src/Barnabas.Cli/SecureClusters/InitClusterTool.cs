@@ -38,6 +38,7 @@ internal sealed class InitClusterTool(ClusterTool cluster) : SecureClusterTool(c
         NewFiles.AllOrNone(files =>
         {
             files.AddFolder(directory.Root);
+            files.Add(directory.Root, ".gitignore", "# This folder holds keys and passwords.\n*\n");
             files.Add(directory.Root, ClusterDirectory.ProfileName, plan.Profile(password, authority));
             directory.AddAuthority(files, plan, authority);
             foreach (int node in plan.Nodes)

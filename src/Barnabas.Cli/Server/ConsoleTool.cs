@@ -8,6 +8,7 @@ using Barnabas.Schemas.Remote;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
+using Barnabas.Tools.Schemas;
 using Barnabas.WebConsole;
 using Barnabas.WebConsole.Serving;
 
@@ -94,17 +95,10 @@ internal sealed class ConsoleTool : Tool
 
     private static HttpRegistry? RegistryOf(Dictionary<string, string> properties, TimeProvider time)
     {
-        try
-        {
-            // A page shows a failure at once, and asks again by itself.
-            properties = new(properties);
-            properties.TryAdd("max.retries", "0");
-            return properties.ContainsKey(RegistrySettings.UrlKey) ? new(RegistrySettings.From(properties.GetValueOrDefault), time) : null;
-        }
-        catch (FormatException e)
-        {
-            throw new UsageException(e.Message);
-        }
+        // A page shows a failure at once, and asks again by itself.
+        properties = new(properties);
+        properties.TryAdd("max.retries", "0");
+        return properties.ContainsKey(RegistrySettings.UrlKey) ? ToolRegistry.Connect(properties, null, properties, time) : null;
     }
 
     /// <summary>One cluster that is down must not keep the operator from the others.</summary>

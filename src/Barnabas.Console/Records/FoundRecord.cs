@@ -1,4 +1,7 @@
+using System.Buffers;
+using System.Text;
 using System.Text.Json.Serialization;
+using Barnabas.Operations.Records;
 using Barnabas.Protocol.Records;
 using Barnabas.WebConsole.Records.Decoding;
 
@@ -27,8 +30,13 @@ internal sealed record FoundRecord(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Sizes? Whole { get; init; }
 
+    /// <summary>The record's JSON in a download.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Export { get; init; }
+
     /// <summary>Roughly the bytes that the copy occupies.</summary>
     internal long Weight => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Readings.Sum(static reading => reading?.Json?.Length ?? 0)
+        + ((long)sizeof(char) * (Export?.Length ?? 0))
         + Headers.Sum(static header => (long)HeaderOverhead + header.Key.Length + (header.Value?.Length ?? 0));
 
     private SchemaReading?[] Readings => [KeySchema, ValueSchema, KeyAsPasted, ValueAsPasted];
@@ -73,9 +81,31 @@ internal sealed record FoundRecord(
             KeyAsPasted = view.Key.DescribeWith(query.PastedKeySchema, limit),
             ValueAsPasted = view.Value.DescribeWith(query.PastedValueSchema, limit),
         };
+        if (query is { Export: { } formats, Preview: false })
+        {
+            return found with { Export = found.ExportWith(view, formats) };
+        }
+
         return isCut || found.Readings.Any(static reading => reading is { IsCut: true })
             ? found with { Whole = new(record.KeySpan.Length, record.ValueSpan.Length, record.Headers.Count) }
             : found;
+    }
+
+    private string ExportWith(RecordView view, RecordQuery.ExportFormats formats)
+    {
+        var record = new ExportRecord(
+            view.Key.Export(KeyAsPasted, formats.Key),
+            view.Value.Export(ValueAsPasted, formats.Value),
+            [.. Headers.Select(static header => (header.Key, ExportPart.Of(header.Value)))])
+        {
+            Partition = Partition,
+            Offset = Offset,
+            Timestamp = Timestamp,
+            Transaction = Transaction,
+        };
+        var json = new ArrayBufferWriter<byte>();
+        ExportWriter.Write(record.From(view.PartitionCount, Key), json);
+        return Encoding.UTF8.GetString(json.WrittenSpan);
     }
 
     /// <summary>The bytes of the key and of the value, and the number of headers.</summary>

@@ -1,8 +1,8 @@
-using System.Buffers;
 using System.Net;
 using System.Security.Cryptography;
-using System.Text.Json;
 using Barnabas.Client.Administration.Calls;
+using Barnabas.Client.Records;
+using Barnabas.Operations.Records;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Schemas.Languages;
@@ -21,7 +21,8 @@ internal static class ProduceApi
     {
         var record = await call.ReadAsync<NewRecord>();
         var all = await call.Session.Brokers.PartitionsAsync(call["topic"]);
-        List<FoundRecord.Header> headers = [.. (record.Headers ?? []).Select(static header => header ?? throw new Refusal("A header must not be null."))];
+        var headers = new Headers((record.Headers ?? []).Select(static header =>
+            header is null ? throw new Refusal("A header must not be null.") : new Header(header.Key, header.Value)));
         byte[]? key = await EncodeAsync(call, record.Key, record.KeySchema, headers, isKey: true);
         byte[]? value = await EncodeAsync(call, record.Value, record.ValueSchema, headers, isKey: false);
         int index = record.Partition ?? (key is null ? RandomNumberGenerator.GetInt32(all.Length) : Murmur2.Partition(key, all.Length));
@@ -69,19 +70,28 @@ internal static class ProduceApi
         }
     }
 
-    private static async Task<byte[]?> EncodeAsync(ApiCall call, byte[]? json, SchemaChoice? choice, List<FoundRecord.Header> headers, bool isKey)
+    private static async Task<byte[]?> EncodeAsync(ApiCall call, byte[]? json, SchemaChoice? choice, Headers headers, bool isKey)
     {
         if (json is null || choice is null)
         {
             return json;
         }
 
-        // Readers prefer the header to the prefix, so one that was copied from another record would name the wrong schema.
-        headers.RemoveAll(header => header.Key == SchemaHeaders.Name(isKey));
         return await AskAsync(call, async registry =>
         {
             var version = await registry.GetVersionAsync(choice.Subject, choice.Version ?? RegistryClient.Latest, call.Aborted);
-            return Encode(json, version, await ParseAsync(call, registry, version), choice.Message, isKey ? "key" : "value");
+            var codec = new SchemaCodec(await ParseAsync(call, registry, version), new SchemaId(version.Id), choice.Message)
+            {
+                Name = $"version {version.Version} of {version.Subject}",
+            };
+            try
+            {
+                return codec.Encode(json, headers, isKey);
+            }
+            catch (FormatException e)
+            {
+                throw new Refusal($"The {(isKey ? "key" : "value")} {e.Message}");
+            }
         });
     }
 
@@ -90,26 +100,6 @@ internal static class ProduceApi
         var schema = await registry.GetAsync(version, call.Aborted);
         schema.ParseWithin(call.SchemaMemory);
         return schema.Parsed;
-    }
-
-    private static byte[] Encode(byte[] json, RemoteVersion version, ParsedSchema schema, string? message, string part)
-    {
-        try
-        {
-            using var document = JsonDocument.Parse(json, new() { MaxDepth = SchemaLimits.MaxDepth, AllowDuplicateProperties = false });
-            var bytes = new ArrayBufferWriter<byte>();
-            bytes.Advance(new SchemaId(version.Id).Write(bytes.GetSpan(SchemaId.MaxLength)));
-            schema.Encode(document.RootElement, message, bytes);
-            return bytes.WrittenSpan.ToArray();
-        }
-        catch (JsonException e)
-        {
-            throw new Refusal($"The {part} must be JSON to be encoded with a schema. {e.Message}");
-        }
-        catch (InvalidPayloadException e)
-        {
-            throw new Refusal($"The {part} does not fit version {version.Version} of {version.Subject}. {e.Message}");
-        }
     }
 
     private static async Task<T> AskAsync<T>(ApiCall call, Func<RegistryClient, Task<T>> ask)

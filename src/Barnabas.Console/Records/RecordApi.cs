@@ -48,7 +48,7 @@ internal static class RecordApi
         List<string> gaps = [.. chosen.Except(reached).Select(partition => $"The records of partition {partition.Index} are unknown: {cause}.")];
         var ranges = query.Rest?.DistinctBy(static range => range.Partition) ?? reached.Select(partition => new OffsetRange(
             partition.Index, query.After?.GetValueOrDefault(partition.Index) ?? (query.From == RecordQuery.Origin.Offset ? query.At : 0), partition.End!.Value));
-        var view = new RecordView(schemas);
+        var view = new RecordView(schemas) { PartitionCount = all.Length };
 
         // The previous page of a tail has been sent.
         call.Memory.ForceResize(0);

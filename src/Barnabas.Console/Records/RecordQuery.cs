@@ -39,4 +39,12 @@ internal sealed record RecordQuery
 
     /// <summary>For a live tail: the end of each partition at the previous call.</summary>
     public Dictionary<int, long>? After { get; init; }
+
+    /// <summary>Adds <see cref="FoundRecord.Export"/> to each record that is not a preview.</summary>
+    public ExportFormats? Export { get; init; }
+
+    /// <summary>Null detects the format.</summary>
+    internal sealed record ExportFormats(Format? Key = null, Format? Value = null);
+
+    internal sealed record Format(string Name, string? Encoding = null);
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Barnabas.Operations.Topics;
 
 namespace Barnabas.WebConsole.Surveys;
 
@@ -16,6 +17,12 @@ internal sealed class TopicJson : JsonConverter<TopicFacts>
         writer.WriteStartObject();
         writer.WriteString("name"u8, value.Name);
         writer.WriteBoolean("isInternal"u8, value.IsInternal);
+        if (InternalTopic.Is(value.Name))
+        {
+            writer.WriteBoolean("isHidden"u8, true);
+            writer.WriteString("warning"u8, InternalTopic.WarningFor(value.Name));
+        }
+
         writer.WriteNumber("partitions"u8, value.Partitions.Length);
         Figure("replicas"u8, value.Partitions is [var first, ..] ? first.Replicas.Length : null);
         Figure("outOfSync"u8, value.Total(static partition => partition.OutOfSync.Length - partition.Adding.Length));

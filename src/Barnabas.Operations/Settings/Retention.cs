@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Client.Administration.Configs;
 
 namespace Barnabas.Operations.Settings;
 
@@ -10,6 +11,15 @@ namespace Barnabas.Operations.Settings;
 internal sealed record Retention(long MaxAgeMs, long MaxBytes, bool IsCompacted, bool IsTiered)
 {
     public const string Time = "retention.ms", Size = "retention.bytes", Policy = "cleanup.policy", Tiering = "remote.storage.enable";
+
+    private static readonly (long, string, string)[] Durations =
+    [
+        (TimeSpan.MillisecondsPerDay, "day", "days"), (TimeSpan.MillisecondsPerHour, "hour", "hours"),
+        (TimeSpan.MillisecondsPerMinute, "minute", "minutes"), (1000, "second", "seconds"), (1, "ms", "ms"),
+    ];
+
+    private static readonly (long, string, string)[] Sizes =
+        [(1L << 30, "GiB", "GiB"), (1L << 20, "MiB", "MiB"), (1L << 10, "KiB", "KiB"), (1, "byte", "bytes")];
 
     public static IReadOnlyList<string> Keys { get; } = [Time, Size, Policy, Tiering];
 
@@ -28,6 +38,31 @@ internal sealed record Retention(long MaxAgeMs, long MaxBytes, bool IsCompacted,
         }
     }
 
+    /// <summary>Null if the cluster does not report the retention.</summary>
+    public static Retention? Of(ConfigDescription? settings) => settings?.Find(Time)?.Value is null
+        ? null
+        : Of(key => settings.Find(key)?.Value ?? (key == Policy ? "delete" : "-1"));
+
+    /// <summary>Continues a topic's name, as in "keeps 7 days, and at most 2 GiB a partition".</summary>
+    public override string ToString()
+    {
+        string size = $"at most {Amount(MaxBytes, Sizes)} a partition";
+        string limits = (MaxAgeMs, MaxBytes) switch
+        {
+            (long.MaxValue, long.MaxValue) => IsCompacted ? "the latest record of each key" : "its records forever",
+            (long.MaxValue, _) => size,
+            (_, long.MaxValue) => Amount(MaxAgeMs, Durations),
+            _ => $"{Amount(MaxAgeMs, Durations)}, and {size}",
+        };
+        return IsCompacted && Math.Min(MaxAgeMs, MaxBytes) < long.MaxValue ? $"is compacted, and keeps {limits}" : $"keeps {limits}";
+    }
+
     public bool KeepsLessThan(Retention other) =>
         MaxAgeMs < other.MaxAgeMs || MaxBytes < other.MaxBytes || (IsCompacted && !other.IsCompacted) || (!IsTiered && other.IsTiered);
+
+    private static string Amount(long amount, (long Size, string One, string Several)[] units)
+    {
+        var (size, one, several) = units.FirstOrDefault(unit => amount >= unit.Size, units[^1]);
+        return string.Create(CultureInfo.InvariantCulture, $"{(double)amount / size:0.##} {(amount == size ? one : several)}");
+    }
 }

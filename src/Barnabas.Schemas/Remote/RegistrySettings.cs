@@ -22,7 +22,7 @@ internal sealed class RegistrySettings
     public Func<CancellationToken, ValueTask<string>>? BearerToken { get; set; }
 
     /// <summary>Null trusts what the operating system trusts.</summary>
-    public SslClientAuthenticationOptions? Tls { get; init; }
+    public SslClientAuthenticationOptions? Tls { get; set; }
 
     /// <summary>For one attempt, including the response's body.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);

@@ -24,6 +24,7 @@ internal sealed class Connection
     private static readonly string[] RegistryPrefixes = ["schema.registry.", "basic.auth.", "bearer.auth."];
 
     private Choice? _choice;
+    private bool _hasNamedProfile;
 
     public Option<string?> BootstrapServer { get; init; } = Flags.Text("--bootstrap-server", "host:port", "The brokers to connect to, separated by commas.");
 
@@ -45,6 +46,9 @@ internal sealed class Connection
     /// <summary>The tool's flag for a schema registry. Another registry than the profile's does not get its credentials.</summary>
     public Option<string?>? Registry { get; init; }
 
+    /// <summary>Whether the command names the cluster with its result. Other changes name their profile as they connect.</summary>
+    public bool ReportsResult { get; init; }
+
     public IEnumerable<Option> All => [BootstrapServer, CommandConfig, Profile];
 
     /// <summary>The flags of a tool that can also connect to controllers.</summary>
@@ -58,10 +62,18 @@ internal sealed class Connection
     /// <summary>For a command of our own that may change the cluster.</summary>
     public static Connection ForChanging() => new() { HasDefaults = true };
 
+    /// <summary>For a change that ends with <see cref="Invocation.Report"/>.</summary>
+    public static Connection ForReporting() => new() { HasDefaults = true, ReportsResult = true };
+
+    /// <summary>Whether the URLs include one that the saved settings do not name.</summary>
+    public static bool IsOtherRegistry(string? url, IReadOnlyDictionary<string, string> saved) =>
+        url is not null && UrlsOf(url).Except(UrlsOf(saved.GetValueOrDefault(RegistrySettings.UrlKey, url))).Any();
+
     public static bool IsOfRegistry(string key) => RegistryPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>A profile serves all kinds of clients, so the keys of the others deserve no warning.</summary>
     public static Dictionary<string, string> KeysOf(ClientKind kind, Dictionary<string, string> properties) => properties
+        .Where(static pair => !ClusterLogin.IsInherited(pair))
         .Where(pair => ClientKeys.Knows(kind, pair.Key) || !(ClientKeys.Knows(ClientKind.Producer, pair.Key) || ClientKeys.Knows(ClientKind.Consumer, pair.Key)))
         .ToDictionary();
 
@@ -125,39 +137,61 @@ internal sealed class Connection
             properties.TryAdd("security.protocol", "PLAINTEXT");
         }
 
+        if (HasDefaults)
+        {
+            properties.TryAdd("client.id", "barnabas");
+        }
+
         Name(properties, parsed);
         var options = AdminOptions.FromProperties(KeysOf(ClientKind.Admin, properties, parsed), isNodeFile ? NullLoggerFactory.Instance : context.Logging) with { Logging = context.Logging };
-        return CheckedAsync(options, options.BootstrapControllers, context, cancellation);
+        return CheckedAsync(options, options.BootstrapControllers, parsed, context, cancellation);
     }
 
     public Task<ProducerOptions> ProducerOptionsAsync(Dictionary<string, string> properties, ParseResult parsed, ToolContext context, CancellationToken cancellation) =>
-        CheckedAsync(ProducerOptions.FromProperties(KeysOf(ClientKind.Producer, WithServers(properties, parsed), parsed), context.Logging), context, cancellation);
+        CheckedAsync(ProducerOptions.FromProperties(KeysOf(ClientKind.Producer, WithServers(properties, parsed), parsed), context.Logging), "", parsed, context, cancellation);
 
     /// <summary>Options of a tool's consumer. Like Apache's tools, and unlike our client, it lets the broker create a topic that does not exist.</summary>
     public Task<ConsumerOptions> ConsumerOptionsAsync(Dictionary<string, string> properties, ParseResult parsed, ToolContext context, CancellationToken cancellation)
     {
         properties.TryAdd("allow.auto.create.topics", "true");
-        return CheckedAsync(ConsumerOptions.FromProperties(KeysOf(ClientKind.Consumer, WithServers(properties, parsed), parsed), context.Logging), context, cancellation);
+        return CheckedAsync(ConsumerOptions.FromProperties(KeysOf(ClientKind.Consumer, WithServers(properties, parsed), parsed), context.Logging), "", parsed, context, cancellation);
     }
 
     public Task<ShareConsumerOptions> ShareConsumerOptionsAsync(
         Dictionary<string, string> properties, ParseResult parsed, ToolContext context, CancellationToken cancellation)
     {
         properties.TryAdd("allow.auto.create.topics", "true");
-        return CheckedAsync(ShareConsumerOptions.FromProperties(WithServers(properties, parsed), context.Logging), context, cancellation);
+        return CheckedAsync(ShareConsumerOptions.FromProperties(WithoutToolKeys(ClientKind.Consumer, WithServers(properties, parsed)), context.Logging), "", parsed, context, cancellation);
     }
 
-    private static bool IsOtherRegistry(string? url, Dictionary<string, string> saved) =>
-        url is not null && url != saved.GetValueOrDefault(RegistrySettings.UrlKey, url);
+    private static IEnumerable<string> UrlsOf(string list) => list.Split(',').Select(static url => url.Trim().TrimEnd('/'));
 
-    private static Task<T> CheckedAsync<T>(T options, ToolContext context, CancellationToken cancellation)
-        where T : Client.ClientOptions => CheckedAsync(options, "", context, cancellation);
+    /// <summary>Leaves out the registry's keys that only the tools read, about which the client would warn.</summary>
+    private static Dictionary<string, string> WithoutToolKeys(ClientKind kind, Dictionary<string, string> properties) =>
+        properties.Where(pair => !(kind == ClientKind.Admin ? IsOfRegistry(pair.Key) : ClusterLogin.IsInherited(pair))).ToDictionary();
 
-    private static async Task<T> CheckedAsync<T>(T options, string controllers, ToolContext context, CancellationToken cancellation)
+    private async Task<T> CheckedAsync<T>(T options, string controllers, ParseResult parsed, ToolContext context, CancellationToken cancellation)
         where T : Client.ClientOptions
     {
         options = options with { Time = context.Time };
-        await BrokerProbe.RequireAsync(options, controllers, cancellation).ConfigureAwait(false);
+        if (_choice?.Profile is not { } profile)
+        {
+            await BrokerProbe.RequireAsync(options, controllers, cancellation).ConfigureAwait(false);
+            return options;
+        }
+
+        if (await BrokerProbe.FindErrorAsync(options, cancellation).ConfigureAwait(false) is { } reason)
+        {
+            throw new ToolException($"No broker answers at {options.BootstrapServers} ({reason}), the address of the profile {profile}. "
+                + "Choose another cluster with --profile, or return to localhost with 'barnabas profile unset'.");
+        }
+
+        if (HasDefaults && !ReportsResult && !_hasNamedProfile && !OnlyReads(parsed))
+        {
+            _hasNamedProfile = true;
+            context.Error.WriteLine($"Using the profile {NameOf(parsed)}.");
+        }
+
         return options;
     }
 
@@ -191,7 +225,7 @@ internal sealed class Connection
     }
 
     private Dictionary<string, string> KeysOf(ClientKind kind, Dictionary<string, string> properties, ParseResult parsed) =>
-        HasDefaults || parsed.Has(Profile) ? KeysOf(kind, properties) : properties;
+        HasDefaults || parsed.Has(Profile) ? KeysOf(kind, properties) : WithoutToolKeys(kind, properties);
 
     /// <summary>Chosen once, so that a command stays with its cluster if the current profile changes.</summary>
     private Choice ChoiceOf(ParseResult parsed) => _choice ??= Choose(parsed);

@@ -52,6 +52,17 @@ internal sealed class ProfileStore(Func<string, string?> variables)
 
     public void Use(string name) => Write(CurrentFile, $"{Path.GetFileNameWithoutExtension(ExistingFile(name))}\n");
 
+    public void Unset() => Access(() =>
+    {
+        string? name = Current;
+        if (name is not null)
+        {
+            File.Delete(CurrentFile);
+        }
+
+        return name;
+    });
+
     public void Remove(string name) => Access(() =>
     {
         if (Current == name)

@@ -14,6 +14,7 @@ internal static class Units
         "h" or "hour" or "hours" => TimeSpan.MillisecondsPerHour,
         "d" or "day" or "days" => TimeSpan.MillisecondsPerDay,
         "w" or "week" or "weeks" => 7 * TimeSpan.MillisecondsPerDay,
+        "y" or "year" or "years" => 365 * TimeSpan.MillisecondsPerDay,
         _ => null,
     });
 

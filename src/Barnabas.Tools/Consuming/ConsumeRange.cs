@@ -41,6 +41,19 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
                 static found => found.Key, found => found.Value < 0 ? written[found.Key] : Math.Min(found.Value, written[found.Key]));
     }
 
+    /// <exception cref="ToolException">There are several partitions, or the offset lies outside the range.</exception>
+    public ConsumeRange From(long offset)
+    {
+        if (Starts.Keys.ToArray() is not [var only])
+        {
+            throw new ToolException("Each partition has its own offsets: add --partition.");
+        }
+
+        return offset >= Starts[only] && offset <= Ends[only]
+            ? this with { Starts = new Dictionary<TopicPartition, long> { [only] = offset } }
+            : throw new ToolException($"{only} has no offset {offset}: it starts at {Starts[only]}, and ends at {Ends[only]}.");
+    }
+
     /// <summary>Timestamps need not ascend. A record that arrives during the run is new, whatever its producer's clock says.</summary>
     public bool IsTooOld(ConsumerRecord<byte[]?, byte[]?> record) =>
         record.Timestamp < Since && record.Offset < Ends.GetValueOrDefault(record.TopicPartition);

@@ -23,7 +23,8 @@ internal sealed class ConsumeTool : Tool
 
     private readonly ArrayBufferWriter<byte> _buffer = new(1 << 16);
 
-    public ConsumeTool() => Connection = new Connection { HasDefaults = true, OnlyReads = parsed => !parsed.Has(Group) };
+    public ConsumeTool() =>
+        Connection = new Connection { HasDefaults = true, Registry = Registry, OnlyReads = parsed => !parsed.Has(Group) };
 
     internal override string Name => "consume";
 
@@ -34,18 +35,23 @@ internal sealed class ConsumeTool : Tool
     [
         "orders",
         "orders --last 10",
+        "orders -p 2 --offset 40 -n 1",
         "orders --since 1h --until now",
         "orders --until end --key alice",
     ];
 
     internal override IEnumerable<Option> Options =>
-        [Last, Since, Until, Follow, Key, Partition, Group, Uncommitted, Registry, .. Connection.All];
+        [Count, Last, Offset, Since, Until, Follow, Key, Partition, Group, Uncommitted, Registry, Decode, Raw, .. Connection.All];
 
     internal override IEnumerable<Argument> Arguments => [Topic];
 
     private Connection Connection { get; }
 
     private Argument<string> Topic { get; } = Flags.Word("topic", "What to read.");
+
+    private Option<long?> Count { get; } = Flags.LongNumber("--count", "n", "Ends after this many records.").Or("-n");
+
+    private Option<long?> Offset { get; } = Flags.LongNumber("--offset", "n", "Starts at this offset of one partition.");
 
     private Option<int?> Last { get; } = Flags.Number("--last", "n", "Prints only the topic's newest records, oldest first, and ends.");
 
@@ -64,7 +70,14 @@ internal sealed class ConsumeTool : Tool
     private Option<bool> Uncommitted { get; } = Flags.Switch("--uncommitted", "Also prints the records of open and aborted transactions.");
 
     private Option<string?> Registry { get; } = Flags.Text(
-        "--schema-registry", "url", "Decodes records by their schemas (default: the profile's schema.registry.url, except with --output json).");
+        "--schema-registry", "url", "Decodes records by their schemas (default: the cluster's registry, except with --output json).");
+
+    private Option<bool> Decode { get; } = Flags.Switch("--decode", "Decodes records with --output json too, so that you can edit their fields.");
+
+    private Option<bool> Raw { get; } = Flags.Switch("--raw", "Does not decode records by their schemas.");
+
+    internal override string RightsOf(Invocation run) =>
+        $"Read on the topic {run.Get(Topic)}" + (run.Get(Group) is { } group ? $" and on the group {group}" : "");
 
     internal override async Task<int> RunAsync(Invocation run)
     {
@@ -80,14 +93,20 @@ internal sealed class ConsumeTool : Tool
 
         ConsumerOptions options = await OptionsAsync(run).ConfigureAwait(false);
         ConsumeRange range;
+        int partitionCount;
         await using (var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false))
         {
-            TopicPartition[] partitions = await KnownTopic.PartitionsAsync(run, admin, run.Get(Topic), run.Get(Partition)).ConfigureAwait(false);
+            var topic = await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false);
+            partitionCount = topic.Partitions.Length;
+            TopicPartition[] partitions = KnownTopic.PartitionsOf(topic, run.Get(Partition));
             range = await ConsumeRange.FindAsync(run, admin, partitions, options.IsolationLevel, since, until).ConfigureAwait(false);
         }
 
-        IRecordFormatter formatter = FormatterOf(run, options);
-        using var registry = formatter as IDisposable;
+        range = run.Get(Offset) is { } offset ? range.From(offset) : range;
+
+        // Records without a schema need no registry.
+        var registry = new Lazy<ToolRegistry?>(() => Blocking.Wait(() => OpenRegistryAsync(run, options)));
+        IRecordFormatter formatter = FormatterOf(run, partitionCount, () => registry.Value);
         try
         {
             await ReadAsync(run, options, range, records => Print(run, formatter, records)).ConfigureAwait(false);
@@ -95,6 +114,13 @@ internal sealed class ConsumeTool : Tool
         catch (OperationCanceledException) when (run.Cancellation.IsCancellationRequested && Follows(run))
         {
             // That is the only way to end it.
+        }
+        finally
+        {
+            if (registry.IsValueCreated)
+            {
+                registry.Value?.Dispose();
+            }
         }
 
         return 0;
@@ -109,6 +135,21 @@ internal sealed class ConsumeTool : Tool
             throw new UsageException($"{Last.Name} is {run.Get(Last)}: write the number without a sign.");
         }
 
+        if (run.Get(Count) < 1)
+        {
+            throw new UsageException($"{Count.Name} is {run.Get(Count)}; it is at least 1.");
+        }
+
+        if (run.Has(Last))
+        {
+            run.Refuse(Last.Name, Count, Offset);
+        }
+
+        if (run.Has(Raw))
+        {
+            run.Refuse(Raw.Name, Decode, Registry);
+        }
+
         if (run.Has(Until))
         {
             run.Refuse(Until.Name, Follow);
@@ -117,7 +158,7 @@ internal sealed class ConsumeTool : Tool
         // The group would commit records that nobody has seen.
         if (run.Has(Group))
         {
-            run.Refuse(Group.Name, Last, Since, Key, Partition);
+            run.Refuse(Group.Name, Last, Offset, Since, Key, Partition);
         }
     }
 
@@ -145,26 +186,32 @@ internal sealed class ConsumeTool : Tool
         };
     }
 
-    private IRecordFormatter FormatterOf(Invocation run, ConsumerOptions options)
+    private async Task<ToolRegistry?> OpenRegistryAsync(Invocation run, ConsumerOptions options)
+    {
+        if (ToolRegistry.Named(run, Connection, options.SchemaRegistry) is { } named)
+        {
+            return named;
+        }
+
+        await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
+        ToolRegistry? local = await LocalRegistry.FindUsedAsync(run, admin).ConfigureAwait(false);
+        return local is null && run.Has(Decode) ? throw new UsageException($"{Decode.Name} needs {Registry.Name} here.") : local;
+    }
+
+    private IRecordFormatter FormatterOf(Invocation run, int partitionCount, Func<ToolRegistry?> registry)
     {
         OutputForm form = run.Results.Form;
         Dictionary<string, string> properties = new() { ["null.literal"] = "", ["print.key"] = $"{form == OutputForm.Table}" };
         IRecordFormatter formatter = form switch
         {
-            OutputForm.Json => new JsonRecordFormatter(properties),
+            OutputForm.Json => new JsonRecordFormatter(properties) { PartitionCount = partitionCount },
             OutputForm.Table => new TerminalRecordFormatter(),
             _ => new RecordFormatter(properties),
         };
-        string? saved = Connection.PropertiesOf(run.Parsed).GetValueOrDefault(ToolRegistry.UrlKey);
-        if ((run.Get(Registry) ?? (form == OutputForm.Json ? null : saved)) is not { } url)
-        {
-            return formatter;
-        }
-
-        // Another registry does not get the credentials of the saved one.
-        properties[ToolRegistry.UrlKey] = url;
-        var credentials = (saved ?? url) == url ? options.SchemaRegistry : new SchemaRegistryOptions();
-        return new DecodingRecordFormatter(formatter, properties, requiresIds: false, credentials, run);
+        bool decodes = form == OutputForm.Json ? run.Has(Decode) || run.Has(Registry) : !run.Has(Raw);
+        return decodes
+            ? new DecodingRecordFormatter(formatter, properties, requiresIds: false, registry, run) { NamesPlainValues = true }
+            : formatter;
     }
 
     private async Task ReadAsync(Invocation run, ConsumerOptions options, ConsumeRange range, Action<List<ConsumerRecord<byte[]?, byte[]?>>> print)
@@ -175,6 +222,7 @@ internal sealed class ConsumeTool : Tool
         await using var consumer = new KafkaConsumer<byte[]?, byte[]?>(options with { ResetPolicy = missed });
         var reader = new RangeReader(consumer, options, missed, run.Cancellation)
         {
+            Room = run.Get(Count) ?? long.MaxValue,
             IsWanted = record => !range.IsTooOld(record) && (key is null || record.Key?.AsSpan().SequenceEqual(key) == true),
         };
         if (run.Has(Group))
@@ -191,7 +239,7 @@ internal sealed class ConsumeTool : Tool
             reader.Start(range.Starts);
         }
 
-        while (Follows(run))
+        while (Follows(run) && reader.Room > 0)
         {
             await reader.PollAsync(LongPoll, ends: null, print).ConfigureAwait(false);
             int partitions = consumer.Cluster.View.FindTopic(topic)?.Partitions.Length ?? 0;
@@ -222,7 +270,7 @@ internal sealed class ConsumeTool : Tool
             catch (FormatException e)
             {
                 run.Context.Output.Write(_buffer.WrittenSpan);
-                throw new ToolException($"Stopped at offset {record.Offset} of {record.TopicPartition}. {e.Message} --output json shows its bytes.", e);
+                throw new ToolException($"Stopped at offset {record.Offset} of {record.TopicPartition}. {e.Message} --raw shows its bytes.", e);
             }
 
             if (_buffer.WrittenCount >= BytesPerWrite)

@@ -1,10 +1,8 @@
 using System.Buffers;
 using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
-using Barnabas.Client.Serialization;
+using Barnabas.Operations.Records;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
 using Barnabas.Schemas.Wire;
@@ -17,12 +15,13 @@ namespace Barnabas.Tools.Consuming;
 /// Decodes the keys and values that are printed and have a schema id, and passes them on as JSON. A key or value for which the properties name a deserializer
 /// is left to that. Owned by one loop.
 /// </summary>
-internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
+internal sealed class DecodingRecordFormatter : IRecordFormatter
 {
-    private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private const int MaxUnknownIds = 10_000;
 
+    private readonly HashSet<SchemaId> _unknownIds = [];
     private readonly IRecordFormatter _inner;
-    private readonly ToolRegistry _registry;
+    private readonly Func<ToolRegistry?> _registry;
     private readonly CancellationToken _cancellation;
     private readonly bool _decodesKeys;
     private readonly bool _decodesValues;
@@ -31,16 +30,19 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
     private readonly ArrayBufferWriter<byte> _json = new();
     private readonly TextWriter _error;
     private bool _hasWarned;
+    private bool _hasDecoded;
+    private bool _hasNamedPlain;
+    private string? _firstPlain;
 
     /// <remarks>With <c>requiresIds</c>, a value without a schema id is an error, as it is for Confluent's formatters.</remarks>
     public DecodingRecordFormatter(
-        IRecordFormatter inner, IReadOnlyDictionary<string, string> properties, bool requiresIds, SchemaRegistryOptions fallback, Invocation run)
+        IRecordFormatter inner, IReadOnlyDictionary<string, string> properties, bool requiresIds, Func<ToolRegistry?> registry, Invocation run)
     {
         bool Flag(string key, bool standard) => properties.GetValueOrDefault(key)?.Trim().Equals("true", StringComparison.OrdinalIgnoreCase) ?? standard;
         bool isJson = inner is JsonRecordFormatter;
         _inner = inner;
         _requiresIds = requiresIds;
-        _registry = new(properties, fallback, run.Context.Time);
+        _registry = registry;
         _error = run.Context.Error;
         _cancellation = run.Cancellation;
         _decodesKeys = (isJson || Flag("print.key", false)) && !properties.ContainsKey("key.deserializer");
@@ -48,62 +50,118 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
         _idSeparator = !isJson && Flag("print.schema.ids", false) ? properties.GetValueOrDefault("schema.id.separator", "\t") : null;
     }
 
+    /// <summary>Whether to point out a value without a schema among decoded ones, which looks the same when printed.</summary>
+    public bool NamesPlainValues { get; init; }
+
     public void Write(ConsumerRecord<byte[]?, byte[]?> record, ArrayBufferWriter<byte> output)
     {
-        byte[]? key = _decodesKeys ? Decode(record, isKey: true) : null;
-        byte[]? value = _decodesValues ? Decode(record, isKey: false) : null;
-        var decoded = record.With(key ?? record.Key, value ?? record.Value, record.Headers);
-        if (_inner is JsonRecordFormatter json)
+        // Most topics have no schema, and their records must cost next to nothing here. A prefix begins with 0 or 1.
+        if (_firstPlain is not null && record is { Key: not [0 or 1, ..], Value: not [0 or 1, ..], Headers.Count: 0 })
         {
-            json.Write(decoded, output, isKeyJson: key is not null, isValueJson: value is not null);
+            _inner.Write(record, output);
         }
         else
         {
-            _inner.Write(decoded, output);
+            WriteDecoded(record, output);
         }
     }
 
-    public void Dispose() => _registry.Dispose();
+    private static string PlaceOf(ConsumerRecord<byte[]?, byte[]?> record) => $"Offset {record.Offset} of {record.TopicPartition}";
 
-    /// <summary>Null if there is nothing to decode.</summary>
-    private byte[]? Decode(ConsumerRecord<byte[]?, byte[]?> record, bool isKey)
+    private void WriteDecoded(ConsumerRecord<byte[]?, byte[]?> record, ArrayBufferWriter<byte> output)
+    {
+        ExportPart key = default, value = default;
+        bool hasKey = _decodesKeys && TryDecode(record, isKey: true, ref key);
+        bool hasValue = _decodesValues && TryDecode(record, isKey: false, ref value);
+        if (NamesPlainValues && !_hasNamedPlain && record.Value is not null)
+        {
+            NamePlainValue(record, hasValue);
+        }
+
+        if (!hasKey && !hasValue)
+        {
+            _inner.Write(record, output);
+        }
+        else if (_inner is JsonRecordFormatter json)
+        {
+            json.Write(record, output, hasKey ? key : null, hasValue ? value : null);
+        }
+        else
+        {
+            _inner.Write(record.With(key.Text ?? record.Key, value.Text ?? record.Value, record.Headers), output);
+        }
+    }
+
+    private void NamePlainValue(ConsumerRecord<byte[]?, byte[]?> record, bool isDecoded)
+    {
+        _hasDecoded |= isDecoded;
+        _firstPlain ??= isDecoded ? null : PlaceOf(record);
+        if (_hasDecoded && _firstPlain is not null)
+        {
+            _hasNamedPlain = true;
+            _error.WriteLine($"{_firstPlain} has no schema, unlike other records. A schema's deserializer cannot read it.");
+        }
+    }
+
+    private bool TryDecode(ConsumerRecord<byte[]?, byte[]?> record, bool isKey, ref ExportPart part)
     {
         if ((isKey ? record.Key : record.Value) is not { } bytes)
         {
-            return null;
+            return false;
         }
 
-        if (!FramedData.TryRead(bytes, record.Headers.LastOrDefault(header => header.Key == SchemaHeaders.Name(isKey)).Value, out FramedData framed))
+        if (!FramedData.TryRead(bytes, SchemaCodec.IdHeader(record.Headers, isKey), out FramedData framed))
         {
-            return isKey || !_requiresIds ? null : throw new FormatException("Its value has no schema id.");
+            return isKey || !_requiresIds ? false : throw new FormatException("Its value has no schema id.");
         }
 
+        if (!(_requiresIds || SchemaCodec.CanExist(framed.Id)) || Decode(record, framed, isKey) is not { } schema)
+        {
+            return false;
+        }
+
+        if (_idSeparator is not null)
+        {
+            Encoding.UTF8.GetBytes(_idSeparator + framed.Id, _json);
+        }
+
+        byte[] json = _json.WrittenSpan.ToArray();
+        part = _inner is JsonRecordFormatter
+            ? (ExportPart.Decoded(bytes, framed, schema, json) with { IsJson = true }).WithChecksum()
+            : new ExportPart(json);
+        return true;
+    }
+
+    /// <summary>Fills the buffer, and returns the schema. Null if the bytes only look as if they had one.</summary>
+    private ParsedSchema? Decode(ConsumerRecord<byte[]?, byte[]?> record, FramedData framed, bool isKey)
+    {
         SchemaId id = framed.Id;
-
-        // Ids begin with 1. Every small big-endian long would name the id 0.
-        if (!_requiresIds && id is { IsGuid: false, Id: <= 0 })
+        if (_registry() is not { } registry || (registry.IsDiscovered && _unknownIds.Contains(id)))
         {
             return null;
         }
 
-        _json.ResetWrittenCount();
         try
         {
-            var fetching = _registry.Client.GetAsync(id, record.Topic + (isKey ? "-key" : "-value"), _cancellation);
+            var fetching = registry.Client.GetAsync(id, record.Topic + (isKey ? "-key" : "-value"), _cancellation);
             RemoteSchema schema = fetching.IsCompletedSuccessfully ? fetching.Result : Blocking.Wait(fetching.AsTask);
-            using Utf8JsonWriter writer = new(_json, Options);
-            schema.Parsed.Decode(framed.Payload(), writer);
+            SchemaCodec.Decode(schema.Parsed, framed, _json);
+            return schema.Parsed;
         }
         catch (RegistryException e) when (e.IsNotFound && !_requiresIds)
         {
             // Any binary data can begin like a prefix.
-            if (!_hasWarned)
+            if (_unknownIds.Count < MaxUnknownIds)
             {
-                _hasWarned = true;
-                _error.WriteLine($"Offset {record.Offset} of {record.TopicPartition} seems to name the schema {id}, "
-                    + "which the registry lacks. Such records are printed as they are.");
+                _unknownIds.Add(id);
             }
 
+            Warn($"{PlaceOf(record)} seems to name the schema {id}, which the registry lacks.");
+            return null;
+        }
+        catch (InvalidPayloadException) when (registry.IsDiscovered)
+        {
+            Warn($"{PlaceOf(record)} seems to name the schema {id}, but does not fit it.");
             return null;
         }
         catch (RegistryException e) when (!e.IsAboutSchema)
@@ -115,12 +173,14 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter, IDisposable
             string advice = isKey ? " If keys have no schema, set key.deserializer." : "";
             throw new FormatException($"Its {(isKey ? "key" : "value")} cannot be decoded with the schema {id}: {e.Message.TrimEnd('.')}.{advice}", e);
         }
+    }
 
-        if (_idSeparator is not null)
+    private void Warn(string warning)
+    {
+        if (!_hasWarned)
         {
-            Encoding.UTF8.GetBytes(_idSeparator + id, _json);
+            _hasWarned = true;
+            _error.WriteLine($"{warning} Such records are printed as they are.");
         }
-
-        return _json.WrittenSpan.ToArray();
     }
 }

@@ -1,81 +1,42 @@
 using System.Buffers;
-using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.Unicode;
+using System.Text;
 using Barnabas.Client.Consuming;
+using Barnabas.Operations.Records;
 
 namespace Barnabas.Tools.Consuming;
 
-/// <summary>
-/// Writes each record as a JSON object on its own line. The deserializers in the properties turn bytes into text. Without one,
-/// bytes that are not UTF-8 are shown in hex, beside a member such as <c>valueBase64</c>, as in the console's download. Immutable.
-/// </summary>
+/// <summary>Writes each record as a line of an export. The deserializers in the properties turn bytes into text. Immutable.</summary>
 internal sealed class JsonRecordFormatter(IReadOnlyDictionary<string, string> properties) : IRecordFormatter
 {
-    private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     private readonly ValueText? _key = ValueText.Find(properties, "key.deserializer");
     private readonly ValueText? _value = ValueText.Find(properties, "value.deserializer");
     private readonly ValueText? _header = ValueText.Find(properties, "headers.deserializer");
 
-    public void Write(ConsumerRecord<byte[]?, byte[]?> record, ArrayBufferWriter<byte> output) => Write(record, output, isKeyJson: false, isValueJson: false);
+    /// <summary>Of the topic; null if it is unknown.</summary>
+    public int? PartitionCount { get; init; }
 
-    /// <summary>A key or value that was decoded to JSON is written as such, not as a string.</summary>
-    public void Write(ConsumerRecord<byte[]?, byte[]?> record, ArrayBufferWriter<byte> output, bool isKeyJson, bool isValueJson)
+    public void Write(ConsumerRecord<byte[]?, byte[]?> record, ArrayBufferWriter<byte> output) => Write(record, output, null, null);
+
+    /// <summary>Takes the key and the value if a schema has decoded them.</summary>
+    public void Write(ConsumerRecord<byte[]?, byte[]?> record, ArrayBufferWriter<byte> output, ExportPart? key, ExportPart? value)
     {
-        using (Utf8JsonWriter writer = new(output, Options))
+        var export = new ExportRecord(
+            key ?? PartOf(record.Key, _key),
+            value ?? PartOf(record.Value, _value),
+            record.Headers.Count == 0 ? [] : [.. record.Headers.Select(header => (header.Key, PartOf(header.Value, _header)))])
         {
-            writer.WriteStartObject();
-            writer.WriteString("topic", record.Topic);
-            writer.WriteNumber("partition", record.Partition);
-            writer.WriteNumber("offset", record.Offset);
-            writer.WriteNumber("timestamp", record.Timestamp);
-            if (record.DeliveryCount > 0)
-            {
-                writer.WriteNumber("deliveryCount", record.DeliveryCount);
-            }
+            Topic = record.Topic,
+            Partition = record.Partition,
+            Offset = record.Offset,
+            Timestamp = record.Timestamp,
+            DeliveryCount = record.DeliveryCount > 0 ? record.DeliveryCount : null,
+        };
 
-            writer.WriteStartArray("headers");
-            foreach (var header in record.Headers)
-            {
-                writer.WriteStartObject();
-                writer.WriteString("key", header.Key);
-                Write(writer, "value", _header, header.Value, isJson: false);
-                writer.WriteEndObject();
-            }
-
-            writer.WriteEndArray();
-            Write(writer, "key", _key, record.Key, isKeyJson);
-            Write(writer, "value", _value, record.Value, isValueJson);
-            writer.WriteEndObject();
-        }
-
+        // The topic may have grown since the start.
+        ExportWriter.Write(record.Partition < PartitionCount ? export.From(PartitionCount, record.Key) : export, output);
         output.Write("\n"u8);
     }
 
-    private static void Write(Utf8JsonWriter writer, string name, ValueText? text, byte[]? bytes, bool isJson)
-    {
-        writer.WritePropertyName(name);
-        if (isJson)
-        {
-            writer.WriteRawValue(bytes, skipInputValidation: true);
-        }
-        else if (bytes is null)
-        {
-            writer.WriteNullValue();
-        }
-        else if (text is not null)
-        {
-            writer.WriteStringValue(text.Of(bytes));
-        }
-        else if (Utf8.IsValid(bytes))
-        {
-            writer.WriteStringValue(bytes);
-        }
-        else
-        {
-            writer.WriteStringValue(Convert.ToHexStringLower(bytes));
-            writer.WriteBase64String($"{name}Base64", bytes);
-        }
-    }
+    private static ExportPart PartOf(byte[]? bytes, ValueText? text) =>
+        bytes is null || text is null ? ExportPart.Of(bytes) : new ExportPart(Encoding.UTF8.GetBytes(text.Of(bytes)));
 }

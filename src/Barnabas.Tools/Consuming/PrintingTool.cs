@@ -78,7 +78,10 @@ internal abstract class PrintingTool : Tool
         bool requiresIds = SchemaProperties.TypeOfClass(run.Get(Formatter), "MessageFormatter") is not null;
         bool usesSchemas = requiresIds || SchemaProperties.AreUsed(output.Properties);
         registry = Connection.RegistryFor(run.Parsed, output.Properties, registry);
-        using var decoding = usesSchemas ? new DecodingRecordFormatter(output.Formatter, output.Properties, requiresIds, registry, run) : null;
+        using var schemas = usesSchemas
+            ? new ToolRegistry(ToolRegistry.Connect(output.Properties, registry, Connection.PropertiesOf(run.Parsed), run.Context.Time))
+            : null;
+        var decoding = usesSchemas ? new DecodingRecordFormatter(output.Formatter, output.Properties, requiresIds, () => schemas, run) : null;
         int code = await loop(decoding ?? output.Formatter).ConfigureAwait(false);
         if (run.Has(SystestEvents))
         {

@@ -17,6 +17,9 @@ internal sealed class RangeReader(
     /// <summary>Other records are passed over.</summary>
     public required Predicate<ConsumerRecord<byte[]?, byte[]?>> IsWanted { get; init; }
 
+    /// <summary>How many more records may be passed on.</summary>
+    public long Room { get; set; } = long.MaxValue;
+
     /// <summary>Assigns the partitions, and moves to these offsets.</summary>
     public void Start(IReadOnlyDictionary<TopicPartition, long> starts)
     {
@@ -31,7 +34,7 @@ internal sealed class RangeReader(
     {
         long advancedAt = options.Time.GetTimestamp();
         long reached = -1;
-        while (true)
+        while (Room > 0)
         {
             var positions = consumer.Positions();
             var isDone = consumer.Assignment.ToLookup(id => positions.GetValueOrDefault(id)?.Offset >= ends.GetValueOrDefault(id));
@@ -77,7 +80,7 @@ internal sealed class RangeReader(
                 end = ends?.GetValueOrDefault(record.TopicPartition) ?? long.MaxValue;
             }
 
-            if (record.Offset >= end)
+            if (record.Offset >= end || wanted.Count >= Room)
             {
                 beyond.Add(record);
             }
@@ -96,6 +99,7 @@ internal sealed class RangeReader(
                 take(wanted);
             }
 
+            Room -= wanted.Count;
             untaken = beyond;
         }
         finally

@@ -21,7 +21,7 @@ internal sealed class GroupsTool : Tool
 
     internal override IEnumerable<Option> Options => [List, Consumer, Share, Streams, Type, Protocol, .. Connection.All];
 
-    internal override IEnumerable<Tool> Verbs => [new ListGroupsVerb(), new DescribeGroupVerb(), new SeekGroupVerb()];
+    internal override IEnumerable<Tool> Verbs => [new ListGroupsVerb(), new DescribeGroupVerb(), new SeekGroupVerb(), new DeleteGroupVerb()];
 
     private Connection Connection { get; } = new();
 

@@ -22,13 +22,19 @@ internal static partial class TimeArguments
         return ((local.Ticks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMillisecond) + Milliseconds(parts.Groups["fraction"]) - (OffsetMinutes(parts) * 60_000L);
     }
 
-    /// <summary>Reads now, a duration before now such as <c>2h</c> or <c>2h ago</c>, a date, or a date and a time.</summary>
+    /// <summary>Reads now, a duration before now such as <c>2h</c> or <c>2h ago</c>, a date, a date and a time, or a record's timestamp.</summary>
     /// <param name="flag">For the error.</param>
     /// <param name="text">The flag's value.</param>
     /// <param name="nowMs">The current time.</param>
     /// <param name="words">The other values that the flag takes.</param>
     public static long Past(string flag, string text, long nowMs, params string[] words)
     {
+        // Other lengths are more likely seconds, or a duration that lacks its unit.
+        if (text.Length is 12 or 13 && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long timestamp))
+        {
+            return timestamp <= nowMs ? timestamp : throw new UsageException($"{flag} is '{text}', which is in the future.");
+        }
+
         string duration = text.Replace("ago", "", StringComparison.Ordinal).Trim(' ', '-');
         if ((text == "now" ? 0 : Units.Milliseconds(duration.EndsWith('m') ? $"{duration}in" : duration)) is { } ago)
         {

@@ -95,7 +95,8 @@ internal sealed class ConsoleProducerTool : Tool
         if (schemaType is not null || SchemaProperties.AreUsed(lineProperties))
         {
             var registry = Connection.RegistryFor(run.Parsed, lineProperties, options.SchemaRegistry);
-            parser.Encoder = await LineEncoder.CreateAsync(run, topic, lineProperties, schemaType, registry).ConfigureAwait(false);
+            var cluster = Connection.PropertiesOf(run.Parsed);
+            parser.Encoder = await LineEncoder.CreateAsync(run, topic, lineProperties, schemaType, registry, cluster).ConfigureAwait(false);
         }
 
         await using var producer = new KafkaProducer<byte[]?, byte[]?>(options);

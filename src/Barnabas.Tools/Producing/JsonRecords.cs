@@ -2,7 +2,8 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
-using Barnabas.Client.Records;
+using Barnabas.Operations.Records;
+using Barnabas.Schemas.Wire;
 using Barnabas.Tools.CommandLine;
 
 namespace Barnabas.Tools.Producing;
@@ -12,23 +13,23 @@ internal static class JsonRecords
 {
     private const string NotUnicode = "it is not valid Unicode; save the file as UTF-8.";
 
+    private static readonly PartNames Key = new("key"), Value = new("value");
+
     private static readonly string[] HeaderMembers = ["key", "value", "valueBase64"];
 
     private static readonly string[] Members =
     [
         "key", "keyBase64", "value", "valueBase64", "headers", "timestamp", "partition",
         "topic", "offset", "deliveryCount", "transaction", "keyFormat", "valueFormat", "keySchema", "valueSchema",
+        "keyChecksum", "valueChecksum", "partitionCount", "keyHash",
     ];
 
-    /// <param name="json">The record.</param>
-    /// <param name="template">What the flags give to every record.</param>
-    /// <param name="keepsPartition">Whether the record's own partition counts.</param>
     /// <exception cref="FormatException">It is no record.</exception>
-    public static ProducerRecord<byte[]?, byte[]?> Read(JsonElement json, ProducerRecord<byte[]?, byte[]?> template, bool keepsPartition)
+    public static ExportRecord Read(JsonElement json)
     {
         try
         {
-            return Convert(json, template, keepsPartition);
+            return Convert(json);
         }
         catch (InvalidOperationException e)
         {
@@ -36,18 +37,19 @@ internal static class JsonRecords
         }
     }
 
-    private static ProducerRecord<byte[]?, byte[]?> Convert(JsonElement json, ProducerRecord<byte[]?, byte[]?> template, bool keepsPartition)
+    private static ExportRecord Convert(JsonElement json)
     {
         Check(json);
-        return template with
+        return new ExportRecord(PartOf(json, Key), PartOf(json, Value), [.. HeadersOf(Member(json, "headers"))])
         {
-            Partition = keepsPartition ? int.CreateSaturating(Number(json, "partition") ?? throw new FormatException("it has no partition.")) : template.Partition,
+            Topic = Member(json, "topic")?.ToString(),
+            Partition = Hint(json, "partition") is { } partition ? int.CreateSaturating(partition) : null,
+            PartitionCount = (int?)Hint(json, "partitionCount"),
+            KeyHash = (int?)Hint(json, "keyHash"),
+            Offset = Hint(json, "offset"),
 
             // Records from before Kafka 0.10 have -1.
             Timestamp = Number(json, "timestamp") is { } time and not -1 ? time : null,
-            Key = template.Key ?? Bytes(json, "key"),
-            Value = Bytes(json, "value"),
-            Headers = new Headers([.. HeadersOf(Member(json, "headers")), .. template.Headers ?? []]),
         };
     }
 
@@ -108,12 +110,50 @@ internal static class JsonRecords
         _ => throw new FormatException($"its {name} is not a whole number."),
     };
 
-    private static byte[]? Bytes(JsonElement json, string name) => Member(json, $"{name}Base64") switch
+    /// <summary>A number that a record can be sent without.</summary>
+    private static long? Hint(JsonElement json, string name) =>
+        Member(json, name) is { ValueKind: JsonValueKind.Number } ? Number(json, name) : null;
+
+    private static ExportPart PartOf(JsonElement json, PartNames names)
     {
-        null => json.TryGetProperty(name, out JsonElement member) ? Bytes(member) : null,
-        { ValueKind: JsonValueKind.String } exact when exact.TryGetBytesFromBase64(out byte[]? bytes) => bytes,
-        _ => throw new FormatException($"its {name}Base64 is not Base64."),
-    };
+        byte[]? bytes = Member(json, names.Base64) switch
+        {
+            null => null,
+            { ValueKind: JsonValueKind.String } exact when exact.TryGetBytesFromBase64(out byte[]? decoded) => decoded,
+            _ => throw new FormatException($"its {names.Base64} is not Base64."),
+        };
+        if (!json.TryGetProperty(names.Text, out JsonElement text) || (text.ValueKind == JsonValueKind.Null && bytes is null))
+        {
+            return new ExportPart(null, bytes);
+        }
+
+        string? format = Member(json, names.Format)?.ToString();
+        SchemaLabel? schema = format is "Hex" or "Text" ? null : LabelOf(Member(json, names.Schema), names.Schema);
+
+        // The console names the format, and puts decoded JSON inside a string.
+        bool isJson = text.ValueKind != JsonValueKind.String || (schema is not null && format is null);
+        return new ExportPart(isJson ? JsonMarshal.GetRawUtf8Value(text).ToArray() : Bytes(text), bytes)
+        {
+            IsJson = isJson,
+            Format = format,
+            Schema = schema,
+            Checksum = bytes is null ? null : Member(json, names.Checksum)?.ToString(),
+        };
+    }
+
+    /// <summary>Null if no schema has decoded the part.</summary>
+    private static SchemaLabel? LabelOf(JsonElement? member, string name)
+    {
+        if (member is not { } schema || Member(schema, "fault") is not null)
+        {
+            return null;
+        }
+
+        SchemaId id = Guid.TryParse(Member(schema, "guid")?.ToString(), out Guid guid)
+            ? new SchemaId(guid)
+            : new SchemaId(int.CreateSaturating(Number(schema, "id") ?? throw new FormatException($"its {name} has no id.")));
+        return new SchemaLabel(id, Member(schema, "message")?.ToString());
+    }
 
     private static byte[]? Bytes(JsonElement value) => value.ValueKind switch
     {
@@ -122,18 +162,26 @@ internal static class JsonRecords
         _ => JsonMarshal.GetRawUtf8Value(value).ToArray(),
     };
 
-    private static IEnumerable<Header> HeadersOf(JsonElement? headers) => headers switch
+    private static IEnumerable<(string, ExportPart)> HeadersOf(JsonElement? headers) => headers switch
     {
         null => [],
-        { ValueKind: JsonValueKind.Object } named => named.EnumerateObject().Select(static one => new Header(one.Name, Bytes(one.Value))),
+        { ValueKind: JsonValueKind.Object } named => named.EnumerateObject().Select(static one => (one.Name, new ExportPart(Bytes(one.Value)))),
         { ValueKind: JsonValueKind.Array } listed => listed.EnumerateArray().Select(HeaderOf),
         _ => throw new FormatException("its headers are not a list."),
     };
 
-    private static Header HeaderOf(JsonElement json)
+    private static (string, ExportPart) HeaderOf(JsonElement json)
     {
         string key = Member(json, "key")?.ToString() ?? throw new FormatException("one of its headers has no key.");
         CheckMembers(json, "a header", HeaderMembers, "it has a key and a value");
-        return new Header(key, Bytes(json, "value"));
+        return (key, PartOf(json, Value));
+    }
+
+    private sealed record PartNames(string Text, string Base64, string Format, string Schema, string Checksum)
+    {
+        public PartNames(string name)
+            : this(name, $"{name}Base64", $"{name}Format", $"{name}Schema", $"{name}Checksum")
+        {
+        }
     }
 }

@@ -3,8 +3,10 @@ using System.Text;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
+using Barnabas.Operations.Records;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
+using Barnabas.Tools.Schemas;
 using Barnabas.Tools.Topics;
 
 namespace Barnabas.Tools.Producing;
@@ -12,21 +14,29 @@ namespace Barnabas.Tools.Producing;
 /// <summary><c>barnabas produce</c>: sends the records of standard input. Kafka has no such tool.</summary>
 internal sealed class ProduceTool : Tool
 {
-    private const string Lines = "lines", Json = "json";
-
-    public ProduceTool() => Input.CompletionSources.Add(Lines, Json);
+    public ProduceTool()
+    {
+        Input.CompletionSources.Add(InputFormat.Lines, InputFormat.Json, InputFormat.Whole);
+        Connection = new Connection { HasDefaults = true, ReportsResult = true, Registry = Registry };
+    }
 
     internal override string Name => "produce";
 
-    internal override string Summary => "Sends each line of standard input as a record, and says where it went.";
+    internal override string Summary =>
+        "Sends each line of standard input as a record, and says where it went.\nIf the topic has a schema, write the records as JSON.";
 
-    internal override string[] Examples => ["orders -k alice -H source:web", "copy --input json < orders.json"];
+    internal override string[] Examples =>
+        ["orders -k alice -H source:web", "prices --key-separator : --null-marker NULL", "copy --input json < orders.json"];
 
-    internal override IEnumerable<Option> Options => [Key, Header, Partition, Input, KeepPartitions, .. Connection.All];
+    internal override IEnumerable<Option> Options =>
+    [
+        Key, KeySeparator, NullMarker, Header, Partition, Input, Registry, Raw,
+        KeepPartitions, ByKey, NewTimestamps, KeepTimestamps, PreferBase64, .. Connection.All,
+    ];
 
     internal override IEnumerable<Argument> Arguments => [Topic];
 
-    private Connection Connection { get; } = Connection.ForChanging();
+    private Connection Connection { get; }
 
     private Argument<string> Topic { get; } = Flags.Word("topic", "It has to exist.");
 
@@ -36,30 +46,72 @@ internal sealed class ProduceTool : Tool
 
     private Option<int?> Partition { get; } = Flags.Number("--partition", "n", "The partition of every record (default: by its key).").Or("-p");
 
-    private Option<string?> Input { get; } = Flags.Text("--input", "form", "lines (default), or json for the records of 'consume --output json'.");
+    private Option<string?> Input { get; } = Flags.Text("--input", "form", "lines (default), whole for one value, or json for the records of 'consume --output json'.");
 
     private Option<bool> KeepPartitions { get; } = Flags.Switch("--keep-partitions", "With --input json: sends each record to the partition that it names.");
 
+    private Option<bool> ByKey { get; } = Flags.Switch("--by-key", "With --input json: chooses each record's partition by its key.");
+
+    private Option<bool> NewTimestamps { get; } = Flags.Switch("--new-timestamps", "With --input json: gives the records the current time.");
+
+    private Option<bool> KeepTimestamps { get; } =
+        Flags.Switch("--keep-timestamps", "With --input json: also sends records that are older than the topic's retention.");
+
+    private Option<bool> PreferBase64 { get; } =
+        Flags.Switch("--prefer-base64", "With --input json: sends keyBase64 and valueBase64, even if key or value differs.");
+
+    private Option<string?> KeySeparator { get; } =
+        Flags.Text("--key-separator", "text", "Splits each line into key and value, where this text first occurs.");
+
+    private Option<string?> NullMarker { get; } =
+        Flags.Text("--null-marker", "text", "A key or value with this text is null. A null value is a tombstone.");
+
+    private Option<string?> Registry { get; } =
+        Flags.Text("--schema-registry", "url", "The registry with the topic's schemas (default: the cluster's).");
+
+    private Option<bool> Raw { get; } = Flags.Switch("--raw", "Sends text as it is, even if the topic has a schema.");
+
+    internal override string RightsOf(Invocation run) => $"Write on the topic {run.Get(Topic)}";
+
     internal override async Task<int> RunAsync(Invocation run)
     {
-        var template = TemplateOf(run);
-        int partitions;
-        await using (var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false))
+        InputFormat format = FormatOf(run);
+        var choices = new ImportOptions(run.Get(Topic))
         {
-            partitions = (await KnownTopic.PartitionsAsync(run, admin, template.Topic, template.Partition).ConfigureAwait(false)).Max(static id => id.Partition) + 1;
-        }
-
+            Partition = run.Get(Partition),
+            KeepsPartitions = Choice(run, KeepPartitions, ByKey),
+            KeepsTimestamps = Choice(run, KeepTimestamps, NewTimestamps),
+            IsRaw = run.Has(Raw),
+            PrefersBytes = run.Has(PreferBase64),
+        };
+        await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
+        var topic = await KnownTopic.DescribeAsync(run, admin, choices.Topic).ConfigureAwait(false);
+        _ = KnownTopic.PartitionsOf(topic, choices.Partition);
+        var settings = format.IsJson ? await KnownTopic.SettingsAsync(run, admin, topic.Name).ConfigureAwait(false) : null;
+        ProducerOptions options = await OptionsAsync(run).ConfigureAwait(false);
+        using ToolRegistry? registry = choices.IsRaw
+            ? null
+            : ToolRegistry.Named(run, Connection, options.SchemaRegistry)
+                ?? await LocalRegistry.FindUsedAsync(run, admin).ConfigureAwait(false);
+        choices = choices with { SchemaIdInHeader = options.SchemaRegistry.SchemaIdInHeader };
+        var import = new RecordImport(choices, registry?.Client, run.Cancellation)
+        {
+            PartitionCount = topic.Partitions.Length,
+            Settings = settings is { IsSuccess: true } ? settings.Value : null,
+            Time = run.Context.Time,
+            OnWarning = run.Context.Error.WriteLine,
+        };
         if (run.Context.IsInputTerminal)
         {
             run.Context.Error.WriteLine($"Type a record on each line; {(OperatingSystem.IsWindows() ? "Ctrl-Z and Enter" : "Ctrl-D")} ends.");
         }
 
-        var sent = new SentRecords(template.Topic);
-        await using (var producer = new KafkaProducer<byte[]?, byte[]?>(await OptionsAsync(run).ConfigureAwait(false)))
+        var sent = new SentRecords(topic.Name);
+        await using (var producer = new KafkaProducer<byte[]?, byte[]?>(options))
         {
             try
             {
-                await Task.Run(() => SendAll(run, producer, template, partitions, sent), run.Cancellation).WaitAsync(run.Cancellation).ConfigureAwait(false);
+                await Task.Run(() => SendAll(run, producer, format, import, sent), run.Cancellation).WaitAsync(run.Cancellation).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (run.Cancellation.IsCancellationRequested)
             {
@@ -71,27 +123,56 @@ internal sealed class ProduceTool : Tool
         return 0;
     }
 
-    private ProducerRecord<byte[]?, byte[]?> TemplateOf(Invocation run)
+    /// <summary>Null if neither flag is given.</summary>
+    private static bool? Choice(Invocation run, Option yes, Option no)
     {
-        switch (run.Get(Input) ?? Lines)
+        if (run.Has(yes))
         {
-            case Lines:
-                run.Refuse($"{Input.Name} {Lines}", KeepPartitions);
-                break;
-            case not Json and var other:
-                throw new UsageException($"{Input.Name} is '{other}'; it is {Lines} or {Json}.");
+            run.Refuse(yes.Name, no);
+            return true;
         }
 
+        return run.Has(no) ? false : null;
+    }
+
+    private InputFormat FormatOf(Invocation run)
+    {
+        string form = run.Get(Input) ?? InputFormat.Lines;
+        Option[] meaningless = form switch
+        {
+            InputFormat.Lines or InputFormat.Whole => [KeepPartitions, ByKey, NewTimestamps, KeepTimestamps, PreferBase64],
+            InputFormat.Json => [KeySeparator, NullMarker],
+            _ => throw new UsageException($"{Input.Name} is '{form}'; it is lines, whole or json."),
+        };
+        run.Refuse($"{Input.Name} {form}", meaningless);
         if (run.Has(Partition))
         {
-            run.Refuse(Partition.Name, KeepPartitions);
+            run.Refuse(Partition.Name, KeepPartitions, ByKey);
+        }
+
+        if (run.Has(Key))
+        {
+            run.Refuse(Key.Name, KeySeparator);
+        }
+
+        if (run.Get(KeySeparator) is "")
+        {
+            throw new UsageException($"{KeySeparator.Name} is empty.");
         }
 
         var headers = run.All(Header).Select(text => text.Split(':', 2) is [[_, ..] name, var value]
             ? new Header(name, Encoding.UTF8.GetBytes(value))
             : throw new UsageException($"{Header.Name} needs a colon after the name, as in source:web."));
-        byte[]? key = run.Get(Key) is { } given ? Encoding.UTF8.GetBytes(given) : null;
-        return new ProducerRecord<byte[]?, byte[]?>(run.Get(Topic), run.Get(Partition), null, key, null, run.Has(Header) ? new Headers(headers) : null);
+        return new InputFormat(form, run.Context.Error)
+        {
+            Key = BytesOf(Key),
+            Headers = run.Has(Header) ? new Headers(headers) : null,
+            KeySeparator = BytesOf(KeySeparator),
+            NullMarker = BytesOf(NullMarker),
+            KeepsBlankEnd = run.Has(Raw),
+        };
+
+        byte[]? BytesOf(Option<string?> flag) => run.Get(flag) is { } text ? Encoding.UTF8.GetBytes(text) : null;
     }
 
     private Task<ProducerOptions> OptionsAsync(Invocation run)
@@ -108,21 +189,15 @@ internal sealed class ProduceTool : Tool
         return Connection.ProducerOptionsAsync(properties, run.Parsed, run.Context, run.Cancellation);
     }
 
-    private void SendAll(Invocation run, KafkaProducer<byte[]?, byte[]?> producer, ProducerRecord<byte[]?, byte[]?> template, int partitions, SentRecords sent)
+    private static void SendAll(
+        Invocation run, KafkaProducer<byte[]?, byte[]?> producer, InputFormat format, RecordImport import, SentRecords sent)
     {
-        bool isJson = run.Get(Input) == Json;
-        bool keepsPartitions = run.Has(KeepPartitions);
         RecordInput? input = null;
         try
         {
-            input = RecordInput.Open(run.Context.Input);
-            while (!sent.HasFailed && (isJson ? NextJson(input) : NextLine(input)) is { } record && !run.Cancellation.IsCancellationRequested)
+            input = format.Open(run.Context.Input);
+            while (!sent.HasFailed && format.Next(input, import) is { } record && !run.Cancellation.IsCancellationRequested)
             {
-                if (record.Partition >= partitions)
-                {
-                    throw new FormatException($"{record.Topic} has no partition {record.Partition}.");
-                }
-
                 long line = input.Line;
                 producer.Send(record, (place, failure) => sent.OnDelivery(line, place, failure));
             }
@@ -130,14 +205,6 @@ internal sealed class ProduceTool : Tool
         catch (Exception e) when (e is FormatException or KafkaException or IOException)
         {
             sent.OnFailure(input?.Line ?? 1, e);
-        }
-
-        ProducerRecord<byte[]?, byte[]?>? NextLine(RecordInput from) => from.ReadLine() is { } value ? template with { Value = value } : null;
-
-        ProducerRecord<byte[]?, byte[]?>? NextJson(RecordInput from)
-        {
-            using var json = from.ReadJson();
-            return json is null ? null : JsonRecords.Read(json.RootElement, template, keepsPartitions);
         }
     }
 }

@@ -59,6 +59,30 @@ internal sealed class RecordInput(Stream stream)
         };
     }
 
+    /// <summary>Waits until there is more input, or until the input has ended.</summary>
+    public bool IsAtEnd()
+    {
+        if (Unread.IsEmpty && !_hasEnded)
+        {
+            Fill();
+        }
+
+        return Unread.IsEmpty;
+    }
+
+    /// <summary>The whole input; null from the second call on.</summary>
+    /// <exception cref="FormatException">The input is too long.</exception>
+    public byte[]? ReadAll()
+    {
+        Line++;
+        while (!_hasEnded)
+        {
+            Fill();
+        }
+
+        return Line == 1 ? Unread.ToArray() : null;
+    }
+
     /// <summary>The next value, which may span lines or be in an array. Null at the end.</summary>
     /// <exception cref="FormatException">It is not JSON.</exception>
     public JsonDocument? ReadJson()

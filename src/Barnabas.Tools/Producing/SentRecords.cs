@@ -12,6 +12,7 @@ internal sealed class SentRecords(string topic)
     private readonly Dictionary<int, (long Count, long LastOffset)> _partitions = [];
     private long _lastSentLine;
     private long _failedLine = long.MaxValue;
+    private Exception? _cause;
     private volatile string? _error;
 
     public bool HasFailed => _error is not null;
@@ -38,6 +39,7 @@ internal sealed class SentRecords(string topic)
             if (line < _failedLine)
             {
                 _failedLine = line;
+                _cause = failure;
                 _error = $"Line {line} {(failure is KafkaTimeoutException ? "was not acknowledged" : "cannot be sent")}: {failure.Message}";
             }
         }
@@ -47,10 +49,12 @@ internal sealed class SentRecords(string topic)
     /// <exception cref="ToolException">A line has failed.</exception>
     public void Report(Invocation run)
     {
-        string sent = $"Sent {Counted.Of(_partitions.Values.Sum(static one => one.Count), "record")} to {topic}";
+        long total = _partitions.Values.Sum(static one => one.Count);
+        string sent = $"Sent {Counted.Of(total, "record")} to {topic}";
         if (_error is { } error)
         {
-            throw new ToolException([error, _lastSentLine > _failedLine ? $"{sent}, some of them from later lines, up to {_lastSentLine}." : $"{sent} before it."]);
+            string which = _lastSentLine > _failedLine ? $", some of them from later lines, up to {_lastSentLine}" : " before it";
+            throw new ToolException([error, $"{sent} on {run.Connection!.NameOf(run.Parsed)}{which}."], _cause);
         }
 
         var listing = new Listing("Sent", "Topic", "Partition", "Records", "Last Offset");
@@ -71,5 +75,6 @@ internal sealed class SentRecords(string topic)
             [] => $"{sent}.",
             var several => $"{sent}, in {several.Length} partitions.",
         });
+        run.Report(topic, $"has {Counted.Of(total, "new record")}");
     }
 }

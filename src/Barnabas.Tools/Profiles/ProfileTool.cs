@@ -18,7 +18,8 @@ internal sealed class ProfileTool : Tool
 
     internal override IEnumerable<Option> Options => [];
 
-    internal override IEnumerable<Tool> Verbs => [new AddProfileVerb(), new UseProfileVerb(), new ListProfilesVerb(), new RemoveProfileVerb()];
+    internal override IEnumerable<Tool> Verbs =>
+        [new AddProfileVerb(), new UseProfileVerb(), new UnsetProfileVerb(), new ListProfilesVerb(), new RemoveProfileVerb()];
 
     internal override Task<int> RunAsync(Invocation run) => throw NoVerb();
 }

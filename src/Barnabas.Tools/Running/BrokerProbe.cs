@@ -48,7 +48,7 @@ internal static class BrokerProbe
         if (await ReasonOfSilenceAsync(BootstrapAddresses.Parse(servers), hasTls, time, cancellation).ConfigureAwait(false) is { } reason)
         {
             throw new ToolException(
-                $"No broker answers at {servers} ({reason}): start one, for example with bin/kafka-server-start.sh config/server.properties, or name another one with --bootstrap-server.");
+                $"No broker answers at {servers} ({reason}): start one with 'barnabas server start', or name another one with --bootstrap-server.");
         }
     }
 

@@ -5,7 +5,7 @@ using Barnabas.Tools.Presenting;
 
 namespace Barnabas.Tools.Running;
 
-/// <summary>One run of a tool, with its command line and environment. Immutable.</summary>
+/// <summary>One run of a tool, with its command line and environment.</summary>
 internal sealed class Invocation
 {
     public Invocation(ParseResult parsed, ToolContext context, Option<string?> output, CancellationToken cancellation)
@@ -23,6 +23,9 @@ internal sealed class Invocation
     public CancellationToken Cancellation { get; }
 
     public Presenter Results { get; }
+
+    /// <summary>The connection of the latest admin client; null before the first.</summary>
+    public Connection? Connection { get; private set; }
 
     public TextWriter Out => Context.Out;
 
@@ -67,7 +70,15 @@ internal sealed class Invocation
         }
     }
 
-    public Task<AdminClient> OpenAdminAsync(Connection connection, bool isNodeFile = false) => connection.OpenAdminAsync(Parsed, Context, Cancellation, isNodeFile);
+    public Task<AdminClient> OpenAdminAsync(Connection connection, bool isNodeFile = false)
+    {
+        Connection = connection;
+        return connection.OpenAdminAsync(Parsed, Context, Cancellation, isNodeFile);
+    }
+
+    /// <summary>Says on standard error what holds after a change, and where: "orders on production keeps 7 days."</summary>
+    public void Report(string subject, string result) =>
+        Context.Error.WriteLine($"{subject} on {Connection!.NameOf(Parsed)} {result}.");
 
     private static UsageException Missing(Option option) => new($"{option.Name} is missing{(option.Description is { } what ? $": {char.ToLowerInvariant(what[0])}{what[1..].TrimEnd('.')}." : ".")}");
 

@@ -38,6 +38,9 @@ public abstract class Tool
     /// <exception cref="Client.Errors.KafkaException">The cluster refuses the request.</exception>
     internal abstract Task<int> RunAsync(Invocation run);
 
+    /// <summary>The ACLs that the command needs, such as "Write on the topic orders", for the error if they are missing.</summary>
+    internal virtual string? RightsOf(Invocation run) => null;
+
     internal Command ToCommand(ToolContext context, string path = "barnabas")
     {
         string called = $"{path} {Name}";
@@ -117,6 +120,18 @@ public abstract class Tool
             throw new UsageException($"{early.Option.Name} cannot come before {Name}: write the flags after it.");
         }
 
-        return RunAsync(new Invocation(parsed, context, flags.Output, cancellation));
+        return RunExplainingAsync(new Invocation(parsed, context, flags.Output, cancellation));
+    }
+
+    private async Task<int> RunExplainingAsync(Invocation run)
+    {
+        try
+        {
+            return await RunAsync(run).ConfigureAwait(false);
+        }
+        catch (Exception e) when (AccessFailure.Explain(this, run, e) is { } explained)
+        {
+            throw explained;
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Barnabas.Client.Errors;
 using Barnabas.Operations;
@@ -42,6 +43,12 @@ internal static class ToolRunner
         try
         {
             var help = new PrintableWriter(context.Screen) { KeepsLineBreaks = true };
+            if (parsed is { Action: HelpAction, CommandResult.Command: { Subcommands.Count: > 0 } and not RootCommand })
+            {
+                help.Write(HelpWithVerbsFirst(parsed));
+                return 0;
+            }
+
             return await parsed.InvokeAsync(
                 new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null, Output = help, Error = context.Error },
                 cancellation).ConfigureAwait(false);
@@ -60,6 +67,16 @@ internal static class ToolRunner
             context.Error.WriteLines((e as OperationException)?.Lines ?? [e.Message]);
             return Failure;
         }
+    }
+
+    /// <summary>The library lists commands last, where Kafka's many flags would hide them.</summary>
+    private static string HelpWithVerbsFirst(ParseResult parsed)
+    {
+        using var text = new StringWriter { NewLine = "\n" };
+        parsed.Invoke(new InvocationConfiguration { Output = text });
+        return text.ToString().Split(["\nOptions:\n", "\nCommands:\n"], StringSplitOptions.None) is [var head, var flags, var verbs]
+            ? $"{head}\nCommands:\n{verbs.TrimEnd()}\n\nOptions:\n{flags}"
+            : text.ToString();
     }
 
     private static void PrintError(ToolContext context, string called, string sentence)

@@ -1,9 +1,8 @@
-using System.Buffers;
 using System.Globalization;
-using System.Text.Json;
 using Barnabas.Client.Configuration;
 using Barnabas.Client.Records;
 using Barnabas.Client.Serialization;
+using Barnabas.Operations.Records;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
 using Barnabas.Schemas.Wire;
@@ -29,10 +28,12 @@ internal sealed class LineEncoder
     /// <param name="properties">Those of the reader.</param>
     /// <param name="type">The schema type that the reader's class implies.</param>
     /// <param name="fallback">What the producer's properties say.</param>
+    /// <param name="cluster">The connection's properties.</param>
     public static async Task<LineEncoder?> CreateAsync(
-        Invocation run, string topic, IReadOnlyDictionary<string, string> properties, string? type, SchemaRegistryOptions fallback)
+        Invocation run, string topic, IReadOnlyDictionary<string, string> properties, string? type, SchemaRegistryOptions fallback,
+        IReadOnlyDictionary<string, string> cluster)
     {
-        using ToolRegistry registry = new(properties, fallback, run.Context.Time);
+        using var registry = new ToolRegistry(ToolRegistry.Connect(properties, fallback, cluster, run.Context.Time));
         Finder finder = new(registry.Client, topic, properties, SchemaRegistryBindings.ReadWriting(fallback, properties), type, run.Cancellation);
         return await ToolRegistry.ReportingAsync(async () =>
         {
@@ -63,34 +64,18 @@ internal sealed class LineEncoder
 
     private sealed record Part(bool IsKey, ParsedSchema Schema, string? MessageName, SchemaId Id)
     {
+        private readonly SchemaCodec _codec = new(Schema, Id, MessageName) { UsesHeader = Id.IsGuid, AllowsDuplicates = true };
+
         public byte[]? Encode(byte[]? json, Headers headers, int line)
         {
-            if (json is null)
-            {
-                return null;
-            }
-
-            ArrayBufferWriter<byte> payload = new();
             try
             {
-                using var document = JsonDocument.Parse(json);
-                Schema.Encode(document.RootElement, MessageName, payload);
+                return json is null ? null : _codec.Encode(json, headers, IsKey);
             }
-            catch (Exception e) when (e is JsonException or InvalidPayloadException)
+            catch (FormatException e)
             {
-                string error = e is JsonException ? "is not JSON" : "does not fit its schema";
-                throw new ToolException($"The {(IsKey ? "key" : "value")} on line number {line} {error}: {e.Message.Split(" LineNumber:")[0]}", e);
+                throw new ToolException($"The {(IsKey ? "key" : "value")} on line number {line} {e.Message}", e);
             }
-
-            headers.Remove(SchemaHeaders.Name(IsKey));
-            if (!Id.IsGuid)
-            {
-                return [.. Id.ToArray(), .. payload.WrittenSpan];
-            }
-
-            int indexes = Schema.Type == SchemaType.Protobuf && MessageIndexes.TryMeasure(payload.WrittenSpan, out int length) ? length : 0;
-            headers.Add(SchemaHeaders.Name(IsKey), [.. Id.ToArray(), .. payload.WrittenSpan[..indexes]]);
-            return payload.WrittenSpan[indexes..].ToArray();
         }
     }
 

@@ -19,8 +19,7 @@ internal abstract class SchemasSubtool(SchemasTool parent) : Tool
             throw new UsageException("--subject is empty.");
         }
 
-        using ToolRegistry registry = parent.Open(run);
-        return await ToolRegistry.ReportingAsync(() => RunAsync(run, registry.Client)).ConfigureAwait(false);
+        return await parent.RunAsync(run, registry => RunAsync(run, registry)).ConfigureAwait(false);
     }
 
     /// <summary>The number that a flag gives; the latest version if it is missing.</summary>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Barnabas.Schemas.Remote;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
@@ -13,12 +14,12 @@ internal sealed class SchemasTool : Tool
 
     internal override string[] Examples =>
     [
-        "--url http://localhost:9080 list",
-        "--url http://localhost:9080 register --subject orders-value --file order.avsc",
+        "list",
+        "register --subject orders-value --file order.avsc",
         "--url http://localhost:9080 get --subject orders-value",
     ];
 
-    internal override IEnumerable<Option> Options => [Url, CommandConfig, CommandProperties];
+    internal override IEnumerable<Option> Options => [Url, .. Connection.All, CommandProperties];
 
     internal override IEnumerable<Tool> Subtools =>
     [
@@ -26,7 +27,16 @@ internal sealed class SchemasTool : Tool
         new DeleteSubjectTool(this), SubjectSettingTool.Level(this), SubjectSettingTool.Mode(this),
     ];
 
-    private Option<string?> Url { get; } = Flags.Text("--url", "url", "The schema registry, or several URLs separated by commas.");
+    private Connection Connection => field ??= new Connection
+    {
+        HasDefaults = true,
+        ReportsResult = true,
+        CommandConfig = CommandConfig,
+        Registry = Url,
+        OnlyReads = parsed => !IsChange(parsed) || (parsed.Has(Url) && !parsed.Has(Connection.Profile)),
+    };
+
+    private Option<string?> Url { get; } = Flags.Text("--url", "url", "The schema registry, or several URLs separated by commas (default: the cluster's).");
 
     private Option<string?> CommandConfig { get; } =
         Flags.Text("--command-config", "file", "A file with schema.registry.url, basic.auth.user.info and similar properties.");
@@ -36,19 +46,55 @@ internal sealed class SchemasTool : Tool
     internal override Task<int> RunAsync(Invocation run) =>
         throw new UsageException($"Specify a command: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");
 
-    internal ToolRegistry Open(Invocation run)
+    internal async Task<int> RunAsync(Invocation run, Func<RegistryClient, Task<int>> command)
     {
-        var properties = run.Get(CommandConfig) is { } file ? PropertiesText.Load(CommandConfig.Name, file) : new(StringComparer.Ordinal);
+        var own = run.Get(CommandConfig) is { } file ? PropertiesText.Load(CommandConfig.Name, file) : [];
+        Override(own, run);
+        bool namesUrl = own.ContainsKey(ToolRegistry.UrlKey);
+
+        // The current profile serves a URL that is given directly only if that is the profile's own registry.
+        bool usesConnection = run.Has(Connection.Profile) || !namesUrl
+            || (run.Has(Url) && !run.Has(CommandConfig) && Connection.PropertiesOf(run.Parsed).ContainsKey(ToolRegistry.UrlKey));
+        var properties = usesConnection ? Connection.PropertiesOf(run.Parsed) : own;
+        if (Connection.IsOtherRegistry(own.GetValueOrDefault(ToolRegistry.UrlKey), properties))
+        {
+            properties = own;
+        }
+
+        Override(properties, run);
+        using ToolRegistry registry = properties.ContainsKey(ToolRegistry.UrlKey)
+            ? new ToolRegistry(ToolRegistry.Connect(properties, null, properties, run.Context.Time))
+            : await DiscoverAsync(run).ConfigureAwait(false);
+        if (IsChange(run.Parsed))
+        {
+            string place = namesUrl ? $"at {registry.Address}" : $"of {Connection.NameOf(run.Parsed)}";
+            run.Context.Error.WriteLine($"Using the schema registry {place}.");
+        }
+
+        return await ToolRegistry.ReportingAsync(() => command(registry.Client)).ConfigureAwait(false);
+    }
+
+    private static bool IsChange(ParseResult parsed) => parsed.CommandResult.Command.Name is "register" or "delete"
+        || parsed.CommandResult.Command.Options.Any(flag => flag.Name is "--set" or "--reset" && parsed.Has(flag));
+
+    private void Override(Dictionary<string, string> properties, Invocation run)
+    {
         foreach (var (key, value) in KeyValuePairs.Parse(CommandProperties.Name, run.All(CommandProperties)))
         {
             properties[key] = value;
         }
 
-        if (run.Has(Url) || !properties.ContainsKey(ToolRegistry.UrlKey))
+        if (run.Get(Url) is { } url)
         {
-            properties[ToolRegistry.UrlKey] = run.Require(Url);
+            properties[ToolRegistry.UrlKey] = url;
         }
+    }
 
-        return new(properties, null, run.Context.Time);
+    private async Task<ToolRegistry> DiscoverAsync(Invocation run)
+    {
+        await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
+        return await LocalRegistry.FindAsync(run, admin).ConfigureAwait(false) ?? throw new UsageException(
+            $"The schema registry of {Connection.NameOf(run.Parsed)} is unknown: add {Url.Name}, "
+            + $"or save {ToolRegistry.UrlKey} in the profile.");
     }
 }

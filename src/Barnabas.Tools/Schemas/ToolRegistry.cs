@@ -16,29 +16,72 @@ internal sealed class ToolRegistry : IDisposable
 
     private readonly HttpRegistry _http;
 
+    public ToolRegistry(HttpRegistry http)
+    {
+        _http = http;
+        Client = new RegistryClient(http.CallAsync);
+    }
+
+    public RegistryClient Client { get; }
+
+    public string Address => _http.Address;
+
+    /// <summary>Whether <see cref="LocalRegistry"/> has found the registry, and the user has not named it.</summary>
+    public bool IsDiscovered { get; init; }
+
+    /// <summary>The registry that the connection's flag or properties name; null if they name none.</summary>
+    public static ToolRegistry? Named(Invocation run, Connection connection, SchemaRegistryOptions ofClient)
+    {
+        var properties = connection.PropertiesOf(run.Parsed);
+        if ((run.Get(connection.Registry!) ?? properties.GetValueOrDefault(UrlKey)) is not { } url)
+        {
+            return null;
+        }
+
+        // Another registry does not get the credentials of the saved one.
+        var credentials = Connection.IsOtherRegistry(url, properties) ? null : ofClient;
+        var own = credentials is null ? [] : new Dictionary<string, string>(properties);
+        own[UrlKey] = url;
+        return new ToolRegistry(Connect(own, credentials, properties, run.Context.Time));
+    }
+
     /// <param name="properties">Those of the tool, its reader or its formatter.</param>
     /// <param name="fallback">What the properties of the producer or the consumer say.</param>
+    /// <param name="cluster">The connection's properties, for the brokers' login and certificate authority.</param>
     /// <param name="time">For timeouts.</param>
     /// <exception cref="UsageException">The URL is missing, or a property is invalid.</exception>
-    public ToolRegistry(IReadOnlyDictionary<string, string> properties, SchemaRegistryOptions? fallback, TimeProvider time)
+    public static HttpRegistry Connect(
+        IReadOnlyDictionary<string, string> properties,
+        SchemaRegistryOptions? fallback,
+        IReadOnlyDictionary<string, string> cluster,
+        TimeProvider time)
     {
+        var providers = new ConfigProviders(properties.GetValueOrDefault);
         try
         {
-            ConfigProviders providers = new(key => properties.GetValueOrDefault(key));
-            string? Own(string key) => properties.GetValueOrDefault(key) is { } value ? providers.Resolve(key, value).Trim() : null;
-            string? Short(string key) =>
-                Array.Find(SchemaRegistryKeys.ShortNames, name => SchemaRegistryKeys.Prefix + name == key) is { } name ? Own(name) : null;
-            _http = new(RegistrySettings.From(key => Own(key) ?? Short(key) ?? SchemaRegistryBindings.ConnectionSetting(fallback ?? new(), key)), time);
+            var settings = RegistrySettings.From(key => Own(key) ?? Short(key) ?? OfClient(key) ?? Inherited(key));
+            settings.Tls ??= ClusterTrust.Of(cluster);
+            return new HttpRegistry(settings, time);
         }
         catch (Exception e) when (e is FormatException or SettingException)
         {
             throw new UsageException(e.Message);
         }
 
-        Client = new(_http.CallAsync);
-    }
+        string? Own(string key) => properties.GetValueOrDefault(key) is { } value ? providers.Resolve(key, value).Trim() : null;
 
-    public RegistryClient Client { get; }
+        string? Short(string key) =>
+            Array.Find(SchemaRegistryKeys.ShortNames, name => SchemaRegistryKeys.Prefix + name == key) is { } name ? Own(name) : null;
+
+        string? OfClient(string key) => fallback is null ? null : SchemaRegistryBindings.ConnectionSetting(fallback, key);
+
+        string? Inherited(string key) =>
+            key == "basic.auth.user.info" && cluster.Any(ClusterLogin.IsInherited)
+            && !Connection.IsOtherRegistry(properties.GetValueOrDefault(UrlKey), cluster)
+            && ClusterLogin.Find(cluster, "username") is { } user
+                ? $"{user}:{ClusterLogin.Find(cluster, "password")}"
+                : null;
+    }
 
     /// <summary>Runs calls to a registry, and turns their failures into a tool's.</summary>
     public static async Task<T> ReportingAsync<T>(Func<Task<T>> calls)

@@ -1,5 +1,6 @@
 using Barnabas.Client;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Operations.Topics;
@@ -29,12 +30,35 @@ internal static class KnownTopic
     }
 
     /// <summary>All of its partitions, or only one.</summary>
-    public static async Task<TopicPartition[]> PartitionsAsync(Invocation run, IAdminClient admin, string name, int? only = null)
+    public static async Task<TopicPartition[]> PartitionsAsync(Invocation run, IAdminClient admin, string name, int? only = null) =>
+        PartitionsOf(await DescribeAsync(run, admin, name).ConfigureAwait(false), only);
+
+    /// <inheritdoc cref="PartitionsAsync"/>
+    public static TopicPartition[] PartitionsOf(TopicDescription topic, int? only)
     {
-        int count = (await DescribeAsync(run, admin, name).ConfigureAwait(false)).Partitions.Length;
+        string name = topic.Name;
+        int count = topic.Partitions.Length;
         return only < 0 || only >= count
             ? throw new ToolException($"{name} has no partition {only}: its partitions are 0 to {count - 1}.")
             : [.. Enumerable.Range(only ?? 0, only is null ? count : 1).Select(index => new TopicPartition(name, index))];
+    }
+
+    public static async Task<Outcome<ConfigDescription>> SettingsAsync(Invocation run, IAdminClient admin, string name)
+    {
+        var topic = ConfigResource.Topic(name);
+        return (await admin.DescribeConfigsAsync([topic], null, run.Cancellation).ConfigureAwait(false))[topic];
+    }
+
+    /// <summary>Says what the cluster would lose with this topic's records. Returns whether it depends on them.</summary>
+    public static bool WarnIfInternal(Invocation run, string name)
+    {
+        string? warning = InternalTopic.WarningFor(name);
+        if (warning is not null)
+        {
+            run.Context.Error.WriteLine(warning);
+        }
+
+        return warning is not null;
     }
 
     /// <summary>Such as "12 records", for a question before they are deleted.</summary>

@@ -25,7 +25,7 @@ public sealed class EverydayScreenTests(ShopInBrowser shop)
     {
         var tab = await shop.OpenAsync("topic?topic=shop.orders&filter=.customer.country%3DDE");
         var rows = JsonNode.Parse(await tab.DownloadAsync("Download JSON"))!.AsArray();
-        Assert.Equal(Enumerable.Range(0, 150).Select(static n => $"order-{596 - (4 * n)}"), rows.Select(static row => (string)row!["key"]!));
+        Assert.Equal(Enumerable.Range(0, 150).Select(static n => $"order-{4 * n}"), rows.Select(static row => (string)row!["key"]!));
         Assert.Equal(151, (await tab.DownloadAsync("Download CSV")).AsSpan().Count('\n'));
     }
 

@@ -137,9 +137,9 @@ public sealed class RecordContentScreenTests(ShopInBrowser shop)
         await SearchAsync(tab, ".state=PAID AND NOT .city=Köln");
         await tab.SeeAsync("2 records");
         var rows = JsonNode.Parse(await tab.DownloadAsync("Download JSON"))!.AsArray();
-        Assert.Equal(["Bonn", "Lyon"], rows.Select(row => (string?)JsonNode.Parse((string)row!["value"]!)!["city"]));
+        Assert.Equal(["Lyon", "Bonn"], rows.Select(row => (string?)JsonNode.Parse((string)row!["value"]!)!["city"]));
         Assert.Equal("sales-value", (string?)rows[0]!["valueSchema"]!["subject"]);
-        Assert.Equal(0, Convert.FromBase64String((string)rows[0]!["valueBase64"]!)[0]);
+        Assert.Equal(id, (int)rows[0]!["valueSchema"]!["id"]!);
     }
 
     [Fact]

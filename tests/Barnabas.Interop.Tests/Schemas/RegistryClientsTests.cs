@@ -29,10 +29,10 @@ public sealed class RegistryClientsTests : IAsyncLifetime
 
     private static readonly string[] Topics =
     [
-        .. from writer in new[] { "ours", "dotnet", "js", "kafkajs" }
+        .. from writer in new[] { "ours", "dotnet", "js", "kafkajs", "produce" }
            from format in new[] { "avro", "json", "protobuf" }
            from variant in new[] { "", ".header", ".nested" }
-           where (writer, format, variant) is not (("dotnet", "protobuf", _) or ("kafkajs", _, not "") or (_, not "protobuf", ".nested"))
+           where (writer, format, variant) is not (("dotnet", "protobuf", _) or ("kafkajs" or "produce", _, not "") or (_, not "protobuf", ".nested"))
            select $"{writer}.{format}{variant}",
     ];
 
@@ -48,7 +48,13 @@ public sealed class RegistryClientsTests : IAsyncLifetime
         await Task.WhenAll(Topics.Select(topic => _kafka.CreateTopicAsync(topic)));
         foreach (string topic in Topics)
         {
-            await (topic.Split('.')[0] switch { "ours" => WriteOursAsync(topic), "dotnet" => WriteTheirsAsync(topic), _ => Task.CompletedTask });
+            await (topic.Split('.')[0] switch
+            {
+                "ours" => WriteOursAsync(topic),
+                "dotnet" => WriteTheirsAsync(topic),
+                "produce" => WriteLineAsync(topic),
+                _ => Task.CompletedTask,
+            });
         }
 
         string[] printed = (await NodeScript.RunAsync("registry-clients.js", [], NodeInput())).Succeeded().Lines;
@@ -113,6 +119,19 @@ public sealed class RegistryClientsTests : IAsyncLifetime
     });
 
     private CachedSchemaRegistryClient NewClient() => new(new SchemaRegistryConfig { Url = _kafka.SchemaRegistryUrl });
+
+    /// <summary>Runs <c>barnabas produce</c>, with the schema that our serializer has registered.</summary>
+    private async Task WriteLineAsync(string topic)
+    {
+        string format = topic.Split('.')[1];
+        using CachedSchemaRegistryClient client = NewClient();
+        await client.RegisterSchemaAsync($"{topic}-value", (await client.GetLatestSchemaAsync($"ours.{format}-value")).Schema);
+        string line = JsonSerializer.Serialize<object>(
+            format == "protobuf" ? new { customer = topic, total = new { cents = 3 } } : new { customer = topic, amount = 3 });
+        string[] arguments =
+            ["produce", topic, "-k", "key", "--bootstrap-server", _kafka.BootstrapServers, "--schema-registry", _kafka.SchemaRegistryUrl];
+        (await Tool.RunAsync(BrokerProcess.Executable(), arguments, line)).Succeeded();
+    }
 
     private Task WriteOursAsync(string topic)
     {

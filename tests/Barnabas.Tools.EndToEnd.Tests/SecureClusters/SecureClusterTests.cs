@@ -48,6 +48,7 @@ public sealed class SecureClusterTests : IAsyncDisposable
         await WithProfilesAsync($"profile add admin --command-config {Profile}");
         await WithProfilesAsync("topics --profile admin --create --topic orders");
         await UntilInSyncAsync("orders");
+        await WithProfilesAsync("schemas list --profile admin");
         await Task.WhenAll(_nodes.Keys.Select(RefusesStrangersAsync));
         await RefusesUserWithoutAclsAsync();
         await RenewAsync();

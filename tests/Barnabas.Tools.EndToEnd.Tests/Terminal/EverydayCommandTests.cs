@@ -72,7 +72,7 @@ public sealed partial class EverydayCommandTests
     private async Task MoveGroupAsync()
     {
         await RunAsync("barnabas consume orders --until end --group billing");
-        Assert.Contains("orders 3 1 0", await RunAsync("barnabas groups seek billing --to start"));
+        Assert.Contains("orders 3 1 0", await RunAsync("barnabas groups seek billing --to start --yes"));
         Assert.Matches(@"^billing \w+ Empty 1 orders$", (await RunAsync("barnabas groups list"))[1]);
         string[] group = await RunAsync("barnabas groups describe billing");
         Assert.Equal(6, group.Count(static line => line.StartsWith("orders ", StringComparison.Ordinal)));
@@ -84,7 +84,7 @@ public sealed partial class EverydayCommandTests
         Assert.StartsWith("__consumer_offsets", (await RunAsync("barnabas topics list --all"))[^1]);
 
         await DestroyAsync("barnabas groups seek billing --to end", "makes billing skip 1 record");
-        Assert.Contains("orders 3 1 0", await RunAsync("barnabas groups seek billing --to 2h ago"));
+        Assert.Contains("orders 3 1 0", await RunAsync("barnabas groups seek billing --to 2h ago --yes"));
     }
 
     private async Task CompleteAsync() => Assert.Equal(["orders", "billing", "prod"], await RunAsync("""
@@ -120,6 +120,9 @@ public sealed partial class EverydayCommandTests
 
         // A terminal also shows the client's warnings, such as those about a slow broker.
         lines = Array.FindAll(lines, static line => !line.StartsWith("WARN ", StringComparison.Ordinal));
+
+        // The same goes for the notes that name the cluster.
+        lines = Array.FindAll(lines, line => !(_isTerminal && line.Contains(" prod (", StringComparison.Ordinal)));
         Assert.DoesNotContain(lines, line => _isTerminal && line.Length > Columns);
         return Array.ConvertAll(lines, static line => Time().Replace(string.Join(' ', OurTool.Words(line)), ""));
     }

@@ -1,9 +1,12 @@
+using System.Text;
 using Barnabas.Client.Records;
 
 namespace Barnabas.Tools.Tests.Everyday;
 
 public sealed class ProduceTests : Workstation
 {
+    protected override Dictionary<string, string> BrokerSettings => new() { ["log.retention.ms"] = "604800000" };
+
     [Fact]
     public async Task Json_carries_every_byte_into_a_copy()
     {
@@ -51,6 +54,12 @@ public sealed class ProduceTests : Workstation
     [InlineData("""{"vaule": "x"}""", "did you mean value?")]
     [InlineData("""{"value": "x", "headers": [{"key": "h", "vaule": "x"}]}""", "did you mean value?")]
     [InlineData("""{"value": "x", "value": "y"}""", "twice")]
+    [InlineData("""{"value": "hidden", "valueBase64": "/w=="}""", "--prefer-base64")]
+    [InlineData("""{"value": null, "valueBase64": "/w=="}""", "disagree")]
+    [InlineData("""{"value": "x", "headers": [{"key": "h", "value": "fe", "valueBase64": "/w=="}]}""", "disagree")]
+    [InlineData("""{"value": {}, "valueSchema": {"id": 1}}""", "--schema-registry")]
+    [InlineData("""{"value": "x", "partition": 3, "partitionCount": 3}""", "--by-key")]
+    [InlineData("""{"value": "x", "timestamp": 1000}""", "orders keeps 7 days")]
     [InlineData("""{"key": "x"}""", "a tombstone needs")]
     [InlineData("""{"valueBase64": "?"}""", "not Base64")]
     [InlineData("""{"value": "x", "timestamp": -5}""", "timestamp")]
@@ -60,8 +69,57 @@ public sealed class ProduceTests : Workstation
 
         Assert.StartsWith("Line 2 cannot be sent", error);
         Assert.Contains(cause, error);
-        Assert.EndsWith("Sent 1 record to orders before it.\n", error);
+        Assert.EndsWith($"Sent 1 record to orders on {Kafka.BootstrapServers} before it.\n", error);
         Assert.Equal(["a"], await LinesAsync("consume orders --until end"));
+    }
+
+    [Fact]
+    public async Task Each_remedy_lets_a_refused_record_in()
+    {
+        const string Old = """{"value": "x", "timestamp": 1000}""";
+        await LinesAsync("produce orders -p 0 --input json --new-timestamps", Old);
+        await LinesAsync("produce orders -p 0 --input json --keep-timestamps", Old);
+        await LinesAsync("topics set orders retention=forever");
+        await LinesAsync("produce orders -p 0 --input json", Old);
+        await LinesAsync("produce orders -p 0 --input json --prefer-base64", """{"value": "x", "valueBase64": "/w=="}""");
+
+        var records = await ReadAsync("orders");
+        Assert.Equal([false, true, true, false], records.Select(static one => one.Timestamp == 1000));
+        Assert.Equal([0xff], records[3].Value);
+    }
+
+    /// <summary>kafka-python puts alice into partition 3 of 6, and so into 0 of 3 and 1 of 2.</summary>
+    [Theory]
+    [InlineData("alice", 3, "", 2)]
+    [InlineData("alice", 3, "--by-key", 0)]
+    [InlineData("alice", 2, "", 1)]
+    [InlineData("alice", 6, "", 3)]
+    [InlineData("alice", 6, "--keep-partitions", 2)]
+    [InlineData("bob", 3, "", 0)]
+    public async Task A_copy_keeps_partitions_unless_their_number_or_the_key_changes(string key, int count, string flag, int expected)
+    {
+        await Kafka.CreateTopicAsync("copy", count);
+        await LinesAsync($"produce orders -p 2 -k {key}", "a");
+        string export = Assert.Single(await LinesAsync("consume orders --until end --output json"));
+
+        string notes = await NotesAsync($"produce copy --input json {flag}", export.Replace("bob", "alice"));
+
+        Assert.Equal(expected, Assert.Single(await ReadAsync("copy")).Partition);
+        Assert.Equal(expected != 2 && flag is "", notes.Contains("other partitions"));
+    }
+
+    [Theory]
+    [InlineData("--key-separator : --null-marker -", "a:1:2\nb:-\n-:\n\n", "a=1:2|b=null|null=")]
+    [InlineData("--input whole -k a", "1\n2\n", "a=1\n2\n")]
+    [InlineData("", "1\n\n2\n\n", "null=1|null=|null=2")]
+    [InlineData("--raw", "1\n\n", "null=1|null=")]
+    [InlineData("", "\n", "null=")]
+    public async Task Plain_input_has_keys_tombstones_and_several_lines(string flags, string input, string expected)
+    {
+        await LinesAsync($"produce orders -p 0 {flags}", input);
+        Assert.Equal(expected, string.Join('|', (await ReadAsync("orders")).Select(static one => $"{Text(one.Key)}={Text(one.Value)}")));
+
+        static string Text(byte[]? bytes) => bytes is null ? "null" : Encoding.UTF8.GetString(bytes);
     }
 
     [Fact]

@@ -6,6 +6,8 @@ namespace Barnabas.Tools.Tests.Everyday;
 
 public sealed class ProfileTests : Workstation
 {
+    protected override Dictionary<string, string> BrokerSettings => new() { ["log.retention.ms"] = "604800000" };
+
     [Theory]
     [InlineData("utf-8")]
     [InlineData("utf-16")]
@@ -13,7 +15,7 @@ public sealed class ProfileTests : Workstation
     {
         await UseAsync($"bootstrap.servers = {Kafka.BootstrapServers}\nlinger.ms=1\n", encoding);
 
-        Assert.Empty((await RunAsync("topics describe orders", [])).Succeeded().Error);
+        Assert.Equal($"orders on prod ({Kafka.BootstrapServers}) keeps 7 days.\n", await NotesAsync("topics describe orders"));
         Assert.Equal(["prod"], await LinesAsync("completion --names profile"));
         string saved = Path.Combine(Home, "barnabas", "profiles", "prod.properties");
         Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(saved) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
@@ -103,6 +105,37 @@ public sealed class ProfileTests : Workstation
     {
         await UseAsync($"bootstrap.servers={Kafka.BootstrapServers}", flags: "--read-only");
         Assert.NotEmpty(await LinesAsync(command));
+    }
+
+    [Fact]
+    public async Task Changes_name_the_profile_and_their_result_until_it_is_unset()
+    {
+        await UseAsync($"bootstrap.servers={Kafka.BootstrapServers}");
+        (string Command, string Note)[] steps =
+        [
+            ("topics create ledger --set retention=2GiB", "ledger on @ keeps 7 days, and at most 2 GiB a partition."),
+            ("topics create ledger --if-not-exists", "ledger on @ exists already, and was not changed."),
+            ("topics set ledger retention=forever", "ledger on @ keeps its records forever."),
+            ("topics set ledger retention.bytes=1MiB retention=forever", "ledger on @ keeps at most 1 MiB a partition."),
+            ("topics set ledger retention=default", "ledger on @ keeps 7 days."),
+            ("topics set ledger retention=1y", "ledger on @ keeps 365 days."),
+            ("topics set ledger partitions=2", "ledger on @ has 2 partitions."),
+            ("produce ledger -p 1", "ledger on @ has 2 new records."),
+            ("consume ledger -g billing --until end", "Using the profile @."),
+            ("groups seek billing --to start --dry-run", "billing on @ would handle 2 records again. Nothing was changed."),
+            ("groups seek billing --to start", "billing on @ will handle 2 records again."),
+            ("groups delete billing --yes", "billing on @ no longer exists."),
+            ("topics empty ledger --yes", "ledger on @ is empty."),
+            ("topics delete ledger --yes", "ledger on @ no longer exists."),
+        ];
+        foreach (var (command, note) in steps)
+        {
+            Assert.Contains(note.Replace("@", $"prod ({Kafka.BootstrapServers})"), await NotesAsync(command, "a\nb"));
+        }
+
+        Assert.Empty(await Kafka.Admin.ListGroupsAsync());
+        Assert.EndsWith("Commands use localhost:9092.", Assert.Single(await LinesAsync("profile unset")));
+        Assert.Equal(["prod"], await LinesAsync("completion --names profile"));
     }
 
     private async Task UseAsync(string properties, string encoding = "utf-8", string flags = "")

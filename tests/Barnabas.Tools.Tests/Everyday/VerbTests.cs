@@ -18,6 +18,12 @@ public sealed class VerbTests : Workstation
     [InlineData("topics set orders retention.bytes=0", "can delete about 1 record of orders: add --yes")]
     [InlineData("topics set orders retention=1m", "10min, 7d or 2GiB")]
     [InlineData("topics create new --set retension=7d", "did you mean retention?")]
+    [InlineData("topics set orders retension=7d", "did you mean retention?")]
+    [InlineData("topics set orders partitions=2", "cannot be removed")]
+    [InlineData("topics set orders partitions=4", "cannot be undone: add --yes")]
+    [InlineData("consume orders --offset 0", "add --partition")]
+    [InlineData("consume orders -p 0 --offset 7", "has no offset 7")]
+    [InlineData("produce orders --key-separator :", "lacks the key separator")]
     [InlineData("groups describe nobody", "There is no group")]
     public async Task Bad_input_is_explained_and_changes_nothing(string command, string advice)
     {
@@ -29,7 +35,29 @@ public sealed class VerbTests : Workstation
         Assert.Equal(before, await LinesAsync("topics list"));
     }
 
+    [Fact]
+    public async Task A_group_takes_one_record_and_skips_another()
+    {
+        await LinesAsync("produce orders -p 1", "a\nb\nc\nd");
+        Assert.Equal(["b", "c"], await LinesAsync("consume orders -p 1 --offset 1 -n 2"));
+        Assert.Equal(["a"], await LinesAsync("consume orders --since 1000000000000 -n 1"));
+        Assert.Equal(["a"], await LinesAsync("consume orders -g billing -n 1"));
+        Assert.Equal(["b"], await LinesAsync("consume orders -g billing -n 1 --until end"));
+
+        Assert.Contains("has no offset 5", await ErrorAsync("groups seek billing -p 1 --to 5 --yes"));
+        Assert.Contains("will skip 1 record", await NotesAsync("groups seek billing -p 1 --to 3 --yes"));
+        await LinesAsync("produce orders -p 2", "e\nf");
+
+        string first = Assert.Single(await LinesAsync("consume orders -g billing -n 1"));
+        Assert.Equal(["d", "e", "f"], (await LinesAsync("consume orders -g billing --until end")).Append(first).Order());
+    }
+
+    [Fact]
+    public async Task Help_has_the_verbs_before_Kafkas_flags() =>
+        Assert.Equal(["Commands:", "Options:"], (await LinesAsync("topics --help")).Intersect(["Options:", "Commands:"]));
+
     [Theory]
+    [InlineData("topics set orders confluent.value.schema.validation=true", "confluent.value.schema.validation", "true")]
     [InlineData("topics set orders retention=1d", "retention.ms", "86400000")]
     [InlineData("topics set orders retention=1.5GiB", "retention.bytes", "1610612736")]
     [InlineData("configs --bootstrap-server @ --alter --topic orders --add-config retention.ms=2h", "retention.ms", "7200000")]

@@ -69,7 +69,7 @@ public sealed class ConsoleProducerToolTests(ToolsCluster cluster)
         string address = $"127.0.0.1:{Ports.Next()}";
         var result = (await OurTool.RunAsync("console-producer", $"--bootstrap-server {address} --topic t")).Failed();
         Assert.Equal(
-            $"No broker answers at {address} (connection refused): start one, for example with bin/kafka-server-start.sh config/server.properties, or name another one with --bootstrap-server.\n",
+            $"No broker answers at {address} (connection refused): start one with 'barnabas server start', or name another one with --bootstrap-server.\n",
             result.Error);
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Tests.Embedding;
 using Barnabas.Tools.Tests.Running;
 
@@ -153,12 +154,25 @@ public sealed class SchemaToolsTests(SecureCluster secure) : IClassFixture<Secur
     }
 
     [Theory]
-    [InlineData("list", "--url is missing")]
     [InlineData("--url ftp://localhost list", "must be a list of URLs")]
     [InlineData("--url localhost:1 get --subject s --schema-version 0", "a number from 1")]
     [InlineData("--url localhost:1 register --subject s --file missing.avsc", "cannot be read")]
     public async Task Mistakes_are_named(string arguments, string message) =>
         Assert.Contains(message, (await OurTool.RunAsync("schemas", arguments)).Failed().Error);
+
+    [Fact]
+    public async Task The_registry_inherits_the_login_and_a_refusal_names_the_user()
+    {
+        var properties = secure.Kafka.ClientProperties();
+        properties["schema.registry.url"] = secure.Kafka.SchemaRegistryUrl;
+        string file = Save("client", PropertiesText.Format(properties));
+        (await OurTool.RunAsync("schemas", $"list --command-config {file}")).Failed();
+        await File.AppendAllTextAsync(file, "\nbasic.auth.credentials.source=SASL_INHERIT\n");
+        (await OurTool.RunAsync("schemas", $"list --command-config {file}")).Succeeded();
+
+        ToolResult refused = await OurTool.RunAsync("produce", $"orders {secure.As(SecureCluster.Guest)}", "a");
+        Assert.Contains("User:guest needs Write on the topic orders", refused.Failed().Error);
+    }
 
     private string Save(string name, string text)
     {

@@ -52,6 +52,7 @@ public sealed class ClusterInitTests : IDisposable
     {
         (await RunAsync("init --hosts kafka-1.example,10.0.0.2:7000,[fd00::3],d")).Succeeded();
 
+        Assert.Contains("*", await File.ReadAllLinesAsync(Path.Combine(Root, ".gitignore")));
         foreach (string path in Directory.GetDirectories(Root).Append(Root).SelectMany(Directory.GetFileSystemEntries))
         {
             Assert.True(OperatingSystem.IsWindows() || ((int)File.GetUnixFileMode(path) & 0b111_111) == 0, path);

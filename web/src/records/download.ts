@@ -1,10 +1,10 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { fromText, toBase64 } from "../formats/bytes";
-import { detect, type Decoders } from "../formats/decode";
+import { detect, type Decoders, type Format } from "../formats/decode";
 import { messageOf } from "../page/api";
 import { bytes, count, visible } from "../page/words";
 import { read } from "./reading";
-import { pagesOf, wholeOf, type KafkaRecord, type Query, type SchemaReading } from "./search";
+import { pagesOf, reread, type KafkaRecord, type Part, type Query } from "./search";
 
 export function download(name: string, content: BlobPart) {
     const href = URL.createObjectURL(new Blob([content], { type: "application/octet-stream" }));
@@ -12,43 +12,19 @@ export function download(name: string, content: BlobPart) {
     URL.revokeObjectURL(href);
 }
 
-const schemaOf = (reading?: SchemaReading) =>
-    reading && Object.fromEntries(Object.entries(reading).filter(([name, value]) => value !== null && name !== "json" && name !== "isCut"));
-
-/** The bytes, if the text does not give them back. `barnabas produce --input json` prefers them. */
-const exact = (base64: string | null, text: string | null) => (base64 === null || base64 === toBase64(fromText(text ?? "")) ? undefined : base64);
-
-/** One record after the other, because the node runs only a few searches at once. */
-async function decodeAll(topic: string, previews: KafkaRecord[], decoders: Decoders) {
-    const rows = [];
-    for (const preview of previews) {
-        const record = await wholeOf(topic, preview);
-        const key = read(record, "key", decoders),
-            value = read(record, "value", decoders);
-        const headers = record.headers.map((header) => {
-            const { text } = detect(header.value);
-            return { key: header.key, value: text, valueBase64: exact(header.value, text) };
-        });
-        const originals = { keyBase64: exact(record.key, key.text), valueBase64: exact(record.value, value.text) };
-        const schemas = { keySchema: schemaOf(record.keySchema), valueSchema: schemaOf(record.valueSchema) };
-        const { keyAsPasted, valueAsPasted, ...fields } = record;
-        rows.push({ ...fields, key: key.text, value: value.text, headers, keyFormat: key.format, valueFormat: value.format, ...schemas, ...originals });
-    }
-    return rows;
-}
-
 export interface FileFormat {
     extension: string;
     head: string;
-    entry: (row: Awaited<ReturnType<typeof decodeAll>>[number], isFirst: boolean) => string;
+    entry: (record: KafkaRecord, isFirst: boolean, decoders: Decoders) => string;
     tail: string;
 }
 
+/** The node writes each record, with the same code as `barnabas consume --output json`. */
 export const json: FileFormat = {
     extension: "json",
     head: "[",
-    entry: (row, isFirst) => (isFirst ? "" : ",") + visible(JSON.stringify([row], null, 2).slice(1, -2)),
-    tail: "\n]",
+    entry: (record, isFirst) => (isFirst ? "\n" : ",\n") + visible(record.export!),
+    tail: "\n]\n",
 };
 
 /** Where a spreadsheet may begin a cell with a formula. One that splits at semicolons or tabs ignores our quotes, so it also splits at line breaks. */
@@ -60,16 +36,31 @@ const cell = (text: string | null) => (text === null ? "" : `"${visible(text).re
 export const csv: FileFormat = {
     extension: "csv",
     head: "partition,offset,timestamp,key,value,headers,transaction\r\n",
-    entry: (row) =>
-        `${[row.partition, row.offset, row.timestamp, cell(row.key), cell(row.value), cell(JSON.stringify(row.headers)), row.transaction].join()}\r\n`,
+    entry(record, _, decoders) {
+        const headers = record.headers.map(({ key, value }) => {
+            const { text } = detect(value);
+            return { key, value: text, valueBase64: value === null || value === toBase64(fromText(text ?? "")) ? undefined : value };
+        });
+        const texts = [read(record, "key", decoders).text, read(record, "value", decoders).text, JSON.stringify(headers)];
+        return `${[record.partition, record.offset, record.timestamp, ...texts.map(cell), record.transaction].join()}\r\n`;
+    },
     tail: "",
 };
+
+const chosen = ({ name, encoding }: Format) => (name === "Detect" ? undefined : { name, encoding: encoding ? new TextDecoder(encoding).encoding : undefined });
+
+/** Oldest first, so that an import leaves each key with its newest value. */
+async function* oldestFirst(topic: string, query: Query, shown: KafkaRecord[], signal: AbortSignal) {
+    if (query.from !== "live") return yield* pagesOf(topic, query.from === "newest" ? { ...query, from: "oldest" } : query, signal);
+    for (const record of [...shown].reverse())
+        yield { records: [record.whole || query.export ? await reread(topic, record, query, signal) : record], gaps: [] };
+}
 
 /** The browser holds the whole file until it is saved. */
 const maxFileBytes = 2 ** 30;
 
 /** Saves all records of a query, or those that a live tail shows. A file that lacks some says so in its name. */
-export function useDownload(topic: string, query: Query, shown: KafkaRecord[], decoders: Decoders) {
+export function useDownload(topic: string, query: Query, shown: KafkaRecord[], formats: Record<Part, Format>, decoders: Decoders) {
     const [state, setState] = useState<{ read?: number; error?: string }>({});
     const running = useRef(new AbortController());
     useEffect(() => () => running.current.abort("left"), []);
@@ -82,13 +73,13 @@ export function useDownload(topic: string, query: Query, shown: KafkaRecord[], d
             size = 0;
         setState({ read });
         try {
-            for await (const page of query.from === "live" ? [{ records: shown, gaps: [] }] : pagesOf(topic, query, signal)) {
+            const exported = extension === json.extension ? { key: chosen(formats.key), value: chosen(formats.value) } : undefined;
+            for await (const page of oldestFirst(topic, { ...query, export: exported }, shown, signal)) {
                 if (size > maxFileBytes) throw new Error(`It ends after ${bytes(maxFileBytes)}. Narrow the search, or use the command line.`);
-                const rows = await decodeAll(topic, page.records, decoders);
-                const part = new Blob(rows.map((row, index) => entry(row, read + index === 0)));
+                const part = new Blob(page.records.map((record, index) => entry(record, read + index === 0, decoders)));
                 parts.push(part);
                 size += part.size;
-                read += rows.length;
+                read += page.records.length;
                 page.gaps.forEach((gap) => gaps.add(gap));
                 setState({ read });
             }

@@ -92,6 +92,9 @@ export function Produce({ topic, original }: { topic: string; original?: KafkaRe
                         <Field label="Value format" name="valueFormat" options={valueFormats} initial={valueFormat} />
                         {!original && partition(values)}
                     </div>
+                    {!original && valueFormat === "schema" && ["text", "json"].includes(values.valueFormat) && (
+                        <Notice tone="warn">This topic has a schema. Its deserializers cannot read a value that is sent as plain text.</Notice>
+                    )}
                     {values.keyFormat === "schema" && <SchemaFields title="Key" part="key" topic={topic} draft={draft} values={values} />}
                     {values.valueFormat === "schema" && <SchemaFields title="Value" part="value" topic={topic} draft={draft} values={values} />}
                     {values.valueFormat !== "null" && <Field label="Value" name="value" rows={6} initial={draft.value} />}

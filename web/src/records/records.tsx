@@ -44,7 +44,7 @@ export function Records({ topic }: { topic: string }) {
     };
     const search = useSearch(topic, query);
     const [produced, setProduced] = useState<Produced>();
-    const saving = useDownload(topic, query, search.records, decoders);
+    const saving = useDownload(topic, query, search.records, formats, decoders);
 
     useLayoutEffect(() => {
         function show(event: Event) {

@@ -32,6 +32,8 @@ export interface KafkaRecord {
     /** What the query's pasted schema has made of the key. */
     keyAsPasted?: SchemaReading;
     valueAsPasted?: SchemaReading;
+    /** Its JSON in a download, if the query asks for that. */
+    export?: string;
     /** The sizes of the whole record, if this is a preview that lacks some of it. */
     whole?: Record<Part | "headers", number>;
 }
@@ -51,6 +53,7 @@ export interface Query {
     preview: boolean;
     pastedKeySchema?: PastedSchema;
     pastedValueSchema?: PastedSchema;
+    export?: Partial<Record<Part, { name: string; encoding?: string }>>;
 }
 
 interface Range {
@@ -86,10 +89,11 @@ const nothing: Found = { records: [], bytesRead: 0, gaps: [], skipped: 0, isBusy
 export const offsetsIn = (ranges: Range[] = []) => ranges.reduce((sum, range) => sum + range.high - range.low, 0);
 
 /** Fetches what a preview lacks. */
-export async function wholeOf(topic: string, record: KafkaRecord, signal?: AbortSignal) {
-    if (!record.whole) return record;
-    const { partition, offset } = record;
-    const query = { from: "oldest", partition, rest: [{ partition, low: offset, high: offset + 1 }] };
+export const wholeOf = async (topic: string, record: KafkaRecord, signal?: AbortSignal) => (record.whole ? reread(topic, record, {}, signal) : record);
+
+/** Reads one whole record again, in the formats of a query. */
+export async function reread(topic: string, { partition, offset }: KafkaRecord, like: Partial<Query>, signal?: AbortSignal) {
+    const query = { ...like, from: "oldest", preview: false, partition, rest: [{ partition, low: offset, high: offset + 1 }] };
     const { records, gaps } = await call<Page>("POST", url("records/search", { topic }), query, signal);
     if (!records.length) throw new Error(gaps.join(" ") || `Offset ${offset} of partition ${partition} has been deleted since the search.`);
     return records[0];

@@ -11,17 +11,14 @@ interface Props {
 
 export const unknownGroups = "Which groups read this topic is unknown at the moment.";
 
-function Loss({ topic: { name, records, groups }, policy }: Props) {
+function Loss({ topic: { warning, records, groups }, policy }: Props) {
     const what = records === null ? "all its records" : `${records && policy?.includes("compact") !== false ? "up to " : ""}${count(records, "record")}`;
     return (
         <>
             <p>
                 This deletes {what} and cannot be undone. {groups === null ? unknownGroups : groups > 0 && `The topic is read by ${count(groups, "group")}.`}
             </p>
-            <Notice tone="warn">
-                {name === "_schemas" && "This topic holds the schema registry. Without it, records that name a schema cannot be decoded."}
-                {name === "__remote_log_metadata" && "This topic lists the segments in the remote store. Without it, their records cannot be read."}
-            </Notice>
+            <Notice tone="warn">{warning}</Notice>
         </>
     );
 }

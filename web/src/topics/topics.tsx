@@ -11,6 +11,9 @@ import { CopyBadge, type Copy } from "./copy";
 export interface TopicSummary {
     name: string;
     isInternal: boolean;
+    /** It belongs to the cluster, even if Kafka does not mark it as internal. */
+    isHidden?: boolean;
+    warning?: string | null;
     partitions: number;
     replicas: number;
     outOfSync: number;
@@ -66,7 +69,7 @@ export function Topics() {
     const copies = new Map(resource.data?.copies.map((copy) => [copy.topic, copy]));
     const compacted = new Set(useAnswer<string[]>(resource.data && "topics/compacted", resource.data?.topics.length).data);
     const showsInternal = !!parameter("internal");
-    const topics = resource.data?.topics.filter((topic) => showsInternal || !topic.isInternal) ?? [];
+    const topics = resource.data?.topics.filter((topic) => showsInternal || !(topic.isInternal || topic.isHidden)) ?? [];
     const rows = searched(topics, (topic) => topic.name);
     const sum = (name: "partitions" | "records" | "rate") => total(rows.map((topic) => topic[name]));
     return (

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using Barnabas.Operations.Records;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Languages.Protobuf;
 using Barnabas.Schemas.Wire;
@@ -54,7 +55,7 @@ internal sealed class PastedSchema(SchemaType type, string text, string? message
     {
         bool isFramed = FramedData.TryRead(bytes, idHeader, out var framed);
         output.ResetWrittenCount();
-        using var json = new Utf8JsonWriter(output, RecordPart.Readable);
+        using var json = new Utf8JsonWriter(output, SchemaCodec.Readable);
         if (_protobuf is not null)
         {
             // No field has the number 0, so a message never begins like a prefix.

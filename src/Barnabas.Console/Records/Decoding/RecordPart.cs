@@ -2,8 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
+using Barnabas.Operations.Records;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Wire;
 
@@ -12,9 +11,6 @@ namespace Barnabas.WebConsole.Records.Decoding;
 /// <summary>The key or the value of a <see cref="RecordView"/>. It is decoded only if somebody needs more than its bytes, and then only once.</summary>
 internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isKey)
 {
-    /// <summary>The JSON travels inside a JSON string, and never as HTML.</summary>
-    public static readonly JsonWriterOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     private readonly ArrayBufferWriter<byte> _decoded = new();
     private readonly ArrayBufferWriter<byte> _decodedAsPasted = new();
     private readonly byte[] _digits = new byte[20];
@@ -104,6 +100,36 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
         return reading;
     }
 
+    /// <summary>For a download. A pasted schema or a chosen format goes before the registered schema.</summary>
+    public ExportPart Export(SchemaReading? pasted, RecordQuery.Format? chosen)
+    {
+        if (IsNull)
+        {
+            return new ExportPart(null) { Format = "Null" };
+        }
+
+        byte[] bytes = Bytes.ToArray();
+        if (pasted is null && chosen is null && IsDecoded && TryFrame(out var framed))
+        {
+            long began = schemas.Time.GetTimestamp();
+            var part = ExportPart.Decoded(bytes, framed, _schema!.Parsed!, Json.ToArray()).WithChecksum();
+            view.ChargeDecoding(schemas.Time.GetElapsedTime(began));
+            var origin = schemas.OriginOf(_schema, isKey);
+            var label = part.Schema! with { Subject = origin?.Subject, Version = origin?.Version };
+            return part with { Schema = label, Format = label.Type == SchemaType.Json ? "JSON Schema" : $"{label.Type}" };
+        }
+
+        string? format = chosen?.Name ?? (IsLong ? "Long" : null);
+        if ((pasted?.Json ?? TextForms.Show(bytes, format, chosen?.Encoding)) is { } text)
+        {
+            return new ExportPart(Encoding.UTF8.GetBytes(text), bytes) { Format = format }.WithChecksum();
+        }
+
+        var plain = ExportPart.Of(bytes);
+        string textFormat = JsonEscapes.IsContainer(bytes) ? "JSON" : "Text";
+        return plain with { Format = plain.Bytes is null ? textFormat : "Hex" };
+    }
+
     private RecordPart Read()
     {
         if (_isRead)
@@ -116,9 +142,7 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
         if (!IsNull && TryFrame(out var framed))
         {
             body = framed.Body;
-
-            // Ids begin with 1. Every small big-endian long would name the id 0.
-            if (framed.Id.IsGuid || (framed.Id.Id > 0 && !IsCoincidence(framed.Id)))
+            if (SchemaCodec.CanExist(framed.Id) && !IsCoincidence(framed.Id))
             {
                 Decode(framed);
             }
@@ -157,9 +181,7 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
         long began = schemas.Time.GetTimestamp();
         try
         {
-            _decoded.ResetWrittenCount();
-            using var json = new Utf8JsonWriter(_decoded, Readable);
-            parsed.Decode(framed.Payload(), json);
+            SchemaCodec.Decode(parsed, framed, _decoded);
             _isDecoded = true;
         }
         catch (InvalidPayloadException e)

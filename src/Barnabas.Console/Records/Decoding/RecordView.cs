@@ -22,6 +22,9 @@ internal sealed class RecordView
 
     public RecordPart Value { get; }
 
+    /// <summary>Of the topic, for exports.</summary>
+    public int PartitionCount { get; init; }
+
     public JsonEscapes Escapes { get; } = new();
 
     /// <summary>Set by a condition that cannot read the record's fields.</summary>

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Globalization;
 using Barnabas.Client;
+using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Operations.Offsets;
 using Barnabas.Tools.CommandLine;
@@ -14,15 +16,17 @@ internal sealed class SeekGroupVerb : Tool
 {
     internal override string Name => "seek";
 
-    internal override string Summary => "Moves the offsets of a group without members, and asks first if that skips records.";
+    internal override string Summary => "Moves the offsets of a group without members, and asks first if that skips or repeats records.";
 
-    internal override string[] Examples => ["billing --to start", "billing --to 2h ago --topic orders"];
+    internal override string[] Examples =>
+        ["billing --to start", "billing --to 2h ago --topic orders", "billing --to 42 --topic orders -p 3"];
 
-    internal override IEnumerable<Option> Options => [To, Topic, DryRun, Confirmation.Yes, .. Connection.All];
+    internal override IEnumerable<Option> Options => [To, Topic, Partition, DryRun, Confirmation.Yes, .. Connection.All];
 
     internal override IEnumerable<Argument> Arguments => [Group, Ago];
 
-    private Connection Connection => field ??= new Connection { HasDefaults = true, OnlyReads = parsed => parsed.Has(DryRun) };
+    private Connection Connection =>
+        field ??= new Connection { HasDefaults = true, ReportsResult = true, OnlyReads = parsed => parsed.Has(DryRun) };
 
     private Confirmation Confirmation => field ??= new Confirmation(Connection);
 
@@ -31,11 +35,15 @@ internal sealed class SeekGroupVerb : Tool
     /// <summary>Spares the quotes around "2h ago".</summary>
     private Argument<string> Ago { get; } = new Argument<string>("ago") { Arity = ArgumentArity.ZeroOrOne, Hidden = true }.AcceptOnlyFromAmong("ago");
 
-    private Option<string?> To { get; } = Flags.Text("--to", "place", "start, end, a while ago such as 2h ago, or a time such as 2026-01-31T12:00 (UTC).");
+    private Option<string?> To { get; } = Flags.Text("--to", "place", "start, end, an offset, a while ago such as 2h ago, or a time such as 2026-01-31T12:00 (UTC).");
 
     private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "Only this topic (default: all that the group reads).");
 
+    private Option<int?> Partition { get; } = Flags.Number("--partition", "n", "Only this partition.").Or("-p");
+
     private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Only shows the new offsets.");
+
+    internal override string RightsOf(Invocation run) => $"Read on the group {run.Get(Group)} and on its topics";
 
     internal override async Task<int> RunAsync(Invocation run)
     {
@@ -43,24 +51,36 @@ internal sealed class SeekGroupVerb : Tool
         {
             "start" => new SeekTarget(SeekTarget.Kind.Earliest),
             "end" => new SeekTarget(SeekTarget.Kind.Latest),
+            var text when run.Get(Ago) is null && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long offset) =>
+                new SeekTarget(SeekTarget.Kind.Offset, offset),
             var time => new SeekTarget(SeekTarget.Kind.Time, TimeArguments.Past(To.Name, time, run.Context.NowMs, "start", "end")),
         };
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         GroupProgress group = await GroupProgress.OfAsync(run, admin, run.Get(Group)).ConfigureAwait(false);
         var offsets = group.Rows!.ToDictionary(static row => row.Partition, static row => row.Offset);
-        TopicPartition[] partitions = run.Get(Topic) is { } topic ? await KnownTopic.PartitionsAsync(run, admin, topic).ConfigureAwait(false) : [.. offsets.Keys];
-        if (partitions is [])
-        {
-            throw new UsageException($"{group.Name} has no offsets: name a topic with {Topic.Name}.");
-        }
-
+        TopicPartition[] partitions = await PartitionsAsync(run, admin, [.. offsets.Keys]).ConfigureAwait(false);
         var seek = new GroupSeek(admin, new ListOffsetsOptions(), run.Cancellation);
         SeekStep[] steps = await seek.PlanAsync(partitions, _ => target, offsets).ConfigureAwait(false);
+        if (target.To == SeekTarget.Kind.Offset)
+        {
+            CheckOffset(steps);
+        }
+
+        long skipped = steps.Sum(static step => Math.Max(step.Change ?? step.To - step.Start, 0));
+        long repeated = steps.Sum(static step => Math.Max(-step.Change ?? 0, 0));
+        string effect = (skipped, repeated) switch
+        {
+            (0, 0) => "neither skip nor repeat records",
+            (_, 0) => $"skip {Counted.Of(skipped, "record")}",
+            (0, _) => $"handle {Counted.Of(repeated, "record")} again",
+            _ => $"skip {Counted.Of(skipped, "record")}, and handle {Counted.Of(repeated, "record")} again",
+        };
         if (!run.Has(DryRun))
         {
-            if (steps.Sum(static step => Math.Max(step.Change ?? step.To - step.Start, 0)) is > 0 and var skipped)
+            // A rewind loses nothing, so a script needs no --yes for it.
+            if (skipped > 0 || (repeated > 0 && run.Context.IsInputTerminal))
             {
-                await Confirmation.RequireAsync(run, $"makes {group.Name} skip {Counted.Of(skipped, "record")}").ConfigureAwait(false);
+                await Confirmation.RequireAsync(run, $"makes {group.Name} {effect}").ConfigureAwait(false);
             }
 
             await seek.ApplyAsync(group.Name, group.IsQueue, steps.ToDictionary(static step => step.Partition, static step => step.To)).ConfigureAwait(false);
@@ -69,6 +89,36 @@ internal sealed class SeekGroupVerb : Tool
         var listing = new Listing("Offsets", "Topic", "Partition", "From", "To");
         Array.ForEach(steps, step => listing.Add(step.Partition.Topic, step.Partition.Partition, step.From, step.To));
         run.Results.Show(listing, isWide: false);
+        run.Report(group.Name, run.Has(DryRun) ? $"would {effect}. Nothing was changed" : $"will {effect}");
         return 0;
+    }
+
+    private async Task<TopicPartition[]> PartitionsAsync(Invocation run, IAdminClient admin, TopicPartition[] committed)
+    {
+        if (!run.Has(Topic) && !run.Has(Partition) && committed is not [])
+        {
+            return committed;
+        }
+
+        string topic = run.Get(Topic) ?? committed.Select(static id => id.Topic).Distinct().ToArray() switch
+        {
+            [var only] => only,
+            [] => throw new UsageException($"{run.Get(Group)} has no offsets: name a topic with {Topic.Name}."),
+            _ => throw new UsageException($"{run.Get(Group)} reads several topics: name one with {Topic.Name}."),
+        };
+        return await KnownTopic.PartitionsAsync(run, admin, topic, run.Get(Partition)).ConfigureAwait(false);
+    }
+
+    private void CheckOffset(SeekStep[] steps)
+    {
+        if (steps is not [var step])
+        {
+            throw new UsageException($"Each partition has its own offsets: add {Partition.Name}.");
+        }
+
+        if (step.To != step.Wanted)
+        {
+            throw new ToolException($"{step.Partition} has no offset {step.Wanted}: it starts at {step.Start}, and ends at {step.End}.");
+        }
     }
 }

@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Operations.Settings;
+using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -17,11 +19,11 @@ internal sealed class CreateTopicVerb : Tool
 
     internal override string[] Examples => ["orders -p 6 --set retention=7d"];
 
-    internal override IEnumerable<Option> Options => [Partitions, Replicas, Settings, .. Connection.All];
+    internal override IEnumerable<Option> Options => [Partitions, Replicas, Settings, IfNotExists, .. Connection.All];
 
     internal override IEnumerable<Argument> Arguments => [NewName];
 
-    private Connection Connection { get; } = Connection.ForChanging();
+    private Connection Connection { get; } = Connection.ForReporting();
 
     private Argument<string> NewName { get; } = Flags.Word("name", "Letters, digits, dots, - and _.");
 
@@ -30,6 +32,10 @@ internal sealed class CreateTopicVerb : Tool
     private Option<int?> Replicas { get; } = Flags.Number("--replicas", "n", "How many copies of each (default: the cluster's).").Or("-r");
 
     private Option<string[]> Settings { get; } = Flags.Texts("--set", "key=value", "A setting, as 'topics set' takes it; may be repeated.");
+
+    private Option<bool> IfNotExists { get; } = Flags.Switch("--if-not-exists", "Succeeds without a change if the topic exists.");
+
+    internal override string RightsOf(Invocation run) => $"Create on the topic {run.Get(NewName)}";
 
     internal override async Task<int> RunAsync(Invocation run)
     {
@@ -40,22 +46,34 @@ internal sealed class CreateTopicVerb : Tool
 
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         var topic = new NewTopic(run.Get(NewName), run.Get(Partitions), run.Get(Replicas) is { } copies ? short.CreateSaturating(copies) : null);
-        if (run.Has(Settings))
+        var own = TopicSettings.Parse(run.All(Settings))
+            .Where(static pair => pair.Value is not null)
+            .ToImmutableDictionary(static pair => pair.Key, static pair => pair.Value!);
+        var outcome = await CreateAsync(topic with { Configs = own }, null).ConfigureAwait(false);
+        if (outcome.Error?.Code == ErrorCode.TopicAlreadyExists && run.Has(IfNotExists))
         {
-            // A trial tells the cluster's keys. If a policy refuses the topic without its settings, the broker judges them.
-            var trial = await CreateAsync(new AlterationOptions { ValidateOnly = true }).ConfigureAwait(false);
-            string[] keys = trial.IsSuccess ? [.. trial.Value.Configs?.Select(static entry => entry.Name) ?? []] : [];
-            var own = TopicSettings.Parse(run.All(Settings), keys).Where(static pair => pair.Value is not null);
-            topic = topic with { Configs = own.ToImmutableDictionary(static pair => pair.Key, static pair => pair.Value!) };
+            run.Report(topic.Name, "exists already, and was not changed");
+            return 0;
         }
 
-        CreatedTopic created = (await CreateAsync(null).ConfigureAwait(false)).EnsureSuccess();
+        if (outcome.Error is { Code: ErrorCode.InvalidConfig } refusal)
+        {
+            // A trial without the settings returns the cluster's keys.
+            var trial = await CreateAsync(topic, new AlterationOptions { ValidateOnly = true }).ConfigureAwait(false);
+            string[] keys = trial.IsSuccess ? [.. trial.Value.Configs?.Select(static entry => entry.Name) ?? []] : [];
+            throw TopicSettings.Misspelling(refusal, own.Keys, keys) ?? (Exception)refusal;
+        }
+
+        CreatedTopic created = outcome.EnsureSuccess();
         run.Results.Tell(created is { Partitions: { } partitions, ReplicationFactor: { } replicas }
             ? $"Created topic {topic.Name} with {Counted.Of(partitions, "partition")} and {Counted.Of(replicas, "replica")}."
             : $"Created topic {topic.Name}.");
+        run.Report(topic.Name, ValueOf(Retention.Time) is null ? "exists now" : $"{Retention.Of(ValueOf)}");
         return 0;
 
-        async Task<Outcome<CreatedTopic>> CreateAsync(AlterationOptions? options) =>
-            (await admin.CreateTopicsAsync([topic], options, run.Cancellation).ConfigureAwait(false))[topic.Name];
+        string? ValueOf(string key) => created.Configs?.FirstOrDefault(entry => entry.Name == key)?.Value;
+
+        async Task<Outcome<CreatedTopic>> CreateAsync(NewTopic wanted, AlterationOptions? options) =>
+            (await admin.CreateTopicsAsync([wanted], options, run.Cancellation).ConfigureAwait(false))[wanted.Name];
     }
 }

@@ -18,20 +18,24 @@ internal sealed class DeleteTopicVerb : Tool
 
     internal override IEnumerable<Argument> Arguments => [Topic];
 
-    private Connection Connection { get; } = Connection.ForChanging();
+    private Connection Connection { get; } = Connection.ForReporting();
 
     private Confirmation Confirmation => field ??= new Confirmation(Connection);
 
     private Argument<string> Topic { get; } = Flags.Word("topic", "Its name, which is never a pattern.");
+
+    internal override string RightsOf(Invocation run) => $"Delete on the topic {run.Get(Topic)}";
 
     internal override async Task<int> RunAsync(Invocation run)
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         TopicDescription topic = await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false);
         string contents = await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false);
+        KnownTopic.WarnIfInternal(run, topic.Name);
         await Confirmation.RequireAsync(run, $"deletes the topic {topic.Name} and its {contents}").ConfigureAwait(false);
         (await admin.DeleteTopicsAsync([topic.Name], null, run.Cancellation).ConfigureAwait(false))[topic.Name].EnsureSuccess();
         run.Results.Tell($"Deleted topic {topic.Name}.");
+        run.Report(topic.Name, "no longer exists");
         return 0;
     }
 }

@@ -4,6 +4,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Settings;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Groups.Verbs;
 using Barnabas.Tools.Presenting;
@@ -30,6 +31,8 @@ internal sealed class DescribeTopicVerb : Tool
 
     private Option<bool> Wide { get; } = Presenter.WideFlag();
 
+    internal override string RightsOf(Invocation run) => $"Describe on the topic {run.Get(Topic)}";
+
     internal override async Task<int> RunAsync(Invocation run)
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
@@ -44,21 +47,26 @@ internal sealed class DescribeTopicVerb : Tool
             partitions.Add(partition.Partition, sample.Leader, replicas, inSync, sample.Start, sample.End, ByteCount.Of(sample.Bytes));
         }
 
+        var settings = await KnownTopic.SettingsAsync(run, admin, topic.Name).ConfigureAwait(false);
         var listing = new Listing("Topic", "Topic", "Records", "Size", "Partitions", "Settings", "Groups").Add(
             topic.Name,
             samples.Values.Total(static one => one.Records),
             ByteCount.Of(samples.Values.Total(static one => one.Bytes)),
             partitions,
-            await SettingsAsync(run, admin, ConfigResource.Topic(topic.Name)).ConfigureAwait(false),
+            OwnSettings(run, settings),
             await ReadersAsync(run, admin, topic.Name).ConfigureAwait(false));
         run.Results.Show(listing, run.Has(Wide));
+        if (settings.IsSuccess && run.Results.Form != OutputForm.Json && Retention.Of(settings.Value) is { } retention)
+        {
+            run.Report(topic.Name, $"{retention}");
+        }
+
         return 0;
     }
 
-    private static async Task<Listing> SettingsAsync(Invocation run, IAdminClient admin, ConfigResource topic)
+    private static Listing OwnSettings(Invocation run, Outcome<ConfigDescription> described)
     {
         var listing = new Listing("Settings", "Setting", "Value");
-        var described = (await admin.DescribeConfigsAsync([topic], null, run.Cancellation).ConfigureAwait(false))[topic];
         if (!described.IsSuccess)
         {
             run.Context.Error.WriteLine($"The settings are not known: {described.Error.Message}");

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Operations.Topics;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -51,5 +52,5 @@ internal sealed class ListTopicsVerb : Tool
         return 0;
     }
 
-    private static bool IsInternal(TopicDescription topic) => topic.IsInternal || topic.Name is ['_', '_', ..] or "_schemas";
+    private static bool IsInternal(TopicDescription topic) => topic.IsInternal || InternalTopic.Is(topic.Name);
 }

@@ -1,6 +1,11 @@
 using System.CommandLine;
+using System.Globalization;
+using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Errors;
 using Barnabas.Operations.Settings;
+using Barnabas.Operations.Topics;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -10,17 +15,23 @@ namespace Barnabas.Tools.Topics.Verbs;
 /// <summary><c>barnabas topics set</c>.</summary>
 internal sealed class SetTopicVerb : Tool
 {
+    private const string Partitions = "partitions";
+    private const int MaxReads = 50;
+
+    private static readonly TimeSpan ReadBackoff = TimeSpan.FromMilliseconds(100);
+
     internal override string Name => "set";
 
     internal override string Summary => "Changes a topic's settings, and asks first if that deletes records.";
 
-    internal override string[] Examples => ["orders retention=1d", "orders max.message.bytes=5MB retention.bytes=default"];
+    internal override string[] Examples =>
+        ["orders retention=1d", "orders partitions=12", "orders max.message.bytes=5MB retention.bytes=default"];
 
     internal override IEnumerable<Option> Options => [Confirmation.Yes, .. Connection.All];
 
     internal override IEnumerable<Argument> Arguments => [Topic, Settings];
 
-    private Connection Connection { get; } = Connection.ForChanging();
+    private Connection Connection { get; } = Connection.ForReporting();
 
     private Confirmation Confirmation => field ??= new Confirmation(Connection);
 
@@ -28,27 +39,116 @@ internal sealed class SetTopicVerb : Tool
 
     private Argument<string[]> Settings { get; } = new("settings")
     {
-        Description = "key=value for any topic key. Durations and sizes may have units, and the value 'default' removes the topic's own.",
+        Description = "key=value for any topic key, or for partitions. Durations and sizes may have units, and the value 'default' removes the topic's own.",
         Arity = ArgumentArity.OneOrMore,
     };
+
+    internal override string RightsOf(Invocation run) => $"AlterConfigs (for partitions also Alter) on the topic {run.Get(Topic)}";
 
     internal override async Task<int> RunAsync(Invocation run)
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
-        string name = (await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false)).Name;
-        var topic = ConfigResource.Topic(name);
-        var before = (await admin.DescribeConfigsAsync([topic], null, run.Cancellation).ConfigureAwait(false))[topic].EnsureSuccess();
-        var changes = TopicSettings.Parse(run.Get(Settings), [.. before.Entries.Keys]);
-        var change = new SettingsChange(topic, changes);
+        TopicDescription topic = await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false);
+        var changes = TopicSettings.Parse(run.Get(Settings));
+        int? partitions = changes.Remove(Partitions, out string? text) ? CountOf(text, topic) : null;
+        bool grows = partitions > topic.Partitions.Length;
+        if (grows && await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false) != Counted.Of(0, "record"))
+        {
+            await Confirmation.RequireAsync(
+                run, $"sends the keys of {topic.Name} to other partitions than their older records, and cannot be undone")
+                .ConfigureAwait(false);
+        }
+
+        if (changes.Count > 0)
+        {
+            await ChangeAsync(run, admin, topic.Name, changes).ConfigureAwait(false);
+        }
+
+        if (partitions is { } count)
+        {
+            if (grows)
+            {
+                Dictionary<string, NewPartitions> request = new() { [topic.Name] = new NewPartitions(count) };
+                (await admin.CreatePartitionsAsync(request, null, run.Cancellation).ConfigureAwait(false))[topic.Name].EnsureSuccess();
+            }
+
+            run.Report(topic.Name, $"has {Counted.Of(count, "partition")}");
+        }
+
+        return 0;
+    }
+
+    private static int CountOf(string? text, TopicDescription topic)
+    {
+        int present = topic.Partitions.Length;
+        if (InternalTopic.WarningFor(topic.Name) is not null)
+        {
+            throw new UsageException($"{topic.Name} must keep its partitions, because brokers find its records by their number.");
+        }
+
+        return int.TryParse(text, CultureInfo.InvariantCulture, out int count) && count >= present
+            ? count
+            : throw new UsageException($"{Partitions} must be a number from {present} on, because partitions cannot be removed.");
+    }
+
+    /// <summary>A broker may learn of a change after the controller has responded. Null if it does not show the change.</summary>
+    private static async Task<Retention?> RetentionAfterAsync(
+        Invocation run, AdminClient admin, string name, Dictionary<string, string?> changes)
+    {
+        for (int read = 0; read < MaxReads; read++)
+        {
+            var settings = await KnownTopic.SettingsAsync(run, admin, name).ConfigureAwait(false);
+            if (!settings.IsSuccess)
+            {
+                break;
+            }
+
+            var shown = Retention.Of(settings.Value);
+            var wanted = Retention.Of(key => changes.GetValueOrDefault(key) ?? settings.Value.Find(key)?.Value);
+            var removed = changes.Where(static pair => pair.Value is null);
+            if (shown == wanted && removed.All(pair => settings.Value.Find(pair.Key)?.Source != ConfigSource.DynamicTopic))
+            {
+                return shown;
+            }
+
+            await Task.Delay(ReadBackoff, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+
+    private async Task ChangeAsync(Invocation run, AdminClient admin, string name, Dictionary<string, string?> changes)
+    {
+        var before = (await KnownTopic.SettingsAsync(run, admin, name).ConfigureAwait(false)).EnsureSuccess();
+        var change = new SettingsChange(ConfigResource.Topic(name), changes);
         Stake stake = await new RetentionPreview(admin, run.Context.Time, run.Cancellation).OfAsync(change).ConfigureAwait(false);
-        if (stake is { KeepsLess: true, Records: not 0 })
+        bool endsCompaction = changes.TryGetValue(Retention.Policy, out string? policy)
+            && policy != "compact" && before.Find(Retention.Policy)?.Value == "compact";
+        if ((stake.KeepsLess || endsCompaction) && KnownTopic.WarnIfInternal(run, name))
+        {
+            await Confirmation.RequireAsync(run, $"lets retention delete records of {name}").ConfigureAwait(false);
+        }
+        else if (stake is { KeepsLess: true, Records: not 0 })
         {
             string records = stake.Records is { } count ? $"about {Counted.Of(count, "record")}" : "an unknown number of records";
             await Confirmation.RequireAsync(run, $"can delete {records} of {name}").ConfigureAwait(false);
         }
 
-        await change.ApplyAsync(admin, run.Cancellation).ConfigureAwait(false);
-        run.Results.Tell(changes.Select(pair => $"Set {pair.Key} of {name} to {pair.Value ?? "the default"} (was {before.Find(pair.Key)?.Value})."));
-        return 0;
+        try
+        {
+            await change.ApplyAsync(admin, run.Cancellation).ConfigureAwait(false);
+        }
+        catch (KafkaException e) when (TopicSettings.Misspelling(e, changes.Keys, before.Entries.Keys.Append(Partitions)) is { } misspelt)
+        {
+            throw misspelt;
+        }
+
+        run.Results.Tell(changes.Select(pair =>
+            $"Set {pair.Key} of {name} to {pair.Value ?? "the default"} (was {before.Find(pair.Key)?.Value ?? "the default"})."));
+        Retention? retention = Retention.Keys.Any(changes.ContainsKey)
+            ? await RetentionAfterAsync(run, admin, name, changes).ConfigureAwait(false)
+            : null;
+        var values = changes.Select(static pair => $"{pair.Key}={pair.Value ?? "default"}");
+        run.Report(name, retention?.ToString() ?? $"has {string.Join(", ", values)}");
     }
 }

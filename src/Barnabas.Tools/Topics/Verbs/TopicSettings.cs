@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Client.Errors;
 using Barnabas.Tools.CommandLine;
 
 namespace Barnabas.Tools.Topics.Verbs;
@@ -8,8 +9,7 @@ internal static class TopicSettings
 {
     /// <summary>Kafka's keys and values. The value <c>default</c> becomes null.</summary>
     /// <param name="texts">Each is key=value.</param>
-    /// <param name="known">The cluster's keys; empty if it does not tell.</param>
-    public static Dictionary<string, string?> Parse(string[] texts, string[] known)
+    public static Dictionary<string, string?> Parse(string[] texts)
     {
         Dictionary<string, string?> settings = [];
         foreach (string text in texts)
@@ -19,22 +19,38 @@ internal static class TopicSettings
                 throw new UsageException($"'{text}' is not key=value, such as retention=7d.");
             }
 
-            string key = KeyOf(name, value, known);
+            // These words have no unit, so they apply to time and size. A size that is also given counts in any order.
+            if ((HasTwoKeys(name) && value == "default") || (name == "retention" && value is "forever" or "-1"))
+            {
+                settings.TryAdd($"{name}.ms", null);
+                settings.TryAdd($"{name}.bytes", value == "default" ? null : "-1");
+            }
+
+            string key = KeyOf(name, value);
             settings[key] = value == "default" ? null : ValueOf(key, value);
         }
 
         return settings;
     }
 
-    /// <summary>The unit chooses between keys such as retention.ms and retention.bytes.</summary>
-    private static string KeyOf(string name, string value, string[] known)
+    /// <summary>Adds a suggestion if the broker has refused a key as unknown. Brokers take keys that they do not describe.</summary>
+    public static UsageException? Misspelling(KafkaException refusal, IEnumerable<string> given, IEnumerable<string> described)
     {
-        if (name is not ("retention" or "segment" or "local.retention"))
+        string? name = given.FirstOrDefault(key => refusal.Message.EndsWith($"Unknown topic config name: {key}", StringComparison.Ordinal));
+        const string Advice = "Kafka's keys apply, such as cleanup.policy";
+        return name is null
+            ? null
+            : new UsageException($"Topics have no setting '{name}': {Suggestion.For(name, [.. described, "retention"], Advice)}");
+    }
+
+    private static bool HasTwoKeys(string name) => name is "retention" or "segment" or "local.retention";
+
+    /// <summary>The unit chooses between keys such as retention.ms and retention.bytes.</summary>
+    private static string KeyOf(string name, string value)
+    {
+        if (!HasTwoKeys(name))
         {
-            return known is [] || known.Contains(name)
-                ? name
-                : throw new UsageException(
-                    $"Topics have no setting '{name}': {Suggestion.For(name, [.. known, "retention"], "Kafka's keys apply, such as cleanup.policy")}");
+            return name;
         }
 
         if (value is "default" or "forever" or "-1" || Units.Milliseconds(value) is not null)
@@ -45,7 +61,7 @@ internal static class TopicSettings
         // An m alone could mean minutes, months or megabytes, and a wrong guess deletes records.
         return Units.Bytes(value) is not null && !value.EndsWith("m", StringComparison.OrdinalIgnoreCase)
             ? $"{name}.bytes"
-            : throw new UsageException($"{name} is '{value}': write it with a unit, such as 10min, 7d or 2GiB.");
+            : throw new UsageException($"{name} is '{value}': write forever, default, or a time or size such as 10min, 7d or 2GiB.");
     }
 
     private static string ValueOf(string key, string text)

@@ -1,0 +1,153 @@
+using System.Buffers;
+using System.Text.Json;
+using System.Text.Unicode;
+using Barnabas.Client.Records;
+using Barnabas.Schemas.Languages;
+using Barnabas.Schemas.Remote;
+using Barnabas.Schemas.Wire;
+
+namespace Barnabas.Operations.Records;
+
+/// <summary>Turns the keys, the values or the headers of a file into the bytes to send. Owned by one thread.</summary>
+/// <remarks><c>schemas</c> is null without a registry.</remarks>
+internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchemas? schemas, Action<string> warn)
+{
+    private const string RawAdvice = "Add --raw to send the text as it is.";
+
+    private readonly string _name = isKey ? "key" : "value";
+    private readonly ArrayBufferWriter<byte> _decoded = new();
+
+    /// <summary>False once it is known that such text is sent as it is.</summary>
+    public bool Encodes(byte[]? text) => text is not null && !options.IsRaw && schemas is { LacksSubject: false };
+
+    /// <exception cref="FormatException">The part is refused.</exception>
+    public byte[]? BytesOf(in ExportPart part, Headers headers)
+    {
+        try
+        {
+            return part switch
+            {
+                { Bytes: { } bytes } => Exact(part, bytes, headers),
+                { Text: { } text } when !options.IsRaw && (part.Schema is not null || schemas?.Latest is not null) =>
+                    BySchema(part, text, headers),
+                _ => part.Text,
+            };
+        }
+        catch (Exception e) when (e is RegistryException or InvalidSchemaException)
+        {
+            throw new FormatException($"the schema of its {_name} is unknown. {e.Message.TrimEnd('.')}. {RawAdvice}", e);
+        }
+    }
+
+    private byte[] Exact(in ExportPart part, byte[] bytes, Headers headers)
+    {
+        if (part.Text is { } text && !options.PrefersBytes && !Agree(part, text, bytes, headers))
+        {
+            throw new FormatException($"{_name} and {_name}Base64 disagree, so one of them was edited. "
+                + $"Remove {_name}Base64 to send the text in {_name}, or add --prefer-base64 to send the bytes.");
+        }
+
+        if (!options.IsRaw && schemas?.Latest is not null)
+        {
+            WarnIfForeign(bytes, headers);
+        }
+
+        return bytes;
+    }
+
+    private bool Agree(in ExportPart part, byte[] text, byte[] bytes, Headers headers)
+    {
+        if (part.Checksum is not null)
+        {
+            return part.Checksum == part.ComputeChecksum();
+        }
+
+        if (part.Format is not ("Avro" or "Protobuf") || part.IsJson)
+        {
+            return TextForms.Agree(text, bytes, part.Format);
+        }
+
+        // A download of 0.5.0 has no checksum, and may have been decoded with a pasted schema.
+        if (part.Schema is not null && Decodes(bytes, headers) == true)
+        {
+            return TextForms.AreSameJson(text, _decoded.WrittenSpan);
+        }
+
+        warn($"Without its schema, {_name} cannot be compared with {_name}Base64. "
+            + $"{_name}Base64 is sent, and any edits of {_name} are ignored.");
+        return true;
+    }
+
+    private byte[] BySchema(in ExportPart part, byte[] text, Headers headers)
+    {
+        // Encoded bytes can be valid UTF-8, and are then exported as text.
+        if (part is { Schema: null, IsJson: false } && TryFrame(text, headers, out _))
+        {
+            WarnIfForeign(text, headers);
+            return Decodes(text, headers) != false
+                ? text
+                : throw new FormatException($"its {_name} does not fit the schema that its bytes name. {RawAdvice}");
+        }
+
+        bool usesHeader = SchemaCodec.IdHeader(headers, isKey) is not null
+            || (part.Schema is null && options.SchemaIdInHeader);
+        if (schemas is null && usesHeader && part.Format == "JSON Schema")
+        {
+            // With the id in a header, the text is the whole payload.
+            return text;
+        }
+
+        SchemaCodec codec = schemas?.CodecFor(part.Schema, usesHeader) ?? throw new FormatException(
+            $"its {_name} needs the schema {part.Schema?.Id}, which was not found. Name a registry with --schema-registry, "
+            + $"and register the schema there as {options.Topic}-{_name}. {RawAdvice}");
+        codec = codec with { UsesHeader = usesHeader };
+        try
+        {
+            return codec.Encode(part.Schema is null && !part.IsJson ? Quoted(text, codec) : text, headers, isKey);
+        }
+        catch (FormatException e)
+        {
+            throw new FormatException($"its {_name} {e.Message} {RawAdvice}", e);
+        }
+    }
+
+    /// <summary>A schema for strings takes text without quotes, as in <c>-k alice</c>.</summary>
+    private static byte[] Quoted(byte[] text, SchemaCodec codec) =>
+        text is not [(byte)'"' or (byte)'{', ..] && Utf8.IsValid(text)
+        && codec.Schema.Example(null)?.GetValueKind() == JsonValueKind.String
+            ? [(byte)'"', .. JsonEncodedText.Encode(text).EncodedUtf8Bytes, (byte)'"']
+            : text;
+
+    private void WarnIfForeign(byte[] bytes, Headers headers)
+    {
+        if (!TryFrame(bytes, headers, out FramedData framed)
+            || schemas!.Find(framed.Id) is not { } schema
+            || !schemas.IsInSubject(framed.Id, schema))
+        {
+            warn($"Some {_name}s name no schema of {schemas!.Subject}, so consumers may fail to decode them. "
+                + "Their bytes are sent unchanged. To convert them, export with 'consume --decode'.");
+        }
+    }
+
+    /// <summary>Null if the bytes name no known schema.</summary>
+    private bool? Decodes(byte[] bytes, Headers headers)
+    {
+        if (!TryFrame(bytes, headers, out FramedData framed) || schemas?.Find(framed.Id) is not { } schema)
+        {
+            return null;
+        }
+
+        try
+        {
+            SchemaCodec.Decode(schema.Parsed, framed, _decoded);
+            return true;
+        }
+        catch (InvalidPayloadException)
+        {
+            return false;
+        }
+    }
+
+    private bool TryFrame(byte[] bytes, Headers headers, out FramedData framed) =>
+        FramedData.TryRead(bytes, SchemaCodec.IdHeader(headers, isKey), out framed) && SchemaCodec.CanExist(framed.Id);
+}

@@ -1,0 +1,180 @@
+using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Records;
+using Barnabas.Operations.Settings;
+using Barnabas.Protocol.Records;
+using Barnabas.Schemas.Remote;
+
+namespace Barnabas.Operations.Records;
+
+/// <summary>
+/// Checks records against their target's schemas, retention and partitions, and returns what to send. Blocks while it
+/// fetches a schema. Owned by one thread.
+/// </summary>
+internal sealed class RecordImport
+{
+    private readonly ImportOptions _options;
+    private readonly bool _hasRegistry;
+    private readonly PartImport _keys, _values, _headers;
+    private readonly HashSet<string> _warnings = [];
+    private readonly Dictionary<(string? Topic, int Partition), long> _lastOffsets = [];
+    private readonly Dictionary<int, long> _sizes = [];
+
+    public RecordImport(ImportOptions options, RegistryClient? registry, CancellationToken cancellation)
+    {
+        _options = options;
+        _hasRegistry = registry is not null;
+        _keys = new PartImport(isKey: true, options, SchemasOf("key"), Warn);
+        _values = new PartImport(isKey: false, options, SchemasOf("value"), Warn);
+        _headers = new PartImport(isKey: false, options, schemas: null, Warn);
+
+        TargetSchemas? SchemasOf(string part) =>
+            registry is null ? null : new TargetSchemas(registry, $"{options.Topic}-{part}", Warn, cancellation);
+    }
+
+    public required int PartitionCount { get; init; }
+
+    /// <summary>The target's settings; null if they are unknown.</summary>
+    public required ConfigDescription? Settings { get; init; }
+
+    public required TimeProvider Time { get; init; }
+
+    /// <summary>Receives each warning once.</summary>
+    public required Action<string> OnWarning { get; init; }
+
+    private string Topic => _options.Topic;
+
+    private Retention? Retention => field ??= Retention.Of(Settings);
+
+    /// <summary>For plain input, which has no timestamp or partition of its own. Does not change the headers.</summary>
+    /// <exception cref="FormatException">The record is refused. The message says why, and how to override the check.</exception>
+    public ProducerRecord<byte[]?, byte[]?> Prepare(byte[]? key, byte[]? value, Headers? headers)
+    {
+        if (_hasRegistry && (_keys.Encodes(key) || _values.Encodes(value)))
+        {
+            headers = new Headers(headers ?? []);
+            key = _keys.BytesOf(new ExportPart(key), headers);
+            value = _values.BytesOf(new ExportPart(value), headers);
+        }
+
+        return new ProducerRecord<byte[]?, byte[]?>(Topic, _options.Partition, null, key, value, headers);
+    }
+
+    /// <exception cref="FormatException">The record is refused. The message says why, and how to override the check.</exception>
+    public ProducerRecord<byte[]?, byte[]?> Prepare(in ExportRecord record)
+    {
+        var headers = new Headers();
+        foreach (var (name, part) in record.Headers)
+        {
+            headers.Add(name, _headers.BytesOf(part, headers));
+        }
+
+        byte[]? key = _keys.BytesOf(record.Key, headers);
+        byte[]? value = _values.BytesOf(record.Value, headers);
+        long? timestamp = TimestampOf(record.Timestamp);
+        int? partition = _options.Partition ?? PartitionOf(record, key);
+        CheckOrder(record);
+        CheckSize(partition ?? PartitionOf(key) ?? -1, (key?.Length ?? 0) + (value?.Length ?? 0));
+        return new ProducerRecord<byte[]?, byte[]?>(Topic, partition, timestamp, key, value, headers);
+    }
+
+    private long? TimestampOf(long? timestamp)
+    {
+        if (_options.KeepsTimestamps is { } keeps)
+        {
+            return keeps ? timestamp : null;
+        }
+
+        if (timestamp is not (>= 0 and var written))
+        {
+            return timestamp;
+        }
+
+        long age = Time.GetUtcNow().ToUnixTimeMilliseconds() - written;
+        if (Retention is not { } retention)
+        {
+            Warn($"The settings of {Topic} cannot be read. Records that are older than its retention will be deleted.");
+        }
+        else if (Settings?.Find("message.timestamp.type")?.Value == "LogAppendTime")
+        {
+            Warn($"{Topic} has message.timestamp.type=LogAppendTime, so the records get new timestamps.");
+        }
+        else if (age > retention.MaxAgeMs)
+        {
+            throw new FormatException(
+                $"its timestamp is {DateTimeOffset.FromUnixTimeMilliseconds(written):u}, and {Topic} {retention}, so "
+                + $"the record could be deleted within minutes. Run 'barnabas topics set {Topic} retention=forever', "
+                + "or add --new-timestamps. --keep-timestamps skips this check.");
+        }
+        else if (retention.MaxAgeMs - age < Math.Min(age, TimeSpan.MillisecondsPerDay))
+        {
+            Warn($"{Topic} {retention}, so some of these records expire within a day.");
+        }
+
+        return timestamp;
+    }
+
+    private int? PartitionOf(byte[]? key) => key is null ? null : Murmur2.Partition(key, PartitionCount);
+
+    private int? PartitionOf(in ExportRecord record, byte[]? key)
+    {
+        string? reasonToMove = record switch
+        {
+            { PartitionCount: null } or { Partition: null } => "the input does not say that its source has equally many",
+            _ when record.PartitionCount != PartitionCount => "the source has another number of partitions",
+            _ when record.KeyHash != ExportRecord.HashOf(key) => "their keys have changed",
+            _ => null,
+        };
+        if (_options.KeepsPartitions ?? reasonToMove is null)
+        {
+            int partition = record.Partition ?? throw new FormatException("it has no partition.");
+            return partition >= 0 && partition < PartitionCount
+                ? partition
+                : throw new FormatException($"{Topic} has no partition {partition}. Use --by-key to choose one by the key.");
+        }
+
+        if (_options.KeepsPartitions is null && PartitionCount > 1 && record.Partition is { } own && own != PartitionOf(key))
+        {
+            Warn($"Records move to other partitions, because {reasonToMove}. "
+                + "Keys are hashed with murmur2, as in Kafka's Java client; --keep-partitions prevents that.");
+        }
+
+        return null;
+    }
+
+    private void CheckOrder(in ExportRecord record)
+    {
+        if (record is not { Partition: { } partition, Offset: { } offset })
+        {
+            return;
+        }
+
+        if (offset < _lastOffsets.GetValueOrDefault((record.Topic, partition)))
+        {
+            Warn("The input has newer records before older ones, and is sent in that order, so a key may end with an "
+                + "outdated value. Sort a download with: jq 'sort_by(.offset)'");
+        }
+
+        _lastOffsets[(record.Topic, partition)] = offset;
+    }
+
+    /// <summary>Only warns, because compression decides how much fits.</summary>
+    private void CheckSize(int partition, int bytes)
+    {
+        if (Retention is { MaxBytes: < long.MaxValue } retention)
+        {
+            _sizes[partition] = _sizes.GetValueOrDefault(partition) + bytes;
+            if (_sizes[partition] > retention.MaxBytes)
+            {
+                Warn($"{Topic} {retention}. The input is larger, so retention may delete its first records.");
+            }
+        }
+    }
+
+    private void Warn(string warning)
+    {
+        if (_warnings.Add(warning))
+        {
+            OnWarning(warning);
+        }
+    }
+}

@@ -1,0 +1,175 @@
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json.Nodes;
+using Barnabas.Cli.Server;
+using Barnabas.Client.Records;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Barnabas.Tools.Tests.Everyday;
+
+/// <summary>Exports and imports on a broker with its HTTP port, whose registry the commands find by themselves.</summary>
+public sealed class RoundTripTests : Workstation
+{
+    private const string Avro = """{"type":"record","name":"Order","fields":[{"name":"item","type":"string"}]}""";
+    private const string Proto = "syntax = \"proto3\"; message Order { string item = 1; } message Refund { string item = 2; }";
+    private const string Json = """{"type":"object","properties":{"item":{"type":"string"}}}""";
+
+    private static readonly string[] Pieces = ["a", "ö", "+", "\"", "\\", "\n", "\0", "😀", "\ufeff", " ", "null"];
+
+    private readonly string _address = $"127.0.0.1:{Ports.Next()}";
+    private int _copies;
+
+    protected override Dictionary<string, string> BrokerSettings => new() { ["barnabas.http.listener"] = _address };
+
+    [Theory]
+    [Slow]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Generated_records_arrive_unchanged_or_as_edited(int seed)
+    {
+        await using var http = await ServeAsync();
+        byte[][] ids = [await RegisterAsync("a", Avro), await RegisterAsync("p", Proto), await RegisterAsync("j", Json)];
+        long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        var originals = Generate(new Random(seed), ids, "secret", now);
+        var masked = Generate(new Random(seed), ids, "hidden", now);
+        await using (var producer = Kafka.CreateProducer<byte[]?, byte[]?>())
+        {
+            await Task.WhenAll(originals.Select(record => producer.SendAsync(record)));
+        }
+
+        string[][] exports =
+        [
+            await LinesAsync("consume orders --until end --output json"),
+            await LinesAsync("consume orders --until end --output json --decode"),
+            await DownloadAsync(new { }),
+        ];
+        foreach (string[] export in exports)
+        {
+            Assert.Equal(originals.Select(Show), await CopyAsync(export));
+
+            var lines = export.OrderBy(static line => (int)JsonNode.Parse(line)!["partition"]!).Zip(masked)
+                .Where(static pair => pair.First.Contains("secret"))
+                .Select(static pair => (Text: pair.First.Replace("secret", "hidden"), Record: pair.Second))
+                .ToLookup(static line => JsonNode.Parse(line.Text)!["valueBase64"] is null);
+            Assert.NotEmpty(lines[true]);
+            Assert.Equal(lines[true].Select(static line => Show(line.Record)), await CopyAsync(lines[true].Select(static line => line.Text)));
+            foreach (var (text, _) in lines[false].Take(3))
+            {
+                Assert.Contains("disagree", await ErrorAsync("produce orders --input json", text));
+            }
+        }
+
+        var formats = new { key = new { name = "Integer" }, value = new { name = "Text", encoding = "euc-kr" } };
+        Assert.Equal(originals.Select(Show), await CopyAsync(await DownloadAsync(formats)));
+    }
+
+    [Theory]
+    [InlineData(Avro, "\u0006pen")]
+    [InlineData(Proto, "\0\n\u0003pen")]
+    [InlineData(Json, """{"item":"pen"}""")]
+    public async Task Lines_get_the_schemas_of_their_topic(string schema, string payload)
+    {
+        const string Line = """{"item":"pen"}""";
+        await using var http = await ServeAsync();
+        byte[] value = [.. await RegisterAsync("orders-value", schema), .. Utf8(payload)];
+        byte[] key = [.. await RegisterAsync("orders-key", "\"string\""), 6, .. "ann"u8];
+
+        string error = await ErrorAsync("produce orders -k ann", Line + "\n{\"item\":7}");
+        Assert.Matches("Line 2 .* does not fit version 1 of orders-value.*--raw", error);
+
+        // In this registry, the id of the other one stands for the keys' schema.
+        await LinesAsync("produce orders --input json", """{"key":"ann","valueSchema":{"id":2},"value":{"item":"pen"}}""");
+
+        Assert.Equal([key, value, key, value], (await ReadAsync("orders")).SelectMany(static one => new[] { one.Key, one.Value }));
+        Assert.Equal([Line, Line], await LinesAsync("consume orders --until end"));
+        await LinesAsync("produce orders --raw", Line);
+        Assert.Contains("has no schema", await NotesAsync("consume orders --until end"));
+        Assert.Contains("holds the schema registry", await ErrorAsync("topics set _schemas cleanup.policy=delete"));
+    }
+
+    private static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);
+
+    private static string Show(ProducerRecord<byte[]?, byte[]?> record)
+    {
+        var headers = record.Headers!.Select(static header => $"{header.Key}={Hex(header.Value)}");
+        return $"{record.Partition} {record.Timestamp} {Hex(record.Key)} {Hex(record.Value)} {string.Join(',', headers)}";
+
+        static string Hex(byte[]? bytes) => bytes is null ? "null" : Convert.ToHexString(bytes);
+    }
+
+    /// <summary>The payloads follow the specifications by hand, so that our encoders do not judge themselves.</summary>
+    private static ProducerRecord<byte[]?, byte[]?>[] Generate(Random random, byte[][] ids, string word, long now)
+    {
+        return [.. Enumerable.Range(0, 120).Select(_ => Record()).OrderBy(static record => record.Partition)];
+
+        ProducerRecord<byte[]?, byte[]?> Record()
+        {
+            var headers = new Headers(Enumerable.Range(0, random.Next(3)).Select(_ => new Header(Text("h"), Part(Text("")))));
+            byte[]? value = Part(Text(word));
+            if (value is not null && value.AsSpan().StartsWith(ids[0]) && random.Next(2) == 0)
+            {
+                headers = new Headers([new Header("__value_schema_id", ids[0]), .. headers]);
+                value = value[ids[0].Length..];
+            }
+
+            return new("orders", random.Next(3), now - random.Next(100_000), Part(Text("")), value, headers);
+        }
+
+        string Text(string start) => start + string.Concat(random.GetItems(Pieces, random.Next(5)));
+
+        byte[]? Part(string text)
+        {
+            byte[] item = Utf8(text);
+            byte[] json = Utf8(new JsonObject { ["item"] = text }.ToJsonString());
+            return random.Next(11) switch
+            {
+                0 => null,
+                1 => [],
+                2 => item,
+                3 => json,
+                4 => random.GetItems<byte>([0x80, 0xff, 0xc3, 0x41], random.Next(12)),
+                5 => [0, 0, 0, 0, 0, 0, 0, (byte)random.Next()],
+                6 => [.. ids[0], (byte)(2 * item.Length), .. item],
+                7 => [.. ids[1], 0, 0x0a, (byte)item.Length, .. item],
+                8 => [.. ids[1], 2, 2, 0x12, (byte)item.Length, .. item],
+
+                // It has a field that the schema lacks.
+                9 => [.. ids[1], 0, 0x0a, (byte)item.Length, .. item, 0x78, 1],
+                _ => [.. ids[2], .. json],
+            };
+        }
+    }
+
+    private async Task<HttpService> ServeAsync()
+    {
+        var http = HttpService.Begin(Kafka.Broker.Monitor.Configuration, NullLoggerFactory.Instance)!;
+        await http.AttachAsync(Kafka.Broker);
+        return http;
+    }
+
+    private async Task<IEnumerable<string>> CopyAsync(IEnumerable<string> lines)
+    {
+        string topic = $"copy-{_copies++}";
+        await Kafka.CreateTopicAsync(topic, 3);
+        await LinesAsync($"produce {topic} --input json", string.Join('\n', lines));
+        return (await ReadAsync(topic)).Select(static one =>
+            Show(new ProducerRecord<byte[]?, byte[]?>("", one.Partition, one.Timestamp, one.Key, one.Value, new Headers(one.Headers))));
+    }
+
+    /// <summary>Makes the calls of the console's "Download JSON".</summary>
+    private async Task<string[]> DownloadAsync(object export)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        List<string> lines = [];
+        for (JsonArray? rest = null; rest is not [];)
+        {
+            var query = new { from = "oldest", export, rest };
+            using var response = await http.PostAsJsonAsync($"http://{_address}/api/records/search?topic=orders", query);
+            var page = (await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>())!;
+            lines.AddRange(page["records"]!.AsArray().Select(static record => (string)record!["export"]!));
+            rest = page["rest"]!.AsArray();
+        }
+
+        return [.. lines];
+    }
+}
