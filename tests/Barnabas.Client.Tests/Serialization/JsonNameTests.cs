@@ -12,8 +12,12 @@ public sealed partial class JsonNameTests
     [Theory]
     [InlineData("""{"customer":"alice","totalAmount":12.5}""")]
     [InlineData("""{"Customer":"alice","TotalAmount":12.5}""")]
+    [InlineData("\uFEFF{\"Customer\":\"alice\",\"TotalAmount\":\"12.5\"}")]
     public void Names_match_in_any_case(string json)
     {
+        var custom = new JsonSerializerOptions { Converters = { new JsonStringEnumConverter() } };
+        Assert.Equal(new Bill("alice", 12.5m), Read(Deserializers.Json<Bill>(custom), json));
+        Assert.Equal(new Bill("alice", 12.5m), Read(Deserializers.Json<Bill>(BillContext.Default.Options), json));
         Assert.Equal(new Bill("alice", 12.5m), Read(Deserializers.Json<Bill>(), json));
         Assert.Equal(new Bill("alice", 12.5m), Read(Deserializers.Json(BillContext.Default.Bill), json));
     }
@@ -45,13 +49,18 @@ public sealed partial class JsonNameTests
         Assert.Throws<JsonException>(static () => Read(Deserializers.Json<Bill>(), """{"customer":7,"s":1,"S":2}"""));
 
     [Theory]
-    [InlineData("""{"total_amount":12.5}""", 1)]
-    [InlineData("""{"bill":{"Customer":"alice"}}""", 1)]
-    [InlineData("""{"customer":"alice"}""", 1)]
+    [InlineData("""{"total_amount":12.5}""")]
+    [InlineData("""{"bill":{"Customer":"alice"}}""")]
+    public void An_object_without_any_known_property_is_unreadable(string json) => Assert.All(
+        [Deserializers.Json<Bill>(), Deserializers.Json<Bill>(JsonSerializerOptions.Web), Deserializers.Json(BillContext.Default.Bill)],
+        reader => Assert.Contains("none of the properties of Bill", Assert.Throws<JsonException>(() => Read(reader, json)).Message));
+
+    [Theory]
+    [InlineData("""{"customer":"alice","total_amount":12.5}""", 1)]
     [InlineData("""{"new":[1],"Customer":"alice"}""", 0)]
     [InlineData("{}", 0)]
     [InlineData("null", 0)]
-    public void An_object_without_any_known_property_causes_one_warning(string json, int warnings)
+    public void A_name_in_another_style_causes_one_warning(string json, int warnings)
     {
         using var log = new LogLines();
         var exact = Deserializers.Json<Bill>(JsonSerializerOptions.Default);
@@ -61,7 +70,7 @@ public sealed partial class JsonNameTests
         Read(reader, json);
 
         Assert.Equal(warnings, log.Texts.Count);
-        Assert.All(log.Texts, static line => Assert.StartsWith("A JSON object in bills was read as an empty Bill", line));
+        Assert.All(log.Texts, static line => Assert.StartsWith("The JSON property total_amount in bills was ignored", line));
     }
 
     private static T Read<T>(IDeserializer<T> reader, string json) => reader.Deserialize(Encoding.UTF8.GetBytes(json), isNull: false, "bills", null);

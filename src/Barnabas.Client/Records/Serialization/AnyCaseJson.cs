@@ -7,26 +7,23 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Barnabas.Client.Records.Serialization;
 
-/// <summary>Matches the names of JSON properties in any case, because most other frameworks write camelCase. Thread-safe.</summary>
+/// <summary>Reads what other frameworks write: the names of properties in any case, and numbers in quotes. Thread-safe.</summary>
 internal static class AnyCaseJson
 {
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Copies = [];
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Originals = [];
 
-    /// <summary>Options that the application passes count as they are.</summary>
     [RequiresUnreferencedCode("Reflects over the type.")]
     [RequiresDynamicCode("Reflects over the type.")]
     public static JsonTypeInfo Of(Type type, JsonSerializerOptions? options)
     {
         options?.MakeReadOnly(populateMissingResolver: true);
-        return options?.GetTypeInfo(type) ?? InAnyCase(JsonSerializerOptions.Default.GetTypeInfo(type));
+        return InAnyCase((options ?? JsonSerializerOptions.Default).GetTypeInfo(type));
     }
 
-    /// <summary>Changes only generated metadata that says nothing about names.</summary>
+    /// <summary>Changes only generated metadata, because other metadata may have been built by hand.</summary>
     public static JsonTypeInfo Of(JsonTypeInfo type) =>
-        type is { IsReadOnly: true, Options: { TypeInfoResolver: JsonSerializerContext, PropertyNamingPolicy: null, PropertyNameCaseInsensitive: false } }
-            ? InAnyCase(type)
-            : type;
+        type is { IsReadOnly: true, Options.TypeInfoResolver: JsonSerializerContext } ? InAnyCase(type) : type;
 
     /// <summary>The metadata that a result of this class replaces; null for any other.</summary>
     public static JsonTypeInfo? ExactOf(JsonTypeInfo type) =>
@@ -36,7 +33,9 @@ internal static class AnyCaseJson
     {
         try
         {
-            return exact.Type == typeof(JsonObject) ? exact : Copies.GetValue(exact.Options, Copy).GetTypeInfo(exact.Type);
+            return exact.Type == typeof(JsonObject) || exact.Options.PropertyNameCaseInsensitive
+                ? exact
+                : Copies.GetValue(exact.Options, Copy).GetTypeInfo(exact.Type);
         }
         catch (InvalidOperationException)
         {
@@ -50,6 +49,7 @@ internal static class AnyCaseJson
         var copy = new JsonSerializerOptions(exact)
         {
             PropertyNameCaseInsensitive = true,
+            NumberHandling = exact.NumberHandling | JsonNumberHandling.AllowReadingFromString,
 
             // Otherwise the value of "T" would overwrite that of "t".
             AllowDuplicateProperties = false,

@@ -5,17 +5,22 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Records.Serialization;
 
-/// <summary>Warns of JSON objects of which no property matches the type, because they are read as empty. Thread-safe.</summary>
+/// <summary>
+/// Refuses a JSON object of which no property matches the type, and warns of a property that matches only in another naming
+/// style. System.Text.Json would drop both in silence. Thread-safe.
+/// </summary>
 internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logger, TimeProvider time)
 {
     private const int MaxNameLength = 256;
 
     private readonly OnceAMinute _warnings = new(time);
     private readonly HashSet<string> _names = NamesOf(type);
+    private readonly HashSet<string> _bareNames =
+        NamesOf(type).Select(static name => WithoutSeparators(name.ToCharArray()).ToString()).ToHashSet(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Usually ends at the first property.</summary>
     /// <param name="json">At the start of valid JSON.</param>
     /// <param name="topic">The record's topic.</param>
+    /// <exception cref="JsonException">The object would be read as empty.</exception>
     public void Check(Utf8JsonReader json, string topic)
     {
         if (_names.Count == 0 || !json.Read() || json.TokenType != JsonTokenType.StartObject)
@@ -23,24 +28,48 @@ internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logge
             return;
         }
 
+        bool hasMatch = false;
         bool hasOthers = false;
         Span<char> buffer = stackalloc char[MaxNameLength];
         while (json.Read() && json.TokenType == JsonTokenType.PropertyName)
         {
-            ReadOnlySpan<char> name = buffer[..CopyName(json, buffer)];
+            Span<char> name = buffer[..CopyName(json, buffer)];
             if (_names.GetAlternateLookup<ReadOnlySpan<char>>().Contains(name))
             {
-                return;
+                hasMatch = true;
+            }
+            else if (!name.StartsWith('$') && !name.SequenceEqual(type.PolymorphismOptions?.TypeDiscriminatorPropertyName))
+            {
+                hasOthers = true;
+                if (_bareNames.GetAlternateLookup<ReadOnlySpan<char>>().Contains(WithoutSeparators(name)) && _warnings.TryPass())
+                {
+                    OtherStyle(logger, json.GetString()!, topic, type.Type.Name);
+                }
             }
 
-            hasOthers |= !name.StartsWith('$') && !name.SequenceEqual(type.PolymorphismOptions?.TypeDiscriminatorPropertyName);
             json.Skip();
         }
 
-        if (hasOthers && _warnings.TryPass())
+        if (hasOthers && !hasMatch)
         {
-            NothingMatches(logger, topic, type.Type.Name, string.Join(", ", _names));
+            throw new JsonException($"The JSON object has none of the properties of {type.Type.Name}: {string.Join(", ", _names)}. "
+                + "Check the type, or give the deserializer options with the writer's PropertyNamingPolicy.");
         }
+    }
+
+    /// <summary>Overwrites the name.</summary>
+    private static ReadOnlySpan<char> WithoutSeparators(Span<char> name)
+    {
+        int length = 0;
+        foreach (char letter in name)
+        {
+            if (letter is not ('_' or '-'))
+            {
+                name[length++] = letter;
+            }
+        }
+
+        return name[..length];
     }
 
     private static int CopyName(Utf8JsonReader json, scoped Span<char> buffer) =>
@@ -57,7 +86,7 @@ internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logge
             : properties.Select(static property => property.Name).ToHashSet(comparer);
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "A JSON object in {Topic} was read as an empty {Type}, because it has none of "
-        + "the properties {Names}. Check the type, or give the deserializer options with the writer's PropertyNamingPolicy.")]
-    private static partial void NothingMatches(ILogger logger, string topic, string type, string names);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The JSON property {Name} in {Topic} was ignored, because {Type} spells it in "
+        + "another naming style. Give the deserializer options with the writer's PropertyNamingPolicy.")]
+    private static partial void OtherStyle(ILogger logger, string name, string topic, string type);
 }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Barnabas.Client.Serialization;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Client.Records.Serialization;
 
@@ -10,6 +11,9 @@ namespace Barnabas.Client.Records.Serialization;
 internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type, JsonMismatchWatch? watch = null) : IDeserializer<T?>, IWarningDeserializer
 {
     private readonly JsonTwins? _twins = AnyCaseJson.ExactOf(type) is { } exact ? new JsonTwins(exact) : null;
+
+    /// <summary>Made at first use, when metadata that was built by hand is complete.</summary>
+    private JsonMismatchWatch Watch => field ??= watch ?? new JsonMismatchWatch(type, NullLogger.Instance, TimeProvider.System);
 
     public IDeserializer WarningTo(ILoggerFactory logging, TimeProvider time) =>
         new JsonValueDeserializer<T>(type, new JsonMismatchWatch(type, logging.CreateLogger("Barnabas.Client.Serialization"), time));
@@ -21,10 +25,15 @@ internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type, JsonMismatchWa
             return default;
         }
 
+        if (bytes.StartsWith(Encoding.UTF8.Preamble))
+        {
+            bytes = bytes[Encoding.UTF8.Preamble.Length..];
+        }
+
         try
         {
             T? value = type is JsonTypeInfo<T> same ? JsonSerializer.Deserialize(bytes, same) : (T?)JsonSerializer.Deserialize(bytes, type);
-            watch?.Check(Open(bytes), topic);
+            Watch.Check(Open(bytes), topic);
             return value;
         }
         catch (JsonException failure) when (UnknownDiscriminatorOf(bytes) is { } name)

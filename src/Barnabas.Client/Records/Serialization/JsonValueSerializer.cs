@@ -8,6 +8,7 @@ namespace Barnabas.Client.Records.Serialization;
 /// <summary>Serializes values as JSON. Reuses one writer per thread instead of allocating one per value. Thread-safe.</summary>
 internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> type) : ISerializer<T?>
 {
+    private readonly JsonTypeInfo<T> _type = OwnTypeJson.Of(type);
     private readonly ThreadLocal<Utf8JsonWriter> _writers = new(() => new Utf8JsonWriter(Stream.Null, new JsonWriterOptions { SkipValidation = true, Encoder = type.Options.Encoder, Indented = type.Options.WriteIndented }));
 
     public bool IsNull(T? value) => value is null;
@@ -18,7 +19,7 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> type) : ISerializer
         writer.Reset(target);
         try
         {
-            JsonSerializer.Serialize(writer, value!, type);
+            JsonSerializer.Serialize(writer, value!, _type);
         }
         finally
         {
