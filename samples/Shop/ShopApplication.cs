@@ -17,8 +17,7 @@ public static class ShopApplication
         builder.Services.AddKafkaDefaults(builder.Configuration.GetSection("Kafka"));
         builder.Services.AddKafkaTopics(new NewTopic(Topics.Orders, 3), new NewTopic(Topics.Payments, 3));
 
-        // As an object, an event is written with the properties of its own type.
-        builder.Services.AddSingleton(new KafkaOutbox<string, ShopEvent>(valueSerializer: Serializers.Json<object>(JsonSerializerOptions.Web)));
+        builder.Services.AddSingleton(new KafkaOutbox<string, ShopEvent>(valueSerializer: Serializers.Json<ShopEvent>(JsonSerializerOptions.Web)));
         builder.Services.AddHealthChecks().AddKafkaConsumers();
         builder.AddOrders();
         builder.AddPayments();

@@ -43,7 +43,9 @@ public sealed class KafkaOutbox<TKey, TValue>
     /// <param name="record">The record to send.</param>
     /// <param name="cancellation">Passed to asynchronous serializers.</param>
     /// <exception cref="KafkaException">The record's topic name, partition or timestamp is invalid.</exception>
-    /// <exception cref="InvalidOperationException">The model has no outbox, or lets the application generate its ids.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The model has no outbox or lets the application generate its ids, or the context has records of a transaction that was rolled back.
+    /// </exception>
     public async ValueTask AddAsync(DbContext context, ProducerRecord<TKey, TValue> record, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(context);
@@ -63,7 +65,9 @@ public sealed class KafkaOutbox<TKey, TValue>
         byte[]? key = await SerializeAsync(keys, record.Key, new(record.Topic, RecordPart.Key, headers), cancellation).ConfigureAwait(false);
         byte[]? value = await SerializeAsync(values, record.Value, new(record.Topic, RecordPart.Value, headers), cancellation).ConfigureAwait(false);
         long nowMs = now.ToUnixTimeMilliseconds();
-        RecordTable.Add(context, new(record.Topic, record.Partition is >= 0 ? record.Partition : null, record.Timestamp ?? nowMs, key, value, headers), nowMs);
+        var bytes = new ProducerRecord<byte[]?, byte[]?>(
+            record.Topic, record.Partition is >= 0 ? record.Partition : null, record.Timestamp ?? nowMs, key, value, headers);
+        PendingRecords.Add(context, () => RecordTable.Add(context, bytes, nowMs));
         foreach (RelayWakeup wakeup in ContextRelays.WakeupsOf(services, context))
         {
             wakeup.SignalWhenSaved(context);

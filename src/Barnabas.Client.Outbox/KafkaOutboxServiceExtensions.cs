@@ -111,7 +111,8 @@ public static class KafkaOutboxServiceExtensions
     private static ContextRelays RelaysOf(IServiceProvider provider, Type context, OutboxRelayOptions options) => new(
         context,
         DatabaseList.Of(provider, context),
-        database => new RelayService(database, options, ClientDefaults.Producer(provider, null), LoggerOf(provider, database.Name)),
+        database => new RelayService(
+            database, options, DeclaredNames.Guard(ClientDefaults.Producer(provider, null), provider), LoggerOf(provider, database.Name)),
         LoggerOf(provider, context.Name));
 
     private static IHealthCheck CheckOf(IServiceProvider provider, Type context, TimeSpan maxDelay)

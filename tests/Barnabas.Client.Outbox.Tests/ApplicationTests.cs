@@ -17,10 +17,26 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Outbox.Tests;
 
 /// <summary>The outbox and the inbox among an application's other services, on SQLite.</summary>
-public sealed class ApplicationTests : InboxScenarios
+public sealed class ApplicationTests : ContractScenarios
 {
     private readonly SqliteFile _file = new();
     private readonly LogLines _log = new();
+
+    protected override (string Begin, string End) ReadOnlySql => (
+        "CREATE TRIGGER refuse BEFORE INSERT ON kafka_inbox BEGIN SELECT RAISE(FAIL, 'read-only'); END", "DROP TRIGGER refuse");
+
+    [Fact]
+    public async Task Note_that_an_earlier_release_wrote_prevents_a_duplicate()
+    {
+        await ExecuteAsync("DROP TABLE kafka_inbox");
+        await ExecuteAsync(await File.ReadAllTextAsync(Repository.Data("released", "inbox", "0.5.0.sql")));
+
+        await HandleAsync(SaveOrderAsync);
+        Assert.Equal(0, await OrderCountAsync());
+
+        await HandleAsync(SaveOrderAsync, group: "shipping");
+        Assert.Equal(1, await OrderCountAsync());
+    }
 
     /// <summary>The expected value is from Python's hashlib.</summary>
     [Fact]
@@ -96,6 +112,20 @@ public sealed class ApplicationTests : InboxScenarios
         using ServiceProvider provider = services.BuildServiceProvider();
 
         Assert.True(provider.GetRequiredService<SelfConfiguredDb>().Database.IsSqlite());
+    }
+
+    [Fact]
+    public async Task Polls_of_a_scaffolded_context_are_not_logged()
+    {
+        var services = new ServiceCollection().AddDbContext<ScaffoldedDb>(UseDatabase);
+        AddLog(services.AddLogging());
+        QuietStatements.Register(services, typeof(ScaffoldedDb));
+        await using ServiceProvider provider = services.BuildServiceProvider();
+
+        await DatabaseList.Of(provider, typeof(ScaffoldedDb))[0].RunAsync(static db => db.Database.ExecuteSqlRawAsync("SELECT 1"));
+        await provider.GetRequiredService<ScaffoldedDb>().Database.ExecuteSqlRawAsync("SELECT 2");
+
+        Assert.EndsWith("SELECT 2", Assert.Single(_log.Texts, static line => line.StartsWith("Executed DbCommand", StringComparison.Ordinal)));
     }
 
     /// <summary>ASP.NET Core's manual replaces a database in this way.</summary>
@@ -200,6 +230,11 @@ public sealed class ApplicationTests : InboxScenarios
     private async Task<string> BusyAsync() => (await Assert.ThrowsAsync<TimeoutException>(() => Kafka.IdleAsync(TimeSpan.Zero))).Message;
 
     private void AddLog(IServiceCollection services) => services.AddSingleton<ILoggerProvider>(_log);
+
+    private sealed class ScaffoldedDb(DbContextOptions<ScaffoldedDb> options) : DbContext(options)
+    {
+        protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => optionsBuilder.EnableDetailedErrors();
+    }
 
     private sealed class SelfConfiguredDb(DbContextOptions<SelfConfiguredDb> options) : DbContext(options)
     {

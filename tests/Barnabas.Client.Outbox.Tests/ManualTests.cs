@@ -92,15 +92,18 @@ public sealed partial class ManualTests
 
     private static async Task StartAsync(WebApplication app)
     {
-        app.MapPost("/orders", async (Order order, ShopDb db, KafkaOutbox<string, OrderPlaced> outbox) =>
-        {
-            await using var transaction = await db.Database.BeginTransactionAsync();
-            db.Orders.Add(order);
-            await db.SaveChangesAsync(); // The database assigns order.Id.
-            await outbox.AddAsync(db, new("orders", order.Customer, new OrderPlaced(order.Id)));
-            await db.SaveChangesAsync();
-            await transaction.CommitAsync();
-        });
+        app.MapPost("/orders", (Order request, ShopDb db, KafkaOutbox<string, OrderPlaced> outbox) =>
+            db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+            {
+                db.ChangeTracker.Clear(); // A retry starts without the failed attempt's rows.
+                await using var transaction = await db.Database.BeginTransactionAsync();
+                var order = new Order { Customer = request.Customer };
+                db.Orders.Add(order);
+                await db.SaveChangesAsync(); // The database assigns order.Id.
+                await outbox.AddAsync(db, new("orders", order.Customer, new OrderPlaced(order.Id)));
+                await db.SaveChangesAsync();
+                await transaction.CommitAsync();
+            }));
 
         foreach (string tenant in (string[])["north", "south"])
         {

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Barnabas.Client.Outbox;
 using Microsoft.EntityFrameworkCore;
 
@@ -15,7 +14,6 @@ public static class OrderService
                 options => options.InGroup("orders"))
             .TypesByHeader(Topics.TypeHeader)
             .UseInbox(typeof(OrdersDb))
-            .PauseOn<DbException>(failure => failure.IsTransient)
             .Handle<PaymentReceived>((record, services, cancellation) => BookAsync(services, record.Value, OrderStatus.Paid, record.Value.Amount, cancellation))
             .Handle<PaymentDeclined>((record, services, cancellation) => BookAsync(services, record.Value, OrderStatus.Declined, 0, cancellation));
     }

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Barnabas.Client.Hosting.Consuming;
 
 namespace Shop.Payments;
@@ -25,7 +24,6 @@ public static class PaymentService
                 options => options.InGroup("payments"))
             .TypesByHeader(Topics.TypeHeader)
             .UseInbox(typeof(PaymentsDb))
-            .PauseOn<DbException>(failure => failure.IsTransient)
             .Handle<OrderPlaced, ChargeHandler>();
     }
 }

@@ -38,6 +38,7 @@ internal sealed class ConsumerService(IServiceProvider services, string name, Fu
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         _loop = create(_abort.Token);
+        _loop.Context.Worker.Register();
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
         await _loop.DelayStartAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -82,6 +83,7 @@ internal sealed class ConsumerService(IServiceProvider services, string name, Fu
         base.Dispose();
         Abort();
         _abort.Dispose();
+        _loop?.Context.Worker.Dispose();
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -90,9 +92,12 @@ internal sealed class ConsumerService(IServiceProvider services, string name, Fu
         try
         {
             await _loop!.RunAsync(stopping.Token).ConfigureAwait(false);
+            _loop.Context.Worker.Dispose();
         }
         catch (Exception failure)
         {
+            _loop!.Context.Worker.Failure = failure;
+
             // The host stops after a failed service, but returns normally, which a supervisor would take for success.
             Environment.ExitCode = Environment.ExitCode == 0 ? 1 : Environment.ExitCode;
             if (failure is OperationCanceledException)

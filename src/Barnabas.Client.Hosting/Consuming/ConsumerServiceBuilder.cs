@@ -38,9 +38,9 @@ public sealed class ConsumerServiceBuilder<TKey, TValue>
     /// </summary>
     /// <param name="header">The header's key, such as <c>type</c>, <c>ce_type</c> or <c>__TypeId__</c>.</param>
     /// <param name="nameOf">The header's value for a type; null for the name of the class, without its namespace.</param>
-    /// <param name="json">Null to match the names of properties in any case.</param>
-    [RequiresUnreferencedCode("Reflects over the types, unless the options have a source-generated resolver.")]
-    [RequiresDynamicCode("Reflects over the types, unless the options have a source-generated resolver.")]
+    /// <param name="json">Null for the defaults. A trimmed application needs options with a source-generated resolver.</param>
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Trimming turns reflection off, so the start fails without a resolver.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Trimming turns reflection off, so the start fails without a resolver.")]
     public ConsumerServiceBuilder<TKey, TValue> TypesByHeader(string header, Func<Type, string>? nameOf = null, JsonSerializerOptions? json = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(header);
@@ -117,7 +117,7 @@ public sealed class ConsumerServiceBuilder<TKey, TValue>
     /// <summary>
     /// Takes an exception of a handler or filter for the outage of a dependency, also if it is an inner exception. The record
     /// or batch keeps its handler's place, and is tried again after a backoff for as long as it fails in this way. That uses
-    /// up no retries and no deliveries. Each call adds an exception.
+    /// up no retries. A queue uses up a delivery only if the service stops meanwhile. Each call adds an exception.
     /// </summary>
     /// <param name="when">Narrows the exceptions. Leave out those that a record can cause, or it is tried for ever.</param>
     public ConsumerServiceBuilder<TKey, TValue> PauseOn<TException>(Func<TException, bool>? when = null)

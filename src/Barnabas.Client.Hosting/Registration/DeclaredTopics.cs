@@ -6,6 +6,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Threading;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -33,10 +34,16 @@ internal sealed partial class DeclaredTopics(NewTopic[] topics, ClientOptions cl
         ArgumentNullException.ThrowIfNull(topics);
         NewTopic[] declared = [.. topics];
         StartDelay.Register(services);
+        services.TryAddSingleton(static _ => new DeclaredNames());
 
         // In first place, because only consumers with no other service between them stop together.
-        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider => new DeclaredTopics(
-            declared, client(provider), provider.GetRequiredService<StartDelay>(), provider.GetRequiredService<ILogger<DeclaredTopics>>())));
+        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider =>
+        {
+            ClientOptions options = client(provider);
+            provider.GetRequiredService<DeclaredNames>().Add(options, declared);
+            return new DeclaredTopics(
+                declared, options, provider.GetRequiredService<StartDelay>(), provider.GetRequiredService<ILogger<DeclaredTopics>>());
+        }));
     }
 
     /// <summary>The host's declarations that have a topic which this client reads.</summary>

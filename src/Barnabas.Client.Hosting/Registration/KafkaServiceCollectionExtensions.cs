@@ -84,7 +84,9 @@ public static class KafkaServiceCollectionExtensions
         private IServiceCollection AddProducer<TKey, TValue>(IConfiguration? section, Func<IServiceProvider, ProducerOptions, ProducerOptions> configure, object? serviceKey)
         {
             services.AddKeyedSingleton<IKafkaProducer<TKey, TValue>>(
-                serviceKey, (provider, _) => new KafkaProducer<TKey, TValue>(configure(provider, ClientDefaults.Producer(provider, section, serviceKey))));
+                serviceKey,
+                (provider, _) => new KafkaProducer<TKey, TValue>(
+                    DeclaredNames.Guard(configure(provider, ClientDefaults.Producer(provider, section, serviceKey)), provider)));
             services.AddSingleton<IHostedProducer>(provider => new HostedProducer<TKey, TValue>(provider.GetRequiredKeyedService<IKafkaProducer<TKey, TValue>>(serviceKey), serviceKey));
             services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, ProducerLifetime>());
             return services;

@@ -9,10 +9,10 @@ namespace Barnabas.Client.Outbox.Inbox;
 /// <summary>Identifies a record for one group. Notes outlive a release, so this must never change. Stateless.</summary>
 internal static class NoteId
 {
-    public static Guid Of(string group, ConsumerRecord<byte[]?, byte[]?> record)
+    public static Guid Of(string group, ConsumerRecord<byte[]?, byte[]?> record, string idHeader = SavePlace.IdHeader)
     {
         // A relay's duplicate has another offset. The timestamp tells the offsets of a topic that was created again apart.
-        string origin = record.Headers.GetText(SavePlace.IdHeader)
+        string origin = record.Headers.GetText(idHeader)
             ?? FormattableString.Invariant($"{record.Partition}@{record.Offset}@{record.Timestamp}");
 
         // The content counts too, because a service may copy one record's headers to several others.

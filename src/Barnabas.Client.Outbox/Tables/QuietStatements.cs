@@ -67,7 +67,25 @@ internal sealed class QuietStatements(ILoggerFactory inner) : ILoggerFactory
             {
                 optionsBuilder.UseLoggerFactory(new QuietStatements(logging));
             }
+            else if (ConfiguresItself && core is { ApplicationServiceProvider: { } application, InternalServiceProvider: null })
+            {
+                optionsBuilder.UseApplicationServiceProvider(new QuietServices(application));
+            }
         }
+    }
+
+    /// <summary>A context that is given no logger factory takes the application's.</summary>
+    private sealed class QuietServices(IServiceProvider inner) : IKeyedServiceProvider
+    {
+        public object? GetService(Type serviceType)
+        {
+            object? service = inner.GetService(serviceType);
+            return serviceType == typeof(ILoggerFactory) && service is ILoggerFactory logging ? new QuietStatements(logging) : service;
+        }
+
+        public object? GetKeyedService(Type serviceType, object? serviceKey) => inner.GetKeyedService(serviceType, serviceKey);
+
+        public object GetRequiredKeyedService(Type serviceType, object? serviceKey) => inner.GetRequiredKeyedService(serviceType, serviceKey);
     }
 
     private sealed class CommandLogger(ILogger inner) : ILogger

@@ -55,7 +55,7 @@ internal static class RecordTable
         ? context.Set<Row>(Name)
         : throw new InvalidOperationException($"The model of {context.GetType().Name} has no outbox: call modelBuilder.AddKafkaOutbox() in OnModelCreating.");
 
-    public static void Add(DbContext context, ProducerRecord<byte[]?, byte[]?> record, long nowMs)
+    public static Row Add(DbContext context, ProducerRecord<byte[]?, byte[]?> record, long nowMs)
     {
         if (record.Topic is not { Length: > 0 and <= MaxTopicLength } || !record.Topic.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-'))
         {
@@ -83,7 +83,15 @@ internal static class RecordTable
             throw new InvalidOperationException($"The database must generate the ids of {Name}, or records would lose their order. If the model uses Hi/Lo, "
                 + $"exempt this table: modelBuilder.Entity(\"{Name}\").Property(\"{Id}\").UseIdentityColumn().");
         }
+
+        return entry.Entity;
     }
+
+    /// <summary>Whether the next save would insert the row.</summary>
+    public static bool IsAdded(DbContext context, Row row) => Of(context).Entry(row).State == EntityState.Added;
+
+    /// <summary>A saved row stays added until its changes are accepted, but already has its id.</summary>
+    public static bool IsUnsaved(DbContext context, Row row) => IsAdded(context, row) && Of(context).Entry(row).Property(Id).IsTemporary;
 
     /// <summary>Reads the next records by id, leaving out held and refused ones, and the keys of the latter.</summary>
     public static async Task<List<OutboxRow>> ReadAsync(DbContext context, RowFilter filter, int count, CancellationToken cancellation)

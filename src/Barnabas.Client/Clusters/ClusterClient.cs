@@ -38,7 +38,10 @@ public sealed class ClusterClient : IAsyncDisposable
                 ? new(() => View.ClusterId, () => _metadata!.Rebootstrap())
                 : null,
         };
-        var tracker = new MetadataTracker(options.MetadataMaxAgeMs, new Backoff(options.RetryBackoffMs, options.RetryBackoffMaxMs, random), allowAutoCreation);
+        var tracker = new MetadataTracker(options.MetadataMaxAgeMs, new Backoff(options.RetryBackoffMs, options.RetryBackoffMaxMs, random), allowAutoCreation)
+        {
+            IsDeclared = options.IsDeclaredTopic is { } isDeclared ? topic => isDeclared(options, topic) : null,
+        };
         _metadata = new(options, _links, tracker, isUnused, asksControllers, logger);
         _fencing = new(_links, _metadata, options.Time, logger);
     }

@@ -28,6 +28,11 @@ internal abstract class LocalWorker(ClientOptions client) : IDisposable
     {
         public string Group => group;
 
+        public string Subscription { get; init; } = "";
+
+        /// <summary>What has stopped the service. A failed service stays listed until its host is disposed.</summary>
+        public Exception? Failure { get; set; }
+
         public bool Reads(string topic) => reads(topic);
     }
 

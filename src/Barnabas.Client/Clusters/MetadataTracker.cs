@@ -23,6 +23,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
     private readonly HashSet<string> _topics = new(StringComparer.Ordinal);
     private string[] _expectedAmongAll = [];
     private bool _wantsAll;
+    private bool _awaitsDeclared;
     private bool _wanted = true;
     private long _lastAnswerMs = long.MinValue;
     private long _notBeforeMs = long.MinValue;
@@ -32,6 +33,9 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
 
     /// <summary>When the first failure since the last response happened; null while requests succeed.</summary>
     public long? FailingSinceMs { get; private set; }
+
+    /// <inheritdoc cref="ClientOptions.IsDeclaredTopic"/>
+    internal Func<string, bool>? IsDeclared { get; init; }
 
     /// <summary>Adds a topic to the metadata requests; returns true if the view does not know it yet.</summary>
     public bool Add(string topic)
@@ -69,11 +73,18 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
     {
         _wanted = false;
         _expectedAmongAll = _wantsAll ? [.. _topics] : [];
+
+        // One flag covers all topics of a request, so requests for missing declared topics take turns with those that create.
+        string[] awaited = IsDeclared is null ? [] : [.. _topics.Where(topic => IsDeclared(topic) && IsMissing(topic))];
+        _awaitsDeclared = awaited.Length > 0 && !(_awaitsDeclared && _topics.Except(awaited).Any(IsMissing));
+        IEnumerable<string> names = _awaitsDeclared || awaited.Length == 0 ? _topics : _topics.Except(awaited);
         return new()
         {
-            Topics = _wantsAll ? null : [.. _topics.Where(static name => name.Length <= MaxRequestedName).Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name })],
-            AllowAutoTopicCreation = allowAutoCreation,
+            Topics = _wantsAll ? null : [.. names.Where(static name => name.Length <= MaxRequestedName).Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name })],
+            AllowAutoTopicCreation = allowAutoCreation && !_awaitsDeclared,
         };
+
+        bool IsMissing(string topic) => View.FindTopic(topic) is not { Error: ErrorCode.None };
     }
 
     public void OnFailure(long nowMs)

@@ -107,6 +107,9 @@ public abstract record ClientOptions
     /// <summary>Whether the client talks to brokers constantly, so that dedicated threads save more CPU time than they cost.</summary>
     internal virtual bool IsBusy => true;
 
+    /// <summary>Whether the application creates a topic itself, so that a metadata request must not create it with the defaults.</summary>
+    internal Func<ClientOptions, string, bool>? IsDeclaredTopic { get; init; }
+
     /// <summary>Creates what opens this client's connections.</summary>
     internal IBrokerDialer CreateDialer() => ClientTls.Protect(Dialer ?? new SocketDialer(Time), this);
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.ExceptionServices;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
@@ -147,12 +148,13 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
 
     public Task IdleAsync(TimeSpan? bound)
     {
-        // A service that fails during the wait leaves the list, but its work is not done.
+        // A service that stops during the wait leaves the list, but its work is not done.
         HashSet<LocalWorker> seen = [];
         return UntilAsync(
             async cancellation =>
             {
                 seen.UnionWith(workers.Running);
+                ThrowIfFailed(seen.OfType<LocalWorker.Reader>());
                 string[] busy = seen.Count == 0
                     ? ["no hosted service or outbox relay of this process uses this cluster"]
                     : await BusyAsync([.. seen.OfType<LocalWorker.Reader>()], cancellation).ConfigureAwait(false);
@@ -181,6 +183,18 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
             static behind => $"brokers {string.Join(", ", behind)} do not",
             bound: null,
             $"all brokers know the settings of group {group}").ConfigureAwait(false);
+    }
+
+    /// <summary>A test may let one instance fail, and wait for another instance to take over.</summary>
+    private static void ThrowIfFailed(IEnumerable<LocalWorker.Reader> readers)
+    {
+        foreach (var instances in readers.GroupBy(static reader => (reader.Group, reader.Subscription)))
+        {
+            if (instances.All(static reader => reader.Failure is not null))
+            {
+                ExceptionDispatchInfo.Throw(instances.First().Failure!);
+            }
+        }
     }
 
     private static string Show(ConsumerGroupMember member) => $"{member.ClientId} [{string.Join(' ', member.Assignment)}]";

@@ -320,7 +320,8 @@ public sealed class KafkaCluster : IAsyncDisposable
 
     /// <summary>
     /// Completes when the outbox relays, hosted consumers and queue services that use this cluster from this process have nothing
-    /// left to do, including the work that they cause for each other and the records in their retry topics.
+    /// left to do, including the work that they cause for each other and the records in their retry topics. If an exception
+    /// has stopped a service, and no other instance takes over, this throws that exception.
     /// </summary>
     /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
     /// <exception cref="TimeoutException">The message says what is still busy.</exception>

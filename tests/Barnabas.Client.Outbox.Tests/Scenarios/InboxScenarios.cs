@@ -10,19 +10,7 @@ namespace Barnabas.Client.Outbox.Tests.Scenarios;
 /// <summary>The tests of the inbox that every database provider has to pass.</summary>
 public abstract class InboxScenarios : OutboxFixture
 {
-    protected static readonly ConsumerRecord<byte[]?, byte[]?> Sample = new()
-    {
-        TopicPartition = new TopicPartition("orders", 1),
-        Offset = 2,
-        Timestamp = 3,
-        TimestampType = TimestampType.CreateTime,
-        LeaderEpoch = null,
-        SerializedKeySize = -1,
-        SerializedValueSize = 1,
-        Key = null,
-        Value = "a"u8.ToArray(),
-        Headers = [],
-    };
+    protected static readonly ConsumerRecord<byte[]?, byte[]?> Sample = SampleAt(offset: 2, headers: []);
 
     [Fact]
     public async Task Failures_duplicates_and_a_replay_leave_one_effect_of_each_record()
@@ -100,6 +88,20 @@ public abstract class InboxScenarios : OutboxFixture
         Assert.Equal(2, await OrderCountAsync());
     }
 
+    protected static ConsumerRecord<byte[]?, byte[]?> SampleAt(long offset, Headers headers) => new()
+    {
+        TopicPartition = new TopicPartition("orders", 1),
+        Offset = offset,
+        Timestamp = 3,
+        TimestampType = TimestampType.CreateTime,
+        LeaderEpoch = null,
+        SerializedKeySize = -1,
+        SerializedValueSize = 1,
+        Key = null,
+        Value = "a"u8.ToArray(),
+        Headers = headers,
+    };
+
     protected static ConsumerServiceBuilder<string, string> AddBilling(IServiceCollection services) => services.AddKafkaConsumerService<string, string>(
         new ConsumerServiceOptions { Topics = ["orders"], Retries = 1, RetryPause = TimeSpan.FromMilliseconds(1) },
         static options => options with { GroupId = "billing", AutoOffsetReset = AutoOffsetReset.Earliest, IsolationLevel = IsolationLevel.ReadCommitted });
@@ -121,6 +123,6 @@ public abstract class InboxScenarios : OutboxFixture
     {
         await using ShopDb db = Open();
         await using var services = new ServiceCollection().AddSingleton(db).BuildServiceProvider();
-        await new DatabaseInbox(typeof(ShopDb), TimeSpan.FromHours(1)).HandleOnceAsync(group, Sample, services, () => handle(db), cancellation);
+        await new DatabaseInbox(typeof(ShopDb), TimeSpan.FromHours(1)).HandleOnceAsync(group, Sample, null, services, () => handle(db), cancellation);
     }
 }

@@ -2,7 +2,12 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Barnabas.Client.Outbox.Tests.Scenarios;
 
-public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options)
+public interface IShopDb
+{
+    DbSet<Order> Orders { get; }
+}
+
+public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options), IShopDb
 {
     public DbSet<Order> Orders => Set<Order>();
 

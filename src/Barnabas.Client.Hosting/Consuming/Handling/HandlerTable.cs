@@ -111,9 +111,15 @@ internal sealed class HandlerTable<TKey, TValue>
         AsyncServiceScope scope = call.Context.Scopes.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
-            await RunFromAsync(0, call, scope.ServiceProvider, cancellation).ConfigureAwait(false);
+            Task running = Inbox is null || _filters.Count == 0
+                ? RunFromAsync(0, call, scope.ServiceProvider, cancellation)
+                : RunFiltersOfInboxAsync(call, scope.ServiceProvider, cancellation);
+            await running.ConfigureAwait(false);
         }
     }
+
+    private Task RunFiltersOfInboxAsync(Call call, IServiceProvider services, CancellationToken cancellation) =>
+        Inbox!.RunFiltersAsync(() => RunFromAsync(0, call, services, cancellation), cancellation);
 
     private Task RunFromAsync(int filter, Call call, IServiceProvider services, CancellationToken cancellation)
     {
@@ -135,7 +141,8 @@ internal sealed class HandlerTable<TKey, TValue>
             .UnlessCancelledAsync(cancellation);
 
     private Task RunOnceAsync(Row row, Call call, IServiceProvider services, CancellationToken cancellation) =>
-        Inbox!.HandleOnceAsync(call.Context.Group, call.Bytes!, services, () => row.RunAsync(call.Record, services, cancellation), cancellation);
+        Inbox!.HandleOnceAsync(
+            call.Context.Group, call.Bytes!, Types.Header?.Key, services, () => row.RunAsync(call.Record, services, cancellation), cancellation);
 
     /// <summary>Null if the record is skipped.</summary>
     private Row? Find(ConsumerRecord<TKey, TValue> record, HandlingContext context)

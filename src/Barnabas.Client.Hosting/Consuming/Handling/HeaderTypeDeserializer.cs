@@ -12,6 +12,11 @@ namespace Barnabas.Client.Hosting.Consuming.Handling;
 internal sealed class HeaderTypeDeserializer<T>(string header, Dictionary<string, IDeserializer<T?>> readers, IDeserializer<T?>? fallback)
     : IDeserializer<T?>, IWarningDeserializer
 {
+    private readonly Dictionary<string, IDeserializer<T?>> _withoutAssembly = readers
+        .GroupBy(static pair => TypeNames.WithoutAssembly(pair.Key), static pair => pair.Value)
+        .Where(static same => same.Count() == 1)
+        .ToDictionary(static same => same.Key, static same => same.Single());
+
     public IDeserializer WarningTo(ILoggerFactory logging, TimeProvider time)
     {
         IDeserializer<T?>? Bind(IDeserializer? reader) => (IDeserializer<T?>?)IWarningDeserializer.Bind(reader, logging, time);
@@ -23,5 +28,7 @@ internal sealed class HeaderTypeDeserializer<T>(string header, Dictionary<string
 
     private IDeserializer<T?> ReaderOf(string? name) => name is null
         ? fallback ?? throw new InvalidDataException($"It has no header '{header}' that names its type. To read such records, set a ValueDeserializer.")
-        : readers.GetValueOrDefault(name) ?? throw UnknownType.Failure(name, readers.Keys);
+        : readers.GetValueOrDefault(name)
+            ?? _withoutAssembly.GetValueOrDefault(TypeNames.WithoutAssembly(name))
+            ?? throw UnknownType.Failure(name, readers.Keys);
 }

@@ -8,6 +8,8 @@ namespace Barnabas.Client.Hosting.Consuming.Handling;
 /// <summary>Makes one attempt at a record: deserializes it, and runs its handler. Thread-safe.</summary>
 internal sealed class RecordAttempts<TKey, TValue>(HandlerTable<TKey, TValue> handlers, RecordDeserializer<TKey, TValue> deserializer, HandlingContext context)
 {
+    public bool HasInbox => handlers.Inbox is not null;
+
     /// <summary>Returns null on success. The exception of a cancelled handler is passed on, because the record is not to blame for it.</summary>
     /// <param name="original">The record as it was in the application's topic.</param>
     /// <param name="onHandling">Called just before the handler.</param>

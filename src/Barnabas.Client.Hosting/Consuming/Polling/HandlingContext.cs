@@ -18,7 +18,7 @@ internal class HandlingContext(
     /// <summary>How long each of the last requests (abort, commit, leave) may take once the host's shutdown timeout has expired.</summary>
     public static readonly TimeSpan LastRequestTime = TimeSpan.FromSeconds(1);
 
-    private readonly IDisposable _registration = Register(service, client, group);
+    public LocalWorker.Reader Worker { get; } = WorkerOf(service, client, group);
 
     public ConsumerServiceOptions Service => service;
 
@@ -128,15 +128,14 @@ internal class HandlingContext(
     {
         Telemetry.Dispose();
         Outcomes.Dispose();
-        _registration.Dispose();
     }
 
-    private static IDisposable Register(ConsumerServiceOptions service, ClientOptions client, string group)
+    private static LocalWorker.Reader WorkerOf(ConsumerServiceOptions service, ClientOptions client, string group)
     {
         var topics = new FailureTopics(service, group);
         bool Reads(string topic) =>
             service.Topics.Contains(topic) || topics.IsRead(topic) || (service.Pattern?.IsMatch(topic) == true && topics.IsSubscribed(topic));
-        return new LocalWorker.Reader(client, group, Reads).Register();
+        return new LocalWorker.Reader(client, group, Reads) { Subscription = service.Subscription };
     }
 
     private TimeSpan BackoffAfter(int failures) => new(Math.Max(service.PauseAfter(failures).Ticks, ShortestPause.Ticks));

@@ -5,6 +5,8 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 /// <summary>The work of a hosted consumer or a queue service.</summary>
 internal interface IServiceLoop
 {
+    HandlingContext Context { get; }
+
     /// <summary>What keeps the service from making progress; null if all is well. Thread-safe.</summary>
     Trouble? Trouble { get; }
 

@@ -13,6 +13,7 @@ internal sealed class OutageRules
     {
         // Bytes that end too early cause an IOException, for example, and would do so for ever.
         null or RecordDeserializationException => false,
+        OutageException => true,
         _ when _rules.Exists(rule => rule(failure)) => true,
         AggregateException several => several.InnerExceptions.Any(Include),
         _ => Include(failure.InnerException),

@@ -14,7 +14,7 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 
 /// <summary>
 /// Decides where a hosted consumer reads a partition that has no valid offset, and reports the records that this skips. Unless
-/// the application has set <c>auto.offset.reset</c>, only partitions that are older than the subscription start at their end.
+/// the application has set <c>auto.offset.reset</c>, only records that are older than the subscription are skipped.
 /// What the group subscribed to before this instance started is in the notes of its offsets.
 /// </summary>
 /// <remarks>Retry topics always start at their beginning. The consumer's loop calls the members of the policy.</remarks>
@@ -73,8 +73,8 @@ internal sealed class ServiceResets(FailureTopics topics, ServiceContext context
             return AutoOffsetReset.Earliest;
         }
 
-        // Either the topic was created while the service was down, or another instance has subscribed a moment ago.
-        return _past.SinceMs is { } sinceMs ? AutoOffsetReset.ByDuration(TimeSpan.Zero) with { FromMs = sinceMs } : AutoOffsetReset.Latest;
+        // The partition's end would skip what was sent while the group formed, or while the service was down.
+        return AutoOffsetReset.ByDuration(TimeSpan.Zero) with { FromMs = _past.SinceMs ?? _startedMs };
     }
 
     public void OnReset(PositionReset reset)

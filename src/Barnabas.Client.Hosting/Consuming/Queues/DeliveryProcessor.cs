@@ -17,6 +17,9 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
     QueueServiceOptions queue, RecordAttempts<TKey, TValue> handler, FailureTopics topics, QueueWatch watch, HandlingContext context)
     : IAsyncDisposable
 {
+    /// <summary>Outlasts the usual command timeout of 30 seconds, because some drivers cannot cancel a statement.</summary>
+    private static readonly TimeSpan MaxInboxDelay = TimeSpan.FromSeconds(30) + (2 * IInbox.MaxProbeTime);
+
     // Stopping at a refused dead letter would cost the record a delivery at every restart, until the group gives up on it.
     private readonly FailureWriter? _writer = queue.DeadLetters ? new(topics, context) { RetriesRefusals = true } : null;
     private int _deadLetterAfter = queue.DeadLetterAfter;
@@ -83,6 +86,7 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
         {
             ConsumerServiceLog.Interrupted(context.Logger, e, original.TopicPartition, original.Offset);
             delivery.Release();
+            await ReportIfLastAsync(delivery, original, e).ConfigureAwait(false);
         }
 
         await AwaitOverdueAsync(running, original, stopping).ConfigureAwait(false);
@@ -106,7 +110,7 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
             running = attempt;
             await watch.WatchHandlerAsync(original, EndOfAsync(attempt, cancellation)).ConfigureAwait(false);
             return handling.IsCancellationRequested && !interrupted.IsCancellationRequested
-                ? new(new TimeoutException($"The handler has not finished within the HandlerTimeout of {queue.HandlerTimeout}."), IsUnreadable: false)
+                ? await FailureOfOverdueAsync(attempt, interrupted.Token).ConfigureAwait(false)
                 : await attempt.ConfigureAwait(false);
         }
     }
@@ -115,6 +119,36 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
 
     private static async Task EndOfAsync(Task attempt, CancellationToken cancellation) =>
         await attempt.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>An inbox needs a moment to tell whether its database has held up the attempt.</summary>
+    private async Task<RecordFailure> FailureOfOverdueAsync(Task attempt, CancellationToken cancellation)
+    {
+        Exception? cause = null;
+        if (handler.HasInbox)
+        {
+            await attempt.WaitAsync(MaxInboxDelay, context.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellation.ThrowIfCancellationRequested();
+            cause = attempt.Exception?.InnerException;
+        }
+
+        string message = $"The handler has not finished within the HandlerTimeout of {queue.HandlerTimeout}.";
+        return new RecordFailure(new TimeoutException(message, cause), IsUnreadable: false);
+    }
+
+    /// <summary>A stop or a lost lock costs a delivery like a failure does.</summary>
+    private async Task ReportIfLastAsync(Delivery<byte[]?, byte[]?> delivery, ConsumerRecord<byte[]?, byte[]?> original, Exception cause)
+    {
+        if (_writer is null && await watch.IsLastDeliveryAsync(delivery.DeliveryCount, context.Abort).ConfigureAwait(false))
+        {
+            ReportExhausted(delivery, original, cause);
+        }
+    }
+
+    private void ReportExhausted(Delivery<byte[]?, byte[]?> delivery, ConsumerRecord<byte[]?, byte[]?> original, Exception cause)
+    {
+        QueueLog.Exhausted(context.Logger, cause, delivery.DeliveryCount, original.TopicPartition, original.Offset);
+        context.Outcomes.Skipped(original.TopicPartition, original.Offset, original.Offset, 1, SkipReason.Exhausted);
+    }
 
     /// <summary>A handler that has timed out counts against the concurrency until it returns.</summary>
     private async Task AwaitOverdueAsync(Task attempt, ConsumerRecord<byte[]?, byte[]?> record, CancellationToken cancellation)
@@ -174,8 +208,7 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
         }
         else if (_writer is null && await watch.IsLastDeliveryAsync(delivery.DeliveryCount, leaving).ConfigureAwait(false))
         {
-            QueueLog.Exhausted(context.Logger, failure.Exception, delivery.DeliveryCount, original.TopicPartition, original.Offset);
-            context.Outcomes.Skipped(original.TopicPartition, original.Offset, original.Offset, 1, SkipReason.Exhausted);
+            ReportExhausted(delivery, original, failure.Exception);
             await ReleaseAfterBackoffAsync(delivery, failure, leaving).ConfigureAwait(false);
         }
         else

@@ -29,6 +29,8 @@ internal sealed class QueueLoop<TKey, TValue>(
     private Refusal? _refusal;
     private volatile ServiceHealth? _health;
 
+    public HandlingContext Context => context;
+
     public Trouble? Trouble => _health?.Check();
 
     public Task DelayStartAsync(CancellationToken cancellation) => start.DelayHostAsync(cancellation);
