@@ -235,7 +235,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             Loop.Post(ReportSingleNode);
         }
 
-        await RegisterControllerAsync().WaitAsync(cancellation).ConfigureAwait(false);
+        await RegisterControllerAsync(cancellation).ConfigureAwait(false);
         Migration?.Start();
         if (broker is not null)
         {
@@ -344,14 +344,14 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     /// <summary>Tells the cluster where this controller listens. The active controller has registered itself.</summary>
     /// <exception cref="ControllerUnavailableException">There was no active controller for as long as a broker would wait for one.</exception>
-    private async Task RegisterControllerAsync()
+    private async Task RegisterControllerAsync(CancellationToken cancellation)
     {
         long began = _options.Time.GetTimestamp();
         while (_registration is { } registration && !_member.Quorum.Leader.IsLeader(registration.ControllerId))
         {
             try
             {
-                await ActiveController.RegisterControllerAsync(registration).ConfigureAwait(false);
+                await ActiveController.RegisterControllerAsync(registration).WaitAsync(cancellation).ConfigureAwait(false);
                 return;
             }
             catch (ControllerUnavailableException) when (_options.Time.GetElapsedTime(began) < MembershipOptions.Of(_options.Configuration).JoinLimit)
