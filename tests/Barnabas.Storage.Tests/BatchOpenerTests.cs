@@ -11,6 +11,7 @@ public sealed class BatchOpenerTests
     private const int Ordinary = 10_000;
 
     [Fact]
+    [Slow]
     public void Of_batches_that_unfold_to_much_one_is_open_at_a_time()
     {
         const int Threads = 6;

@@ -7,6 +7,7 @@ namespace Barnabas.Storage.Tests;
 public sealed class RecoveryTests
 {
     [Fact]
+    [Slow]
     public void Tail_torn_at_any_byte_is_cut_back_to_the_last_whole_batch()
     {
         using var fixture = new LogFixture();

@@ -31,6 +31,7 @@ public sealed class ThreadStressTests : IDisposable
     public void Dispose() => _root.Dispose();
 
     [Fact]
+    [Slow]
     public void No_race_takes_a_directory_offline_or_loses_a_record()
     {
         using LogManager manager = Open();

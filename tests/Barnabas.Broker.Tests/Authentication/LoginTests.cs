@@ -58,6 +58,7 @@ public sealed class LoginTests : IAsyncDisposable
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]
     [InlineData(GroupProtocol.Auto)]
+    [Slow]
     public async Task Running_clients_report_a_removed_credential_and_go_on_when_it_is_back(GroupProtocol protocol)
     {
         await _node.StartAsync();
@@ -81,6 +82,7 @@ public sealed class LoginTests : IAsyncDisposable
     [Theory]
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]
+    [Slow]
     public async Task Running_clients_report_a_missing_ACL_and_go_on_when_it_is_added(GroupProtocol protocol)
     {
         await _node.StartAsync(("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"), ("super.users", "User:alice"));

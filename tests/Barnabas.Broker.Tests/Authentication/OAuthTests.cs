@@ -4,6 +4,7 @@ using Barnabas.Client.Security;
 namespace Barnabas.Broker.Tests.Authentication;
 
 /// <summary>Logins with the tokens of an identity provider.</summary>
+[Slow]
 public sealed class OAuthTests : IAsyncLifetime
 {
     private readonly SaslNode _node = new();

@@ -54,6 +54,7 @@ public sealed class TokenValidationTests : IDisposable
     [InlineData("'alg':'PS256','kid':'k'", "not signed by a key")]
     [InlineData("'alg':'EdDSA','kid':'k'", "algorithm is 'EdDSA', but the broker verifies only")]
     [InlineData("'alg':'HS256','kid':'k'", "algorithm is 'HS256'")]
+    [Slow]
     public async Task The_header_must_name_a_known_key_and_algorithm_and_nothing_critical(string header, string verdict) =>
         Assert.Contains(verdict, await VerdictAsync(header, Claims));
 

@@ -85,6 +85,7 @@ public sealed class AuthorizerTests
     }
 
     [Fact]
+    [Slow]
     public void A_check_among_100000_ACLs_allocates_nothing()
     {
         const int Count = 100_000;

@@ -5,6 +5,7 @@ using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 namespace Barnabas.Broker.Tests.Backups;
 
 /// <summary>A store that loses objects of the backup, as to a lifecycle rule.</summary>
+[Slow]
 public sealed class DamagedBackupTests
 {
     [Fact]

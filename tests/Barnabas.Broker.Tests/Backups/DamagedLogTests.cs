@@ -11,6 +11,7 @@ using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 namespace Barnabas.Broker.Tests.Backups;
 
 /// <summary>Restore points while the disk of a leader is damaged, or hangs.</summary>
+[Slow]
 public sealed class DamagedLogTests
 {
     private const string Topic = "orders";

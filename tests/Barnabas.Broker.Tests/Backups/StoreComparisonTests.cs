@@ -6,6 +6,7 @@ using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 
 namespace Barnabas.Broker.Tests.Backups;
 
+[Slow]
 public sealed class StoreComparisonTests
 {
     [Theory]

@@ -10,6 +10,7 @@ using static Barnabas.Protocol.Apis.ApiKey;
 
 namespace Barnabas.Broker.Tests.Changes;
 
+[Slow]
 public sealed class ChangeLogTests
 {
     private const string Author = "\"User:ANONYMOUS\" at 127.0.0.1 (client \"test\"";

@@ -9,6 +9,7 @@ namespace Barnabas.Broker.Tests.Cluster;
 public sealed class BootstrapControllerTests
 {
     [Fact]
+    [Slow]
     public async Task Admin_client_reaches_the_active_controller_through_any_controller()
     {
         int[] ports = [Ports.Next(), Ports.Next()];

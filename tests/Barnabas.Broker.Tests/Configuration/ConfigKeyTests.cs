@@ -47,6 +47,7 @@ public sealed partial class ConfigKeyTests
 
     /// <summary>Metrics have a tag <c>node.id</c>, which is not the key.</summary>
     [Fact]
+    [Slow]
     public void The_broker_spells_the_name_of_a_key_only_in_its_declaration()
     {
         var names = Definitions.Select(static definition => definition.Name).ToHashSet();

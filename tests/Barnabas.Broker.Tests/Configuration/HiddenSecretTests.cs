@@ -7,6 +7,7 @@ namespace Barnabas.Broker.Tests.Configuration;
 public sealed class HiddenSecretTests
 {
     [Fact]
+    [Slow]
     public void A_private_key_without_backslashes_is_neither_logged_nor_described()
     {
         Random random = new(10);

@@ -6,6 +6,7 @@ using Barnabas.Testing.Disks;
 namespace Barnabas.Broker.Tests.Elections;
 
 /// <summary>Broker 2 leaves while broker 1 leads. Broker 1 keeps nothing but its disk when it is killed, as in a new pod.</summary>
+[Slow]
 public sealed class AbsentReplicaTests
 {
     private const string Topic = "orders";

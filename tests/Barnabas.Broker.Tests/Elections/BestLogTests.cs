@@ -5,6 +5,7 @@ using Barnabas.Testing;
 
 namespace Barnabas.Broker.Tests.Elections;
 
+[Slow]
 public sealed class BestLogTests
 {
     [Fact]

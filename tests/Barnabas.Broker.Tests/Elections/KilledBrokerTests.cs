@@ -31,6 +31,7 @@ public sealed class KilledBrokerTests : IDisposable
     [InlineData("disk failed", -1)]
     [InlineData("repair unfinished", -1)]
     [InlineData("memory lost", -1)]
+    [Slow]
     public void Only_logs_that_reach_their_remembered_ends_count_as_whole(string happened, long epoch)
     {
         Assert.Equal(epoch, EpochAfter(happened, new NodeMemory(TimeProvider.System)));

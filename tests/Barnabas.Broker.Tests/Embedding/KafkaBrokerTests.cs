@@ -12,6 +12,7 @@ public sealed class KafkaBrokerTests
     private const long Latest = -1;
 
     [Fact]
+    [Slow]
     public async Task Brokers_several_in_one_process_share_nothing()
     {
         EmbeddedBroker[] brokers = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => EmbeddedBroker.StartAsync()));
@@ -242,6 +243,7 @@ public sealed class KafkaBrokerTests
     }
 
     [Fact]
+    [Slow]
     public async Task New_topic_does_not_find_the_files_that_a_deleted_one_of_its_name_left()
     {
         await using var broker = await EmbeddedBroker.StartAsync();

@@ -5,6 +5,7 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Tests.Embedding;
 
 /// <summary>A broker with several log directories, some of which are not there.</summary>
+[Slow]
 public sealed class LogDirectoryTests : IDisposable
 {
     private const int Partitions = 4;

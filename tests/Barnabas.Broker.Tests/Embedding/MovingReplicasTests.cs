@@ -4,6 +4,7 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Tests.Embedding;
 
 /// <summary>A broker with two log directories, and a topic in the first.</summary>
+[Slow]
 public sealed class MovingReplicasTests : IAsyncLifetime
 {
     private const string Topic = "orders";

@@ -16,6 +16,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Barnabas.Broker.Tests.Fetching;
 
 /// <summary>Fetches race with appends on real threads. The clock stands still, so no long poll times out, and one missed wake-up stops the test.</summary>
+[Slow]
 public sealed class ConcurrentFetchTests : IDisposable
 {
     private const int Leader = 1, Consumer = -1;

@@ -19,6 +19,7 @@ public sealed class FetchLimitsTests
     [InlineData(1_000_000, 1_500, 1, 0, 0)]
     [InlineData(1_000_000, 2_500, 2, 0, 0)]
     [InlineData(1_500, 1_000_000, 1, 1, 1)]
+    [Slow]
     public async Task Every_partition_starts_with_a_whole_batch_or_has_none(int partitionMaxBytes, int maxBytes, params int[] batches)
     {
         await using var broker = await EmbeddedBroker.StartAsync();

@@ -43,6 +43,7 @@ public sealed class QuietPartitionsTests : IDisposable
     [Theory]
     [InlineData(Replica)]
     [InlineData(Consumer)]
+    [Slow]
     public async Task Quiet_partitions_allocate_nothing(int fetcher)
     {
         Host(2000, replicas: fetcher == Replica ? [Leader, Replica] : [Leader]);

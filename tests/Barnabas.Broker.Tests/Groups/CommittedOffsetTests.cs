@@ -151,6 +151,7 @@ public sealed class CommittedOffsetTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Slow]
     public async Task Topic_of_offsets_holds_the_last_ones_however_often_groups_commit()
     {
         const int Partitions = 100;

@@ -4,6 +4,7 @@ using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Tests.Groups;
 
+[Slow]
 public sealed class OffsetHandlerTests
 {
     [Theory]

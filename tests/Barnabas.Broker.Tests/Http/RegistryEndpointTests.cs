@@ -16,6 +16,7 @@ public sealed class RegistryEndpointTests
     [InlineData("OPEN", "SASL_PLAINTEXT", "name and password")]
     [InlineData("LOCAL", "PLAINTEXT", "bound to loopback")]
     [InlineData("TYPO", "PLAINTEXT", "no listener TYPO")]
+    [Slow]
     public async Task Other_machines_get_as_far_as_at_the_named_listener(string name, string protocol, string words)
     {
         // OPEN is configured for all interfaces, but the test binds it to loopback, and only says that the call comes from elsewhere.

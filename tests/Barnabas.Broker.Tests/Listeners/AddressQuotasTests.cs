@@ -7,6 +7,7 @@ using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.Listeners;
 
+[Slow]
 public sealed class AddressQuotasTests
 {
     private const int Attempts = 100;

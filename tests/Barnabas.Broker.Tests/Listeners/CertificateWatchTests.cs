@@ -65,6 +65,7 @@ public sealed class CertificateWatchTests : IDisposable
     [InlineData("different subject")]
     [InlineData("lacks names")]
     [InlineData("would refuse each other")]
+    [Slow]
     public void Bad_renewal_is_logged_once_and_the_next_good_one_is_loaded(string reason)
     {
         NodeTls tls = Start();

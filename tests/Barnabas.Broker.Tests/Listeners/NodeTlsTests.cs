@@ -110,6 +110,7 @@ public sealed class NodeTlsTests : IDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task Client_takes_up_its_renewed_certificate()
     {
         _properties["ssl.client.auth"] = $"${{file:{_files.Write("secrets", "auth=required")}:auth}}";

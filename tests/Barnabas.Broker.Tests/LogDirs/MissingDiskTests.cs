@@ -9,6 +9,7 @@ using Barnabas.Testing.Disks;
 namespace Barnabas.Broker.Tests.LogDirs;
 
 /// <summary>A broker with the log directories /a and /b starts without /b, or with logs that the metadata does not expect.</summary>
+[Slow]
 public sealed class MissingDiskTests : IAsyncLifetime
 {
     private const string Topic = "orders";

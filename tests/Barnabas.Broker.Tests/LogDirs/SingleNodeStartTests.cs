@@ -18,6 +18,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Barnabas.Broker.Tests.LogDirs;
 
 /// <summary>A single node with the log directories /a and /b, which listens on all interfaces and names itself as <c>kafka</c>.</summary>
+[Slow]
 public sealed class SingleNodeStartTests : IAsyncDisposable
 {
     private const string Log = "__cluster_metadata-0";

@@ -12,6 +12,7 @@ using Barnabas.Storage.Epochs;
 namespace Barnabas.Broker.Tests.LogDirs;
 
 /// <summary>Broker 1 has topic "cold" on a disk that hangs, and topic "warm" on another.</summary>
+[Slow]
 public sealed class StalledDiskTests : IAsyncLifetime
 {
     private const string Warm = "warm";

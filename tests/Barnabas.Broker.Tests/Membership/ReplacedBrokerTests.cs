@@ -10,6 +10,7 @@ using Barnabas.Testing;
 namespace Barnabas.Broker.Tests.Membership;
 
 /// <summary>Two processes with one node.id, as after a pod was deleted by force while its machine was out of reach.</summary>
+[Slow]
 public sealed class ReplacedBrokerTests
 {
     private const string Topic = "orders";

@@ -2,6 +2,7 @@ using Barnabas.Broker.Tests.Embedding;
 
 namespace Barnabas.Broker.Tests.Membership;
 
+[Slow]
 public sealed class WallClockTests
 {
     [Fact]

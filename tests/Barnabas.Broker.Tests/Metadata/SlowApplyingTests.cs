@@ -23,6 +23,7 @@ public sealed class SlowApplyingTests : IMetadataPublisher, IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Heartbeats_and_decisions_go_on_while_the_creator_of_the_topic_waits()
     {
         KafkaBroker combined = _site.Controller;

@@ -9,6 +9,7 @@ using Barnabas.Testing.Disks;
 namespace Barnabas.Broker.Tests.Partitions;
 
 /// <summary>Topics whose names differ only in case, on file systems that tell them apart and on those that do not.</summary>
+[Slow]
 public sealed class CaseOfTopicNamesTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Barnabas.Broker.Tests.Partitions;
 
 /// <summary>Our controller refuses remote.storage.enable, so these tests write it to ZooKeeper, as Apache Kafka does.</summary>
+[Slow]
 public sealed class TieredTopicTests
 {
     private const string Topic = "archive";

@@ -45,6 +45,7 @@ public sealed class FormingTests : IAsyncDisposable
     [InlineData("node-1:9093,node-2:9093,node-3:9093")]
     [InlineData("node-2:9093")]
     [InlineData("node-1:9094")]
+    [Slow]
     public async Task Node_whose_bootstrap_servers_name_others_founds_no_cluster(string servers)
     {
         string[] settings = [$"controller.quorum.bootstrap.servers={servers}", GiveUpSoon];
@@ -95,6 +96,7 @@ public sealed class FormingTests : IAsyncDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task Configured_voters_change_by_one_at_most_and_move_freely()
     {
         const string two = "controller.quorum.voters=1@node-1:9093,2@node-2:9093";
@@ -114,6 +116,7 @@ public sealed class FormingTests : IAsyncDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task Voter_of_three_leads_alone_only_after_its_quorum_state_is_deleted()
     {
         const string three = "controller.quorum.voters=1@node-1:9093,2@node-2:9093,3@node-3:9093", alone = "controller.quorum.voters=1@node-1:9093";
@@ -128,6 +131,7 @@ public sealed class FormingTests : IAsyncDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task Voter_that_has_lost_its_metadata_log_copies_it_but_a_majority_of_such_voters_starts_no_empty_cluster()
     {
         const string three = "controller.quorum.voters=1@node-1:9093,2@node-2:9093,3@node-3:9093", log = "/data/__cluster_metadata-0";
@@ -154,6 +158,7 @@ public sealed class FormingTests : IAsyncDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task Voter_of_several_warns_if_its_bootstrap_servers_name_no_other()
     {
         const string both = "controller.quorum.bootstrap.servers=node-1:9093,node-2:9093";
@@ -234,6 +239,7 @@ public sealed class FormingTests : IAsyncDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task Voter_of_three_does_not_lead_alone_when_its_quorum_settings_are_gone()
     {
         const string voters = "controller.quorum.voters=1@node-1:9093,2@node-2:9093,3@node-3:9093";
@@ -250,6 +256,7 @@ public sealed class FormingTests : IAsyncDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task Broker_of_another_cluster_says_so_once_and_gives_up()
     {
         const string voters = "controller.quorum.voters=1@node-1:9093";

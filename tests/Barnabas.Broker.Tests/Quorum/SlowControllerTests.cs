@@ -3,6 +3,7 @@ using Barnabas.Protocol.Apis;
 
 namespace Barnabas.Broker.Tests.Quorum;
 
+[Slow]
 public sealed class SlowControllerTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Broker.Tests.Quotas;
 
 /// <summary>Quotas as a client sees them on the wire. The clock stands still, so a delay is exactly what the bytes are worth beyond the window of 10 s.</summary>
+[Slow]
 public sealed class ClientQuotaTests
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);

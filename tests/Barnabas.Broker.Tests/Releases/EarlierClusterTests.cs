@@ -19,6 +19,7 @@ namespace Barnabas.Broker.Tests.Releases;
 /// Data opens, whole: today's nodes find every record, transaction, offset, user, ACL, quota and setting that a cluster of an earlier release left, in KRaft mode
 /// and on our ZooKeeper server. Some facts of an archive are the output of tools, so they are put into that form here.
 /// </summary>
+[Slow]
 public sealed class EarlierClusterTests
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);

@@ -15,6 +15,7 @@ using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.Replication;
 
+[Slow]
 public sealed class FullDiskTests
 {
     private const string Topic = "orders";

@@ -10,6 +10,7 @@ using Barnabas.Testing;
 
 namespace Barnabas.Broker.Tests.Replication;
 
+[Slow]
 public sealed class LostDiskTests
 {
     private const string Topic = "orders";

@@ -9,6 +9,7 @@ using Barnabas.Protocol.Apis;
 namespace Barnabas.Broker.Tests.Replication;
 
 /// <summary>Broker 1 offers only the versions of an API that an earlier Apache Kafka has.</summary>
+[Slow]
 public sealed class OlderPeerTests
 {
     private const string Topic = "orders";

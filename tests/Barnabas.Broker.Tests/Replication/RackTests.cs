@@ -7,6 +7,7 @@ using Barnabas.Testing.Fakes;
 
 namespace Barnabas.Broker.Tests.Replication;
 
+[Slow]
 public sealed class RackTests
 {
     private const int Forever = 600_000;

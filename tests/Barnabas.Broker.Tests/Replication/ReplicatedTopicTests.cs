@@ -10,6 +10,7 @@ using Barnabas.Testing;
 namespace Barnabas.Broker.Tests.Replication;
 
 /// <summary>Broker 1 leads a partition that broker 2 follows. Broker 3 keeps the quorum alive.</summary>
+[Slow]
 public sealed class ReplicatedTopicTests : IAsyncLifetime
 {
     private static readonly TopicPartition Orders = new("orders", 0);

@@ -3,6 +3,7 @@ using Barnabas.Simulation.Replication;
 namespace Barnabas.Broker.Tests.Replication;
 
 /// <summary>Replicated partitions under crashes, cut links and lost messages. <c>./simulate.sh replication</c> runs more seeds, and one seed with all its events.</summary>
+[Slow]
 public sealed class ReplicationSimulationTests
 {
     /// <summary>A deliberate mistake must be found within this many seeds.</summary>

@@ -8,6 +8,7 @@ using Barnabas.Simulation.Nodes;
 
 namespace Barnabas.Broker.Tests.Replication;
 
+[Slow]
 public sealed class StaleNameTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Barnabas.Testing;
 
 namespace Barnabas.Broker.Tests.Replication;
 
+[Slow]
 public sealed class ThrottledReplicationTests
 {
     private const int Batches = 4;

@@ -13,6 +13,7 @@ using Barnabas.Testing.Disks;
 namespace Barnabas.Broker.Tests.Replication;
 
 /// <summary>A deleted key stays deleted on every copy of its log, however long that copy was away.</summary>
+[Slow]
 public sealed class TombstoneHoldsTests
 {
     private const string Topic = "accounts";

@@ -10,6 +10,7 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.Broker.Tests.Replication;
 
 /// <summary>Broker 1 leads, and broker 2 is in sync.</summary>
+[Slow]
 public sealed class UnhealthyLeaderTests
 {
     private const string Topic = "orders";

@@ -6,6 +6,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Tests.Requests;
 
+[Slow]
 public sealed class ElementLimitTests
 {
     private static readonly FindCoordinatorRequest TooManyKeys = new() { CoordinatorKeys = [.. Enumerable.Repeat("", ElementLimit.Ordinary + 1)] };

@@ -15,6 +15,7 @@ using ConfigurationException = Barnabas.Broker.Configuration.ConfigurationExcept
 namespace Barnabas.Broker.Tests.Requests;
 
 /// <summary>Apache Kafka reads no string above 32,767 bytes, so none may get into a request, a response or a log.</summary>
+[Slow]
 public sealed class LongStringTests
 {
     private const string Throttled = "leader.replication.throttled.replicas";

@@ -12,6 +12,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Tests.Requests;
 
 /// <summary>The requests come from the definitions in protocol/, so a new API or array is tested without a change here.</summary>
+[Slow]
 public sealed class RepeatedNamesTests
 {
     private const string Topic = RepeatingRequest.Name;

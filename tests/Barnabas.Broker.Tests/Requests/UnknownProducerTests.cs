@@ -10,6 +10,7 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Broker.Tests.Requests;
 
 /// <summary>Producers that a log does not know yet, or any more.</summary>
+[Slow]
 public sealed class UnknownProducerTests : IAsyncLifetime
 {
     /// <summary>It has room for 672 producers.</summary>

@@ -12,6 +12,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Tests.Schemas;
 
+[Slow]
 public sealed class ClusterRegistryTests
 {
     private const string Topic = SchemasTopic.Name;

@@ -8,6 +8,7 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Broker.Tests.Schemas;
 
 /// <summary>A mirror or a restore may write <c>_schemas</c> in transactions.</summary>
+[Slow]
 public sealed class RegistryTransactionTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Barnabas.Protocol.Records;
 
 namespace Barnabas.Broker.Tests.Schemas;
 
+[Slow]
 public sealed class SchemaValidationTests
 {
     private const string Topic = "orders";

@@ -9,6 +9,7 @@ using Barnabas.Testing;
 
 namespace Barnabas.Broker.Tests.ShareState;
 
+[Slow]
 public sealed class ShareCoordinatorTests
 {
     private const string Partitions = "share.coordinator.state.topic.num.partitions";

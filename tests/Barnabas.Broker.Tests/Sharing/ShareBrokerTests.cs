@@ -14,6 +14,7 @@ using static Barnabas.Coordination.Sharing.AcknowledgeType;
 namespace Barnabas.Broker.Tests.Sharing;
 
 /// <summary>Share sessions on whole brokers, over real connections and with the real share coordinator.</summary>
+[Slow]
 public sealed class ShareBrokerTests
 {
     private const string Group = "mailers", Topic = WireProducer.Topic;

@@ -17,6 +17,7 @@ public sealed class SharePollTests : IDisposable
     public void Dispose() => _bench.Dispose();
 
     [Fact]
+    [Slow]
     public async Task A_batch_goes_to_as_many_of_the_oldest_polls_as_it_has_records_for()
     {
         var polls = Enumerable.Range(0, 1500).Select(i => _bench.Member($"m{i}").PollAsync(1)).ToList();
@@ -122,6 +123,7 @@ public sealed class SharePollTests : IDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task Concurrent_members_get_every_record_once_and_miss_no_wake_up()
     {
         const int Records = 20_000;

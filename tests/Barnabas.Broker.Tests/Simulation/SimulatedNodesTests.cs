@@ -33,6 +33,7 @@ public sealed class SimulatedNodesTests
     }
 
     [Fact]
+    [Slow]
     public void Nodes_keep_their_promises_when_all_are_killed_without_flushing() =>
         AssertPasses(seed: 3, Features.KillsWithoutFlush | Features.Crashes | Features.BrokerMoves | Features.IdempotentWrites | Features.ShortTimeouts);
 
@@ -70,6 +71,7 @@ public sealed class SimulatedNodesTests
     }
 
     [Fact]
+    [Slow]
     public void Blackouts_lose_no_record_that_a_disk_has_kept() =>
         Assert.All(Enumerable.Range(18, Storm.IsOn ? 60 : 6), static seed => AssertPassed(BlackoutRun.Run(seed)));
 

@@ -4,6 +4,7 @@ using Barnabas.Simulation.Nodes.Queues;
 namespace Barnabas.Broker.Tests.Simulation;
 
 /// <summary>Share groups on whole nodes: docs/design/simulated-queues.md.</summary>
+[Slow]
 public sealed class SimulatedQueuesTests
 {
     /// <summary>A mistake must be noticed within this many seeds. The first one usually does it.</summary>

@@ -4,6 +4,7 @@ using Barnabas.Simulation.Nodes.Tiering;
 namespace Barnabas.Broker.Tests.Simulation;
 
 /// <summary>Tiered topics on whole nodes: docs/design/simulated-nodes.md.</summary>
+[Slow]
 public sealed class SimulatedTieringTests
 {
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(2, 3, 40))];

@@ -4,6 +4,7 @@ using Barnabas.Simulation.Nodes.Transactions;
 namespace Barnabas.Broker.Tests.Simulation;
 
 /// <summary>Transactions of old and new clients on whole nodes: docs/design/simulated-transactions.md.</summary>
+[Slow]
 public sealed class SimulatedTransactionsTests
 {
     /// <summary>A mistake must be noticed within this many seeds. The first one usually does it.</summary>

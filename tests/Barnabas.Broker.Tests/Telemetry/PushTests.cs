@@ -135,6 +135,7 @@ public sealed class PushTests
     }
 
     [Fact]
+    [Slow]
     public async Task A_heap_of_384_MiB_keeps_all_the_series_that_the_defaults_allow()
     {
         var bench = new TelemetryBench();

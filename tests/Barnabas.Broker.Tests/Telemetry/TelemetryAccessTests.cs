@@ -7,6 +7,7 @@ using Barnabas.Testing;
 
 namespace Barnabas.Broker.Tests.Telemetry;
 
+[Slow]
 public sealed class TelemetryAccessTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 namespace Barnabas.Broker.Tests.Tiering;
 
 /// <summary>Tiered partitions after damage to a disk, a loss of their metadata, or an unclean election.</summary>
+[Slow]
 public sealed class DamagedTieringTests
 {
     private const string Topic = "orders";

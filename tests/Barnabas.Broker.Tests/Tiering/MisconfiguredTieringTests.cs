@@ -13,6 +13,7 @@ using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 namespace Barnabas.Broker.Tests.Tiering;
 
 /// <summary>Nodes that disagree about the settings of tiered storage.</summary>
+[Slow]
 public sealed class MisconfiguredTieringTests
 {
     private const string Topic = "orders";

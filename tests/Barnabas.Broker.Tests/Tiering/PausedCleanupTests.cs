@@ -7,6 +7,7 @@ using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 namespace Barnabas.Broker.Tests.Tiering;
 
 /// <summary>After a recovery of the quorum, a lost change looks as if somebody had taken it back.</summary>
+[Slow]
 public sealed class PausedCleanupTests
 {
     private const string Topic = "orders";

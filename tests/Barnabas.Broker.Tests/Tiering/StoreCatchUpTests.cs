@@ -14,6 +14,7 @@ using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 namespace Barnabas.Broker.Tests.Tiering;
 
 /// <summary>Leaders that lack records which the store has.</summary>
+[Slow]
 public sealed class StoreCatchUpTests
 {
     private const string Topic = "orders";

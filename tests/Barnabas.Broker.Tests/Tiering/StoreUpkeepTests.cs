@@ -9,6 +9,7 @@ using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 namespace Barnabas.Broker.Tests.Tiering;
 
 /// <summary>The store and its catalog over time: objects vanish or are locked, and segments come and go.</summary>
+[Slow]
 public sealed class StoreUpkeepTests
 {
     private const string Topic = "orders";

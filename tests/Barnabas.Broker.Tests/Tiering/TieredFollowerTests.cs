@@ -4,6 +4,7 @@ using Barnabas.Storage;
 namespace Barnabas.Broker.Tests.Tiering;
 
 /// <summary>Followers whose leader has records only in the store.</summary>
+[Slow]
 public sealed class TieredFollowerTests
 {
     private const string Topic = "orders";

@@ -9,6 +9,7 @@ using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 namespace Barnabas.Broker.Tests.Tiering;
 
 /// <summary>What leaders upload and delete, and what they say when the store fails.</summary>
+[Slow]
 public sealed class UploadAndExpiryTests
 {
     private const string Topic = "orders";

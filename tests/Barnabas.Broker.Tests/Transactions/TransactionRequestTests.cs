@@ -8,6 +8,7 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Tests.Transactions;
 
 /// <summary>What a whole broker answers to the requests of transactions.</summary>
+[Slow]
 public sealed class TransactionRequestTests
 {
     private const string Group = WireProducer.Id;

@@ -8,6 +8,7 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.Broker.Tests.ZooKeeperMode;
 
 /// <summary>Tools and people who write to ZooKeeper themselves, as they should and as they should not.</summary>
+[Slow]
 public sealed class DirectToolsTests
 {
     private const string Orders = "/brokers/topics/orders";

@@ -6,6 +6,7 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.Broker.Tests.ZooKeeperMode;
 
 /// <summary>What the controller does about brokers and disks in ZooKeeper mode. The simulation has the same at random.</summary>
+[Slow]
 public sealed class FailoverTests
 {
     [Fact]

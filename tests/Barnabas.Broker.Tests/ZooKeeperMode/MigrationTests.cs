@@ -10,6 +10,7 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Broker.Tests.ZooKeeperMode;
 
 /// <summary>The states of a migration, and the way back. The interop tests do the same with Apache Kafka's nodes, under load.</summary>
+[Slow]
 public sealed class MigrationTests
 {
     private const int ControllerId = 100;

@@ -6,6 +6,7 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.Broker.Tests.ZooKeeperMode;
 
 /// <summary>Broker 1 leads a partition with one record. The test plays broker 2 and the controller, and writes the assignment.</summary>
+[Slow]
 public sealed class RemovedReplicaTests : IAsyncLifetime
 {
     private const string Removing1 = """ "partitions":{"0":[2,1]},"removing_replicas":{"0":[1]} """;

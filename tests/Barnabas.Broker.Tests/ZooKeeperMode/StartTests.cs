@@ -4,6 +4,7 @@ using Barnabas.ZooKeeper.Wire;
 namespace Barnabas.Broker.Tests.ZooKeeperMode;
 
 /// <summary>How a broker finds its cluster in ZooKeeper, and what it says when it cannot.</summary>
+[Slow]
 public sealed class StartTests
 {
     [Fact]

@@ -39,6 +39,7 @@ public sealed class KafkaConsumerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Seek_pause_and_lookups_do_what_they_say()
     {
         await _broker.CreateTopicAsync("sought");
@@ -156,6 +157,7 @@ public sealed class KafkaConsumerTests : IAsyncLifetime
     [InlineData(GroupProtocol.Consumer)]
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Auto)]
+    [Slow]
     public async Task Members_share_the_partitions_and_nothing_is_read_twice_when_one_leaves(GroupProtocol protocol)
     {
         string topic = $"shared-{protocol}";

@@ -244,6 +244,7 @@ public sealed class CopyWriterTests(CopyWriterTests.OneBroker shared) : IClassFi
     }
 
     [Fact]
+    [Slow]
     public async Task Copy_needs_the_right_to_write_and_to_alter_the_settings()
     {
         TestUser[] users =
@@ -267,6 +268,7 @@ public sealed class CopyWriterTests(CopyWriterTests.OneBroker shared) : IClassFi
     }
 
     [Fact]
+    [Slow]
     public async Task Replicas_are_equal_across_gaps_a_new_leader_and_a_kill_of_all()
     {
         await using var cluster = await KafkaCluster.StartAsync(3, ("default.replication.factor", "3"), ("min.insync.replicas", "2"));

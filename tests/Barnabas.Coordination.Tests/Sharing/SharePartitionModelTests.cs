@@ -8,6 +8,7 @@ namespace Barnabas.Coordination.Tests.Sharing;
 public sealed class SharePartitionModelTests
 {
     [Fact]
+    [Slow]
     public void Ranges_behave_like_single_records_and_every_record_ends_settled()
     {
         for (int seed = 0; seed < Tier.Choose(150, 300, 20_000); seed++)

@@ -12,6 +12,7 @@ public sealed class BalancerSimulationTests
 {
     /// <summary>Without a synchronization context the loops continue inline, so a seed decides everything.</summary>
     [Fact]
+    [Slow]
     public Task Two_loops_keep_the_minimum_and_come_to_rest() =>
         Task.Run(static () => Assert.All(Enumerable.Range(0, Tier.Choose(2, 4, 100)), Run));
 

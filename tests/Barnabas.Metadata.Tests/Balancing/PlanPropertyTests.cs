@@ -82,6 +82,7 @@ public sealed class PlanPropertyTests
 
     /// <summary>The work may be interrupted after any step, and a rack may fail during it.</summary>
     [Fact]
+    [Slow]
     public void No_step_on_the_way_makes_things_worse() => Assert.All(Seeds, static seed =>
     {
         var (sketch, goals) = Generate(seed);

@@ -10,6 +10,7 @@ public sealed class RandomHistoryTests
     private const int Steps = 100;
 
     [Fact]
+    [Slow]
     public void Partitions_are_sound_whatever_happens_to_the_brokers()
     {
         for (int seed = 0; seed < Histories; seed++)

@@ -180,6 +180,7 @@ public sealed class RecoveryTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Slow]
     public void The_last_leader_leads_if_no_broker_can_report(bool hasElr)
     {
         CrashAll(hasElr);
@@ -251,6 +252,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Slow]
     public void More_partitions_than_fit_into_a_heartbeat_all_get_a_leader()
     {
         Start(hasElr: true);

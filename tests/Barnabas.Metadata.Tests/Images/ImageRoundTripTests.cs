@@ -12,6 +12,7 @@ namespace Barnabas.Metadata.Tests.Images;
 public sealed class ImageRoundTripTests
 {
     [Fact]
+    [Slow]
     public void Any_history_replays_to_the_same_image_and_survives_a_snapshot() => Prop.ForAll<int>(seed =>
     {
         TestController controller = RandomHistory(new Random(seed));

@@ -7,6 +7,7 @@ public sealed class MessageRoundTripTests
     private const int MessagesPerVersion = 4;
 
     [Fact]
+    [Slow]
     public void Every_message_and_version_decodes_to_what_was_encoded()
     {
         RandomMessages random = new(20260711);

@@ -11,6 +11,7 @@ public sealed class MessageVectorTests
 
     [Theory]
     [MemberData(nameof(KafkaVersions))]
+    [Slow]
     public void Bytes_of_Kafka_decode_to_the_values_and_the_values_encode_to_the_bytes(string kafkaVersion)
     {
         string vectors = ReferenceData.PathOf("vectors");

@@ -11,6 +11,7 @@ public sealed class CompressionTests
 
     [Theory]
     [MemberData(nameof(Codecs))]
+    [Slow]
     public void Bytes_of_any_size_and_kind_are_read_by_every_library(string name)
     {
         ICompressionCodec codec = TestCodecs.All[name];

@@ -20,6 +20,7 @@ public sealed class HostileRecordsTests
 
     [Theory]
     [MemberData(nameof(Codecs))]
+    [Slow]
     public void Mutated_batch_is_read_or_refused_by_name(CompressionCodec codec)
     {
         byte[] original = TestBatches.Build(new RecordBatchOptions { Codec = codec }, records: 8, valueSize: 300);
@@ -41,6 +42,7 @@ public sealed class HostileRecordsTests
 
     [Theory]
     [MemberData(nameof(MessageSets))]
+    [Slow]
     public void Mutated_message_set_is_read_or_refused_by_name(sbyte magic, CompressionCodec codec)
     {
         byte[] batch = TestBatches.Build(new RecordBatchOptions { Codec = codec }, records: 8, valueSize: 300);

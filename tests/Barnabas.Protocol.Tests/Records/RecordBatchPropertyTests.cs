@@ -45,6 +45,7 @@ public sealed class RecordBatchPropertyTests
     [InlineData(CompressionCodec.Snappy)]
     [InlineData(CompressionCodec.Lz4)]
     [InlineData(CompressionCodec.Zstd)]
+    [Slow]
     public void Batch_of_any_records_comes_back_as_it_was(CompressionCodec codec)
     {
         Gen<(RecordBatchOptions Options, RecordModel[] Records)> batches =

@@ -37,6 +37,7 @@ public sealed class SimulationTests
         seed => InvariantWatch.Tolerate(() => Cluster.Run(seed, Enum.Parse<Sabotage>(mistake))).Failure is not null);
 
     [Fact]
+    [Slow]
     public void The_seeds_lead_to_everything_that_a_node_can_do()
     {
         var log = new StringWriter();

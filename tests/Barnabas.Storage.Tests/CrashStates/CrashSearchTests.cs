@@ -17,6 +17,7 @@ public sealed class CrashSearchTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Scenarios))]
+    [Slow]
     public void No_crash_breaks_an_invariant(string scenario)
     {
         var search = new CrashSearch(Scenario.All.Single(candidate => candidate.Name == scenario), Depths);

@@ -21,6 +21,7 @@ public sealed class BalanceToolsTests
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(2);
 
     [Fact]
+    [Slow]
     public async Task Cluster_is_balanced_and_a_broker_is_retired()
     {
         await using var kafka = await ThreeBrokers.StartAsync("a", "b", "c");
@@ -47,6 +48,7 @@ public sealed class BalanceToolsTests
     }
 
     [Fact]
+    [Slow]
     public async Task Factor_changes_and_decides_whether_a_node_can_stop()
     {
         await using var kafka = await ThreeBrokers.StartAsync("a");
@@ -140,6 +142,7 @@ public sealed class BalanceToolsTests
     }
 
     [Fact]
+    [Slow]
     public async Task Mode_heal_suggests_balancing_for_an_empty_broker()
     {
         await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = 2, InMemoryDisk = true });
@@ -246,6 +249,7 @@ public sealed class BalanceToolsTests
     }
 
     [Fact]
+    [Slow]
     public async Task Disk_is_drained_to_another_of_its_broker()
     {
         using var directory = new TemporaryDirectory();

@@ -10,6 +10,7 @@ using Barnabas.Tools.Tests.Running;
 namespace Barnabas.Tools.Tests.Clusters;
 
 /// <summary>The steps of "From one node to three" in docs/operate/growing.md.</summary>
+[Slow]
 public sealed class GrowingTests : IAsyncDisposable
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(90);

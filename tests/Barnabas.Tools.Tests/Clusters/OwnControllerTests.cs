@@ -55,6 +55,7 @@ public sealed class OwnControllerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Who_asks_the_wrong_kind_of_node_is_told_at_once()
     {
         Assert.Equal(

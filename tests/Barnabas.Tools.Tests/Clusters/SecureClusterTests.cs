@@ -6,6 +6,7 @@ using Barnabas.Tools.Tests.Tokens;
 namespace Barnabas.Tools.Tests.Clusters;
 
 /// <summary>The tools on a cluster that admits nobody without TLS and a login.</summary>
+[Slow]
 public sealed class SecureClusterTests(SecureCluster cluster) : IClassFixture<SecureCluster>
 {
     [Theory]

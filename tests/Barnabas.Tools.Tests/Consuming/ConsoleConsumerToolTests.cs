@@ -84,6 +84,7 @@ public sealed class ConsoleConsumerToolTests(ToolsCluster cluster)
     [Theory]
     [InlineData("--topic ordres --command-property allow.auto.create.topics=false", "WARN There is no topic ordres yet: this consumer waits for it")]
     [InlineData("--topic orders --partition 7", "WARN There is no partition orders-7 yet, the topic has 3: this consumer waits for it")]
+    [Slow]
     public async Task Who_waits_for_what_is_not_there_is_told(string arguments, string warning) =>
         Assert.Contains(warning, (await RunAsync(arguments + " --timeout-ms 1000")).Succeeded().Error);
 

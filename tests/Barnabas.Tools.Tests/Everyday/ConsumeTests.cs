@@ -1,5 +1,6 @@
 namespace Barnabas.Tools.Tests.Everyday;
 
+[Slow]
 public sealed class ConsumeTests : Workstation
 {
     [Theory]

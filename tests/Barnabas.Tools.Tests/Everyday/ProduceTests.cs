@@ -43,6 +43,7 @@ public sealed class ProduceTests : Workstation
     [InlineData("utf-16", "lines", "Köln\n{}\n")]
     [InlineData("utf-8", "json", "[\n {\n  \"value\": \"Köln\"\n },\n { \"value\": {} }\n]\n")]
     [InlineData("utf-16BE", "json", "{\"value\": \"Köln\"}\n\n{\"value\": \"{}\"}")]
+    [Slow]
     public async Task Input_may_come_from_Windows_or_an_editor(string encoding, string form, string text)
     {
         (await RunAsync($"produce orders -p 0 --input {form}", SavedOnWindows(text, encoding))).Succeeded();
@@ -63,6 +64,7 @@ public sealed class ProduceTests : Workstation
     [InlineData("""{"key": "x"}""", "a tombstone needs")]
     [InlineData("""{"valueBase64": "?"}""", "not Base64")]
     [InlineData("""{"value": "x", "timestamp": -5}""", "timestamp")]
+    [Slow]
     public async Task A_bad_line_is_named_and_ends_the_input(string line, string cause)
     {
         string error = await ErrorAsync("produce orders --input json", $$"""{"value": "a"}{{'\n'}}{{line}}{{'\n'}}{"value": "c"}""");

@@ -25,6 +25,7 @@ public sealed class VerbTests : Workstation
     [InlineData("consume orders -p 0 --offset 7", "has no offset 7")]
     [InlineData("produce orders --key-separator :", "lacks the key separator")]
     [InlineData("groups describe nobody", "There is no group")]
+    [Slow]
     public async Task Bad_input_is_explained_and_changes_nothing(string command, string advice)
     {
         await LinesAsync("produce orders", "a");

@@ -8,6 +8,7 @@ namespace Barnabas.Tools.Tests.Explaining;
 public sealed class LagReasonTests
 {
     [Fact]
+    [Slow]
     public async Task Top_and_why_count_uncommitted_partitions_and_name_deleted_records()
     {
         await using var cluster = await KafkaCluster.StartAsync();

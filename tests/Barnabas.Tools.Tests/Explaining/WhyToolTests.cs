@@ -14,6 +14,7 @@ using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Explaining;
 
+[Slow]
 public sealed class WhyToolTests
 {
     [Fact]

@@ -39,6 +39,7 @@ public sealed partial class MeasuringToolTests(ToolsCluster cluster)
     }
 
     [Fact]
+    [Slow]
     public async Task A_producer_may_send_in_transactions()
     {
         (await OurTool.RunAsync(

@@ -14,6 +14,7 @@ using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Monitoring;
 
+[Slow]
 public sealed partial class MetricsTests
 {
     [Fact]

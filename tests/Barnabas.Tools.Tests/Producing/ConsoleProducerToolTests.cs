@@ -16,6 +16,7 @@ public sealed class ConsoleProducerToolTests(ToolsCluster cluster)
     [InlineData("gzip", "--compression-codec", "one", "null-one-NO_HEADERS")]
     [InlineData("zstd", "--compression-codec zstd --request-required-acks all --timeout 0", "one", "null-one-NO_HEADERS")]
     [InlineData("unicode", "--command-property acks=1", "Grüße, мир, 世界", "null-Grüße, мир, 世界-NO_HEADERS")]
+    [Slow]
     public async Task Lines_become_records(string name, string arguments, string input, string records)
     {
         string topic = $"lines-{name}";
@@ -64,6 +65,7 @@ public sealed class ConsoleProducerToolTests(ToolsCluster cluster)
         Assert.Contains(sentence, (await RunAsync(arguments, "")).Failed().Error);
 
     [Fact]
+    [Slow]
     public async Task Nobody_at_the_address_gets_a_sentence_that_says_what_to_do()
     {
         string address = $"127.0.0.1:{Ports.Next()}";

@@ -5,6 +5,7 @@ using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Queues;
 
+[Slow]
 public sealed partial class ShareConsumerToolsTests(QueueCluster queues) : IClassFixture<QueueCluster>
 {
     private const string Console = "console-share-consumer", Perf = "share-consumer-perf-test", Verifiable = "verifiable-share-consumer";

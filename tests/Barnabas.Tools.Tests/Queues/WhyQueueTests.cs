@@ -12,6 +12,7 @@ using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Queues;
 
+[Slow]
 public sealed class WhyQueueTests
 {
     private const string Group = "mailers";

@@ -13,6 +13,7 @@ using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Redriving;
 
+[Slow]
 public sealed class RedriveToolTests(SecureCluster secure) : IClassFixture<SecureCluster>, IAsyncLifetime
 {
     private readonly string _name = $"orders.{Guid.NewGuid():N}";

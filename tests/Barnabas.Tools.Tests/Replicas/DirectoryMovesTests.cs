@@ -34,6 +34,7 @@ public sealed class DirectoryMovesTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
+    [Slow]
     public async Task A_tool_says_what_apaches_tool_says()
     {
         await CompareAsync("execute", "--replica-alter-log-dirs-throttle 1 --throttle 5000000");

@@ -9,6 +9,7 @@ using Barnabas.Protocol.Records;
 
 namespace Barnabas.Tools.Tests.Restoring;
 
+[Slow]
 public sealed class DamagedPackTests
 {
     private static readonly TopicPartition First = new("plain", 0);

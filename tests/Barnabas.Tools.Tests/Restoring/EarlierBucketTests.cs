@@ -9,6 +9,7 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Tools.Tests.Restoring;
 
 /// <summary>Today's release opens a tiered node of an earlier one, and restores it from its bucket alone.</summary>
+[Slow]
 public sealed class EarlierBucketTests
 {
     private static readonly string Folder = Repository.Data("released", "tiered");

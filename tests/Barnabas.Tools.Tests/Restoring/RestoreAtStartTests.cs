@@ -5,6 +5,7 @@ using Barnabas.Client;
 
 namespace Barnabas.Tools.Tests.Restoring;
 
+[Slow]
 public sealed class RestoreAtStartTests
 {
     [Fact]

@@ -12,6 +12,7 @@ using Barnabas.Tools.Tests.Running;
 namespace Barnabas.Tools.Tests.Restoring;
 
 /// <summary>A cluster that saves the records of all its topics.</summary>
+[Slow]
 public sealed class RestorePointTests
 {
     private const string Backup = "barnabas.remote.storage.backup.";

@@ -6,6 +6,7 @@ using Barnabas.Client.Consuming;
 namespace Barnabas.Tools.Tests.Restoring;
 
 /// <summary>What <c>barnabas restore</c> refuses and repeats, on a single node.</summary>
+[Slow]
 public sealed class RestoreToolTests
 {
     private static readonly TopicPartition Orders = new("orders", 0);

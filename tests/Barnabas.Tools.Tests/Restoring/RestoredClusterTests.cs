@@ -8,6 +8,7 @@ using Barnabas.Tools.Tests.Running;
 namespace Barnabas.Tools.Tests.Restoring;
 
 /// <summary>A cluster of three loses all its disks twice, and each time has what the dry run promised.</summary>
+[Slow]
 public sealed class RestoredClusterTests
 {
     private static readonly TopicPartition Orders = new("orders", 0);

@@ -6,6 +6,7 @@ using Barnabas.Tools.Tests.Running;
 namespace Barnabas.Tools.Tests.Restoring;
 
 /// <summary>The ways in which <c>barnabas restore --topic</c> could bring back the wrong records.</summary>
+[Slow]
 public sealed class TopicRestoreTests
 {
     private static readonly TopicPartition Orders = new("orders", 0);

@@ -14,6 +14,7 @@ public sealed class ControlCharacterTests
     private const string Shown = @"shop\u001b]0;T\u0007\u000d\u009b\u202eü\u000arow";
 
     [Fact]
+    [Slow]
     public async Task Tools_escape_them_everywhere_but_in_keys_and_values()
     {
         await using var cluster = await KafkaCluster.StartAsync();

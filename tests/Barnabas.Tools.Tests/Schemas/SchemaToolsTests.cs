@@ -7,6 +7,7 @@ using Barnabas.Tools.Tests.Running;
 namespace Barnabas.Tools.Tests.Schemas;
 
 /// <summary><c>barnabas schemas</c>, and the console producer and consumer with schemas, against a registry that needs a login.</summary>
+[Slow]
 public sealed class SchemaToolsTests(SecureCluster secure) : IClassFixture<SecureCluster>, IDisposable
 {
     private const string Order = """{"type":"record","name":"Order","fields":[{"name":"customer","type":"string"}]}""";

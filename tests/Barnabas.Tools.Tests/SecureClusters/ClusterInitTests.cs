@@ -37,6 +37,7 @@ public sealed class ClusterInitTests : IDisposable
     [InlineData("add-node --host b", "share ports")]
     [InlineData("add-node --host d", "damaged")]
     [InlineData("renew", "damaged")]
+    [Slow]
     public async Task Failure_leaves_an_existing_directory_as_it_was(string command, string reason)
     {
         (await RunAsync("init --hosts a,b,c")).Succeeded();

@@ -156,6 +156,7 @@ public sealed class StorageToolTests : IDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task Voters_that_a_quorum_begins_with_are_in_its_first_snapshot_and_a_node_alone_does_not_lead_them()
     {
         string config = Config("a,b", standalone: true);
@@ -175,6 +176,7 @@ public sealed class StorageToolTests : IDisposable
     [Theory]
     [InlineData("-I 3@127.0.0.1:9093:JEXY6aqzQY-32P5TStzaFg", "dynamic metadata directory")]
     [InlineData("-N", "metadata directory")]
+    [Slow]
     public async Task A_node_that_others_begin_the_quorum_of_does_not_begin_its_own(string arguments, string kind)
     {
         string config = Config("a", standalone: true);

@@ -10,6 +10,7 @@ using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Streams;
 
+[Slow]
 public sealed class StreamsGroupsToolTests : IAsyncLifetime
 {
     private const string Tool = "streams-groups";

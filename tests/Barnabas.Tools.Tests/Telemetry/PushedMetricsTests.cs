@@ -37,6 +37,7 @@ public sealed class PushedMetricsTests
     }
 
     [Fact]
+    [Slow]
     public async Task The_metrics_of_our_clients_are_scraped_from_the_broker_while_there_is_a_subscription()
     {
         await using var cluster = await KafkaCluster.StartAsync(("barnabas.http.listener", "auto"));

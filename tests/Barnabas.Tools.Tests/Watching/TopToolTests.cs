@@ -12,6 +12,7 @@ using Barnabas.Tools.Tests.Running;
 namespace Barnabas.Tools.Tests.Watching;
 
 [Collection(SharedCluster.Name)]
+[Slow]
 public sealed class TopToolTests(ToolsCluster cluster)
 {
     [Fact]

@@ -266,6 +266,7 @@ public sealed class RemoteFetchTests(ReadingCluster site)
     [Theory]
     [InlineData(SecurityProtocol.Ssl, "1000000000")]
     [InlineData(SecurityProtocol.Plaintext, "0")]
+    [Slow]
     public async Task A_consumer_reads_both_tiers_right_after_a_restart(SecurityProtocol protocol, string cacheBytes)
     {
         await using var cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions

@@ -16,6 +16,7 @@ namespace Barnabas.Broker.Tests.Tiering.Reading;
 
 /// <summary>Each test's group has the name of its topic.</summary>
 [Collection(typeof(ReadingCluster))]
+[Slow]
 public sealed class RemoteSharingTests(ReadingCluster site)
 {
     private const string Reset = "share.auto.offset.reset";

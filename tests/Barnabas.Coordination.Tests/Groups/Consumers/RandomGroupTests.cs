@@ -13,10 +13,12 @@ public sealed class RandomGroupTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Slow]
     public void Consumers_never_share_a_partition_and_settle(int seed) => Run(new(seed, classicToo: false));
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Slow]
     public void Consumers_of_both_protocols_settle(int seed) => Run(new(seed, classicToo: true));
 
     private static void Run(RandomGroup group)

@@ -14,6 +14,7 @@ public sealed class RandomStreamsGroupTests
     private const int Partitions = 5;
 
     [Fact]
+    [Slow]
     public void No_task_has_two_owners_and_the_group_converges()
     {
         for (int seed = 0; seed < Tier.Choose(20, 40, 600); seed++)

@@ -51,6 +51,7 @@ public sealed class TopologyPartitioningTests
     }
 
     [Fact]
+    [Slow]
     public void Loops_and_excessive_work_are_refused()
     {
         Assert.Contains("no source topic leads", Configure(Part("0", "r1", "r2"), Part("1", "r2", "r1")).Error);

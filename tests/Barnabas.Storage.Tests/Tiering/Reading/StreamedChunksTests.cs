@@ -32,6 +32,7 @@ public sealed class StreamedChunksTests
     [InlineData(2)]
     [InlineData(8)]
     [InlineData(20)]
+    [Slow]
     public void Readers_beyond_the_memory_download_no_more_than_if_every_chunk_had_a_file(int readers)
     {
         Assert.InRange(Downloaded(2 * Chunk), 1, Downloaded(long.MaxValue));
