@@ -113,7 +113,7 @@ function App() {
                     {session?.needsLogin === false && page() !== "cluster" && <ProblemCount />}
                     {session?.isReadOnly && <Badge>Read-only</Badge>}
                     {session?.clusterName && <ClusterMenu names={session.clusters} shown={session.clusterName} />}
-                    {session && <span class="muted">{whereabouts(session)}</span>}
+                    {session && <span class={session.user || session.node === null ? "muted" : "muted minor"}>{whereabouts(session)}</span>}
                     <select
                         aria-label="Time zone"
                         value={shownZone}

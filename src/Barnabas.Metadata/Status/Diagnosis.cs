@@ -52,7 +52,8 @@ internal sealed class Diagnosis
     private Problem Down(int id)
     {
         string retire = $"barnabas drain --broker {id}{(_facts.Voters is null ? "" : " --unregister")}";
-        return ProblemKind.BrokerDown.Of($"Broker {id} is down.", $"Start node {id}. If it is gone for good, run `{retire}`.") with
+        string fix = $"Start node {id}. If it is gone for good, replace it, or retire it with `{retire}`.";
+        return ProblemKind.BrokerDown.Of($"Broker {id} is down.", fix) with
         {
             Nodes = [id],
             SinceMs = _facts.DownSinceMs.GetValueOrDefault(id),

@@ -42,17 +42,22 @@ internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeP
     /// <summary>For some seconds after losing the quorum, a broker keeps closing its clients' connections.</summary>
     private async Task<T> ReconnectingAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken limit)
     {
-        for (int attempt = 1; ; attempt++)
+        // Later failures may only say that the connection is backing off.
+        KafkaException? first = null;
+        for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             try
             {
+                await Task.Delay(attempt == 0 ? TimeSpan.Zero : Backoff, time, limit).ConfigureAwait(false);
                 return await call(limit).ConfigureAwait(false);
             }
-            catch (KafkaException failure) when (failure.Code == ErrorCode.NetworkException && attempt < MaxAttempts)
+            catch (KafkaException failure) when (failure.Code == ErrorCode.NetworkException)
             {
-                await Task.Delay(Backoff, time, limit).ConfigureAwait(false);
+                first ??= failure;
             }
         }
+
+        throw first!;
     }
 
     private async Task<Attempt<T>> TryAsync<T>(TimeSpan wait, Func<CancellationToken, Task<T?>> call)
