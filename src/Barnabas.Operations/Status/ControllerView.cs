@@ -39,6 +39,12 @@ internal sealed record ControllerView
     public static async Task<ControllerView> OfBrokerAsync(StatusCalls calls, int broker)
     {
         var (response, failure) = await calls.AskAsync(broker, new ListPartitionReassignmentsRequest()).ConfigureAwait(false);
+        if (response is { ErrorCode: ErrorCode.NotController })
+        {
+            // The metadata goes on naming a controller that has lost ZooKeeper.
+            return new ControllerView { IsMissing = true };
+        }
+
         if (response is not { ErrorCode: ErrorCode.None })
         {
             return new ControllerView { Id = broker, Unchecked = $"Reassignments: {failure?.Message ?? response!.ErrorCode.Facts.Message}" };

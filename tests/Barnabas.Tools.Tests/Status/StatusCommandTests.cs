@@ -39,6 +39,10 @@ public sealed class StatusCommandTests
         cluster.Replies.On(
             ApiKey.DescribeLogDirs, FakeReply.Change<DescribeLogDirsResponse>(static response => response.Results[0].ErrorCode = ErrorCode.KafkaStorageError));
         await person.SeesAsync("disk-failed");
+
+        var deposed = new ListPartitionReassignmentsResponse { ErrorCode = ErrorCode.NotController };
+        cluster.Replies.On(ApiKey.ListPartitionReassignments, FakeReply.Answer(deposed));
+        await person.SeesAsync("no-quorum", "disk-failed");
     }
 
     [Fact]
