@@ -27,7 +27,11 @@ internal sealed class Command : MirrorClock
             Source = new ModelClient(rules, this, rules.Source),
             Destination = new ModelClient(rules, this, rules.Destination),
         };
-        _ = RunAsync(new MirrorTool(environment), [.. arguments.Split(' ', 4), "--topics", ".*"]);
+
+        // The directory comes last, and may contain spaces.
+        string[] parts = arguments.Split(" --save ");
+        string[] words = [.. parts[0].Split(' '), .. parts.Skip(1).SelectMany(static directory => (string[])["--save", directory])];
+        _ = RunAsync(new MirrorTool(environment), words.Contains("--topics") ? words : [.. words, "--topics", ".*"]);
     }
 
     public bool IsRunning { get; private set; } = true;

@@ -31,4 +31,22 @@ internal enum Mistake
 
     /// <summary>The saved records do not reach the disk.</summary>
     NoSync,
+
+    /// <summary>The comparison's result is not recorded.</summary>
+    ForgottenDifferences,
+
+    /// <summary>The group offsets are said to be as current as the records.</summary>
+    NoOffsetsAge,
+
+    /// <summary>The comparison does not see where the destination's logs start.</summary>
+    NoLogStart,
+
+    /// <summary>The comparison does not see the destination's retention.</summary>
+    NoRetention,
+
+    /// <summary>The comparison does not see the destination's replicas.</summary>
+    NoReplicas,
+
+    /// <summary>The comparison does not see that a group is further in the destination.</summary>
+    NoTrials,
 }

@@ -1,5 +1,7 @@
 using Barnabas.Client;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Copying;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
@@ -24,20 +26,27 @@ internal sealed class ModelClient(Rules rules, Command command, ModelCluster clu
     public Task<ClusterFacts> DescribeAsync() => CallAsync(() => new ClusterFacts(
         Makes(Mistake.SameIds) ? cluster.Name : cluster.Id,
         cluster.Topics.ToDictionary(static topic => topic.Key, topic => new TopicFacts(
-            topic.Key, IdOf(topic.Value), [.. topic.Value.Logs.Select(static log => new Leader(log.Leader, log.Epoch))]))));
+            topic.Key, IdOf(topic.Value), [.. topic.Value.Logs.Select(static log => new Leader(log.Leader, log.Epoch))])
+        {
+            Replicas = [.. topic.Value.Logs.Select(_ => new int[Overlooks(Mistake.NoReplicas) ? ModelCluster.Brokers : topic.Value.Replicas])],
+        }))
+    {
+        Brokers = ModelCluster.Brokers,
+    });
 
-    public Task<Outcomes<string, IReadOnlyDictionary<string, string>>> SettingsAsync(IReadOnlyCollection<string> topics) =>
+    public Task<Outcomes<string, IReadOnlyDictionary<string, string>>> SettingsAsync(IReadOnlyCollection<string> topics, bool onlyOwn = false) =>
         EachAsync<string, IReadOnlyDictionary<string, string>>(topics, topic =>
         {
             Dictionary<string, string> settings = new(TopicOf(topic).Settings);
             settings["delete.retention.ms"] = Makes(Mistake.EternalTombstones) ? "999999999999" : settings["delete.retention.ms"];
-            return settings;
+            settings["retention.ms"] = Overlooks(Mistake.NoRetention) ? "-1" : settings["retention.ms"];
+            return TopicOf(topic).HidesSettings ? throw new KafkaException(ErrorCode.TopicAuthorizationFailed) : settings;
         });
 
     public Task<Outcomes<TopicPartition, long>> OffsetsAsync(IReadOnlyCollection<TopicPartition> partitions, LogBound bound) =>
         EachAsync(partitions, partition => bound switch
         {
-            LogBound.Start => LogOf(partition).Start,
+            LogBound.Start => Overlooks(Mistake.NoLogStart) ? 0 : LogOf(partition).Start,
             LogBound.StableEnd => LogOf(partition).StableEnd,
             _ => _endsBeforeGroups.Remove(partition, out long stale) ? stale : LogOf(partition).End,
         });
@@ -63,14 +72,22 @@ internal sealed class ModelClient(Rules rules, Command command, ModelCluster clu
         return await CallAsync<IReadOnlyList<GroupFacts>>(() =>
         [
             .. cluster.Groups.Where(group => isWanted(group.Key)).Select(group =>
-                new GroupFacts(group.Key, IsShare: false, group.Value.ToDictionary()) { HasMembers = cluster.ActiveGroups.Contains(group.Key) }),
+                new GroupFacts(group.Key, IsShare: false, OffsetsOf(group.Key)) { HasMembers = cluster.ActiveGroups.Contains(group.Key) }),
         ]);
     }
 
     public Task RequireSupportAsync() => CallAsync(static () => true);
 
-    public Task CreateTopicAsync(string topic, int partitions, IReadOnlyDictionary<string, string> settings, bool onlyValidates) => CallAsync(() =>
-        cluster.Topics.TryAdd(topic, new ModelTopic(World.NewId(), settings).GrowTo(partitions)) ? true : throw new KafkaException(ErrorCode.TopicAlreadyExists));
+    public Task<CreatedTopic> CreateTopicAsync(NewTopic topic, bool onlyValidates) => CallAsync(() =>
+    {
+        var created = new ModelTopic(World.NewId(), topic.Configs).GrowTo(topic.Partitions ?? topic.Assignments.Length);
+        created.Replicas = topic.Assignments is [var brokers, ..] ? brokers.Length : topic.ReplicationFactor ?? 1;
+        created.Settings.TryAdd("min.insync.replicas", "1");
+        var settings = created.Settings.Select(static pair => new ConfigEntry(pair.Key, pair.Value, ConfigSource.Unknown));
+        return (onlyValidates ? !cluster.Topics.ContainsKey(topic.Name) : cluster.Topics.TryAdd(topic.Name, created))
+            ? new CreatedTopic(created.Id, created.Logs.Count, (short)created.Replicas, [.. settings])
+            : throw new KafkaException(ErrorCode.TopicAlreadyExists);
+    });
 
     public Task AddPartitionsAsync(string topic, int total) => CallAsync(() => TopicOf(topic).GrowTo(total));
 
@@ -125,6 +142,9 @@ internal sealed class ModelClient(Rules rules, Command command, ModelCluster clu
         return true;
     });
 
+    public Task DeleteOffsetsAsync(GroupFacts group, IReadOnlyCollection<TopicPartition> partitions) =>
+        CallAsync(() => partitions.Count(cluster.Group(group.Id).Remove));
+
     public Task<Dictionary<TopicPartition, MirrorProgress>> ReadProgressAsync() =>
         CallAsync(() => cluster.Progress.ToDictionary(static pair => pair.Key, static pair => MirrorProgress.Parse(pair.Value)!));
 
@@ -133,7 +153,13 @@ internal sealed class ModelClient(Rules rules, Command command, ModelCluster clu
         foreach (var (partition, one) in progress.Where(pair => cluster.Find(pair.Key) is not null))
         {
             rules.OnProgress(partition, one);
-            cluster.Progress[partition] = (Makes(Mistake.ForgottenHolds) ? one with { LastingHold = null } : one).ToString();
+            cluster.Progress[partition] = World.Mistake switch
+            {
+                Mistake.ForgottenHolds => $"{one with { LastingHold = null }}",
+                Mistake.ForgottenDifferences => $"{one with { Differences = [] }}",
+                Mistake.NoOffsetsAge => $"{one with { OffsetsMs = one.SinceMs }}",
+                _ => $"{one}",
+            };
         }
 
         return true;
@@ -142,6 +168,14 @@ internal sealed class ModelClient(Rules rules, Command command, ModelCluster clu
     public ValueTask DisposeAsync() => default;
 
     private bool Makes(Mistake mistake) => World.Mistake == mistake;
+
+    private bool Overlooks(Mistake mistake) => Makes(mistake) && cluster == rules.Destination;
+
+    private Dictionary<TopicPartition, GroupOffset> OffsetsOf(string group) => cluster.Groups[group].ToDictionary(
+        static pair => pair.Key,
+        pair => Overlooks(Mistake.NoTrials) && rules.Source.Group(group).TryGetValue(pair.Key, out var there) && there.Offset < pair.Value.Offset
+            ? there
+            : pair.Value);
 
     private Guid IdOf(ModelTopic topic) => Makes(Mistake.SameIds) && cluster == rules.Source ? new Guid(7, 7, 7, new byte[8]) : topic.Id;
 
@@ -159,6 +193,7 @@ internal sealed class ModelClient(Rules rules, Command command, ModelCluster clu
             ErrorCode = log switch
             {
                 _ when log is null || IdOf(cluster.Topics[from.Partition.Topic]) != from.TopicId => ErrorCode.UnknownTopicId,
+                _ when cluster.Topics[from.Partition.Topic].HidesRecords => ErrorCode.TopicAuthorizationFailed,
                 _ when log.Leader != call.Broker => ErrorCode.NotLeaderOrFollower,
                 _ when log.Epoch != from.LeaderEpoch && !Makes(Mistake.NoLeaderEpoch) => ErrorCode.FencedLeaderEpoch,
                 _ when from.Offset < log.Start || from.Offset > log.End => ErrorCode.OffsetOutOfRange,

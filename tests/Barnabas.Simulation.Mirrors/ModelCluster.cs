@@ -50,6 +50,14 @@ internal sealed class ModelTopic(Guid id, IEnumerable<KeyValuePair<string, strin
 
     public Dictionary<string, string> Settings { get; } = new(settings);
 
+    public int Replicas { get; set; } = ModelCluster.Brokers;
+
+    /// <summary>Whether the mirror's user lacks DESCRIBE_CONFIGS.</summary>
+    public bool HidesSettings { get; set; }
+
+    /// <summary>Whether the mirror's user lacks READ.</summary>
+    public bool HidesRecords { get; set; }
+
     public List<ModelLog> Logs { get; } = [];
 
     public MirrorSetting? Mirror => MirrorSetting.Parse(Settings.GetValueOrDefault(MirrorSetting.Key));

@@ -26,6 +26,9 @@ internal sealed class Rules(World world, List<Entry> entries, ModelCluster sourc
     /// <summary>Whether a cluster has lost records, or both were written to. Then holds are justified, and positions may be ahead.</summary>
     public bool IsDisturbed { get; set; }
 
+    /// <summary>The logs that the main cluster had before a failback.</summary>
+    public HashSet<ModelLog> Originals { get; } = [.. destination.Logs.Select(static one => one.Log)];
+
     /// <summary>Returns the records of a batch that is being appended to a copy.</summary>
     public Entry[] OnAppend(TopicPartition partition, ModelLog log, BatchRecords batch)
     {
@@ -51,18 +54,22 @@ internal sealed class Rules(World world, List<Entry> entries, ModelCluster sourc
 
         // A log that rejoin has kept may end with its own aborted records, which its source never had.
         Entry? last = log.Tip?.History().FirstOrDefault(static entry => entry.IsCommitted);
-        bool continues = last is not { IsSaved: false } || last.Offset < log.Start || copied[0].Follows(last);
+
+        // An original keeps its records below the source's start, which nothing can compare.
+        long start = Math.Max(log.Start, Originals.Contains(log) ? source.Find(partition)!.Start : 0);
+        bool continues = last is not { IsSaved: false } || last.Offset < start || copied[0].Follows(last);
         world.Require(continues, $"{partition} gets {copied[0]} after {last}, of another history");
         world.Require(log.End == 0 || IsDisturbed || FindSkipped(partition, log, copied[0].Offset) is null, $"{partition} skips records before {copied[0]}");
         return [.. copied];
     }
 
     public void OnConfigure(string name, ModelTopic topic, IReadOnlyDictionary<string, string> settings) => world.Require(
-        settings.GetValueOrDefault("retention.ms") != Workload.ShortRetention || topic.Mirror?.SourceTopic == source.Topics[name].Id,
+        settings.GetValueOrDefault("retention.ms") != Workload.ShortRetention || settings.ContainsKey(MirrorSetting.Key) || topic.Mirror?.SourceTopic == source.Topics[name].Id,
         $"{name} gets the retention of another topic");
 
     public void OnDeleteRecords(TopicPartition partition, ModelLog log, long before)
     {
+        world.Require(!Originals.Contains(log), $"{partition} of the main cluster loses its history");
         Entry? erased = log.Committed.FirstOrDefault(entry => entry.Offset < before && !entry.HasExpired && !entry.IsSaved);
         world.Require(erased is null, $"{partition} loses {erased}, which its source never deleted");
     }
@@ -114,7 +121,7 @@ internal sealed class Rules(World world, List<Entry> entries, ModelCluster sourc
     /// <summary>Stands in for the disk: only what a file has at its sync counts as saved.</summary>
     public void Sync(FileStream file)
     {
-        if (world.Mistake != Mistake.NoSync && !Path.GetFileName(file.Name).StartsWith('.'))
+        if (world.Mistake != Mistake.NoSync && Path.GetExtension(file.Name) == ".jsonl" && !Path.GetFileName(file.Name).StartsWith('.'))
         {
             using var reader = new StreamReader(new FileStream(file.Name, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
             while (reader.ReadLine() is { } line)
@@ -150,7 +157,7 @@ internal sealed class Rules(World world, List<Entry> entries, ModelCluster sourc
         {
             long expected = Math.Min(offset.Offset, source.Find(partition)!.End);
             long found = destination.Group(group).GetValueOrDefault(partition, new GroupOffset(-1)).Offset;
-            world.Require(found == expected || (IsDisturbed && found > expected), $"{group} is at {found} in {partition}, and not at {expected}");
+            world.Require(found == expected, $"{group} is at {found} in {partition}, and not at {expected}");
         }
     }
 

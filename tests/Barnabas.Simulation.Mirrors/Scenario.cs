@@ -8,6 +8,7 @@ internal sealed class Scenario(World world, string directory)
 
     private readonly Command?[] _runs = new Command?[2];
     private readonly double _killChance = world.Pick([0, 0.001, 0.01]);
+    private string _runFlags = "";
     private Rules _rules = new(world, [], new ModelCluster("old"), new ModelCluster("new"));
 
     /// <summary>Returns the number of calls, which repeats exactly, and the rule that was broken, if any.</summary>
@@ -42,6 +43,12 @@ internal sealed class Scenario(World world, string directory)
             await WorkAsync(workload, seconds: world.Random.Next(200), hasRuns: false);
         }
 
+        if (world.Chance(0.3))
+        {
+            await CheckAsync(workload);
+            return;
+        }
+
         if (world.Chance(0.6))
         {
             workload.CauseDisaster();
@@ -55,6 +62,62 @@ internal sealed class Scenario(World world, string directory)
 
         workload.StopClients();
         await MoveAsync();
+    }
+
+    /// <summary>If a check passes, a consumer that moves over misses nothing that the check covered.</summary>
+    private async Task CheckAsync(Workload workload)
+    {
+        workload.StopClients();
+        Array.ForEach(_runs, static run => run?.Kill());
+        await world.WaitAsync(2000);
+        var drift = new Drift(_rules, workload);
+        drift.Cause();
+        _runFlags = drift.Flags;
+        bool hasRuns = world.Chance(0.8);
+        await IdleAsync(seconds: 70, hasRuns);
+        Array.ForEach(_runs, static run => run?.Kill());
+        await world.WaitAsync(2000);
+
+        await RequireTrueAsync("status --max-age-seconds 60");
+        await RequireTrueAsync("status --max-age-seconds 60 --topics orders", onlyTopic: "orders");
+        await RequireTrueAsync("verify");
+        bool isPlanned = await PassesAsync("finish");
+        bool isFinished = await RequireTrueAsync("finish --execute");
+        bool isSettled = hasRuns && _rules.Source.Logs.All(static one => one.Log.OpenProducers.Count == 0);
+        world.Require(isPlanned == isFinished || !isSettled, "finish and its preview disagree");
+
+        async Task<bool> RequireTrueAsync(string check, string? onlyTopic = null)
+        {
+            bool passes = await PassesAsync(check);
+            string? miss = drift.FindMiss(onlyTopic, allowsShortRetention: check.StartsWith("status", StringComparison.Ordinal));
+            world.Require(!passes || miss is null, $"{check} passes, although {miss}");
+            return passes;
+        }
+    }
+
+    private async Task<bool> PassesAsync(string arguments)
+    {
+        var command = new Command(_rules, arguments, killChance: 0);
+        while (command.IsRunning)
+        {
+            await world.WaitAsync(PollMs);
+        }
+
+        return command.ExitCode == 0;
+    }
+
+    private async Task IdleAsync(int seconds, bool hasRuns)
+    {
+        world.Loss = 0;
+        for (int waitedMs = 0; waitedMs < seconds * 1000; waitedMs += PollMs)
+        {
+            if (hasRuns)
+            {
+                KeepRunning(killChance: 0);
+            }
+
+            await world.WaitAsync(PollMs);
+        }
     }
 
     /// <summary>Both clusters are written to for a while. Then the old one becomes the copy of the new one.</summary>
@@ -72,7 +135,7 @@ internal sealed class Scenario(World world, string directory)
         _rules = new Rules(world, _rules.Entries, source: _rules.Destination, destination: _rules.Source) { IsDisturbed = true };
         var workload = new Workload(_rules);
         await WorkAsync(workload, seconds: world.Random.Next(30), hasRuns: false);
-        await RepeatAsync($"rejoin --execute --save {directory}", alongside: workload);
+        await RepeatAsync($"rejoin --execute --accept history --save {directory}", alongside: workload);
         await WorkAsync(workload, seconds: world.Random.Next(30), hasRuns: true);
         return workload;
     }
@@ -82,16 +145,18 @@ internal sealed class Scenario(World world, string directory)
     {
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            if (await ExecuteAsync("finish --execute", attempt, alongside: null) == 0)
+            string consent = _rules.IsDisturbed ? " --use-source-offsets --accept records" : "";
+            if (await ExecuteAsync($"finish --execute{consent}", attempt, alongside: null) == 0)
             {
                 _rules.RequireSame();
                 return;
             }
 
+            await IdleAsync(seconds: 10, hasRuns: true);
             if (_rules.Destination.Progress.Values.Any(static progress => progress.Contains("|held|") || progress.Contains("|paused|")))
             {
                 _rules.IsDisturbed = true;
-                await RepeatAsync($"rejoin --execute --save {directory}");
+                await RepeatAsync($"rejoin --execute --accept history --save {directory}");
             }
         }
 
@@ -144,7 +209,7 @@ internal sealed class Scenario(World world, string directory)
         int index = world.Random.Next(_runs.Length);
         if (_runs[index] is not { IsRunning: true } && world.Chance(0.05))
         {
-            _runs[index] = new Command(_rules, "run", killChance);
+            _runs[index] = new Command(_rules, $"run{_runFlags}", killChance);
         }
     }
 }

@@ -27,6 +27,15 @@ internal sealed class Workload(Rules rules)
         Create("state", "compact", "-1");
     }
 
+    public ModelTopic CreateWithRecords(string name)
+    {
+        Create(name, "delete", "-1");
+        Write(Cluster.Topics[name], Cluster.Topics[name].Logs[0], producer: -1);
+        return Cluster.Topics[name];
+    }
+
+    public void OpenTransaction() => Write(Cluster.Topics[Output.Topic], Cluster.Find(Output)!, producer: rules.Entries.Count);
+
     /// <summary>Does one thing that clients and brokers do every day.</summary>
     public void Step()
     {
@@ -110,6 +119,7 @@ internal sealed class Workload(Rules rules)
     private void Create(string name, string policy, string retention)
     {
         Dictionary<string, string> settings = new() { ["cleanup.policy"] = policy, ["retention.ms"] = retention, ["delete.retention.ms"] = $"{TombstoneMs}" };
+        settings["min.insync.replicas"] = "2";
         Cluster.Topics[name] = new ModelTopic(World.NewId(), settings).GrowTo(World.Random.Next(1, 3));
     }
 

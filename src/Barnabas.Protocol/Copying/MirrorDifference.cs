@@ -34,6 +34,9 @@ internal sealed record MirrorDifference(DifferenceKind Kind, string Topic, strin
     /// <summary>Whether the difference is only shown, and fails no check.</summary>
     public bool IsAccepted { get; init; }
 
+    /// <summary>The message's first sentence, without the remedy.</summary>
+    public string Fact => $"{Message.Split(". ")[0].TrimEnd('.')}.";
+
     public static MirrorDifference Held(string topic, int? partition, string clause) => new(
         DifferenceKind.Held,
         topic,

@@ -13,6 +13,12 @@ internal sealed record MirrorSession(
 {
     public const int MaxCalls = 32;
 
+    /// <summary>The values of <c>--accept</c>: a kind of difference, or a kind, a colon and a topic or group.</summary>
+    public IReadOnlyCollection<string> Accepted { get; init; } = [];
+
+    /// <summary>Gets the size of each fetch that a comparison makes from the source, and may delay the next one.</summary>
+    public Func<int, Task>? OnRead { get; init; }
+
     /// <summary>Works on several items at once, so that a distant cluster's delay does not add up.</summary>
     public static Task ForEachAsync<T>(IReadOnlyList<T> items, Func<T, Task> work, int atOnce = MaxCalls)
     {
@@ -26,21 +32,14 @@ internal sealed record MirrorSession(
         }));
     }
 
+    public bool Accepts(string kind, string name) => Accepted.Contains(kind) || Accepted.Contains($"{kind}:{name}");
+
+    public MirrorDifference Judge(MirrorDifference difference) =>
+        !difference.IsAccepted && Accepts($"{difference.Kind}".ToLowerInvariant(), difference.Group is "" ? difference.Topic : difference.Group)
+            ? difference with { IsAccepted = true, Message = $"Accepted: {difference.Fact}" }
+            : difference;
+
     public Task TickAsync() => Clock.DelayAsync(Timing.TickMs, Stop);
-
-    /// <summary>Returns the selected topics that are copies or have been.</summary>
-    /// <exception cref="ToolException">There is none.</exception>
-    public async Task<TopicFacts[]> ReadCopiesAsync()
-    {
-        var topics = (await ClusterFacts.ReadAsync(Destination, IsSelected).ConfigureAwait(false)).Topics.Values;
-        if (topics.FirstOrDefault(static topic => topic.SettingsError is not null) is { } hidden)
-        {
-            throw new ToolException(hidden.SettingsError!);
-        }
-
-        TopicFacts[] copies = [.. topics.Where(static topic => topic.HasEnded || topic.Mirror is { SourceCluster: not MirrorSetting.Backup })];
-        return copies.Length > 0 ? copies : throw new ToolException($"No topic of {Destination.Name} is a copy and matches --topics.");
-    }
 
     /// <summary>Changes what topics are, and waits until their leaders act on it.</summary>
     /// <param name="topics">The topics as they are now.</param>

@@ -22,7 +22,7 @@ internal sealed class MirrorTool(MirrorEnvironment environment) : Tool
     internal override IEnumerable<Tool> Verbs =>
     [
         new RunVerb(environment), new StatusVerb(environment), new VerifyVerb(environment), new FinishVerb(environment),
-        new FailoverVerb(environment), new RejoinVerb(environment),
+        new FailoverVerb(environment), new RejoinVerb(environment), new AccessVerb(environment),
     ];
 
     internal override Task<int> RunAsync(Invocation run) => throw NoVerb();

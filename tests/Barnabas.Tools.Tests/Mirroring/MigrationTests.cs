@@ -13,6 +13,7 @@ using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Mirroring;
 
+[Slow]
 public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(clusters)
 {
     [Fact]
@@ -45,8 +46,8 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
         Assert.Contains("--execute would", (await RunAsync($"finish {Both}")).Succeeded().Out);
         Assert.StartsWith("copying:", await SettingAsync(New, Topic, "barnabas.mirror"));
 
-        Assert.Contains("Users, ACLs and quotas are not copied", (await RunAsync($"finish {Both} --execute")).Succeeded().Out);
-        Assert.Contains("All topics have ended.", (await run.ExitAsync()).Succeeded().Out);
+        Assert.Contains("Users, ACLs and quotas are not mirrored", (await RunAsync($"finish {Both} --execute")).Succeeded().Out);
+        Assert.Contains("Mirroring has ended", (await run.ExitAsync()).Succeeded().Out);
         Assert.DoesNotContain("", run.Said.ReplaceLineEndings("\n").Split('\n')[..^1]);
         await AssertSameAsync();
         Assert.Equal(9, (await CommittedAsync(New, "billing"))!.Offset);
@@ -59,7 +60,8 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
         Assert.Equal(4, (int)JsonNode.Parse((await RunAsync($"verify {Both} --output json")).Succeeded().Out)![0]!["equalRecords"]!);
         (await RunAsync($"finish {Both} --execute")).Succeeded();
         (await RunAsync($"run {Both}")).Succeeded();
-        Assert.Matches($"{Topic} +ended", (await RunAsync($"status {To} --max-age-seconds 0")).Succeeded().Out);
+        Assert.Matches($"{Topic} +ended", (await RunAsync($"status {To}")).Succeeded().Out);
+        Assert.Contains("is no longer mirrored", (await RunAsync($"status {To} --max-age-seconds 3600")).Failed().Error);
     }
 
     [Fact]
@@ -135,7 +137,7 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
         Assert.Matches($"{Topic} +first copy", (await RunAsync($"status {To}")).Succeeded().Out);
         Assert.Contains("not known to have been complete", (await RunAsync($"status {To} --max-age-seconds 3600")).Failed().Error);
         Assert.Contains("add --force", (await RunAsync($"failover {To} --execute")).Failed().Error);
-        (await RunAsync($"verify {Both}")).Succeeded();
+        Assert.Contains("offsets behind the source", (await RunAsync($"verify {Both}")).Failed().Error);
 
         (await RunAsync($"failover {To} --execute --force")).Succeeded();
         (await run.ExitAsync()).Succeeded();
@@ -154,6 +156,8 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
 
         await using RunningMirror run = Start($"run {Both}");
         await Until.ReachedAsync("the note", async () => (await RunAsync($"status {To}")).Out.Contains("a transaction is open in the source from offset 1"));
+        await Old.CreateTopicAsync($"{Topic}.other");
+        await Until.ReachedAsync("the reason", async () => (await RunAsync($"status {To}")).Out.Contains($"group offsets wait until {First} is copied"));
         IsImpatient = true;
         (await RunAsync($"finish {Both} --execute")).Failed();
         Assert.Null(await CommittedAsync(New, "billing"));
@@ -178,9 +182,9 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
 
         for (int attempt = 0; attempt < 2; attempt++)
         {
-            string said = (await RunAsync($"finish {Both} --execute")).Succeeded().Error;
-            Assert.Contains($"{Topic}early is further here", said);
-            Assert.Contains($"{Topic}active has members here", said);
+            string said = (await RunAsync($"finish {Both} --accept offsets --execute")).Succeeded().Error;
+            Assert.Contains($"{Topic}early has offset 3", said);
+            Assert.Contains($"{Topic}active has offset 1", said);
         }
 
         Assert.Equal(3, (await CommittedAsync(New, "early"))!.Offset);
@@ -193,13 +197,13 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
         await CreateAndCopyAsync("a", "b");
         await CommitAsync(Old, "billing", 1);
         (await New.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [First] = 1 })).EnsureSuccess();
-        string deleted = $"The copy of {First} starts at offset 1, but the source at 0.";
-        Assert.Contains(deleted, (await RunAsync($"finish {Both}")).Succeeded().Error);
+        string deleted = $"{First} starts at offset 1 here, but the source keeps records from offset 0.";
+        Assert.Contains(deleted, (await RunAsync($"finish {Both}")).Failed().Error);
         New.Replies.Next(ApiKey.IncrementalAlterConfigs, _ => FakeReply.When(CommitAsync(Old, "billing", 2)));
 
-        ToolResult finished = (await RunAsync($"finish {Both} --execute")).Succeeded();
+        ToolResult finished = (await RunAsync($"finish {Both} --accept records --execute")).Succeeded();
         Assert.Contains(deleted, finished.Error);
-        Assert.Contains($"{Topic}billing is further in the source than here", finished.Error);
+        Assert.Contains($"{Topic}billing has offset 1 in {First} here, but offset 2", finished.Error);
         Assert.Contains("shows this user 1 group with", finished.Out);
     }
 
@@ -250,7 +254,7 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
     {
         await CreateAndCopyAsync("a", "b");
         (await New.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [First] = 1 })).EnsureSuccess();
-        Assert.Contains("the copy no longer has the record at offset 0", (await RunAsync($"verify {Both}")).Failed().Error);
+        Assert.Contains("the source keeps records from offset 0", (await RunAsync($"verify {Both}")).Failed().Error);
 
         (await Old.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [First] = 1 })).EnsureSuccess();
         (await RunAsync($"failover {To} --execute")).Succeeded();
@@ -259,6 +263,6 @@ public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(cluste
         await Old.CreateTopicAsync($"{Topic}.more");
         string said = (await RunAsync($"verify {Both}")).Failed().Error;
         Assert.Contains($"{First} differs: the source has another record at offset 2.", said);
-        Assert.Contains($"{Topic}.more-0 differs: the destination has no such partition.", said);
+        Assert.Contains($"{Topic}.more is not mirrored", said);
     }
 }

@@ -25,8 +25,9 @@ public sealed class MirrorRefusalTests(TwoClusters clusters) : MirrorTestBase(cl
     [InlineData("verify {both}", "matches --topics")]
     [InlineData("finish {both} --execute", "matches --topics")]
     [InlineData("rejoin {both}", "matches --topics")]
-    [InlineData("status {to}", "is a copy and matches --topics")]
-    [InlineData("failover {to} --execute", "is a copy and matches --topics")]
+    [InlineData("status {to}", "No mirror topic")]
+    [InlineData("failover {to} --execute", "No mirror topic")]
+    [InlineData("finish {both} --accept held", "only these can be accepted: records, replicas, offsets")]
     [InlineData("status {to} --max-age-seconds -1", "must not be negative")]
     public async Task Bad_flags_are_named(string arguments, string error)
     {
@@ -102,7 +103,7 @@ public sealed class MirrorRefusalTests(TwoClusters clusters) : MirrorTestBase(cl
 
         await Old.CreateTopicAsync($"{Topic}.good");
         await using RunningMirror run = Start($"run {Both}");
-        await run.UntilAsync(RunningMirror.Complete);
+        await run.UntilAsync("the destination differs from the source");
         Assert.Contains("records of its own", run.Said);
         Assert.Null(await SettingAsync(New, Topic, "barnabas.mirror"));
         Assert.Equal("3600000", await SettingAsync(New, Topic, "retention.ms"));
@@ -126,7 +127,7 @@ public sealed class MirrorRefusalTests(TwoClusters clusters) : MirrorTestBase(cl
         Assert.DoesNotContain("not-the-password", refused.Error + refused.Out);
 
         string asReader = $"{To} --source {FileOf(Old.ClientProperties("reader"))}";
-        Assert.Matches($"{Topic} in the source .*needs DESCRIBE_CONFIGS.*--config for retention.ms and cleanup.policy", (await RunAsync($"run {asReader}")).Failed().Error);
+        Assert.Matches($"{Topic} in the source .*needs DESCRIBE_CONFIGS.*--fallback-config for retention.ms and cleanup.policy", (await RunAsync($"run {asReader}")).Failed().Error);
         await using (RunningMirror blind = Start($"run {To} --source {FileOf(Old.ClientProperties("viewer"))}"))
         {
             await blind.UntilAsync($"Cannot read the topic {Topic} in the source ({Old.BootstrapServers}): the user needs READ on it.");
@@ -160,7 +161,7 @@ public sealed class MirrorRefusalTests(TwoClusters clusters) : MirrorTestBase(cl
         await using RunningMirror run = Start($"run {Both}");
         await run.UntilAsync("batch at offset 1 is damaged");
         IsImpatient = true;
-        Assert.Contains("No topic was ended", (await RunAsync($"finish {Both} --execute")).Failed().Error);
+        Assert.Contains("is damaged", (await RunAsync($"finish {Both} --execute")).Failed().Error);
         Assert.Equal(1, await OffsetAsync(New, First, OffsetSpec.Latest));
 
         Overwrite("FRAGILE"u8, "fragile"u8);
@@ -211,7 +212,7 @@ public sealed class MirrorRefusalTests(TwoClusters clusters) : MirrorTestBase(cl
         }
 
         IsImpatient = true;
-        Assert.Contains("No topic was ended", (await RunAsync($"finish {Both} --execute")).Failed().Error);
+        Assert.Contains("No topic was opened", (await RunAsync($"finish {Both} --execute")).Failed().Error);
     }
 
     [Fact]

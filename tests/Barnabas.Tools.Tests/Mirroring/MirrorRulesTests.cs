@@ -33,7 +33,7 @@ public sealed class MirrorRulesTests
     public void A_share_group_without_lag_starts_at_the_end_of_the_round_before(bool isDrained, long start)
     {
         var copy = new PartitionCopy(Orders, new TopicPlan("orders", null, null), new MirrorTiming());
-        var queue = new GroupFacts("jobs", IsShare: true, new Dictionary<TopicPartition, GroupOffset> { [Orders] = new(2) { IsDrained = isDrained } });
+        var queue = new GroupFacts("jobs", IsShare: true, new Dictionary<TopicPartition, GroupOffset> { [Orders] = new(2) { Lag = isDrained ? 0 : 1 } });
         var before = GroupSnapshot.Of([], new Dictionary<PartitionCopy, long> { [copy] = 7 }, nowMs: 0, previous: null);
         var after = GroupSnapshot.Of([queue], new Dictionary<PartitionCopy, long> { [copy] = 9 }, nowMs: 1, before);
         Assert.Equal(start, after.Groups[0].Offsets[Orders].Offset);
@@ -55,7 +55,7 @@ public sealed class MirrorRulesTests
                 ["vendor.key"] = "x",
             },
         };
-        var settings = CopiedSettings.Of(source, new Dictionary<string, string> { ["remote.storage.enable"] = "true" })!;
+        var settings = CopiedSettings.Of(source, new SettingFlags(new Dictionary<string, string> { ["remote.storage.enable"] = "true" }, []))!;
         Assert.Equal(isTiered, settings.Remove("remote.storage.enable"));
         Assert.Equal(
             [$"cleanup.policy={policy}", "retention.bytes=-1", "retention.ms=5", "segment.bytes=1048576"], settings.Select(static pair => $"{pair.Key}={pair.Value}"));
@@ -96,5 +96,17 @@ public sealed class MirrorRulesTests
         Assert.Equal("it differs", copying.Merge(held).LastingHold);
         Assert.Equal("it differs", held.Merge(copying).LastingHold);
         Assert.Null(held.Merge(copying with { Epoch = 2 }).LastingHold);
+    }
+
+    [Fact]
+    public void More_differences_than_fit_into_the_progress_still_fail_the_checks_of_every_topic()
+    {
+        MirrorDifference[] missing = [.. Enumerable.Range(0, 1000).Select(static n => new MirrorDifference(DifferenceKind.Missing, $"t{n}", "It is | missing."))];
+        var progress = new MirrorProgress(Guid.NewGuid(), 1, 2) { OffsetsMs = 3, Differences = [.. RecordedDifferences.Spread(missing, [Orders])[Orders]] };
+        Assert.InRange($"{progress}".Length, 0, 4096);
+
+        var read = MirrorVerdict.Of(Orders.Topic, [MirrorProgress.Parse($"{progress}")], nowMs: 4, maxAgeSeconds: null);
+        Assert.Equal(missing[..50], read[..50]);
+        Assert.True(read[^1] is { Topic: "", IsAccepted: false });
     }
 }

@@ -2,8 +2,15 @@ using Barnabas.Simulation.Mirrors;
 
 namespace Barnabas.Tools.Tests.Mirroring;
 
-public sealed class MirrorSimulationTests
+[Slow]
+public sealed class MirrorSimulationTests(ITestOutputHelper output)
 {
+    /// <summary>Tried first. If a change of the commands makes a seed miss its mistake, the test searches and prints another.</summary>
+    private static readonly Dictionary<Mistake, int> KnownSeeds = new()
+    {
+        [Mistake.ForgottenDifferences] = 17,
+    };
+
     public static TheoryData<string> Mistakes() => [.. Enum.GetNames<Mistake>().Except([nameof(Mistake.None)])];
 
     [Fact]
@@ -15,8 +22,15 @@ public sealed class MirrorSimulationTests
 
     [Theory]
     [MemberData(nameof(Mistakes))]
-    public void A_deliberate_mistake_is_found(string mistake) =>
-        Assert.Contains(Enumerable.Range(1, 300), seed => Run(seed, Enum.Parse<Mistake>(mistake)).Failure is not null);
+    public void A_deliberate_mistake_is_found(string name)
+    {
+        var mistake = Enum.Parse<Mistake>(name);
+        var (seed, failure) = Enumerable.Range(1, 1000).Prepend(KnownSeeds.GetValueOrDefault(mistake, 1))
+            .Select(seed => (seed, Run(seed, mistake).Failure)).FirstOrDefault(static run => run.Failure is not null);
+        output.WriteLine($"[Mistake.{mistake}] = {seed}, {failure}");
+        Assert.NotNull(failure);
+        Assert.Null(Run(seed, Mistake.None).Failure);
+    }
 
     private static (long Calls, string? Failure) Run(int seed, Mistake mistake) => Scenario.Run(seed, mistake, TextWriter.Null);
 }

@@ -109,9 +109,10 @@ public abstract class MirrorTestBase(TwoClusters clusters) : IClassFixture<TwoCl
     protected async Task<OffsetAndMetadata?> CommittedAsync(KafkaCluster cluster, string group) =>
         (await cluster.Admin.ListConsumerGroupOffsetsAsync(Topic + group, [First]))[First].Value;
 
-    protected async Task<KafkaConsumer<string?, string?>> JoinAsync(KafkaCluster cluster, string group)
+    protected async Task<KafkaConsumer<string?, string?>> JoinAsync(KafkaCluster cluster, string group, GroupProtocol? protocol = null)
     {
-        var member = cluster.CreateConsumer<string?, string?>(new ConsumerOptions { GroupId = Topic + group, EnableAutoCommit = false });
+        var options = new ConsumerOptions { GroupId = Topic + group, EnableAutoCommit = false };
+        var member = cluster.CreateConsumer<string?, string?>(options with { GroupProtocol = protocol ?? options.GroupProtocol });
         member.Subscribe([Topic]);
         await Until.ReachedAsync("the member has joined", async () =>
         {

@@ -11,6 +11,7 @@ using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Mirroring;
 
+[Slow]
 public sealed class StandbyTests(TwoClusters clusters) : MirrorTestBase(clusters)
 {
     private string Lost => Files.Combine("lost");
@@ -21,7 +22,7 @@ public sealed class StandbyTests(TwoClusters clusters) : MirrorTestBase(clusters
         await Old.CreateTopicAsync($"{Topic}.quiet");
         await CreateAndCopyAsync("a", "b");
         await WriteAsync(Old, "uncopied");
-        Assert.Contains("--execute would end 2 topics", (await RunAsync($"failover {To}")).Succeeded().Out);
+        Assert.Contains("--execute would open 2 topics", (await RunAsync($"failover {To}")).Succeeded().Out);
         Assert.Matches($@"{Topic} +0 +2 +\d+", (await RunAsync($"failover {To} --execute")).Succeeded().Out);
         (await RunAsync($"failover {To} --execute")).Succeeded();
         await WriteAsync(New, "c", "d");
@@ -59,6 +60,22 @@ public sealed class StandbyTests(TwoClusters clusters) : MirrorTestBase(clusters
         await AssertSameAsync();
         Assert.Equal(id, (await New.Admin.DescribeTopicsAsync([Topic]))[Topic].Value.Id);
         Assert.Empty(Directory.GetFiles(Lost));
+    }
+
+    [Fact]
+    public async Task Rejoin_keeps_a_compacted_topic_whose_cleaner_has_got_further()
+    {
+        await Old.CreateTopicAsync(Topic, 1, ("cleanup.policy", "compact"), ("segment.ms", "1"), ("min.compaction.lag.ms", "3600000"));
+        await WriteAsync(Old, "a:1", "a:2");
+        await CopyAsync();
+        await WriteAsync(Old, "b:1");
+        (await RunAsync($"finish {Both} --execute")).Succeeded();
+        await SetAsync(Old, Topic, "min.compaction.lag.ms", "0");
+        await Until.ReachedAsync("the source is compacted", async () => (await ReadAsync(Old, First)).Count == 2);
+
+        Reverse();
+        Assert.Matches($"{Topic} +keep +0", (await RunAsync($"rejoin {Both} --save {Lost} --execute")).Succeeded().Out);
+        (await RunAsync($"finish {Both} --execute")).Succeeded();
     }
 
     [Fact]
@@ -121,6 +138,7 @@ public sealed class StandbyTests(TwoClusters clusters) : MirrorTestBase(clusters
         await AssertHeldAsync("the source's topic has been recreated", copied);
 
         Assert.Contains("Saved 2 records", (await RunAsync($"rejoin {Both} --save {Lost} --execute")).Succeeded().Out);
+        await CopyAsync();
         (await RunAsync($"finish {Both} --execute")).Succeeded();
         await AssertSameAsync();
     }
@@ -186,15 +204,15 @@ public sealed class StandbyTests(TwoClusters clusters) : MirrorTestBase(clusters
     }
 
     [Theory]
-    [InlineData("86400000", false)]
-    [InlineData("1", true)]
-    public async Task A_gap_holds_a_compacted_copy_only_if_a_tombstone_may_have_been_removed(string tombstoneMs, bool isHeld)
+    [InlineData("86400000", "a:", false)]
+    [InlineData("1", "a:2", false)]
+    [InlineData("1", "a:", true)]
+    public async Task A_gap_holds_a_compacted_copy_only_if_it_has_missed_a_tombstone(string tombstoneMs, string change, bool isHeld)
     {
         await Old.CreateTopicAsync(Topic, 1, ("cleanup.policy", "compact"), ("delete.retention.ms", tombstoneMs));
         await WriteAsync(Old, "a:1", "b:1");
         await CopyAsync();
-        var copied = await ReadAsync(New, First);
-        await WriteAsync(Old, "a:", "b:2", "b:3");
+        await WriteAsync(Old, change, "b:2", "b:3");
         await SetAsync(Old, Topic, "segment.ms", "1");
         await SetAsync(Old, Topic, "min.cleanable.dirty.ratio", "0.0");
         await Until.ReachedAsync("the source is compacted", async () =>
@@ -205,7 +223,7 @@ public sealed class StandbyTests(TwoClusters clusters) : MirrorTestBase(clusters
 
         if (isHeld)
         {
-            await AssertHeldAsync("it was behind for longer than delete.retention.ms", copied);
+            Assert.Contains("has missed a tombstone", (await RunAsync($"finish {Both} --execute")).Failed().Error);
             Assert.Contains("the source lacks the record at offset 0", (await RunAsync($"verify {Both}")).Failed().Error);
             Assert.Contains("is compacted", (await RunAsync($"rejoin {Both} --save {Lost} --execute")).Succeeded().Out);
             await SetAsync(Old, Topic, "delete.retention.ms", "86400000");

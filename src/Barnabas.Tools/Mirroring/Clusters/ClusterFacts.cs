@@ -9,6 +9,9 @@ namespace Barnabas.Tools.Mirroring.Clusters;
 /// <summary>A cluster's id and topics at one moment. Immutable.</summary>
 internal sealed record ClusterFacts(string Id, IReadOnlyDictionary<string, TopicFacts> Topics)
 {
+    /// <summary>How many brokers are running.</summary>
+    public int Brokers { get; init; }
+
     public bool HasLeader(TopicPartition partition) =>
         Topics.GetValueOrDefault(partition.Topic)?.Leaders is { } leaders && partition.Partition < leaders.Count && leaders[partition.Partition].Broker >= 0;
 
@@ -41,7 +44,7 @@ internal sealed record ClusterFacts(string Id, IReadOnlyDictionary<string, Topic
             topics[name] = outcome.IsSuccess ? topic with { Settings = outcome.Value } : topic with { SettingsError = outcome.Error.Message };
         }
 
-        return new ClusterFacts(after.Id, topics);
+        return after with { Topics = topics };
     }
 }
 
@@ -52,6 +55,12 @@ internal sealed record ClusterFacts(string Id, IReadOnlyDictionary<string, Topic
 internal sealed record TopicFacts(string Name, Guid Id, IReadOnlyList<Leader> Leaders)
 {
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The brokers of each partition.</summary>
+    public IReadOnlyList<int[]> Replicas { get; init; } = [];
+
+    /// <summary>The lowest of any partition, because a partition has extra replicas while it is reassigned.</summary>
+    public int ReplicationFactor => Replicas.Select(static brokers => brokers.Length).DefaultIfEmpty().Min();
 
     /// <summary>Why the cluster does not show the settings; null if it does.</summary>
     public string? SettingsError { get; init; }

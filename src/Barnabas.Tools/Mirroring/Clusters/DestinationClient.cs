@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
@@ -17,7 +16,7 @@ namespace Barnabas.Tools.Mirroring.Clusters;
 internal sealed class DestinationClient : SourceClient, IMirrorDestination
 {
     /// <summary>A commit becomes one batch, which must fit into a megabyte.</summary>
-    private const int MaxOffsetsPerCommit = 500;
+    private const int MaxOffsetsPerCommit = 200;
 
     private static readonly AlterationOptions Timed = new() { Timeout = CallTimeout };
 
@@ -44,11 +43,10 @@ internal sealed class DestinationClient : SourceClient, IMirrorDestination
         }
     }
 
-    public Task CreateTopicAsync(string topic, int partitions, IReadOnlyDictionary<string, string> settings, bool onlyValidates)
+    public async Task<CreatedTopic> CreateTopicAsync(NewTopic topic, bool onlyValidates)
     {
-        var wanted = new NewTopic(topic, partitions) { Configs = settings.ToImmutableDictionary() };
-        var how = new AlterationOptions { ValidateOnly = onlyValidates };
-        return RequireAsync($"create the topic {topic}", "CREATE on it", Admin.CreateTopicsAsync([wanted], how, Stop));
+        var created = await Admin.CreateTopicsAsync([topic], new AlterationOptions { ValidateOnly = onlyValidates }, Stop).ConfigureAwait(false);
+        return Map(created[topic.Name], static one => one, $"create the topic {topic.Name}", "CREATE on it").Value;
     }
 
     public Task AddPartitionsAsync(string topic, int total) => RequireAsync(
@@ -85,6 +83,15 @@ internal sealed class DestinationClient : SourceClient, IMirrorDestination
                 : CommitAsync(changes.Id, chunk);
             await RequireAsync($"set the offsets of the group {changes.Id}", "READ on it and its topics", call).ConfigureAwait(false);
         }
+    }
+
+    public Task DeleteOffsetsAsync(GroupFacts group, IReadOnlyCollection<TopicPartition> partitions)
+    {
+        string action = $"delete offsets of the group {group.Id}";
+        var topics = partitions.Select(static partition => partition.Topic).Distinct();
+        return group.IsShare
+            ? RequireAsync(action, "DELETE on it", Admin.DeleteShareGroupOffsetsAsync(group.Id, topics, Timed, Stop))
+            : RequireAsync(action, "DELETE on it", Admin.DeleteConsumerGroupOffsetsAsync(group.Id, partitions, Timed, Stop));
     }
 
     public async Task<Dictionary<TopicPartition, MirrorProgress>> ReadProgressAsync()

@@ -19,7 +19,10 @@ internal sealed class GroupReader(IMirrorSource cluster, AdminClient admin, Time
             stop).ConfigureAwait(false);
         var starts = await admin.ListShareGroupOffsetsAsync(AllPartitions(shares), new CallOptions { Timeout = timeout }, stop).ConfigureAwait(false);
         var settings = await admin.DescribeConfigsAsync(
-            shares.Select(ConfigResource.Group), new DescribeConfigsOptions { Timeout = timeout }, stop).ConfigureAwait(false);
+            groups.Where(static group => group.Type is GroupType.Share or GroupType.Consumer or GroupType.Streams)
+                .Select(static group => ConfigResource.Group(group.GroupId)),
+            new DescribeConfigsOptions { Timeout = timeout },
+            stop).ConfigureAwait(false);
 
         // Before Kafka 2.6, the list has no states.
         var described = await admin.DescribeClassicGroupsAsync(
@@ -31,8 +34,9 @@ internal sealed class GroupReader(IMirrorSource cluster, AdminClient admin, Time
         foreach (var (id, _, type, listedState) in groups)
         {
             GroupFacts group = type == GroupType.Share
-                ? OfShareGroup(id, starts[id], settings[ConfigResource.Group(id)])
+                ? Of(id, starts[id], static start => new GroupOffset(start.StartOffset) { Lag = start.Lag }) with { IsShare = true }
                 : Of(id, committed[id], static offset => new GroupOffset(offset.Offset, offset.Metadata));
+            group = settings.GetValueOrDefault(ConfigResource.Group(id)) is { } own ? WithSettings(group, own) : group;
             GroupState state = listedState ?? (described[id].IsSuccess ? described[id].Value.State : GroupState.Unknown);
             facts.Add(group with { HasMembers = state is not (GroupState.Empty or GroupState.Dead) });
         }
@@ -43,12 +47,13 @@ internal sealed class GroupReader(IMirrorSource cluster, AdminClient admin, Time
     private static Dictionary<string, IReadOnlyCollection<TopicPartition>?> AllPartitions(IEnumerable<string> groups) =>
         groups.ToDictionary(static group => group, static _ => (IReadOnlyCollection<TopicPartition>?)null);
 
-    private GroupFacts OfShareGroup(string id, Outcome<Outcomes<TopicPartition, SharePartitionOffset?>> starts, Outcome<ConfigDescription> settings)
+    private GroupFacts WithSettings(GroupFacts group, Outcome<ConfigDescription> settings)
     {
-        GroupFacts group = Of(id, starts, static start => new GroupOffset(start.StartOffset) { IsDrained = start.Lag == 0 }) with { IsShare = true };
         if (!settings.IsSuccess)
         {
-            return group with { Error = cluster.Error($"read the settings of the group {id}", "DESCRIBE_CONFIGS on it", settings.Error).Message };
+            // Only a share group's settings decide which records it gets.
+            string error = cluster.Error($"read the settings of the group {group.Id}", "DESCRIBE_CONFIGS on it", settings.Error).Message;
+            return group.IsShare ? group with { Error = error } : group with { Warning = error };
         }
 
         var own = settings.Value.Entries.Values.Where(static entry => entry is { Source: ConfigSource.DynamicGroup, Value: not null });

@@ -1,5 +1,6 @@
 using Barnabas.Client;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Copying;
 using Barnabas.Protocol.Copying;
 
@@ -11,7 +12,7 @@ internal interface IMirrorDestination : IMirrorSource
     /// <exception cref="Running.ToolException">A broker cannot take copies.</exception>
     Task RequireSupportAsync();
 
-    Task CreateTopicAsync(string topic, int partitions, IReadOnlyDictionary<string, string> settings, bool onlyValidates);
+    Task<CreatedTopic> CreateTopicAsync(NewTopic topic, bool onlyValidates);
 
     Task AddPartitionsAsync(string topic, int total);
 
@@ -26,6 +27,9 @@ internal interface IMirrorDestination : IMirrorSource
 
     /// <summary>Writes the offsets and the settings that <paramref name="changes"/> has.</summary>
     Task ChangeGroupAsync(GroupFacts changes);
+
+    /// <summary>A share group loses its offsets in the whole topics.</summary>
+    Task DeleteOffsetsAsync(GroupFacts group, IReadOnlyCollection<TopicPartition> partitions);
 
     Task<Dictionary<TopicPartition, MirrorProgress>> ReadProgressAsync();
 

@@ -15,8 +15,8 @@ internal interface IMirrorSource : IAsyncDisposable
     /// <summary>Returns all topics, without their settings.</summary>
     Task<ClusterFacts> DescribeAsync();
 
-    /// <summary>Returns the effective settings of topics.</summary>
-    Task<Outcomes<string, IReadOnlyDictionary<string, string>>> SettingsAsync(IReadOnlyCollection<string> topics);
+    /// <summary>Returns the effective settings of topics, or only those that are set for the topics themselves.</summary>
+    Task<Outcomes<string, IReadOnlyDictionary<string, string>>> SettingsAsync(IReadOnlyCollection<string> topics, bool onlyOwn = false);
 
     Task<Outcomes<TopicPartition, long>> OffsetsAsync(IReadOnlyCollection<TopicPartition> partitions, LogBound bound);
 

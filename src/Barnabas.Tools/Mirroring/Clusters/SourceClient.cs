@@ -8,6 +8,7 @@ using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
+using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -32,7 +33,7 @@ internal class SourceClient(string role, AdminOptions options, CancellationToken
 
     public string Name { get; } = $"the {role} ({options.BootstrapServers})";
 
-    protected AdminClient Admin { get; } = new(options);
+    public AdminClient Admin { get; } = new(options);
 
     protected CancellationToken Stop => stop;
 
@@ -49,16 +50,19 @@ internal class SourceClient(string role, AdminOptions options, CancellationToken
         var described = runner.RunAsync(call, new CallOptions { Timeout = CallTimeout }, stop);
         MetadataResponse response = await ExplainAsync("list the topics", "DESCRIBE on them", described).ConfigureAwait(false);
         response.Brokers.ForEach(broker => _brokers[broker.NodeId] = new BrokerNode(broker.NodeId, broker.Host, broker.Port));
-        return new ClusterFacts(response.ClusterId ?? "", response.Topics.Select(FactsOf).ToDictionary(static topic => topic.Name));
+        return new ClusterFacts(response.ClusterId ?? "", response.Topics.Select(FactsOf).ToDictionary(static topic => topic.Name))
+        {
+            Brokers = response.Brokers.Count,
+        };
     }
 
-    public async Task<Outcomes<string, IReadOnlyDictionary<string, string>>> SettingsAsync(IReadOnlyCollection<string> topics)
+    public async Task<Outcomes<string, IReadOnlyDictionary<string, string>>> SettingsAsync(IReadOnlyCollection<string> topics, bool onlyOwn = false)
     {
         var described = await Admin.DescribeConfigsAsync(
             topics.Select(ConfigResource.Topic), new DescribeConfigsOptions { Timeout = CallTimeout }, stop).ConfigureAwait(false);
         return new(described.Select(pair => KeyValuePair.Create(pair.Key.Name, Map<ConfigDescription, IReadOnlyDictionary<string, string>>(
             pair.Value,
-            static description => description.Entries.Values.Where(static entry => entry.Value is not null)
+            description => description.Entries.Values.Where(entry => entry.Value is not null && (!onlyOwn || entry.Source == ConfigSource.DynamicTopic))
                 .ToDictionary(static entry => entry.Name, static entry => entry.Value!),
             $"read the settings of the topic {pair.Key.Name}",
             "DESCRIBE_CONFIGS on it"))));
@@ -75,6 +79,26 @@ internal class SourceClient(string role, AdminOptions options, CancellationToken
         var listed = await Admin.ListOffsetsAsync(partitions.ToDictionary(static partition => partition, _ => spec), how, stop).ConfigureAwait(false);
         return new(listed.Select(pair => KeyValuePair.Create(
             pair.Key, Map(pair.Value, static found => found.Offset, $"find the offsets of the topic {pair.Key.Topic}", "DESCRIBE on it"))));
+    }
+
+    /// <summary>Returns the bytes that the leaders have of a topic; null if one does not tell, for example without DESCRIBE on the cluster.</summary>
+    public async Task<Func<TopicFacts, long?>> SizesAsync()
+    {
+        Dictionary<int, Dictionary<TopicPartition, (long Local, long? Remote)>> logs = [];
+        foreach (int broker in _brokers.Keys)
+        {
+            try
+            {
+                logs[broker] = await new LogSizes(Admin, options.Time, CallTimeout).OfAsync(broker, stop).ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is KafkaException or OperationCanceledException && !stop.IsCancellationRequested)
+            {
+                logs[broker] = [];
+            }
+        }
+
+        return topic => topic.Partitions.Zip(topic.Leaders).Aggregate((long?)0, (sum, led) =>
+            logs.GetValueOrDefault(led.Second.Broker)?.TryGetValue(led.First, out var log) == true ? sum + log.Local + (log.Remote ?? 0) : null);
     }
 
     public async Task<long> ConnectAsync(int broker)
@@ -139,7 +163,10 @@ internal class SourceClient(string role, AdminOptions options, CancellationToken
     private static TopicFacts FactsOf(MetadataResponse.MetadataResponseTopic topic) => new(
         topic.Name ?? "",
         topic.TopicId,
-        [.. topic.Partitions.OrderBy(static partition => partition.PartitionIndex).Select(static one => new Leader(one.LeaderId, one.LeaderEpoch))]);
+        [.. topic.Partitions.OrderBy(static partition => partition.PartitionIndex).Select(static one => new Leader(one.LeaderId, one.LeaderEpoch))])
+    {
+        Replicas = [.. topic.Partitions.OrderBy(static partition => partition.PartitionIndex).Select(static one => one.ReplicaNodes.ToArray())],
+    };
 
     private static FetchRequest RequestOf(FetchCall call, short version)
     {

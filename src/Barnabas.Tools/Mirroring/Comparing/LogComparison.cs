@@ -11,6 +11,9 @@ namespace Barnabas.Tools.Mirroring.Comparing;
 /// </summary>
 internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompacted)
 {
+    /// <summary>The factor by which a range of offsets grows until it has a record.</summary>
+    private const int Widening = 16;
+
     private readonly Dictionary<UInt128, KeyHistory> _keys = [];
 
     /// <summary>
@@ -18,6 +21,9 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
     /// later records there.
     /// </summary>
     public bool ReadsAhead { get; init; }
+
+    /// <summary>Whether the keys that the copy has below the source's start must also be in the source.</summary>
+    public bool IncludesOlderKeys { get; init; }
 
     /// <summary>How many records both sides have.</summary>
     public long Shared { get; private set; }
@@ -42,37 +48,57 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
         }
 
         var surplus = _keys.Where(key => ReadsAhead && key.Value is { IsLive: true } last && last.OfCopy > last.OfSource).ToDictionary();
-        return await FindLeftAsync(surplus, source, to).ConfigureAwait(false) is { } extra ? Lacks("source", extra.OfCopy) : null;
+        await FindLeftAsync(surplus, source, to).ConfigureAwait(false);
+
+        // A tombstone beyond the range may have been copied, and then removed in the source.
+        return await FindLeftAsync(surplus, copy, to).ConfigureAwait(false) is { } extra ? Lacks("source", extra.OfCopy) : null;
     }
 
-    /// <summary>
-    /// Looks at the source's records below the copy's start. The copy has other segments, so its retention may be ahead. But it must
-    /// not have deleted what its settings keep.
-    /// </summary>
-    public async Task<string?> FindDeletedEarlyAsync(long from, long to)
+    /// <summary>Compares the end of a range, far enough back for both sides to have a record.</summary>
+    public async Task<string?> FindNewestDifferenceAsync(long floor, long to)
     {
-        if (copy.Topic.AllowsDeletion && copy.Topic.Number("retention.bytes") >= 0)
+        string? difference = null;
+        for (long from = to, width = 2; from > floor && difference is null && Shared == 0; width *= Widening)
         {
-            return null;
+            from = Math.Max(floor, to - width);
+            _keys.Clear();
+            difference = await FindDifferenceAsync(from, to).ConfigureAwait(false);
         }
 
-        long? retentionMs = copy.Topic.AllowsDeletion ? copy.Topic.Number("retention.ms") : null;
-        long oldestKeptMs = retentionMs is >= 0 and { } ms ? copy.Session.Clock.Now.WallMs - ms : long.MinValue;
-        using var scan = new RecordScan(source, from, to);
-        while (await scan.NextAsync().ConfigureAwait(false) is { } record)
+        return difference;
+    }
+
+    /// <summary>Returns the offset of a record that is not older than a time. A pinned source is only read near the range's end.</summary>
+    public async Task<long?> FindInSourceAsync(long floor, long to, long sinceMs)
+    {
+        bool hasRecords = false;
+        for (long from = to, width = Widening * Widening; from > floor && !hasRecords; width *= Widening)
         {
-            if (record.Timestamp >= oldestKeptMs)
+            from = source.IsPinned ? Math.Max(floor, to - width) : floor;
+            using var scan = new RecordScan(source, from, to);
+            while (await scan.NextAsync().ConfigureAwait(false) is { } record)
             {
-                return $"the copy no longer has the record at offset {record.Offset}";
+                hasRecords = true;
+                if (record.Timestamp >= sinceMs)
+                {
+                    return record.Offset;
+                }
             }
         }
 
         return null;
     }
 
+    /// <summary>Returns the timestamp of the copy's first record in a range, if it has one.</summary>
+    public async Task<long?> OldestInCopyAsync(long from, long to)
+    {
+        using var scan = new RecordScan(copy, from, to);
+        return (await scan.NextAsync().ConfigureAwait(false))?.Timestamp;
+    }
+
     private static string Lacks(string side, long offset) => $"the {side} lacks the record at offset {offset}";
 
-    /// <summary>Returns one of the keys for which a side has no record from an offset on.</summary>
+    /// <summary>Removes the keys that a side has from an offset on, and returns one of the others.</summary>
     private static async Task<KeyHistory?> FindLeftAsync(Dictionary<UInt128, KeyHistory> keys, LogSide side, long from)
     {
         if (keys.Count == 0)
@@ -100,7 +126,7 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
 
             Shared++;
         }
-        else if (pairs.IsBelowStart)
+        else if (pairs.IsBelowStart && !(IncludesOlderKeys && pairs.Source is null))
         {
             return null;
         }

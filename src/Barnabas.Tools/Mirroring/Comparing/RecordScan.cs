@@ -98,6 +98,11 @@ internal sealed class RecordScan(LogSide side, long from, long to) : IDisposable
                 }
 
                 await FetchAsync().ConfigureAwait(false);
+                if (session.OnRead is { } onRead && side.Cluster != session.Destination)
+                {
+                    await onRead(_rest.Length).ConfigureAwait(false);
+                }
+
                 return;
             }
             catch (KafkaException e) when (e.IsRetriable && !side.IsPinned && session.Clock.Now.ElapsedMs < deadlineMs)

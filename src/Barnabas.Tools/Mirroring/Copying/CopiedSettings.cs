@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Protocol.Copying;
 using Barnabas.Tools.Mirroring.Clusters;
 
 namespace Barnabas.Tools.Mirroring.Copying;
@@ -7,27 +8,50 @@ namespace Barnabas.Tools.Mirroring.Copying;
 internal static class CopiedSettings
 {
     public const string SchemasTopic = "_schemas";
+    public const string MinInSync = "min.insync.replicas";
+    public const string TombstoneTime = "delete.retention.ms";
 
     private const string Policy = "cleanup.policy";
     private const string SegmentBytes = "segment.bytes";
     private const long MinSegmentBytes = 1 << 20;
 
+    /// <summary>A century, which can still be added to a timestamp.</summary>
+    private const string ForeverMs = "3153600000000";
+
     /// <summary>These are copied even if they are the source's defaults, because ours could delete history on arrival.</summary>
-    private static readonly string[] Keys =
+    private static readonly string[] RetentionKeys = [Policy, "retention.ms", "retention.bytes", TombstoneTime, "min.compaction.lag.ms"];
+
+    /// <summary>These are only set if the destination's value differs, and if it accepts the source's.</summary>
+    private static readonly string[] OptionalKeys =
     [
-        Policy, "retention.ms", "retention.bytes", "segment.ms", SegmentBytes,
-        "delete.retention.ms", "min.compaction.lag.ms", "max.compaction.lag.ms", "min.cleanable.dirty.ratio",
+        "segment.ms", SegmentBytes, "max.compaction.lag.ms", "min.cleanable.dirty.ratio",
         "max.message.bytes", "compression.type",
         "message.timestamp.type", "message.timestamp.before.max.ms", "message.timestamp.after.max.ms",
     ];
 
-    /// <summary>Returns null if neither the source nor <paramref name="overrides"/> says what the topic must keep.</summary>
-    public static SortedDictionary<string, string>? Of(TopicFacts source, IReadOnlyDictionary<string, string> overrides)
+    public static bool IsOptional(string key, SettingFlags flags) => OptionalKeys.Contains(key) && !flags.Overrides.ContainsKey(key);
+
+    /// <summary>Whether this run or an earlier one has set a key with <c>--config</c>.</summary>
+    public static bool Overrides(this MirrorProgress? progress, string key) => progress?.Overridden.Split(',').Contains(key) == true;
+
+    /// <summary>Returns null if neither the source nor <paramref name="flags"/> says what the topic must keep.</summary>
+    public static SortedDictionary<string, string>? Of(TopicFacts source, SettingFlags flags)
     {
         SortedDictionary<string, string> settings = new(StringComparer.Ordinal) { ["retention.bytes"] = "-1" };
-        foreach (string key in Keys.Where(source.Settings.ContainsKey))
+        foreach (var (key, value) in flags.Fallbacks.Where(pair => !source.Settings.ContainsKey(pair.Key)))
+        {
+            settings[key] = value;
+        }
+
+        foreach (string key in RetentionKeys.Concat(OptionalKeys).Where(source.Settings.ContainsKey))
         {
             settings[key] = source.Settings[key];
+        }
+
+        // Redpanda reports -1 if it never removes tombstones.
+        if (source.Number(TombstoneTime) < 0)
+        {
+            settings[TombstoneTime] = ForeverMs;
         }
 
         // Kafka before 4.0 accepts smaller segments.
@@ -36,7 +60,7 @@ internal static class CopiedSettings
             settings[SegmentBytes] = MinSegmentBytes.ToString(CultureInfo.InvariantCulture);
         }
 
-        foreach (var (key, value) in overrides)
+        foreach (var (key, value) in flags.Overrides)
         {
             settings[key] = value;
         }
@@ -54,7 +78,7 @@ internal static class CopiedSettings
         // A compacted topic cannot be tiered, and one --config serves all topics.
         if (policy.Contains("compact", StringComparison.Ordinal))
         {
-            foreach (string key in overrides.Keys.Where(static key => key.Split('.')[0] is "remote" or "local"))
+            foreach (string key in flags.Overrides.Keys.Where(static key => key.Split('.')[0] is "remote" or "local"))
             {
                 settings.Remove(key);
             }
@@ -63,3 +87,9 @@ internal static class CopiedSettings
         return settings;
     }
 }
+
+/// <summary>What <c>run</c> was told about the topics' settings. Immutable.</summary>
+/// <param name="Overrides">They replace the source's values.</param>
+/// <param name="Fallbacks">They apply only if the source hides its values.</param>
+/// <param name="ForgetsEarlier">Whether the overrides of earlier runs follow the source again.</param>
+internal sealed record SettingFlags(Dictionary<string, string> Overrides, Dictionary<string, string> Fallbacks, bool ForgetsEarlier = false);

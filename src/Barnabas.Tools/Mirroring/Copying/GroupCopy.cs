@@ -9,11 +9,14 @@ internal sealed class GroupCopy(IMirrorDestination destination)
 {
     private readonly Dictionary<string, GroupFacts> _previous = [];
 
+    /// <summary>A consumer group is a classic one here until a member joins, so its settings are not read back.</summary>
+    private readonly Dictionary<(string Group, string Key), string> _copiedSettings = [];
+
     /// <summary>Sentences about the groups that the last round could not read or write.</summary>
     public IReadOnlyList<string> Errors { get; private set; } = [];
 
-    /// <summary>The groups that the last round skipped, because they have members here.</summary>
-    public IReadOnlyList<string> Active { get; private set; } = [];
+    /// <summary>Sentences about the settings of consumer groups that the last round could not copy.</summary>
+    public IReadOnlyList<string> Warnings { get; private set; } = [];
 
     /// <summary>Decides what to write for one group. Pure.</summary>
     /// <param name="source">The group in the source.</param>
@@ -26,7 +29,7 @@ internal sealed class GroupCopy(IMirrorDestination destination)
         foreach (var (partition, offset) in source.Offsets.Where(pair => ends.ContainsKey(pair.Key)))
         {
             GroupOffset wanted = offset with { Offset = Math.Min(offset.Offset, ends[partition]) };
-            GroupOffset? present = here is not null && here.Offsets.TryGetValue(partition, out var found) ? found with { IsDrained = false } : null;
+            GroupOffset? present = here is not null && here.Offsets.TryGetValue(partition, out var found) ? found with { Lag = null } : null;
             bool hasChanged = previous is not null && previous.Offsets.GetValueOrDefault(partition, offset) != offset;
 
             // A group that has moved over early is ahead here, and is only rewound if it also moves in the source.
@@ -36,7 +39,7 @@ internal sealed class GroupCopy(IMirrorDestination destination)
             }
         }
 
-        var settings = source.Settings.Where(pair => here?.Settings.GetValueOrDefault(pair.Key) != pair.Value);
+        var settings = source.Settings.Where(pair => source.IsShare && here?.Settings.GetValueOrDefault(pair.Key) != pair.Value);
         return source with { Offsets = offsets, Settings = settings.ToDictionary() };
     }
 
@@ -46,16 +49,11 @@ internal sealed class GroupCopy(IMirrorDestination destination)
         var present = ids.Count == 0 ? [] : (await destination.GroupsAsync(ids.Contains).ConfigureAwait(false)).ToDictionary(static group => group.Id);
         string?[] errors = new string?[snapshot.Groups.Count];
         List<(int Index, GroupFacts Changes)> writes = [];
-        List<string> active = [];
         foreach (var (index, group) in snapshot.Groups.Index())
         {
             GroupFacts? here = present.GetValueOrDefault(group.Id);
             errors[index] = group.Error ?? here?.Error;
-            if (here is { HasMembers: true })
-            {
-                active.Add(group.Id);
-            }
-            else if (here?.Error is null)
+            if (here is null or { HasMembers: false, Error: null })
             {
                 writes.Add((index, ChangesOf(group, _previous.GetValueOrDefault(group.Id), here, ends)));
             }
@@ -81,6 +79,29 @@ internal sealed class GroupCopy(IMirrorDestination destination)
         }
 
         Errors = [.. errors.OfType<string>()];
-        Active = active;
+        Warnings = await CopySettingsAsync(snapshot.Groups.Where(static group => !group.IsShare)).ConfigureAwait(false);
+    }
+
+    private async Task<List<string>> CopySettingsAsync(IEnumerable<GroupFacts> groups)
+    {
+        List<string> warnings = [];
+        foreach (GroupFacts group in groups)
+        {
+            warnings.AddRange(group.Warning is null ? [] : [group.Warning]);
+            try
+            {
+                if (group.Settings.Any(pair => _copiedSettings.GetValueOrDefault((group.Id, pair.Key)) != pair.Value))
+                {
+                    await destination.ChangeGroupAsync(group with { Offsets = new Dictionary<TopicPartition, GroupOffset>() }).ConfigureAwait(false);
+                    group.Settings.ToList().ForEach(pair => _copiedSettings[(group.Id, pair.Key)] = pair.Value);
+                }
+            }
+            catch (KafkaException e)
+            {
+                warnings.Add(e.Message);
+            }
+        }
+
+        return warnings;
     }
 }

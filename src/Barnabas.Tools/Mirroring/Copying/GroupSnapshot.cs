@@ -9,6 +9,12 @@ namespace Barnabas.Tools.Mirroring.Copying;
 /// </summary>
 internal sealed record GroupSnapshot(IReadOnlyList<GroupFacts> Groups, IReadOnlyDictionary<PartitionCopy, long> Ends, long TakenMs)
 {
+    /// <summary>The Unix time before the groups were read.</summary>
+    public long ReadMs { get; init; }
+
+    /// <summary>A partition that keeps these offsets from being written; null if there is none.</summary>
+    public PartitionCopy? Awaited => Ends.FirstOrDefault(pair => pair.Key.Hold is null && pair.Key.EndIfReached(pair.Value, TakenMs) is null).Key;
+
     /// <summary>Leaves out the offsets of partitions without an end, and the groups that have no others.</summary>
     public static GroupSnapshot Of(IEnumerable<GroupFacts> groups, IReadOnlyDictionary<PartitionCopy, long> ends, long nowMs, GroupSnapshot? previous)
     {
@@ -20,7 +26,7 @@ internal sealed record GroupSnapshot(IReadOnlyList<GroupFacts> Groups, IReadOnly
             foreach (var (partition, offset) in group.Offsets.Where(pair => copies.ContainsKey(pair.Key)))
             {
                 // A share group's start offset trails its acknowledgements. Without lag, all that existed earlier is settled.
-                long settled = offset.IsDrained ? previous?.Ends.GetValueOrDefault(copies[partition]) ?? 0 : 0;
+                long settled = offset.Lag == 0 ? previous?.Ends.GetValueOrDefault(copies[partition]) ?? 0 : 0;
                 offsets[partition] = new GroupOffset(Math.Max(offset.Offset, settled), offset.Metadata);
             }
 

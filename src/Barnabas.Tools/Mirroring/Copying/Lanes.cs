@@ -9,7 +9,7 @@ namespace Barnabas.Tools.Mirroring.Copying;
 /// Moves the records. Each broker of the source has a lane: a task that fetches all partitions that the broker leads, while it
 /// appends what it fetched before. Owned by the mirror's loop.
 /// </summary>
-internal sealed class Lanes(MirrorSession session, IMirrorSource source, Func<IReadOnlyList<PartitionCopy>> copies, long? bytesPerSecond)
+internal sealed class Lanes(MirrorSession session, IMirrorSource source, Func<IReadOnlyList<PartitionCopy>> copies, ReadThrottle throttle)
     : IAsyncDisposable
 {
     private const int MaxBufferedBytes = 64 << 20;
@@ -20,9 +20,7 @@ internal sealed class Lanes(MirrorSession session, IMirrorSource source, Func<IR
 
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(session.Stop);
     private readonly Dictionary<int, Task> _lanes = [];
-    private readonly Lock _gate = new();
     private volatile int _fetchBytes;
-    private double _throttledUntilMs;
     private long _bytes;
 
     /// <summary>How much has been appended.</summary>
@@ -34,7 +32,7 @@ internal sealed class Lanes(MirrorSession session, IMirrorSource source, Func<IR
         if (!_lanes.ContainsKey(broker))
         {
             long share = Math.Min(MaxFetchBytes, MaxBufferedBytes / BuffersPerLane / (_lanes.Count + 1));
-            _fetchBytes = (int)Math.Clamp(bytesPerSecond / 4 ?? share, 1, share);
+            _fetchBytes = (int)Math.Clamp(throttle.BytesPerSecond / 4 ?? share, 1, share);
             _lanes[broker] = RunAsync(broker);
         }
     }
@@ -58,7 +56,7 @@ internal sealed class Lanes(MirrorSession session, IMirrorSource source, Func<IR
         {
             for (long turn = 1; ; turn++)
             {
-                await ThrottleAsync().ConfigureAwait(false);
+                await throttle.WaitAsync(_stop.Token).ConfigureAwait(false);
 
                 // The broker fills its response from the front, so the partitions that have just been served go last.
                 Cursor[] cursors =
@@ -134,11 +132,7 @@ internal sealed class Lanes(MirrorSession session, IMirrorSource source, Func<IR
             }
         }
 
-        lock (_gate)
-        {
-            _throttledUntilMs = Math.Max(_throttledUntilMs, asked.ElapsedMs) + (1000.0 * bytes / bytesPerSecond ?? 0);
-        }
-
+        throttle.Count(bytes, asked);
         return steps;
     }
 
@@ -174,17 +168,5 @@ internal sealed class Lanes(MirrorSession session, IMirrorSource source, Func<IR
         {
             steps.ForEach(static step => step.Batches.Dispose());
         }
-    }
-
-    private Task ThrottleAsync()
-    {
-        _stop.Token.ThrowIfCancellationRequested();
-        long waitMs;
-        lock (_gate)
-        {
-            waitMs = (long)_throttledUntilMs - session.Clock.Now.ElapsedMs;
-        }
-
-        return waitMs > 0 ? session.Clock.DelayAsync(waitMs, _stop.Token) : Task.CompletedTask;
     }
 }

@@ -10,13 +10,15 @@ namespace Barnabas.Tools.Mirroring.Copying;
 
 /// <summary>
 /// Keeps the copies up to date: the topics, their records and the groups' positions. <c>run</c> and <c>finish</c> call
-/// <see cref="StepAsync"/> in a loop; only the lanes work in the background. See docs/design/mirroring.md.
+/// <see cref="StepAsync"/> in a loop; only the lanes and the key checks work in the background. See docs/design/mirroring.md.
 /// </summary>
 internal sealed class Mirror : IAsyncDisposable
 {
     private readonly MirrorSession _session;
     private readonly IMirrorSource _source;
     private readonly Lanes _lanes;
+    private readonly SettingFlags? _flags;
+    private readonly MirrorComparison _comparison;
     private long _surveyedMs;
     private long _surveyBackoffMs;
     private long _nextRoundMs;
@@ -27,23 +29,37 @@ internal sealed class Mirror : IAsyncDisposable
     private string? _roundError;
     private string? _groupError;
     private string? _progressError;
+    private string? _comparisonError;
 
     /// <param name="session">The destination and the topics.</param>
     /// <param name="source">The cluster to copy.</param>
-    /// <param name="overrides">Those of <c>--config</c>; null to create no topics and change no settings.</param>
+    /// <param name="flags">Those of <c>run</c>; null to create no topics and change no settings.</param>
     /// <param name="bytesPerSecond">The throttle, if any.</param>
-    public Mirror(MirrorSession session, IMirrorSource source, IReadOnlyDictionary<string, string>? overrides, long? bytesPerSecond)
+    public Mirror(MirrorSession session, IMirrorSource source, SettingFlags? flags, long? bytesPerSecond)
     {
         _session = session;
         _source = source;
-        Topics = new TopicCopy(session, source, overrides);
+        Topics = new TopicCopy(session, source, flags);
         Groups = new GroupCopy(session.Destination);
-        _lanes = new Lanes(session, source, () => Topics.Copies, bytesPerSecond);
+        _flags = flags;
+        _comparison = new MirrorComparison(session, source) { IsForStandby = true };
+        var throttle = new ReadThrottle(session.Clock, bytesPerSecond);
+        _lanes = new Lanes(session, source, () => Topics.Copies, throttle);
+        KeyChecks = new KeyChecks(session, source, throttle);
     }
 
     public TopicCopy Topics { get; }
 
     public GroupCopy Groups { get; }
+
+    public KeyChecks KeyChecks { get; }
+
+    /// <summary>The result of the last round's comparison. Only <c>run</c> compares in every round.</summary>
+    public IReadOnlyList<MirrorDifference> Differences { get; private set; } = [];
+
+    /// <summary>The holds as this process knows them, which is sooner than a comparison does.</summary>
+    public IEnumerable<MirrorDifference> Holds => Topics.Copies.Where(static copy => copy.Hold is not null)
+        .Select(static copy => MirrorDifference.Held(copy.Plan.Name, copy.Plan.Reason is null ? copy.Partition.Partition : null, copy.Hold!)).Distinct();
 
     public long Bytes => _lanes.Bytes;
 
@@ -53,8 +69,8 @@ internal sealed class Mirror : IAsyncDisposable
     /// <summary>The last snapshot that the copy has reached, and whose positions were written as far as possible.</summary>
     public GroupSnapshot? Written { get; private set; }
 
-    /// <summary>Sentences about all that keeps a topic or a group from being copied at present, apart from holds.</summary>
-    public IEnumerable<string> Troubles => new[] { _surveyError, _roundError, _groupError, _progressError }
+    /// <summary>Sentences about the errors that keep a topic or a group from being copied at present.</summary>
+    public IEnumerable<string> Troubles => new[] { _surveyError, _roundError, _groupError, _progressError, _comparisonError }
         .Concat(Topics.Troubles).Concat(Topics.Copies.Select(static copy => copy.Trouble)).Concat(Groups.Errors).OfType<string>().Distinct();
 
     /// <summary>Makes the first survey. Unlike later ones, it throws if a cluster cannot be used.</summary>
@@ -97,6 +113,8 @@ internal sealed class Mirror : IAsyncDisposable
         _nextRoundMs = _session.Clock.Now.ElapsedMs + _roundIntervalMs;
         await ProbeAsync().ConfigureAwait(false);
         _roundError = await TryAsync(ReadGroupsAsync).ConfigureAwait(false);
+        await KeyChecks.StartDueAsync(Topics.Copies).ConfigureAwait(false);
+        _comparisonError = _flags is not null && (_roundError ?? _surveyError) is null ? await TryAsync(CompareAsync).ConfigureAwait(false) : null;
         _progressError = await TryAsync(RecordProgressAsync).ConfigureAwait(false);
         return true;
     }
@@ -118,12 +136,18 @@ internal sealed class Mirror : IAsyncDisposable
     {
         await ReadProgressAsync().ConfigureAwait(false);
         Dictionary<TopicPartition, MirrorProgress> reports = [];
+        string? delay = _roundError ?? _surveyError ?? _groupError ?? _comparisonError ?? (Groups.Errors is [var error, ..] ? error : null);
+        if (!ReferenceEquals(_oldestUnwritten, Latest) && _oldestUnwritten?.Awaited is { } awaited)
+        {
+            delay ??= $"group offsets wait until {awaited.Partition} is copied";
+        }
+
         foreach (PartitionCopy copy in Topics.Copies)
         {
             // That progress is for rejoin to write.
             if (copy.Plan.Reason != TopicPlan.RejoiningReason && copy.Report() is { } progress)
             {
-                reports[copy.Partition] = progress;
+                reports[copy.Partition] = progress with { Note = progress.Note ?? delay };
             }
         }
 
@@ -134,7 +158,34 @@ internal sealed class Mirror : IAsyncDisposable
     public Task RequireEndsAsync(GroupSnapshot snapshot) =>
         ProbeAsync([.. snapshot.Ends.Select(static pair => (pair.Key, (long?)pair.Value))], isExact: true);
 
-    public ValueTask DisposeAsync() => _lanes.DisposeAsync();
+    /// <summary>Compares the clusters. The result is recorded with the next progress.</summary>
+    public async Task CompareAsync()
+    {
+        long beganMs = _session.Clock.Now.WallMs;
+        if (_wantsSurvey)
+        {
+            await Topics.UpdateAsync().ConfigureAwait(false);
+        }
+
+        Differences = (await _comparison.CompareAsync(Topics.Plans, ComparedRecords.None).ConfigureAwait(false)).Differences;
+        PartitionCopy[] recorded = [.. Topics.Copies.Where(static copy => copy.Plan.Reason != TopicPlan.RejoiningReason && copy.Report() is not null)];
+        var shares = RecordedDifferences.Spread(Differences, Array.ConvertAll(recorded, static copy => copy.Partition));
+        Array.ForEach(recorded, copy => copy.Amend(progress => progress with { ComparedMs = beganMs, Differences = [.. shares[copy.Partition]] }));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await KeyChecks.DisposeAsync().ConfigureAwait(false);
+        await _lanes.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private static void MarkOffsetsCopied(IEnumerable<PartitionCopy> copies, long readMs)
+    {
+        foreach (PartitionCopy copy in copies)
+        {
+            copy.Amend(progress => progress with { OffsetsMs = Math.Max(progress.OffsetsMs ?? 0, readMs) });
+        }
+    }
 
     private static async Task<string?> TryAsync(Func<Task> work)
     {
@@ -157,7 +208,13 @@ internal sealed class Mirror : IAsyncDisposable
         foreach (PartitionCopy copy in Topics.Copies)
         {
             copy.Merge(stored.GetValueOrDefault(copy.Partition));
+            if (_flags is not null && !copy.Plan.IsOriginal)
+            {
+                copy.Amend(progress => progress with { Overridden = string.Join(',', Earlier(progress).Union(_flags.Overrides.Keys)) });
+            }
         }
+
+        string[] Earlier(MirrorProgress progress) => _flags.ForgetsEarlier ? [] : progress.Overridden.Split(',', StringSplitOptions.RemoveEmptyEntries);
     }
 
     private async Task CheckAsync()
@@ -240,6 +297,7 @@ internal sealed class Mirror : IAsyncDisposable
     {
         GroupSnapshot? previous = Latest;
         Latest = null;
+        long readMs = _session.Clock.Now.WallMs;
         var groups = await _source.GroupsAsync(static id => id != MirrorProgress.Group).ConfigureAwait(false);
         ClusterFacts topics = await _source.DescribeAsync().ConfigureAwait(false);
         PartitionCopy[] copies = [.. Topics.Copies.Where(static copy => copy.Plan.Action == TopicAction.Copy)];
@@ -260,15 +318,20 @@ internal sealed class Mirror : IAsyncDisposable
 
         var awaited = copies.Where(static copy => copy.Hold is null).ToDictionary(
             static copy => copy, copy => (ends.GetValueOrDefault(copy.Partition) ?? throw _source.NoLeader(copy.Partition)).Value);
-        Latest = GroupSnapshot.Of(groups, awaited, _session.Clock.Now.ElapsedMs, previous);
-        _oldestUnwritten ??= Latest;
 
         // No broker lists the groups of such a partition, and none reports an error. The others are copied all the same.
-        if (topics.Topics.GetValueOrDefault(TopicName.ConsumerOffsets)?.Leaders.Any(static leader => leader.Broker < 0) == true)
+        bool lacksGroups = topics.Topics.GetValueOrDefault(TopicName.ConsumerOffsets)?.Leaders.Any(static leader => leader.Broker < 0) == true;
+        Latest = GroupSnapshot.Of(groups, awaited, _session.Clock.Now.ElapsedMs, previous) with { ReadMs = lacksGroups ? 0 : readMs };
+        _oldestUnwritten ??= Latest;
+        if (lacksGroups)
         {
             throw _source.Error(
                 "list all groups", "", ErrorCode.CoordinatorNotAvailable, $"a partition of {TopicName.ConsumerOffsets} has no leader");
         }
+
+        // A partition that no group reads has no offsets to wait for.
+        HashSet<TopicPartition> consumed = [.. groups.SelectMany(static group => group.Offsets.Keys)];
+        MarkOffsetsCopied(awaited.Keys.Where(copy => !consumed.Contains(copy.Partition)), readMs);
     }
 
     private async Task WriteGroupsAsync()
@@ -298,6 +361,7 @@ internal sealed class Mirror : IAsyncDisposable
         if (snapshot.FindReachedEnds() is { } ends)
         {
             await Groups.WriteAsync(snapshot, ends).ConfigureAwait(false);
+            MarkOffsetsCopied(snapshot.Ends.Keys.Where(copy => Groups.Errors.Count == 0 && ends.ContainsKey(copy.Partition)), snapshot.ReadMs);
             Written = snapshot;
             _oldestUnwritten = ReferenceEquals(snapshot, Latest) ? null : Latest;
         }

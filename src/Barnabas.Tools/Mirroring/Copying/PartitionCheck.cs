@@ -14,9 +14,6 @@ namespace Barnabas.Tools.Mirroring.Copying;
 /// </summary>
 internal sealed record PartitionCheck(PartitionCopy Copy, Moment At, Leader Leader, long Connection)
 {
-    /// <summary>The factor by which the compared range grows until it has a record of both sides.</summary>
-    private const int Widening = 16;
-
     /// <summary>Where the copy was known to end before the check.</summary>
     public long RecordedEnd { get; init; }
 
@@ -129,17 +126,8 @@ internal sealed record PartitionCheck(PartitionCopy Copy, Moment At, Leader Lead
         var here = there with { Cluster = session.Destination, Topic = plan.Copy! };
         long floor = Math.Max(SourceStart, CopyStart);
         long to = Math.Min(SourceStableEnd, CopyEnd);
-        for (long from = to, width = 2; from > floor; width *= Widening)
-        {
-            from = Math.Max(floor, to - width);
-            var comparison = new LogComparison(there, here, plan.IsCompacted);
-            string? difference = await comparison.FindDifferenceAsync(from, to).ConfigureAwait(false);
-            if (difference is not null || comparison.Shared > 0)
-            {
-                return this with { Difference = difference, SharesRecord = comparison.Shared > 0 };
-            }
-        }
-
-        return this;
+        var comparison = new LogComparison(there, here, plan.IsCompacted);
+        string? difference = await comparison.FindNewestDifferenceAsync(floor, to).ConfigureAwait(false);
+        return this with { Difference = difference, SharesRecord = comparison.Shared > 0 };
     }
 }

@@ -67,7 +67,38 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
                 Lag = ListedEnd is { } end ? Math.Max(0, end - Math.Max(_progress.End, _position)) : _progress.Lag,
                 Note = Plan.Reason ?? Trouble ?? waiting,
                 IsPaused = Plan.Reason is not null,
+                OffsetsMs = _progress.OffsetsMs ?? 0,
             };
+        }
+    }
+
+    /// <summary>Adds what the mirror knows beyond this partition to the progress, if there is any yet.</summary>
+    public void Amend(Func<MirrorProgress, MirrorProgress> change)
+    {
+        lock (_gate)
+        {
+            _progress = _progress is null ? null : change(_progress);
+        }
+    }
+
+    /// <summary>Takes the result of comparing the keys below the end that <paramref name="before"/> has.</summary>
+    public void OnKeysCompared(MirrorProgress before, string? difference)
+    {
+        lock (_gate)
+        {
+            if (before.Epoch != _progress!.Epoch)
+            {
+                return;
+            }
+
+            if (difference is null)
+            {
+                _progress = _progress with { VerifiedEnd = Math.Max(_progress.VerifiedEnd, before.End) };
+            }
+            else
+            {
+                HoldFor($"it was behind for longer than delete.retention.ms, and has missed a tombstone: {difference}");
+            }
         }
     }
 
@@ -129,7 +160,7 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
             if (check.CopyEnd < check.RecordedEnd)
             {
                 // The destination has lost records, so the time at which it was complete says nothing any more.
-                _progress = _progress with { Epoch = Math.Max(_progress.Epoch + 1, check.At.WallMs), SinceMs = 0 };
+                _progress = _progress with { Epoch = Math.Max(_progress.Epoch + 1, check.At.WallMs), SinceMs = 0, VerifiedEnd = 0 };
             }
             else if (isUnrecorded && check.CopyEnd == 0)
             {
@@ -141,6 +172,13 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
             if (missed > 0 && (check.CopyEnd > 0 || _progress.WasComplete))
             {
                 _progress = _progress with { Missed = _progress.Missed + missed, MissedEnd = check.SourceStart };
+            }
+
+            // A killed run may have copied a gap without recording that. Or the gap lies below the source's start, and old keys stay.
+            bool keepsGap = check.SourceStart > check.CopyEnd && check.CopyEnd > 0 && !Plan.Copy!.AllowsDeletion;
+            if ((keepsGap || check.CopyEnd > check.RecordedEnd) && MayLackTombstones(check.At))
+            {
+                RequireKeyComparison(Math.Max(check.CopyEnd, check.SourceStart));
             }
 
             _progress = _progress with { End = check.CopyEnd };
@@ -192,11 +230,9 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
             {
                 _emptyAtMs = asked.WallMs;
             }
-            else if (batches.FirstGap is { } gap && MayLackTombstones(now))
+            else if (batches.FirstGap is not null && MayLackTombstones(now))
             {
-                batches.Dispose();
-                HoldFor(TombstoneReason(gap));
-                return null;
+                RequireKeyComparison(batches.Position);
             }
 
             cursor.Offset = batches.Position;
@@ -276,7 +312,7 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
         lock (_gate)
         {
             long before = Math.Min(_sourceStart, _end);
-            return _cursor is not null && before > _copyStart && Plan.Copy!.AllowsDeletion ? before : null;
+            return _cursor is not null && before > _copyStart && Plan.Copy!.AllowsDeletion && !Plan.IsOriginal ? before : null;
         }
     }
 
@@ -288,8 +324,7 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
         }
     }
 
-    private static string TombstoneReason(long offset) =>
-        $"it was behind for longer than delete.retention.ms, so the source may have compacted a tombstone away after offset {offset}";
+    private void RequireKeyComparison(long end) => _progress = _progress! with { UncertainEnd = Math.Max(_progress.UncertainEnd, end) };
 
     private string? FindHold(PartitionCheck check, bool isUnrecorded)
     {
@@ -310,9 +345,7 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
             return "no record is left on both sides to show that the source still has the history that was copied";
         }
 
-        // A topic that is only compacted keeps its old records, whose tombstones may have been in the gap.
-        bool keepsGap = check.SourceStart > check.CopyEnd && check.CopyEnd > 0 && !Plan.Copy!.AllowsDeletion;
-        return keepsGap && MayLackTombstones(check.At) ? TombstoneReason(check.CopyEnd) : null;
+        return null;
     }
 
     private bool MayLackTombstones(Moment now) => now.WallMs - Math.Max(_progress!.SinceMs, _emptyAtMs) > Plan.TombstoneMs;

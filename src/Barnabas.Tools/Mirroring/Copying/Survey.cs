@@ -7,7 +7,7 @@ namespace Barnabas.Tools.Mirroring.Copying;
 internal sealed record Survey(ClusterFacts Source, ClusterFacts Destination, IReadOnlyList<TopicPlan> Plans)
 {
     /// <exception cref="ToolException">The source is the destination.</exception>
-    public static async Task<Survey> TakeAsync(MirrorSession session, IMirrorSource source, IReadOnlyDictionary<string, string>? overrides)
+    public static async Task<Survey> TakeAsync(MirrorSession session, IMirrorSource source, SettingFlags? flags)
     {
         ClusterFacts here = await ClusterFacts.ReadAsync(session.Destination, session.IsSelected).ConfigureAwait(false);
         ClusterFacts there = await ClusterFacts.ReadAsync(source, session.IsSelected).ConfigureAwait(false);
@@ -21,7 +21,7 @@ internal sealed record Survey(ClusterFacts Source, ClusterFacts Destination, IRe
         List<TopicPlan> plans =
         [
             .. there.Topics.Keys.Union(here.Topics.Keys).Order(StringComparer.Ordinal)
-                .Select(name => TopicPlan.Of(name, there, here, overrides)).OfType<TopicPlan>(),
+                .Select(name => TopicPlan.Of(name, there, here, flags)).OfType<TopicPlan>(),
         ];
         var ends = await session.Destination.OffsetsAsync(
             [.. plans.Where(static plan => plan.Action == TopicAction.Adopt).SelectMany(static plan => plan.Copy!.Partitions)],

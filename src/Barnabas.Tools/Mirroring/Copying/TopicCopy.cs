@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Mirroring.Clusters;
@@ -9,9 +11,10 @@ namespace Barnabas.Tools.Mirroring.Copying;
 /// Creates and configures the destination's topics, and keeps a <see cref="PartitionCopy"/> for each partition of a copy.
 /// Owned by the mirror's loop.
 /// </summary>
-internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IReadOnlyDictionary<string, string>? overrides)
+internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, SettingFlags? flags)
 {
     private readonly ConcurrentDictionary<string, KafkaException> _errors = [];
+    private readonly ConcurrentDictionary<(string Topic, string Key, string Value), string> _refusedSettings = [];
     private volatile PartitionCopy[] _copies = [];
     private string _sourceId = "";
 
@@ -22,8 +25,10 @@ internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IRe
 
     public IReadOnlyList<string> DeletionErrors { get; set; } = [];
 
-    public IEnumerable<string> Troubles => Plans.Where(static plan => plan.Action == TopicAction.Refuse).Select(static plan => plan.Reason!)
-        .Concat(_errors.Values.Select(static error => error.Message).Order(StringComparer.Ordinal)).Concat(DeletionErrors);
+    public IEnumerable<string> Troubles => _errors.Values.Select(static error => error.Message).Order(StringComparer.Ordinal).Concat(DeletionErrors);
+
+    /// <summary>Sentences about the source's settings that were left out.</summary>
+    public IEnumerable<string> Warnings => _refusedSettings.Values.Order(StringComparer.Ordinal);
 
     /// <summary>Whether topics or partitions are still to be created.</summary>
     public bool IsIncomplete => Plans.Any(IsMissing);
@@ -40,15 +45,15 @@ internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IRe
     /// <summary>Reads both clusters, and creates or adopts topics and partitions.</summary>
     public async Task<Survey> UpdateAsync()
     {
-        Survey survey = await Survey.TakeAsync(session, source, overrides).ConfigureAwait(false);
-        TopicPlan[] work = overrides is null ? [] : [.. survey.Plans.Where(IsMissing)];
+        Survey survey = await Survey.TakeAsync(session, source, flags).ConfigureAwait(false);
+        TopicPlan[] work = flags is null ? [] : [.. survey.Plans.Where(IsMissing)];
         _errors.Clear();
         await MirrorSession.ForEachAsync(work, CreateAsync).ConfigureAwait(false);
         return work.Length > _errors.Count ? await ReadAsync().ConfigureAwait(false) : Take(survey);
     }
 
     /// <summary>Reads both clusters, and replaces the partitions of the topics whose ids or action have changed.</summary>
-    public async Task<Survey> ReadAsync() => Take(await Survey.TakeAsync(session, source, overrides).ConfigureAwait(false));
+    public async Task<Survey> ReadAsync() => Take(await Survey.TakeAsync(session, source, flags).ConfigureAwait(false));
 
     /// <summary>
     /// Copies the settings of the topics whose partitions have all passed their checks. A source that has lost records must not
@@ -58,17 +63,54 @@ internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IRe
     {
         HashSet<string> doubted = [.. _copies.Where(static copy => !copy.IsTrusted).Select(static copy => copy.Partition.Topic)];
         TopicPlan[] work = [.. Plans.Where(plan => plan is { Action: TopicAction.Copy, Changes.Count: > 0 } && !doubted.Contains(plan.Name))];
+        var copies = _copies.ToLookup(static copy => copy.Partition.Topic);
         await MirrorSession.ForEachAsync(work, async plan =>
         {
             try
             {
-                await session.Destination.ConfigureTopicAsync(plan.Name, plan.Changes).ConfigureAwait(false);
+                var progress = copies[plan.Name].First().Report();
+                await SetAsync(plan.Name, plan.Changes.Where(pair => flags!.Overrides.ContainsKey(pair.Key) || !progress.Overrides(pair.Key)))
+                    .ConfigureAwait(false);
             }
             catch (KafkaException e)
             {
                 _errors[plan.Name] = e;
             }
         }).ConfigureAwait(false);
+
+        // The comparison must judge by the new settings.
+        if (work.Length > 0)
+        {
+            await ReadAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Creates a topic that is at least as durable as its source and as the destination's defaults. Returns its replication factor.</summary>
+    public async Task<int> CreateTopicAsync(TopicPlan plan, bool onlyValidates)
+    {
+        var required = plan.Changes.Where(pair => !CopiedSettings.IsOptional(pair.Key, flags!)).ToImmutableDictionary();
+        var topic = new NewTopic(plan.Name, plan.Source!.Leaders.Count) { Configs = required };
+        CreatedTopic defaults = await session.Destination.CreateTopicAsync(topic, onlyValidates: true).ConfigureAwait(false);
+        var settings = (defaults.Configs ?? []).ToDictionary(static entry => entry.Name, static entry => entry.Value ?? "");
+        int replicas = Math.Max(defaults.ReplicationFactor ?? 1, Math.Min(plan.Source.ReplicationFactor, plan.Brokers));
+        if (!required.ContainsKey(CopiedSettings.MinInSync) && plan.HigherMinInSync(replicas, plan.Source with { Settings = settings }) is { } minimum)
+        {
+            required = required.Add(CopiedSettings.MinInSync, $"{minimum}");
+        }
+
+        topic = topic with { ReplicationFactor = (short)replicas, Configs = required };
+        try
+        {
+            var all = required.SetItems(plan.Changes.Where(pair => settings.GetValueOrDefault(pair.Key) != pair.Value));
+            await session.Destination.CreateTopicAsync(topic with { Configs = all }, onlyValidates).ConfigureAwait(false);
+        }
+        catch (KafkaException e) when (e.Code == ErrorCode.InvalidConfig)
+        {
+            // ConfigureAsync finds out which optional setting is refused, and copies the others.
+            await session.Destination.CreateTopicAsync(topic, onlyValidates).ConfigureAwait(false);
+        }
+
+        return replicas;
     }
 
     private static bool LacksPartitions(TopicPlan plan) => plan.Copy!.Leaders.Count < plan.Source!.Leaders.Count;
@@ -121,13 +163,13 @@ internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IRe
         {
             if (plan.Action == TopicAction.Create)
             {
-                await destination.CreateTopicAsync(plan.Name, plan.Source!.Leaders.Count, plan.Changes, onlyValidates: false).ConfigureAwait(false);
+                await CreateTopicAsync(plan, onlyValidates: false).ConfigureAwait(false);
                 return;
             }
 
             if (plan.Action == TopicAction.Adopt)
             {
-                await destination.ConfigureTopicAsync(plan.Name, plan.Changes).ConfigureAwait(false);
+                await SetAsync(plan.Name, plan.Changes).ConfigureAwait(false);
             }
 
             if (LacksPartitions(plan))
@@ -142,6 +184,28 @@ internal sealed class TopicCopy(MirrorSession session, IMirrorSource source, IRe
             {
                 _errors[plan.Name] = e;
             }
+        }
+    }
+
+    /// <summary>Leaves out the optional settings whose values the destination refuses.</summary>
+    private async Task SetAsync(string topic, IEnumerable<KeyValuePair<string, string>> wanted)
+    {
+        var settings = wanted.Where(pair => !_refusedSettings.ContainsKey((topic, pair.Key, pair.Value))).ToDictionary();
+        var optional = settings.Where(pair => CopiedSettings.IsOptional(pair.Key, flags!)).ToList();
+        try
+        {
+            await (settings.Count == 0 ? Task.CompletedTask : session.Destination.ConfigureTopicAsync(topic, settings)).ConfigureAwait(false);
+        }
+        catch (KafkaException e) when (e.Code == ErrorCode.InvalidConfig && optional is [var one, ..])
+        {
+            if (settings.Count == 1)
+            {
+                _refusedSettings[(topic, one.Key, one.Value)] = $"{topic} is mirrored without {one.Key}={one.Value}. {e.Message}";
+                return;
+            }
+
+            await SetAsync(topic, settings.Except([one])).ConfigureAwait(false);
+            await SetAsync(topic, [one]).ConfigureAwait(false);
         }
     }
 }

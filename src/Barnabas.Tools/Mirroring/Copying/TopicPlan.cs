@@ -41,13 +41,18 @@ internal sealed record TopicPlan(string Name, TopicFacts? Source, TopicFacts? Co
     /// <summary>The settings to give the destination's topic.</summary>
     public IReadOnlyDictionary<string, string> Changes { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>How many brokers the destination has.</summary>
+    public int Brokers { get; init; }
+
+    /// <inheritdoc cref="MirrorSetting.IsOriginal"/>
+    public bool IsOriginal => Copy?.Mirror is { IsOriginal: true };
+
     /// <summary>Whether either side may lack records because later ones have the same key.</summary>
     public bool IsCompacted => Source is { IsCompacted: true } || Copy is { IsCompacted: true };
 
-    /// <summary>How long the source keeps a tombstone for certain; null if it does not compact.</summary>
+    /// <summary>How long the source keeps a tombstone for certain; null if it removes none.</summary>
     public long? TombstoneMs => (Source is { Settings.Count: > 0 } ? Source : Copy) is { IsCompacted: true } topic
-        ? topic.Number("delete.retention.ms") ?? TimeSpan.MillisecondsPerDay
-        : null;
+        && (topic.Number(CopiedSettings.TombstoneTime) ?? TimeSpan.MillisecondsPerDay) is >= 0 and var ms ? ms : null;
 
     /// <summary>How many partitions to check at once. A fetch returns a whole batch, however little it asks for.</summary>
     public int ChecksAtOnce
@@ -63,10 +68,10 @@ internal sealed record TopicPlan(string Name, TopicFacts? Source, TopicFacts? Co
     /// <param name="name">The topic.</param>
     /// <param name="source">The source's selected topics.</param>
     /// <param name="destination">The destination's selected topics.</param>
-    /// <param name="overrides">Those of <c>--config</c>; null for a command that leaves the settings alone.</param>
-    public static TopicPlan? Of(string name, ClusterFacts source, ClusterFacts destination, IReadOnlyDictionary<string, string>? overrides)
+    /// <param name="flags">Those of <c>run</c>; null for a command that leaves the settings alone.</param>
+    public static TopicPlan? Of(string name, ClusterFacts source, ClusterFacts destination, SettingFlags? flags)
     {
-        var plan = new TopicPlan(name, source.Topics.GetValueOrDefault(name), destination.Topics.GetValueOrDefault(name));
+        var plan = new TopicPlan(name, source.Topics.GetValueOrDefault(name), destination.Topics.GetValueOrDefault(name)) { Brokers = destination.Brokers };
         if (plan.Copy is { HasEnded: true })
         {
             return plan with { Action = TopicAction.Ended };
@@ -88,7 +93,7 @@ internal sealed record TopicPlan(string Name, TopicFacts? Source, TopicFacts? Co
             return plan.Refused($"The topic {name} is being restored from a backup, so it is left alone.");
         }
 
-        var wanted = new MirrorSetting(source.Id, destination.Id, original.Id);
+        var wanted = new MirrorSetting(source.Id, destination.Id, original.Id).AsOriginalIf(plan.IsOriginal);
         if (recorded is not null && plan.FindHold(recorded, wanted) is { } hold)
         {
             return plan.Held(hold);
@@ -104,7 +109,14 @@ internal sealed record TopicPlan(string Name, TopicFacts? Source, TopicFacts? Co
             return plan.Refused($"The topic {name} has more partitions here than in the source: see 'barnabas mirror rejoin'.");
         }
 
-        return plan.WithSettings(wanted, overrides);
+        return plan.WithSettings(wanted, flags);
+    }
+
+    /// <summary>Returns the source's <c>min.insync.replicas</c> if it is higher than a topic's, and there are as many replicas.</summary>
+    public long? HigherMinInSync(int replicas, TopicFacts here)
+    {
+        long wanted = Math.Min(Source!.Number(CopiedSettings.MinInSync) ?? 0, Source.ReplicationFactor);
+        return replicas >= Source.ReplicationFactor && wanted > here.Number(CopiedSettings.MinInSync) ? wanted : null;
     }
 
     public TopicPlan Refused(string sentence) => this with { Action = TopicAction.Refuse, Reason = sentence };
@@ -130,13 +142,18 @@ internal sealed record TopicPlan(string Name, TopicFacts? Source, TopicFacts? Co
         _ => null,
     };
 
-    private TopicPlan WithSettings(MirrorSetting wanted, IReadOnlyDictionary<string, string>? overrides)
+    private TopicPlan WithSettings(MirrorSetting wanted, SettingFlags? flags)
     {
-        var settings = overrides is null ? [] : CopiedSettings.Of(Source!, overrides);
+        var settings = flags is null || IsOriginal ? [] : CopiedSettings.Of(Source!, flags);
         if (settings is null)
         {
             string reason = Source!.SettingsError ?? $"The source hides the settings of the topic {Name}.";
-            return Refused($"{reason} To copy it anyway, give --config for retention.ms and cleanup.policy.");
+            return Refused($"{reason} To copy it anyway, give --fallback-config for retention.ms and cleanup.policy.");
+        }
+
+        if (settings.Count > 0 && Copy is not null && HigherMinInSync(Copy.ReplicationFactor, Copy) is { } minimum)
+        {
+            settings.TryAdd(CopiedSettings.MinInSync, $"{minimum}");
         }
 
         if (Copy is { Mirror: not null })

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Barnabas.Client;
 using Barnabas.Client.Copying;
 using Barnabas.Client.Errors;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Schemas.Registry;
@@ -33,11 +34,12 @@ internal sealed class FailoverVerb(MirrorEnvironment environment) : MirrorVerb(e
 
     protected override async Task<int> RunAsync(Invocation run, MirrorSession session)
     {
-        TopicFacts[] topics = await session.ReadCopiesAsync().ConfigureAwait(false);
-        TopicFacts[] copying = Array.FindAll(topics, static topic => !topic.HasEnded);
-        CopyState[] states = await CopyState.ReadAsync(session, topics).ConfigureAwait(false);
-        var incomplete = Few(states.Where(static state => !state.Topic.HasEnded && state.Progress is not { WasComplete: true })
-            .Select(static state => $"{state.Topic.Name} is not known to have been complete: add --force to end it all the same.").Distinct());
+        var state = await RecordedState.ReadAsync(session, session.Timing.MaxWaitMs / 1000).ConfigureAwait(false);
+        TopicFacts[] copying = [.. state.Topics.Select(static one => one.Topic).Where(static topic => !topic.HasEnded)];
+        var incomplete = Few(
+            from one in state.Topics
+            where !one.Topic.HasEnded && one.Partitions.Any(static progress => progress is not { WasComplete: true })
+            select $"{one.Topic.Name} is not known to have been complete: add --force to fail over with the records that it has.");
         if (incomplete.Count > 0 && run.Has(Execute) && !run.Has(Force))
         {
             throw new ToolException(incomplete);
@@ -52,12 +54,21 @@ internal sealed class FailoverVerb(MirrorEnvironment environment) : MirrorVerb(e
         }
         finally
         {
-            await ShowAsync(run, session, states).ConfigureAwait(false);
+            await ShowAsync(run, session, state).ConfigureAwait(false);
+        }
+
+        HashSet<string> ended = [.. state.Topics.Where(static one => one.Topic.HasEnded).Select(static one => one.Topic.Name)];
+        foreach (var difference in state.Differences.Where(one => one.Kind != DifferenceKind.Stale || !ended.Contains(one.Topic)))
+        {
+            // All are printed, because nobody can ask the source any more. The remedies no longer apply.
+            string missing = difference is { Kind: DifferenceKind.Missing, Topic: not "" } ? $"Records of {difference.Topic} are missing here. " : "";
+            Warn(run, [missing + difference.Fact]);
         }
 
         run.Results.Tell(run.Has(Execute)
-            ? ["All topics have ended. Keep clients away from the old cluster, and start them on this one."]
-            : [.. incomplete, $"--execute would end {Counted.Of(copying.Length, "topic")}. What the source has beyond these ends would be missing."]);
+            ? ["Mirroring has ended, and these topics now accept producers. Keep clients away from the old cluster, and start them on this one."]
+            : [.. incomplete, $"--execute would open {Counted.Of(copying.Length, "topic")} to producers. Records beyond these ends would be missing."]);
+        run.Results.Tell("Users, ACLs and quotas are not mirrored: clients can only use those that this cluster has.");
         return 0;
     }
 
@@ -71,7 +82,7 @@ internal sealed class FailoverVerb(MirrorEnvironment environment) : MirrorVerb(e
             {
                 if (session.Clock.Now.ElapsedMs >= deadlineMs || !(error.IsRetriable || error.Code == ErrorCode.OffsetOutOfRange))
                 {
-                    throw new ToolException($"{error.Message} No topic was ended.", error);
+                    throw new ToolException($"{error.Message} No topic was opened to producers.", error);
                 }
 
                 await session.TickAsync().ConfigureAwait(false);
@@ -109,15 +120,19 @@ internal sealed class FailoverVerb(MirrorEnvironment environment) : MirrorVerb(e
         return result.Error == ErrorCode.None ? null : session.Destination.WriteError(schemas.Name, result);
     }
 
-    private static async Task ShowAsync(Invocation run, MirrorSession session, CopyState[] states)
+    private static async Task ShowAsync(Invocation run, MirrorSession session, RecordedState state)
     {
-        TopicPartition[] led = [.. states.Where(static state => state.Topic.Leaders[state.Partition.Partition].Broker >= 0).Select(static state => state.Partition)];
+        TopicPartition[] led = [.. state.Topics.SelectMany(static one => one.Topic.Partitions.Where((_, index) => one.Topic.Leaders[index].Broker >= 0))];
         var ends = await session.Destination.OffsetsAsync(led, LogBound.End).ConfigureAwait(false);
         var listing = new Listing("Ends", "Topic", "Partition", "End", "Age seconds", "Hold");
-        foreach (CopyState state in states)
+        foreach (var (topic, partitions) in state.Topics)
         {
-            long? end = ends.GetValueOrDefault(state.Partition) is { IsSuccess: true } found ? found.Value : null;
-            listing.Add(state.Topic.Name, state.Partition.Partition, end, state.AgeSeconds(session.Clock.Now.WallMs), state.Hold);
+            foreach (var (partition, progress) in topic.Partitions.Zip(partitions))
+            {
+                long? end = ends.GetValueOrDefault(partition) is { IsSuccess: true } found ? found.Value : null;
+                var age = MirrorAge.Of([progress], session.Clock.Now.WallMs);
+                listing.Add(topic.Name, partition.Partition, end, age.Milliseconds / 1000, topic.HasEnded ? null : age.Hold);
+            }
         }
 
         run.Results.Show(listing, isWide: true);

@@ -9,28 +9,26 @@ internal sealed class FinishRules(MirrorTiming timing, long startedMs)
     private long _stillSinceMs;
     private long _progressMs = startedMs;
     private long _lowestLag = long.MaxValue;
+    private long _comparedBytes;
     private string? _lastChange;
-
-    /// <summary>Sentences about the topics that cannot end whatever the source's clients do.</summary>
-    public static IEnumerable<string> TopicObstacles(IEnumerable<TopicPlan> plans) => plans.Select(static plan => plan.Action switch
-    {
-        TopicAction.Hold => CopyState.Held(plan.Name, plan.Reason!),
-        TopicAction.Refuse => plan.Reason,
-        TopicAction.Create or TopicAction.Adopt => $"The topic {plan.Name} has no copy: 'barnabas mirror run' makes one.",
-        TopicAction.Copy when plan.Copy!.Leaders.Count < plan.Source!.Leaders.Count => $"The copy of {plan.Name} lacks partitions: 'barnabas mirror run' adds them.",
-        _ => null,
-    }).OfType<string>();
 
     public static string HasMembers(string group) => $"The group {group} has members in the source: stop them.";
 
     public bool HasTimedOut(long nowMs) => nowMs - _progressMs >= timing.MaxWaitMs;
 
-    /// <summary>Returns sentences about all that keeps the topics from ending now. Call it after each step.</summary>
+    /// <summary>Returns sentences about all that the command is waiting for. Call it after each step.</summary>
     public List<string> FindObstacles(Mirror mirror, long nowMs)
     {
-        List<string> obstacles = [.. TopicObstacles(mirror.Topics.Plans), .. mirror.Troubles];
+        List<string> obstacles = [.. mirror.Troubles];
         PartitionCopy[] copies = [.. mirror.Topics.Copies.Where(static copy => copy.Plan.Action == TopicAction.Copy)];
-        obstacles.AddRange(copies.Where(static copy => copy.Hold is not null).Select(static copy => CopyState.Held($"{copy.Partition}", copy.Hold!)));
+        obstacles.AddRange(copies.Where(static copy => copy.Report() is { NeedsKeyComparison: true })
+            .Select(static copy => $"The keys of {copy.Partition} are being compared with the source."));
+        if (mirror.KeyChecks.Bytes > _comparedBytes && mirror.Written?.TakenMs - _stillSinceMs >= timing.StandstillMs && !mirror.Troubles.Any())
+        {
+            _comparedBytes = mirror.KeyChecks.Bytes;
+            _progressMs = nowMs;
+        }
+
         if (mirror.Latest is not { } latest || !copies.All(copy => copy.Hold is not null || latest.Ends.ContainsKey(copy)))
         {
             return obstacles.Count > 0 ? [.. obstacles.Distinct()] : ["The source's topics keep changing."];
@@ -40,7 +38,7 @@ internal sealed class FinishRules(MirrorTiming timing, long startedMs)
         obstacles.AddRange(latest.Groups.Where(static group => group.HasMembers).Select(static group => HasMembers(group.Id)));
         if (latest.TakenMs - _stillSinceMs < timing.StandstillMs)
         {
-            obstacles.Add(_lastChange ?? "The source has not been watched for long enough.");
+            obstacles.Add(_lastChange ?? $"The source must be idle for {timing.StandstillMs / 1000} s.");
         }
         else if (!(mirror.Written?.TakenMs - _stillSinceMs >= timing.StandstillMs))
         {

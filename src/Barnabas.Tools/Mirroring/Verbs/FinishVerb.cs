@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Client;
+using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Mirroring.Clusters;
@@ -10,12 +11,13 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Tools.Mirroring.Verbs;
 
 /// <summary>
-/// <c>barnabas mirror finish</c>: the planned move. It copies the rest itself, so it relies on no run and on nothing that a
-/// run has recorded.
+/// <c>barnabas mirror finish</c>: the planned move. It copies the rest itself, and compares the clusters before it begins,
+/// before it opens the topics to producers, and afterwards.
 /// </summary>
 internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(environment)
 {
     private const int RoundsPerStandstill = 10;
+    private const string Unchanged = "No topic was opened to producers, so clients can go on using the source.";
 
     internal override string Name => "finish";
 
@@ -23,9 +25,12 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
 
     internal override string[] Examples => ["--bootstrap-server new:9092 --source old.properties --topics '.*' --execute"];
 
-    internal override IEnumerable<Option> Options => [.. BothFlags, Execute];
+    internal override IEnumerable<Option> Options => [.. BothFlags, Accept, UseSourceOffsets, Execute];
 
     private Option<bool> Execute { get; } = Flags.Switch("--execute", "Ends the copies. Without it, the plan is shown.");
+
+    private Option<bool> UseSourceOffsets { get; } = Flags.Switch(
+        "--use-source-offsets", "Rewinds the groups that are further here than in the source, and deletes offsets that the source lacks.");
 
     protected override bool OnlyReads(ParseResult parsed) => !parsed.Has(Execute);
 
@@ -33,92 +38,113 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
     {
         await using IMirrorSource source = await OpenSourceAsync(run).ConfigureAwait(false);
         await session.Destination.RequireSupportAsync().ConfigureAwait(false);
-        var plans = (await Survey.TakeAsync(session, source, overrides: null).ConfigureAwait(false)).RequireTopics(source).Plans;
-        var audit = new FinishAudit(session, source);
-        Warn(run, await audit.FindDeletedRecordsAsync(plans).ConfigureAwait(false));
+        var plans = (await Survey.TakeAsync(session, source, flags: null).ConfigureAwait(false)).RequireTopics(source).Plans;
+        var comparison = new MirrorComparison(session, source);
+        var before = await comparison.CompareAsync(plans, ComparedRecords.Newest).ConfigureAwait(false);
         if (!run.Has(Execute))
         {
-            return await PreviewAsync(run, session, source, plans).ConfigureAwait(false);
+            Preview(run, before);
+            return 0;
         }
 
-        // A repeated command finds the ends in the progress.
-        var ended = await CopyState.ReadAsync(session, plans.Where(static plan => plan is { Action: TopicAction.Ended, Source: not null }).Select(static plan => plan.Copy!))
-            .ConfigureAwait(false);
-        var ends = ended.ToDictionary(static state => state.Partition, static state => state.Progress?.End);
+        var lasting = Lasting(run, before, plans);
+        RequireNone(run, lasting, Unchanged);
         if (plans.Any(static plan => plan.Action != TopicAction.Ended))
         {
-            foreach (var (partition, end) in await EndAsync(run, session, source).ConfigureAwait(false))
-            {
-                ends[partition] = end;
-            }
+            comparison.EndedAt = await EndAsync(run, session, source, comparison).ConfigureAwait(false);
         }
 
-        var states = await CopyState.ReadAsync(session, plans.Select(static plan => plan.Copy).OfType<TopicFacts>()).ConfigureAwait(false);
-        var (groups, differences) = await audit.CompareGroupsAsync(ends).ConfigureAwait(false);
-        Warn(run, differences);
-        Warn(run, from state in states where state.Progress?.Missed > 0 select CopyState.Missed($"{state.Partition}", state.Progress!.Missed));
-        if (Few(await audit.FindLeftRecordsAsync(ends).ConfigureAwait(false)) is [_, ..] left)
-        {
-            throw new ToolException([.. left, "The topics have ended. Stop the producers of those records, and send the records here again."]);
-        }
-
-        run.Results.Tell("All topics have ended. Start the clients on this cluster.", VisibleGroups(groups), NotCopied);
+        // Nothing fences the source, so a client may have woken up during the switch. Not every broker knows of the end yet.
+        plans = [.. (await Survey.TakeAsync(session, source, flags: null).ConfigureAwait(false)).Plans
+            .Select(plan => comparison.EndedAt.ContainsKey(new TopicPartition(plan.Name, 0)) ? plan with { Action = TopicAction.Ended } : plan)];
+        var after = await comparison.CompareAsync(plans, ComparedRecords.None).ConfigureAwait(false);
+        RequireNone(
+            run,
+            after.Differences.Select(AfterEnd).Except(lasting),
+            "The mirror topics now accept producers. Stop the source's remaining producers, and send their records here again.");
+        run.Results.Tell(
+            "Mirroring is complete, and the topics now accept producers. Start the clients on this cluster.",
+            VisibleGroups(after.Groups.OfSource.Length),
+            NotCopied);
         return 0;
     }
+
+    /// <summary>Once a topic accepts producers, only the records that were left behind are an error.</summary>
+    private static MirrorDifference AfterEnd(MirrorDifference difference) => difference is { IsAccepted: false, Kind: not DifferenceKind.Missing }
+        ? difference with { IsAccepted = true, Message = difference.Fact }
+        : difference;
 
     /// <summary>The source leaves out the groups that the user cannot describe, so only the operator can tell that some are missing.</summary>
     private static string VisibleGroups(int count) =>
         $"The source shows this user {Counted.Of(count, "group")} with positions in these topics. Groups that it cannot describe are not copied.";
 
-    private static async Task<int> PreviewAsync(Invocation run, MirrorSession session, IMirrorSource source, IReadOnlyList<TopicPlan> plans)
+    private static async Task ResetOffsetsAsync(MirrorSession session, GroupComparison groups)
     {
-        TopicPlan[] copied = [.. plans.Where(static plan => plan.Action == TopicAction.Copy)];
-        TopicPartition[] partitions = [.. copied.SelectMany(static plan => plan.Copy!.Partitions)];
-        var here = await session.Destination.OffsetsAsync(partitions, LogBound.End).ConfigureAwait(false);
-        var there = await source.OffsetsAsync(partitions, LogBound.End).ConfigureAwait(false);
-        var listing = new Listing("Plan", "Topic", "Partitions", "Lag");
-        foreach (TopicFacts topic in copied.Select(static plan => plan.Copy!))
+        foreach (var resets in groups.Resets.Where(reset => !session.Accepts("offsets", reset.Group.Id)).GroupBy(static reset => reset.Group))
         {
-            listing.Add(topic.Name, topic.Leaders.Count, topic.Partitions.Sum(partition => Math.Max(0, there[partition].Value - here[partition].Value)));
+            if (resets.Where(static reset => reset.Offset is null).Select(static reset => reset.Partition).ToArray() is [_, ..] surplus)
+            {
+                await session.Destination.DeleteOffsetsAsync(resets.Key, surplus).ConfigureAwait(false);
+            }
+
+            var offsets = resets.Where(static reset => reset.Offset is not null).ToDictionary(static one => one.Partition, static one => one.Offset!.Value);
+            await session.Destination.ChangeGroupAsync(new GroupFacts(resets.Key.Id, resets.Key.IsShare, offsets)).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The differences of the topics that are still to be opened, without those that copying removes.</summary>
+    private List<MirrorDifference> Lasting(Invocation run, MirrorComparison.Result result, IEnumerable<TopicPlan> plans)
+    {
+        HashSet<string> ended = [.. plans.Where(static plan => plan.Action == TopicAction.Ended).Select(static plan => plan.Name)];
+        HashSet<string> reset = run.Has(UseSourceOffsets) ? [.. result.Groups.Resets.Select(static one => one.Group.Id)] : [];
+        return
+        [
+            .. from difference in result.Differences
+               where difference.Kind != DifferenceKind.Stale && !ended.Contains(difference.Topic)
+               select difference is { Kind: DifferenceKind.Offsets, IsAccepted: false } && reset.Contains(difference.Group)
+                   ? difference with { IsAccepted = true, Message = $"{difference.Fact} The source's offsets replace those here." }
+                   : difference,
+        ];
+    }
+
+    private void Preview(Invocation run, MirrorComparison.Result result)
+    {
+        var topics = result.Logs.Select(static log => log.Pair).ToLookup(static pair => pair.Plan);
+        var listing = new Listing("Plan", "Topic", "Partitions", "Lag");
+        foreach (var topic in topics.Where(static topic => topic.Key.Action == TopicAction.Copy))
+        {
+            listing.Add(topic.Key.Name, topic.Count(), topic.Sum(static pair => Math.Max(0, pair.Source.End - pair.Copy.End)));
         }
 
-        HashSet<TopicPartition> moved = [.. partitions];
-        var all = await source.GroupsAsync(static id => id != MirrorProgress.Group).ConfigureAwait(false);
-        GroupFacts[] groups = [.. all.Where(group => group.Error is not null || moved.Overlaps(group.Offsets.Keys))];
-        var states = await CopyState.ReadAsync(session, copied.Select(static plan => plan.Copy!)).ConfigureAwait(false);
         run.Results.Show(listing, isWide: true);
-        run.Results.Tell(Few(
-        [
-            .. FinishRules.TopicObstacles(plans),
-            .. states.Where(static state => state.Progress?.LastingHold is not null).Select(static state => CopyState.Held($"{state.Partition}", state.Hold!)),
-            .. groups.Where(static group => group.HasMembers).Select(static group => FinishRules.HasMembers(group.Id)),
-            .. groups.Select(static group => group.Error).OfType<string>(),
-        ]));
+        run.Results.Tell(Few(result.Groups.OfSource.Where(static group => group.HasMembers).Select(static group => FinishRules.HasMembers(group.Id))));
+        var ofEnded = result.Logs.Where(static log => log.Pair.Plan.Action == TopicAction.Ended).SelectMany(static log => log.Differences);
+        RequireNone(run, [.. Lasting(run, result, topics.Select(static topic => topic.Key)), .. ofEnded.Select(AfterEnd)], "--execute would fail.");
         run.Results.Tell(
-            $"--execute would wait for the source's clients to stop, copy the rest, and end {Counted.Of(copied.Length, "topic")}.",
-            VisibleGroups(groups.Length),
+            $"--execute would wait for the source's clients to stop, copy the rest, and open {Counted.Of(listing.Rows.Count, "topic")} to producers.",
+            "Records that are written here afterwards can be mirrored back only to a Barnabas cluster.",
+            VisibleGroups(result.Groups.OfSource.Length),
             NotCopied);
-        return 0;
     }
 
     /// <summary>Returns where the partitions ended.</summary>
-    private static async Task<Dictionary<TopicPartition, long>> EndAsync(Invocation run, MirrorSession session, IMirrorSource source)
+    private async Task<Dictionary<TopicPartition, long>> EndAsync(Invocation run, MirrorSession session, IMirrorSource source, MirrorComparison comparison)
     {
         MirrorTiming timing = session.Timing;
         timing = timing with { RoundMs = Math.Max(timing.TickMs, Math.Min(timing.RoundMs, timing.StandstillMs / RoundsPerStandstill)) };
-        await using var mirror = new Mirror(session with { Timing = timing }, source, overrides: null, bytesPerSecond: null);
+        await using var mirror = new Mirror(session with { Timing = timing }, source, flags: null, bytesPerSecond: null);
         await mirror.StartAsync().ConfigureAwait(false);
-        run.Results.Tell($"Waiting until the source has stood still for {Duration(timing.StandstillMs / 1000)}, and all is copied.");
-        await run.Out.FlushAsync(run.Cancellation).ConfigureAwait(false);
-
         var rules = new FinishRules(timing, session.Clock.Now.ElapsedMs);
-        while (await FindObstaclesAsync(session, mirror, rules).ConfigureAwait(false) is [_, ..] obstacles)
+        HashSet<string> told = [];
+        while (await FindObstaclesAsync(run, session, mirror, rules, comparison).ConfigureAwait(false) is [_, ..] obstacles)
         {
             if (rules.HasTimedOut(session.Clock.Now.ElapsedMs))
             {
-                throw new ToolException([.. Few(obstacles), $"Gave up after {Duration(timing.MaxWaitMs / 1000)} without progress. No topic was ended."]);
+                throw new ToolException([.. Few(obstacles), $"Gave up after {Duration(timing.MaxWaitMs / 1000)} without progress. {Unchanged}"]);
             }
 
+            run.Results.Tell(Few(obstacles.Where(told.Add).Select(static obstacle => $"Waiting: {obstacle}")));
+            await run.Out.FlushAsync(run.Cancellation).ConfigureAwait(false);
             await session.TickAsync().ConfigureAwait(false);
         }
 
@@ -130,22 +156,48 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
 
         // Until now, a run could still write the positions of an earlier round.
         await mirror.Groups.WriteAsync(last, ends).ConfigureAwait(false);
-        return mirror.Groups.Errors.Count == 0 ? ends : throw new ToolException([.. Few(mirror.Groups.Errors), "The topics have ended: check these groups."]);
+        Warn(run, mirror.Groups.Warnings);
+        return mirror.Groups.Errors.Count == 0 ? ends : throw new ToolException([.. Few(mirror.Groups.Errors), "The topics now accept producers: check these groups."]);
     }
 
-    private static async Task<List<string>> FindObstaclesAsync(MirrorSession session, Mirror mirror, FinishRules rules)
+    /// <summary>Returns what to wait for, and throws at a difference that no wait removes.</summary>
+    private async Task<List<string>> FindObstaclesAsync(Invocation run, MirrorSession session, Mirror mirror, FinishRules rules, MirrorComparison comparison)
     {
         await mirror.StepAsync().ConfigureAwait(false);
-        if (rules.FindObstacles(mirror, session.Clock.Now.ElapsedMs) is [_, ..] obstacles)
+        var obstacles = rules.FindObstacles(mirror, session.Clock.Now.ElapsedMs);
+        if (obstacles.Count == 0)
+        {
+            // The last look at the ids also deletes what the source has deleted.
+            await mirror.SurveyAsync().ConfigureAwait(false);
+            await mirror.RequireEndsAsync(mirror.Written!).ConfigureAwait(false);
+            obstacles = mirror.Written!.FindReachedEnds() is null
+                ? ["The destination does not end where the source does."]
+                : rules.FindObstacles(mirror, session.Clock.Now.ElapsedMs);
+        }
+
+        if (mirror.Holds.Any())
+        {
+            await mirror.RecordProgressAsync().ConfigureAwait(false);
+            RequireNone(run, mirror.Holds, Unchanged);
+        }
+
+        if (obstacles.Count > 0 && !mirror.Topics.IsIncomplete)
         {
             return obstacles;
         }
 
-        // The last look at the ids also deletes what the source has deleted.
-        await mirror.SurveyAsync().ConfigureAwait(false);
-        await mirror.RequireEndsAsync(mirror.Written!).ConfigureAwait(false);
-        return mirror.Written!.FindReachedEnds() is null
-            ? ["The copy does not end where the source does."]
-            : rules.FindObstacles(mirror, session.Clock.Now.ElapsedMs);
+        try
+        {
+            var result = await comparison.CompareAsync(mirror.Topics.Plans, ComparedRecords.None).ConfigureAwait(false);
+            RequireNone(run, Lasting(run, result, mirror.Topics.Plans).Where(static difference => !difference.IsAccepted), Unchanged);
+
+            // Without --use-source-offsets, a group that needs a reset has just been refused.
+            await ResetOffsetsAsync(session, result.Groups).ConfigureAwait(false);
+            return obstacles;
+        }
+        catch (KafkaException e) when (e.IsRetriable)
+        {
+            return [e.Message];
+        }
     }
 }

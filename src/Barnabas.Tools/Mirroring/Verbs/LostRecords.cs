@@ -91,7 +91,7 @@ internal sealed class LostRecords(string directory, TopicPartition partition, Ac
         return new FileStream(path, FileMode.CreateNew, FileAccess.Write, FileShare.Read, bufferSize: 0, options);
     }
 
-    private static void Guarded(string directory, Action write)
+    public static void Guarded(string directory, Action write)
     {
         try
         {

@@ -2,17 +2,19 @@ using System.CommandLine;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Configuration;
+using Barnabas.Protocol.Copying;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Mirroring.Clusters;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Topics;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Tools.Mirroring.Verbs;
 
 /// <summary>The flags that the commands of <c>barnabas mirror</c> share, and how they reach the clusters.</summary>
 internal abstract class MirrorVerb : Tool
 {
-    protected const string NotCopied = "Users, ACLs and quotas are not copied: create them here before clients move.";
+    protected const string NotCopied = "Users, ACLs and quotas are not mirrored. 'barnabas mirror access' copies ACLs and quotas, and lists the users to create.";
 
     private const int MaxLines = 20;
 
@@ -24,9 +26,18 @@ internal abstract class MirrorVerb : Tool
 
     protected MirrorEnvironment Environment { get; }
 
-    protected IEnumerable<Option> DestinationFlags => [.. Connection.All, Topics];
+    protected IEnumerable<Option> DestinationFlags => [.. Connection.All, Topics, Exclude];
 
-    protected IEnumerable<Option> BothFlags => [.. Connection.All, Source, SourceProfile, Topics];
+    protected IEnumerable<Option> ClusterFlags => [.. Connection.All, Source, SourceProfile];
+
+    protected IEnumerable<Option> BothFlags => [.. ClusterFlags, Topics, Exclude];
+
+    protected Option<string[]> Accept { get; init; } = Flags.Texts(
+        "--accept", "difference", "Accepts a difference: records, replicas or offsets, optionally followed by :TOPIC or, for offsets, :GROUP. May be repeated.");
+
+    protected virtual string[] AcceptableKinds => ["records", "replicas", "offsets"];
+
+    protected Option<string?> Throttle { get; } = Flags.Text("--throttle", "rate", "Bytes per second to read from the source, such as 50MB (default: no limit).");
 
     /// <summary>The pattern if <c>--topics</c> is missing; null if the flag is required.</summary>
     protected virtual string? DefaultTopics => null;
@@ -36,6 +47,8 @@ internal abstract class MirrorVerb : Tool
     private Option<string?> Topics { get; } = Flags.Text(
         "--topics", "pattern", "A regular expression for whole topic names, or names separated by commas. It never matches names that begin with __.");
 
+    private Option<string?> Exclude { get; } = Flags.Text("--exclude", "pattern", "Leaves out these topics, in the same form as --topics.");
+
     private Option<string?> Source { get; } = Flags.Text("--source", "file", "The client properties for the cluster to copy, including bootstrap.servers.");
 
     private Option<string?> SourceProfile { get; } = Flags.Text("--source-profile", "profile", "The saved profile of the cluster to copy, instead of --source.");
@@ -44,16 +57,23 @@ internal abstract class MirrorVerb : Tool
     {
         string pattern = DefaultTopics is null ? run.Require(Topics) : run.Get(Topics) ?? DefaultTopics;
         Regex topics = TopicSelection.Expression(Topics.Name, TopicSelection.WithLiteralNames(pattern));
+        Regex? excluded = run.Get(Exclude) is { } names ? TopicSelection.Expression(Exclude.Name, TopicSelection.WithLiteralNames(names)) : null;
+        string[] accepted = run.Has(Accept) ? [.. run.All(Accept)] : [];
+        if (Array.Find(accepted, value => !AcceptableKinds.Contains(value.Split(':')[0])) is { } unknown)
+        {
+            throw new UsageException($"{Accept.Name} is '{unknown}', but only these can be accepted: {string.Join(", ", AcceptableKinds)}.");
+        }
+
         CheckFlags(run);
         await using IMirrorDestination destination = Environment.Destination
-            ?? new DestinationClient(await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false), run.Cancellation);
+            ?? new DestinationClient(Quiet(await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false)), run.Cancellation);
         var session = new MirrorSession(
             destination,
-            name => !name.StartsWith("__", StringComparison.Ordinal) && topics.IsMatch(name),
+            name => !name.StartsWith("__", StringComparison.Ordinal) && topics.IsMatch(name) && excluded?.IsMatch(name) != true,
             Environment.Clock ?? new MirrorClock(run.Context.Time),
             Environment.Timing,
             run.Cancellation);
-        return await RunAsync(run, session).ConfigureAwait(false);
+        return await RunAsync(run, session with { Accepted = accepted }).ConfigureAwait(false);
     }
 
     /// <summary>Keeps a report about thousands of partitions readable.</summary>
@@ -68,6 +88,17 @@ internal abstract class MirrorVerb : Tool
         foreach (string line in Few(lines))
         {
             run.Context.Error.WriteLine(line);
+        }
+    }
+
+    /// <summary>Prints the accepted differences, and fails with the others and a conclusion.</summary>
+    protected static void RequireNone(Invocation run, IEnumerable<MirrorDifference> differences, params string[] conclusion)
+    {
+        var isAccepted = differences.ToLookup(static difference => difference.IsAccepted, static difference => difference.Message);
+        Warn(run, isAccepted[true]);
+        if (isAccepted.Contains(false))
+        {
+            throw new ToolException([.. Few(isAccepted[false]), .. conclusion]);
         }
     }
 
@@ -111,6 +142,9 @@ internal abstract class MirrorVerb : Tool
         };
         return await BrokerProbe.FindErrorAsync(options, run.Cancellation).ConfigureAwait(false) is { } reason
             ? throw new ToolException($"No broker of the source answers at {options.BootstrapServers} ({reason}).")
-            : new SourceClient("source", options, run.Cancellation);
+            : new SourceClient("source", Quiet(options), run.Cancellation);
     }
+
+    /// <summary>The commands report each error once, whereas the client would log every retry.</summary>
+    private static AdminOptions Quiet(AdminOptions options) => options with { Logging = NullLoggerFactory.Instance };
 }

@@ -13,13 +13,15 @@ namespace Barnabas.Tools.Mirroring.Verbs;
 /// <summary><c>barnabas mirror run</c>: copies until all its topics have ended, or it is stopped.</summary>
 internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(environment)
 {
-    private Dictionary<string, string> _overrides = [];
+    private const string NoStandby = "Nothing is being mirrored. To make this cluster a standby, run 'barnabas mirror rejoin --as-standby' first.";
+
+    private SettingFlags _flags = new([], []);
     private long? _bytesPerSecond;
-    private HashSet<string> _warnings = [];
+    private Dictionary<string, string> _warnings = [];
 
     internal override string Name => "run";
 
-    internal override string Summary => "Copies topics and group positions, and follows the source until the topics have ended.";
+    internal override string Summary => "Copies topics and group positions, and follows the source until finish or failover.";
 
     internal override string[] Examples =>
     [
@@ -27,21 +29,24 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
         "--bootstrap-server new:9092 --source old.properties --topics '.*' --throttle 50MB",
     ];
 
-    internal override IEnumerable<Option> Options => [.. BothFlags, DryRun, Throttle, Config];
+    internal override IEnumerable<Option> Options => [.. BothFlags, DryRun, Throttle, Config, FallbackConfig, ForgetConfig, Accept];
 
     private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Shows what would be copied, and changes nothing.");
 
-    private Option<string?> Throttle { get; } = Flags.Text("--throttle", "rate", "Bytes per second to read from the source, such as 50MB (default: no limit).");
+    private Option<string[]> Config { get; } = Flags.Texts("--config", "key=value", "A setting for all mirror topics, in place of the source's. Later runs keep it. May be repeated.");
 
-    private Option<string[]> Config { get; } = Flags.Texts("--config", "key=value", "A topic setting for the copies, in place of the source's. May be repeated.");
+    private Option<string[]> FallbackConfig { get; } = Flags.Texts(
+        "--fallback-config", "key=value", "A setting only for the topics whose source hides it. May be repeated.");
+
+    private Option<bool> ForgetConfig { get; } = Flags.Switch("--forget-config", "Lets the settings from an earlier --config follow the source again.");
 
     protected override bool OnlyReads(ParseResult parsed) => parsed.Has(DryRun);
 
     protected override void CheckFlags(Invocation run)
     {
         _bytesPerSecond = Quantities.Rate(run, Throttle);
-        _overrides = KeyValuePairs.Parse(Config.Name, run.All(Config)).ToDictionary(static pair => pair.Key, static pair => Units.Expand(pair.Key, pair.Value));
-        if (_overrides.ContainsKey(MirrorSetting.Key))
+        _flags = new SettingFlags(SettingsOf(run, Config), SettingsOf(run, FallbackConfig), run.Has(ForgetConfig));
+        if (_flags.Overrides.ContainsKey(MirrorSetting.Key) || _flags.Fallbacks.ContainsKey(MirrorSetting.Key))
         {
             throw new UsageException($"{Config.Name} cannot set {MirrorSetting.Key}, because the commands do.");
         }
@@ -51,12 +56,17 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
     {
         await using IMirrorSource source = await OpenSourceAsync(run).ConfigureAwait(false);
         await session.Destination.RequireSupportAsync().ConfigureAwait(false);
+        if (_flags.Overrides.Keys.Any(static key => key is "retention.ms" or "retention.bytes"))
+        {
+            run.Results.Tell("--config applies to all selected topics. While they are mirrored, they also lose the records that the source deletes.");
+        }
+
         if (run.Has(DryRun))
         {
             return await PreviewAsync(run, session, source).ConfigureAwait(false);
         }
 
-        await using var mirror = new Mirror(session, source, _overrides, _bytesPerSecond);
+        await using var mirror = new Mirror(session, source, _flags, _bytesPerSecond);
         try
         {
             await mirror.StartAsync().ConfigureAwait(false);
@@ -68,6 +78,9 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
             return 0;
         }
     }
+
+    private static Dictionary<string, string> SettingsOf(Invocation run, Option<string[]> flag) =>
+        KeyValuePairs.Parse(flag.Name, run.All(flag)).ToDictionary(static pair => pair.Key, static pair => Units.Expand(pair.Key, pair.Value));
 
     private static TopicPlan[] Unfinished(Mirror mirror) =>
         [.. mirror.Topics.Plans.Where(static plan => plan.Action is not (TopicAction.Ended or TopicAction.Refuse))];
@@ -99,6 +112,7 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
         {
             int partitions = topics.Sum(static plan => (plan.Source ?? plan.Copy)!.Leaders.Count);
             run.Results.Tell($"Copying {Counted.Of(topics.Length, "topic")} with {Counted.Of(partitions, "partition")}.");
+            run.Results.Tell(Few(topics.Where(static plan => plan.IsOriginal).Select(static plan => $"{plan.Name} keeps its own settings and old records.")));
             var first = new FirstCopy(session.Timing.RoundMs);
             do
             {
@@ -113,48 +127,43 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
             }
             while (!await HasEndedAsync(session, mirror).ConfigureAwait(false));
         }
-
-        var refusals = Few(mirror.Topics.Plans.Where(static plan => plan.Action == TopicAction.Refuse).Select(static plan => plan.Reason!));
-        if (refusals.Count > 0)
+        else if (mirror.Topics.Plans.All(static plan => plan.Action == TopicAction.Ended))
         {
-            throw new ToolException(refusals);
+            await mirror.CompareAsync().ConfigureAwait(false);
+            RequireNone(run, mirror.Differences, NoStandby);
         }
 
-        run.Results.Tell("All topics have ended.");
+        RequireNone(run, mirror.Topics.Plans.Where(static plan => plan.Action == TopicAction.Refuse).SelectMany(static plan => TopicDifferences.Of(plan, null)));
+        run.Results.Tell("Mirroring has ended, and the topics accept producers.", NoStandby);
         return 0;
     }
 
-    /// <summary>Prints each warning once, until it has gone away.</summary>
+    /// <summary>Prints each warning when it appears, and when it has gone away.</summary>
     private void WarnOfNews(Invocation run, Mirror mirror)
     {
-        List<string> warnings = [.. mirror.Troubles];
-        foreach (PartitionCopy copy in mirror.Topics.Copies)
-        {
-            if (copy.Hold is { } hold)
-            {
-                warnings.Add(CopyState.Held(copy.Plan.Reason is null ? $"{copy.Partition}" : copy.Partition.Topic, hold));
-            }
+        var differences = mirror.Differences.Where(static one => one.Kind is not (DifferenceKind.Stale or DifferenceKind.Held));
+        var others = mirror.Troubles.Concat(mirror.Holds.Select(static hold => hold.Message)).Concat(mirror.Topics.Warnings).Concat(mirror.Groups.Warnings);
 
-            if (copy.Report() is { Missed: > 0 } progress)
-            {
-                warnings.Add(CopyState.Missed($"{copy.Partition}", progress.Missed));
-            }
-        }
-
-        warnings.AddRange(mirror.Groups.Active.Select(static group => $"The group {group} has members here, so its positions are not copied."));
-        Warn(run, warnings.Except(_warnings));
-        _warnings = [.. warnings];
+        // A difference stays the same warning while the offsets in its message change.
+        var warnings = differences.Select(static one => (Key: $"{one with { Message = "" }}", one.Message))
+            .Concat(others.Select(static message => (Key: message, Message: message))).DistinctBy(static one => one.Key).ToDictionary();
+        var appeared = warnings.Where(pair => !_warnings.ContainsKey(pair.Key)).Select(static pair => pair.Value);
+        var gone = _warnings.Where(pair => !warnings.ContainsKey(pair.Key)).Select(static pair => $"No longer reported: {pair.Value}");
+        Warn(run, appeared.Concat(gone).Distinct().Select(line => $"{run.Context.Time.GetUtcNow():u} {line}"));
+        _warnings = warnings;
     }
 
     private async Task<int> PreviewAsync(Invocation run, MirrorSession session, IMirrorSource source)
     {
-        var plans = (await Survey.TakeAsync(session, source, _overrides).ConfigureAwait(false)).RequireTopics(source).Plans.ToArray();
+        var plans = (await Survey.TakeAsync(session, source, _flags).ConfigureAwait(false)).RequireTopics(source).Plans.ToArray();
+        var topics = new TopicCopy(session, source, _flags);
+        int?[] replicas = Array.ConvertAll(plans, static plan => plan.Copy?.ReplicationFactor);
         await MirrorSession.ForEachAsync([.. plans.Index().Where(static one => one.Item.Action == TopicAction.Create)], async one =>
         {
             TopicPlan plan = one.Item;
             try
             {
-                await session.Destination.CreateTopicAsync(plan.Name, plan.Source!.Leaders.Count, plan.Changes, onlyValidates: true).ConfigureAwait(false);
+                replicas[one.Index] = await topics.CreateTopicAsync(plan, onlyValidates: true).ConfigureAwait(false);
             }
             catch (KafkaException e)
             {
@@ -162,19 +171,21 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
             }
         }).ConfigureAwait(false);
 
-        var listing = new Listing("Plan", "Topic", "Action", "Partitions", "Cleanup policy", "Retention ms");
-        foreach (TopicPlan plan in plans)
+        var listing = new Listing("Plan", "Topic", "Action", "Partitions", "Cleanup policy", "Retention ms", "Replicas", "Source replicas", "Bytes");
+        var sizeOf = await ((SourceClient)source).SizesAsync().ConfigureAwait(false);
+        foreach (var (plan, factor) in plans.Zip(replicas))
         {
-            listing.Add(plan.Name, $"{plan.Action}".ToLowerInvariant(), plan.Source?.Leaders.Count, Setting("cleanup.policy"), Setting("retention.ms"));
+            listing.Add(
+                plan.Name, $"{plan.Action}".ToLowerInvariant(), plan.Source?.Leaders.Count, Setting("cleanup.policy"), Setting("retention.ms"),
+                factor, plan.Source?.ReplicationFactor, plan.Source is null ? null : sizeOf(plan.Source));
 
             string? Setting(string key) => plan.Changes.GetValueOrDefault(key) ?? plan.Copy?.Settings.GetValueOrDefault(key);
         }
 
         run.Results.Show(listing, isWide: true);
         run.Results.Tell(NotCopied);
-        var errors = Few(plans.Where(static plan => plan.Reason is not null).Select(static plan =>
-            plan.Action == TopicAction.Hold ? CopyState.Held(plan.Name, plan.Reason!) : plan.Reason!));
-        return errors.Count == 0 ? 0 : throw new ToolException(errors);
+        RequireNone(run, plans.Where(static plan => plan.Reason is not null).SelectMany(static plan => TopicDifferences.Of(plan, null)));
+        return 0;
     }
 
     /// <summary>Tells how far the first copy is. Clients cannot learn the size of a range, so it counts offsets.</summary>
@@ -182,6 +193,7 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
     {
         private (long AtMs, long Lag, long Bytes)? _first;
         private long _toldMs;
+        private bool _hasCaughtUp;
         private bool _isComplete;
 
         public IEnumerable<string> Describe(Mirror mirror, long nowMs)
@@ -193,10 +205,17 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
                 return [];
             }
 
-            _isComplete = mirror.Written is not null && reports.All(static report => report is { WasComplete: true, Hold: null });
-            if (_isComplete)
+            if (mirror.Written is not null && reports.All(static report => report is { WasComplete: true, Hold: null, NeedsKeyComparison: false }))
             {
-                return ["The copy is complete, and follows the source."];
+                bool isNews = !_hasCaughtUp;
+                _hasCaughtUp = true;
+                _isComplete = mirror.Differences.All(static difference => difference.IsAccepted || difference.Kind == DifferenceKind.Stale);
+                if (_isComplete)
+                {
+                    return ["The copy is complete, and follows the source."];
+                }
+
+                return isNews ? ["The mirror topics have caught up, but the destination differs from the source: see the warnings."] : [];
             }
 
             long lag = reports.Sum(static report => report is { Hold: null } ? report.Lag : 0);

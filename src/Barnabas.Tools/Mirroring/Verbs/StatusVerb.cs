@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Barnabas.Protocol.Copying;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -10,15 +11,15 @@ internal sealed class StatusVerb(MirrorEnvironment environment) : MirrorVerb(env
 {
     internal override string Name => "status";
 
-    internal override string Summary => "Shows how far behind each copy is. Exits with 1 if a partition is held or too old.";
+    internal override string Summary => "Shows how far behind each mirror topic is. Exits with 1 if the destination differs from the source.";
 
     internal override string[] Examples => ["--bootstrap-server new:9092 --max-age-seconds 60"];
 
-    internal override IEnumerable<Option> Options => [.. DestinationFlags, MaxAge];
+    internal override IEnumerable<Option> Options => [.. DestinationFlags, MaxAge, Accept];
 
     protected override string DefaultTopics => ".*";
 
-    private Option<long?> MaxAge { get; } = Flags.LongNumber("--max-age-seconds", "seconds", "Fails if a copy has not been complete within this time.");
+    private Option<long?> MaxAge { get; } = Flags.LongNumber("--max-age-seconds", "seconds", "Also fails if records or group offsets are older, or a topic is no longer mirrored.");
 
     protected override bool OnlyReads(ParseResult parsed) => true;
 
@@ -32,35 +33,32 @@ internal sealed class StatusVerb(MirrorEnvironment environment) : MirrorVerb(env
 
     protected override async Task<int> RunAsync(Invocation run, MirrorSession session)
     {
-        var states = await CopyState.ReadAsync(session, await session.ReadCopiesAsync().ConfigureAwait(false)).ConfigureAwait(false);
-        long nowMs = session.Clock.Now.WallMs;
+        var (topics, differences) = await RecordedState.ReadAsync(session, run.Get(MaxAge)).ConfigureAwait(false);
         var listing = new Listing("Copies", "Topic", "State", "Partitions", "Lag", "Age seconds", "Missed", "Note");
-        List<string> errors = [];
-        foreach (CopyState[] topic in states.GroupBy(static state => state.Topic.Name).Select(static topic => topic.ToArray()))
+        foreach (var (topic, partitions) in topics)
         {
-            string name = topic[0].Topic.Name;
-            long missed = topic.Sum(static state => state.Progress?.Missed ?? 0);
-            if (topic[0].Topic.HasEnded)
+            long missed = partitions.Sum(static progress => progress?.Missed ?? 0);
+            if (topic.HasEnded)
             {
-                listing.Add(name, "ended", topic.Length, null, null, missed, null);
+                listing.Add(topic.Name, "ended", partitions.Length, null, null, missed, null);
                 continue;
             }
 
-            long? age = topic.Any(state => state.AgeSeconds(nowMs) is null) ? null : topic.Max(state => state.AgeSeconds(nowMs));
-            bool wasComplete = topic.All(static state => state.Progress is { WasComplete: true });
-            CopyState? noted = Array.Find(topic, static state => state.Hold is not null) ?? Array.Find(topic, static state => state.Progress?.Note is not null);
-            string? note = noted is null ? null : $"partition {noted.Partition.Partition}: {noted.Hold ?? noted.Progress!.Note}";
-            string phase = wasComplete ? "following" : "first copy";
-            listing.Add(name, noted?.Hold is null ? phase : "held", topic.Length, topic.Total(static state => state.Progress?.Lag), age, missed, note);
+            var age = MirrorAge.Of(partitions, session.Clock.Now.WallMs);
+            int noted = Array.FindIndex(partitions, progress => (age.Hold is null ? progress?.Note : progress?.Hold) is not null);
+            string? note = noted < 0 ? null : $"partition {noted}: {age.Hold ?? partitions[noted]!.Note}";
+            string phase = partitions.All(static progress => progress is { WasComplete: true }) ? "following" : "first copy";
+            var lag = partitions.Total(static progress => progress?.Lag);
+            listing.Add(topic.Name, age.Hold is null ? phase : "held", partitions.Length, lag, age.Milliseconds / 1000, missed, note);
+        }
 
-            errors.AddRange(topic.Where(static state => state.Hold is not null).Select(static state => CopyState.Held($"{state.Partition}", state.Hold!)));
-            if (run.Get(MaxAge) is { } max && !(wasComplete && age <= max))
-            {
-                errors.Add(wasComplete && age is { } seconds ? $"{name} was last complete {Duration(seconds)} ago." : $"{name} is not known to have been complete.");
-            }
+        foreach (string name in differences.Select(static one => one.Topic).Except(["", .. topics.Select(static one => one.Topic.Name)]))
+        {
+            listing.Add(name, "missing", null, null, null, null, null);
         }
 
         run.Results.Show(listing, isWide: true);
-        return errors.Count == 0 ? 0 : throw new ToolException(Few(errors));
+        RequireNone(run, differences);
+        return 0;
     }
 }

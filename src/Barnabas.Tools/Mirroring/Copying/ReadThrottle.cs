@@ -1,0 +1,25 @@
+namespace Barnabas.Tools.Mirroring.Copying;
+
+/// <summary>Limits the rate at which a command reads the source. Thread-safe.</summary>
+internal sealed class ReadThrottle(MirrorClock clock, long? bytesPerSecond)
+{
+    private readonly Lock _gate = new();
+    private double _untilMs;
+
+    public long? BytesPerSecond => bytesPerSecond;
+
+    public void Count(long bytes, Moment asked)
+    {
+        lock (_gate)
+        {
+            _untilMs = Math.Max(_untilMs, asked.ElapsedMs) + (1000.0 * bytes / bytesPerSecond ?? 0);
+        }
+    }
+
+    public Task WaitAsync(CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        long waitMs = (long)Volatile.Read(ref _untilMs) - clock.Now.ElapsedMs;
+        return waitMs > 0 ? clock.DelayAsync(waitMs, cancellation) : Task.CompletedTask;
+    }
+}
