@@ -11,7 +11,7 @@ internal sealed class Drift(Rules rules, Workload workload)
     /// <summary>The operator's flags for <c>run</c>.</summary>
     public string Flags { get; private set; } = "";
 
-    public void Cause()
+    public async Task CauseAsync()
     {
         var (source, destination) = (rules.Source, rules.Destination);
         int choice = rules.World.Random.Next(10);
@@ -46,6 +46,9 @@ internal sealed class Drift(Rules rules, Workload workload)
                 break;
             case 8:
                 workload.CreateWithRecords("new");
+                break;
+            case 9:
+                await workload.ExpireTombstonesAsync();
                 break;
         }
     }

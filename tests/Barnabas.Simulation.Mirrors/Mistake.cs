@@ -38,9 +38,6 @@ internal enum Mistake
     /// <summary>The group offsets are said to be as current as the records.</summary>
     NoOffsetsAge,
 
-    /// <summary>The comparison does not see where the destination's logs start.</summary>
-    NoLogStart,
-
     /// <summary>The comparison does not see the destination's retention.</summary>
     NoRetention,
 

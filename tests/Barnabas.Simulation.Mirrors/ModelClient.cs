@@ -46,7 +46,7 @@ internal sealed class ModelClient(Rules rules, Command command, ModelCluster clu
     public Task<Outcomes<TopicPartition, long>> OffsetsAsync(IReadOnlyCollection<TopicPartition> partitions, LogBound bound) =>
         EachAsync(partitions, partition => bound switch
         {
-            LogBound.Start => Overlooks(Mistake.NoLogStart) ? 0 : LogOf(partition).Start,
+            LogBound.Start => LogOf(partition).Start,
             LogBound.StableEnd => LogOf(partition).StableEnd,
             _ => _endsBeforeGroups.Remove(partition, out long stale) ? stale : LogOf(partition).End,
         });
@@ -169,7 +169,7 @@ internal sealed class ModelClient(Rules rules, Command command, ModelCluster clu
 
     private bool Makes(Mistake mistake) => World.Mistake == mistake;
 
-    private bool Overlooks(Mistake mistake) => Makes(mistake) && cluster == rules.Destination;
+    private bool Overlooks(Mistake mistake) => Makes(mistake) && cluster == rules.Destination && !rules.IsDisturbed;
 
     private Dictionary<TopicPartition, GroupOffset> OffsetsOf(string group) => cluster.Groups[group].ToDictionary(
         static pair => pair.Key,

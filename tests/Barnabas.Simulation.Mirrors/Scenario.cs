@@ -71,7 +71,7 @@ internal sealed class Scenario(World world, string directory)
         Array.ForEach(_runs, static run => run?.Kill());
         await world.WaitAsync(2000);
         var drift = new Drift(_rules, workload);
-        drift.Cause();
+        await drift.CauseAsync();
         _runFlags = drift.Flags;
         bool hasRuns = world.Chance(0.8);
         await IdleAsync(seconds: 70, hasRuns);

@@ -34,6 +34,16 @@ internal sealed class Workload(Rules rules)
         return Cluster.Topics[name];
     }
 
+    /// <summary>Changes and deletes keys, and waits until compaction has removed the tombstones.</summary>
+    public async Task ExpireTombstonesAsync()
+    {
+        ModelTopic topic = Cluster.Topics["state"];
+        Enumerable.Range(0, World.Random.Next(2, Keys)).ToList().ForEach(_ => Write(topic, topic.Logs[0], producer: -1));
+        Clean(topic, topic.Logs[0]);
+        await World.WaitAsync(TombstoneMs + 1);
+        Clean(topic, topic.Logs[0]);
+    }
+
     public void OpenTransaction() => Write(Cluster.Topics[Output.Topic], Cluster.Find(Output)!, producer: rules.Entries.Count);
 
     /// <summary>Does one thing that clients and brokers do every day.</summary>

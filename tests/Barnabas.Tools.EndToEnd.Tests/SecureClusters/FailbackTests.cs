@@ -33,6 +33,7 @@ public sealed class FailbackTests : IAsyncDisposable
     [Fact]
     public async Task Two_failovers_and_failbacks_keep_the_records_settings_and_replicas_of_the_main_cluster()
     {
+        Storm.Require();
         await StartAsync(Main, retentionMs: -1);
         await StartAsync(Standby, retentionMs: 604_800_000);
         await ToolAsync(Main, "topics", "--create --topic orders --replica-assignment 3:1 --config flush.messages=1");

@@ -9,6 +9,19 @@ public sealed class MirrorSimulationTests(ITestOutputHelper output)
     private static readonly Dictionary<Mistake, int> KnownSeeds = new()
     {
         [Mistake.ForgottenDifferences] = 17,
+        [Mistake.NoOffsetsAge] = 35,
+        [Mistake.NoRetention] = 4,
+        [Mistake.NoReplicas] = 21,
+        [Mistake.NoTrials] = 17,
+        [Mistake.SameConnection] = 18,
+        [Mistake.NoLeaderEpoch] = 341,
+        [Mistake.SameIds] = 2,
+        [Mistake.NoAbortedList] = 1,
+        [Mistake.EndsBeforeGroups] = 14,
+        [Mistake.NoExpectedEnd] = 1,
+        [Mistake.ForgottenHolds] = 26,
+        [Mistake.EternalTombstones] = 27,
+        [Mistake.NoSync] = 1,
     };
 
     public static TheoryData<string> Mistakes() => [.. Enum.GetNames<Mistake>().Except([nameof(Mistake.None)])];
