@@ -68,11 +68,17 @@ internal sealed class MarkedLog(Partition replica, PartitionRole role)
     public LogCopy Trim(LogCopy copy)
     {
         copy = _start > copy.From ? StartingAt(copy, _start, after: null) : copy;
-        if (Log.Tiering.Remote is { } remote)
+        var remote = Log.Tiering.Remote;
+        long localStart = Log.LocalLogStartOffset;
+        long start = Log.LogStartOffset;
+
+        // Records that were deleted during the round may be in no segment. They stay in the packs, unless it is too late for that.
+        if (remote is not null && (start <= _start || (copy.End < localStart && start <= End)))
         {
-            long localStart = Log.LocalLogStartOffset;
+            copy = start > copy.From ? StartingAt(copy, start, after: null) : copy;
+            copy = copy with { Start = Math.Max(copy.Start, start) };
             var history = new EpochHistory(Log.Epochs.Entries, Log.LogEndOffset);
-            bool lacksRemote = Math.Max(copy.End, Log.LogStartOffset) < localStart;
+            bool lacksRemote = copy.End < localStart;
             if (lacksRemote && localStart <= End && remote.Find(localStart - 1, history) is null)
             {
                 // Neither tier has those records, which must not keep the later ones out of the backup.

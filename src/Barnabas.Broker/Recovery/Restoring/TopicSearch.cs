@@ -42,7 +42,8 @@ internal sealed class TopicSearch(PointHistory history, RestoreRequest request, 
 
         // After a loss or a mistake, later segments have the history that the operator does not want.
         bool rewinds = request.AtMs is not null || (wish is not null && chosen.Point.Round < List.Latest.Round);
-        bool isLast = chosen.Point.Round == List.Latest.Round || chosen.Kept.Topics.Contains(chosen.TopicId);
+        bool isNewest = chosen.Point.Round == List.Latest.Round && request.Point is null or ChosenPoint.Latest;
+        bool isLast = isNewest || chosen.Kept.Topics.Contains(chosen.TopicId);
         bool takesAll = chosen.Point.Flaw is not null && isLast && request.AtMs is null && !chosen.Kept.PrecedesLoss;
         return (new ChosenPoint(List, chosen.Point, takesAll) { Rewinds = rewinds }, others);
     }
