@@ -114,7 +114,7 @@ start_on_directory() {
 # produce RECORDS RATE SETTINGS...
 produce() {
     "$broker" producer-perf-test --topic records --num-records "$1" --throughput "$2" --record-size 1024 \
-        --producer-props "bootstrap.servers=127.0.0.1:$port" "${@:3}" >/dev/null
+        --command-property "bootstrap.servers=127.0.0.1:$port" "${@:3}" >/dev/null
 }
 
 measure_history() {

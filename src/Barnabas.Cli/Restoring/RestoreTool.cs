@@ -165,6 +165,21 @@ internal sealed class RestoreTool : Tool
         }
     }
 
+    /// <summary>The file may be a node's configuration, or name only the store.</summary>
+    private static BrokerConfiguration OfOriginal(string file)
+    {
+        try
+        {
+            Dictionary<string, string> properties = PropertiesReader.ReadFile(file);
+            properties.TryAdd(ServerConfigs.NodeId.Name, properties.GetValueOrDefault(ServerConfigs.BrokerId.Name, "1"));
+            return BrokerConfiguration.Parse(properties);
+        }
+        catch (Exception failure) when (failure is ConfigurationException or IOException or UnauthorizedAccessException)
+        {
+            throw new ToolException($"--rehearse-from: {file} cannot be used: {failure.Message}", failure);
+        }
+    }
+
     private static Guid? BackupOf(string? text)
     {
         if (text is null)
@@ -220,7 +235,7 @@ internal sealed class RestoreTool : Tool
     private async Task<string> RestoreNodeAsync(Invocation run, RemoteSegments segments, RestoreRequest request, RestoreContext context)
     {
         BrokerConfiguration node = request.Node;
-        StoreAddress? address = run.Get(RehearseFrom) is { } file ? AddressOf(NodeConfiguration.Load(file)) : null;
+        StoreAddress? address = run.Get(RehearseFrom) is { } file ? AddressOf(OfOriginal(file)) : null;
         using IObjectStore? original = address is null ? null : Open(address, run.Context.Time);
         var users = Cluster.Credentials(run, MetadataVersion.Latest).Select(static record => (UserScramCredentialRecord)record.Message);
         request = request with

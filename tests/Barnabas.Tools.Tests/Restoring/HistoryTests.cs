@@ -142,7 +142,9 @@ public sealed class HistoryTests
         Directory.Delete(trial.Store, recursive: true);
         Directory.CreateDirectory(trial.Store);
         string[] objects = site.Objects();
-        string[] flags = ["--rehearse-from", site.WriteConfiguration(1), "--cluster-id", "trial", "--config"];
+        string live = Path.Combine(trial.Store, "..", "live.properties");
+        await File.WriteAllTextAsync(live, $"barnabas.remote.storage.url={new Uri(site.Store).AbsoluteUri}");
+        string[] flags = ["--rehearse-from", live, "--cluster-id", "trial", "--config"];
 
         Assert.Contains("never takes a store over", (await OurTool.RunAsync("restore", [.. flags, site.WriteConfiguration(1)])).Failed().Error);
         (await OurTool.RunAsync("restore", [.. flags, trial.WriteConfiguration(1)])).Succeeded();
