@@ -22,6 +22,7 @@ internal sealed class SimulatedCluster
     private static readonly TimeSpan LongAbsence = TimeSpan.FromSeconds(12);
 
     private readonly World _world;
+    private readonly short _fullReplicas;
     private readonly Ledger _ledger;
     private readonly Machines _machines;
     private readonly TopicCreator[] _clients;
@@ -35,6 +36,7 @@ internal sealed class SimulatedCluster
     {
         var random = new Random(seed);
         _settings = Settings.Of(random, FeaturesOf(seed, mistake, home, onWindows, draw), home) with { Mistake = mistake, IsOnWindows = onWindows };
+        _fullReplicas = (short)(1 + Math.Abs(seed % Machines.Count));
         _world = new World(new Trace(log));
         TopicPlan[] written = [.. TopicPlan.OfWriters(_settings, random)];
         TopicPlan[] topics = [.. written, .. _settings.Has(CoordinatorClients.Needing) ? TopicPlan.OfCoordinators(_settings) : []];
@@ -209,7 +211,7 @@ internal sealed class SimulatedCluster
             return;
         }
 
-        var remedy = new FullDiskRemedy(_machines.NewClient(), _machines);
+        var remedy = new FullDiskRemedy(_machines.NewClient(), _machines, _fullReplicas);
         remedy.Start();
         if (!_world.RunFor(Recovery, () => remedy.IsDone))
         {

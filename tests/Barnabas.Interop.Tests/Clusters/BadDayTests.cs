@@ -53,14 +53,14 @@ public sealed class BadDayTests
 
         await nodes[0].KillAsync();
         Directory.Delete(Path.GetDirectoryName(LogOf(nodes[0]))!, recursive: true);
-        await nodes[0].FormatAsync("--ignore-formatted");
+        await nodes[0].FormatAsync("--replace");
         await nodes[0].StartAsync();
         await UntilReplicatedAsync(nodes[0]);
         await cluster.WriteAsync("orders", 1000, 1000);
 
         await nodes[1].KillAsync();
         Array.ForEach(Directory.GetDirectories(nodes[1].Directory), static directory => Directory.Delete(directory, recursive: true));
-        await nodes[1].FormatAsync();
+        await nodes[1].FormatAsync("--replace");
         await nodes[1].StartAsync();
         await UntilReplicatedAsync(nodes[1]);
         await cluster.WriteAsync("orders", 2000, 1000);

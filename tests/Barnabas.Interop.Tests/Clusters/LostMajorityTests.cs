@@ -2,7 +2,7 @@ using Barnabas.Protocol.Records;
 
 namespace Barnabas.Interop.Tests.Clusters;
 
-/// <summary>Two of three controllers are given up, by the steps of docs/operate/controllers.md.</summary>
+/// <summary>Two of three controllers are given up, by the steps of docs/operate/lost-majority.md.</summary>
 public sealed class LostMajorityTests
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(90);
@@ -34,14 +34,13 @@ public sealed class LostMajorityTests
         (await RecoverAsync(survivor, "--execute")).Succeeded();
         Assert.Equal(before, await File.ReadAllBytesAsync(FirstSegmentIn(StraysOf(survivor).Single())));
         Assert.Contains("the only voter already", (await RecoverAsync(survivor, "--execute")).Succeeded().Out);
-        UseBootstrapServers(cluster);
         await survivor.StartAsync();
 
         await Assert.ThrowsAsync<InvalidOperationException>(returning.StartAsync);
         await Poll.UntilAsync("the old voter has said what to do", Bound, () =>
             returning.Log.Contains($"move {MetadataOf(returning)} out of the log directories", StringComparison.Ordinal));
         Directory.Move(MetadataOf(returning), Path.Combine(returning.Directory, "old-metadata"));
-        await emptied.FormatAsync("--no-initial-controllers");
+        await emptied.FormatAsync("--replace");
         await Task.WhenAll(emptied.StartAsync(), returning.StartAsync());
 
         await Poll.UntilAsync("three nodes vote", Bound, async () =>
@@ -120,6 +119,29 @@ public sealed class LostMajorityTests
 
         async Task<bool> AlterAsync(params string[] flags) =>
             (await broker.ToolAsync("configs", ["--bootstrap-server", broker.Bootstrap, "--alter", .. flags])).ExitCode == 0;
+    }
+
+    [Fact]
+    public async Task A_new_controller_continues_from_the_copy_of_a_broker()
+    {
+        Storm.Require();
+        await using Cluster cluster = await Cluster.StartSeparateAsync(BrokerKind.Barnabas);
+        BrokerProcess controller = cluster.Controllers[0];
+        BrokerProcess broker = cluster.Brokers[0];
+        await NumberedRecords.CreateAsync(broker, "orders", "4");
+        await cluster.WriteAsync("orders", 0, 100);
+        await Task.WhenAll(cluster.Nodes.Select(static node => node.KillAsync()));
+        Directory.Delete(controller.DataDirectory, recursive: true);
+
+        await controller.FormatAsync("--replace");
+        (await Tool.RunAsync("cp", ["-r", MetadataOf(broker), controller.DataDirectory])).Succeeded();
+        (await RecoverAsync(controller, "--execute")).Succeeded();
+        await controller.StartAsync();
+        await Assert.ThrowsAsync<InvalidOperationException>(broker.StartAsync);
+        await broker.StartAsync();
+
+        await cluster.WriteAsync("orders", 100, 10);
+        await cluster.AssertRecordsAsync("orders", 110);
     }
 
     private static async Task AppendUnconfirmedAsync(BrokerProcess stopped)

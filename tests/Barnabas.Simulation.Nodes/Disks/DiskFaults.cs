@@ -21,6 +21,9 @@ internal sealed class DiskFaults(Action<string> log)
     /// <summary>The bytes that were freed on the full disk and can be used again. Null if another program takes them at once.</summary>
     public long? Room { get; set; }
 
+    /// <summary>The size that the full disk reports, if not its real one. A replica returns when a twentieth of it is free.</summary>
+    public long? Size { get; set; }
+
     public bool IsFullForGood => Room is not null;
 
     /// <summary>The directory whose disk has failed, if any.</summary>

@@ -93,7 +93,7 @@ internal sealed class ProcessDisk(IDisk disk, Process process, DiskFaults faults
 
     public IDisposable? TryLock(string path) => disk.TryLock(Writable(path));
 
-    public (long Total, long Usable) Space(string path) => IsFull(path) ? disk.Space(path) with { Usable = Room } : disk.Space(path);
+    public (long Total, long Usable) Space(string path) => IsFull(path) ? (faults.Size ?? disk.Space(path).Total, Room) : disk.Space(path);
 
     public void SyncDirectory(string path) => Sync(path, () => disk.SyncDirectory(path));
 

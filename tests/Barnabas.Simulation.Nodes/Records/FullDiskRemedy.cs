@@ -6,18 +6,19 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Simulation.Nodes.Records;
 
 /// <summary>
-/// Fills the disk of a topic's only replica for good, and then follows the manual: it shortens the retention. The broker has to free space without having any.
+/// Fills the disks of all replicas of a topic for good, the leader's last, so that its log ends with uncommitted records.
+/// Then it follows the manual, and shortens the retention. The brokers have to free space without having any.
 /// </summary>
-internal sealed class FullDiskRemedy(Client client, Machines machines)
+internal sealed class FullDiskRemedy(Client client, Machines machines, short replicas)
 {
     private const sbyte TopicResource = 2;
 
     /// <summary>Enough that the other logs on the disk cannot use up all the space that is freed.</summary>
     private const int BallastBytes = 200_000;
 
-    private static readonly TopicPlan Topic = new("ballast", Partitions: 1) { Replicas = 1 };
+    private const string Topic = "ballast";
 
-    private readonly TopicRoute _route = new(client, Topic);
+    private readonly TopicRoute _route = new(client, new TopicPlan(Topic, Partitions: 1) { Replicas = replicas });
 
     public bool IsDone { get; private set; }
 
@@ -29,24 +30,35 @@ internal sealed class FullDiskRemedy(Client client, Machines machines)
     private async Task RunAsync()
     {
         await _route.CreateAsync();
-        await UntilAsync(async () => await WriteAsync(BallastBytes) == ErrorCode.None);
-        Node node = machines[_route.ReplicasOf(0)[0]];
-        await UntilAsync(() => Task.FromResult(node.DirectoryOf(Topic.Name, 0) is not null));
-        node.Disks.FillForGood(node.DirectoryOf(Topic.Name, 0)!);
+        await UntilAsync(async () => await WriteAsync(BallastBytes, acks: -1) == ErrorCode.None);
+        Node[] nodes = [.. _route.ReplicasOf(0).OrderBy(id => id == _route.LeaderOf(0)).Select(id => machines[id])];
+        await UntilAsync(() => Task.FromResult(nodes.All(static node => node.DirectoryOf(Topic, 0) is not null)));
+        foreach (Node node in nodes)
+        {
+            node.Disks.Size = 2 * BallastBytes;
+            node.Disks.FillForGood(node.DirectoryOf(Topic, 0)!);
+            await WriteAsync(BallastBytes / 10);
+        }
 
-        Step = $"the full disk of {node.Name} does not refuse records";
+        Step = "full disks do not refuse records";
 
         // A full directory takes records again when the refused ones would fit.
         await UntilAsync(async () => await WriteAsync(BallastBytes / 4) == ErrorCode.KafkaStorageError);
 
-        Step = $"a shorter retention does not free the full disk of {node.Name}";
+        Step = $"a shorter retention does not free the full disks of {replicas} replicas";
+        await SetAsync("retention.ms", "1");
+        await UntilAsync(async () => await WriteAsync(BallastBytes / 100, acks: -1) == ErrorCode.None);
+        IsDone = true;
+    }
+
+    private Task SetAsync(string key, string value)
+    {
         var change = new IncrementalAlterConfigsRequest
         {
-            Resources = [new() { ResourceType = TopicResource, ResourceName = Topic.Name, Configs = [new() { Name = "retention.ms", Value = "1" }] }],
+            Resources = [new() { ResourceType = TopicResource, ResourceName = Topic, Configs = [new() { Name = key, Value = value }] }],
         };
-        await UntilAsync(async () => await client.AskAsync(client.AnyNode(), ApiKey.IncrementalAlterConfigs, change) is { Responses: [{ ErrorCode: ErrorCode.None }] });
-        await UntilAsync(async () => await WriteAsync(BallastBytes / 100) == ErrorCode.None);
-        IsDone = true;
+        return UntilAsync(async () =>
+            await client.AskAsync(client.AnyNode(), ApiKey.IncrementalAlterConfigs, change) is { Responses: [{ ErrorCode: ErrorCode.None }] });
     }
 
     private async Task UntilAsync(Func<Task<bool>> reached)
@@ -57,17 +69,23 @@ internal sealed class FullDiskRemedy(Client client, Machines machines)
         }
     }
 
-    private async Task<ErrorCode?> WriteAsync(int bytes)
+    private async Task<ErrorCode?> WriteAsync(int bytes, short acks = 1)
     {
+        await _route.RefreshAsync();
+        if (_route.LeaderOf(0) < 0)
+        {
+            return ErrorCode.LeaderNotAvailable;
+        }
+
         // The oldest timestamp there is, so that the records expire whatever the broker's clock shows.
         using var batch = new RecordBatchBuilder(new());
         batch.Append(1, default(ReadOnlyMemory<byte>?), new byte[bytes]);
         var request = new ProduceRequest
         {
-            Acks = 1,
+            Acks = acks,
             TimeoutMs = Client.TimeoutMs,
-            TopicData = [new() { Name = Topic.Name, TopicId = _route.Id, PartitionData = [new() { Records = new RecordData(batch.ToArray()) }] }],
+            TopicData = [new() { Name = Topic, TopicId = _route.Id, PartitionData = [new() { Records = new RecordData(batch.ToArray()) }] }],
         };
-        return (await client.AskAsync(_route.ReplicasOf(0)[0] - 1, ApiKey.Produce, request))?.Responses[0].PartitionResponses[0].ErrorCode;
+        return (await client.AskAsync(_route.LeaderOf(0) - 1, ApiKey.Produce, request))?.Responses[0].PartitionResponses[0].ErrorCode;
     }
 }

@@ -1,0 +1,92 @@
+using Barnabas.Tools.Tests.Running;
+
+namespace Barnabas.Tools.EndToEnd.Tests.SecureClusters;
+
+/// <summary>The repairs of docs/operate/bad-day.md with default settings, also after repairs that do not fit.</summary>
+public sealed class RepairTests
+{
+    /// <summary>Takes seven minutes, because that is how long the default settings make an operator wait.</summary>
+    [Fact]
+    public async Task Shorter_retention_frees_three_full_disks()
+    {
+        Storm.Require();
+        await using var site = new RepairSite();
+        await site.CreateAsync(diskMegabytes: 64);
+        await RepairSite.RunAsync("topics", $"{site.Admin} --create --topic clicks --partitions 3");
+        await OurTool.RunAsync(
+            "producer-perf-test",
+            $"{site.Admin} --topic clicks --num-records 900 --record-size 100000 --throughput -1 "
+            + "--command-property acks=1 request.timeout.ms=20000 delivery.timeout.ms=30000");
+        Assert.All(FreeMegabytes(), static free => Assert.InRange(free, 0, 16));
+
+        await RepairSite.RunAsync("configs", $"{site.Admin} --alter --topic clicks --add-config retention.ms=1000");
+
+        await Poll.UntilAsync("the disks are free", TimeSpan.FromMinutes(7), () => FreeMegabytes().Min() > 48);
+        await site.RequireWholeAsync(victim: 1);
+
+        long[] FreeMegabytes() => [.. Enumerable.Range(1, 3).Select(node => new DriveInfo(site.DataOf(node)).AvailableFreeSpace >> 20)];
+    }
+
+    [Fact]
+    public async Task Power_failure_that_takes_a_node_and_then_a_lost_disk_are_repaired()
+    {
+        Storm.Require();
+        await using var site = new RepairSite();
+        await site.CreateAsync();
+
+        await site.CutPowerAsync(1, 2, 3);
+        await site.StartAsync(1, 2);
+        await site.ReplaceNodeAsync(3);
+        await site.StartAsync(3);
+        await site.RequireWholeAsync(victim: 1);
+
+        Assert.Contains("other controllers are running", (await site.RecoverAsync(1)).Failed().Error);
+        await site.ReplaceDiskAsync(1, "--replace");
+        Assert.Contains("has no metadata", (await site.RecoverAsync(1)).Failed().Error);
+        await site.StartAsync(1);
+        await site.RequireWholeAsync(victim: 2);
+    }
+
+    [Fact]
+    public async Task Lost_majority_is_recovered_after_its_nodes_were_replaced_in_vain()
+    {
+        Storm.Require();
+        await using var site = new RepairSite();
+        await site.CreateAsync();
+        await site.CutPowerAsync(1, 2, 3);
+
+        await Task.WhenAll(site.ReplaceNodeAsync(2), site.ReplaceNodeAsync(3));
+        await Task.WhenAll(Enumerable.Range(1, 3).Select(node => site.Launch(node).SeeAsync("is waiting for an active controller")));
+        await site.CutPowerAsync(1, 2, 3);
+        Assert.Contains("has no metadata", (await site.RecoverAsync(2)).Failed().Error);
+
+        (await site.RecoverAsync(1)).Succeeded();
+        await site.StartAsync(1, 2, 3);
+        await RepairSite.RunAsync("configs", $"{site.Admin} --alter --broker-defaults --delete-config barnabas.log.cleanup.paused");
+        await site.RequireWholeAsync(victim: 1);
+
+        // The log names the voters now, so the lost disk has to give up its vote.
+        await site.ReplaceNodeAsync(1);
+        await site.StartAsync(1);
+        await site.RequireWholeAsync(victim: 2);
+    }
+
+    [Fact]
+    public async Task Lost_majority_is_recovered_after_its_nodes_have_founded_an_empty_cluster()
+    {
+        Storm.Require();
+        await using var site = new RepairSite();
+        await site.CreateAsync();
+        await site.CutPowerAsync(1, 2, 3);
+
+        await Task.WhenAll(site.ReplaceDiskAsync(2, ""), site.ReplaceDiskAsync(3, ""));
+        await site.StartAsync(2, 3);
+        await site.Launch(1).SeeAsync("recover-quorum");
+        await site.CutPowerAsync(1, 2, 3);
+
+        (await site.RecoverAsync(1)).Succeeded();
+        await Task.WhenAll(site.ReplaceNodeAsync(2), site.ReplaceNodeAsync(3));
+        await site.StartAsync(1, 2, 3);
+        await site.RequireWholeAsync(victim: 1);
+    }
+}
