@@ -1,7 +1,6 @@
 using System.Net;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
-using Barnabas.Broker.Http;
 using Barnabas.Broker.Tls;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Security;
