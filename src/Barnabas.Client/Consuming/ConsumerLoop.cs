@@ -284,8 +284,8 @@ internal sealed class ConsumerLoop(
 
     private Task ResetAsync(int leader, List<(PartitionState State, int Version)> asked, ClusterView view) => AskAsync(asked, async cancellation =>
     {
-        long nowMs = options.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        var found = await finder.FindOnceAsync(leader, asked.Select(a => KeyValuePair.Create(a.State.Partition, a.State.ResetTo.Timestamp(nowMs))), view, cancellation).ConfigureAwait(false);
+        var places = asked.ToDictionary(static one => one.State.Partition, static one => one.State.ResetTo);
+        var found = await finder.FindPlacesOnceAsync(leader, places, view, cancellation).ConfigureAwait(false);
         foreach (var (partition, place) in found)
         {
             ConsumerLog.Found(logger, partition, place.Offset, place.Error);

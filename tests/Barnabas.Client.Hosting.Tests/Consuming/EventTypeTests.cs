@@ -34,6 +34,20 @@ public sealed class EventTypeTests(Cluster cluster)
     }
 
     [Fact]
+    public async Task A_name_matches_with_any_assembly()
+    {
+        string topic = await SendAsync(("Shop.Paid, Shop, Version=2.0.0.0", """{"cents":5}"""), ("Shop.Paid", """{"cents":6}"""));
+        await using var service = new Instance(cluster.Kafka, _group);
+
+        await service.StartAsync<object>(
+            Instance.Reading(topic),
+            all => all.TypesByHeader("type", static type => $"Shop.{type.Name}, Shop, Version=1.0.0.0").Handle<Paid>(NoteAsync));
+
+        await cluster.Kafka.CommittedIsAsync(_group, topic, 2);
+        Assert.Equal<object>([new Paid(5), new Paid(6)], _handled);
+    }
+
+    [Fact]
     public async Task An_unknown_type_is_counted_and_fails()
     {
         string topic = await SendAsync(("LOST", "{}"), ("PAID", """{"cents":5}"""));

@@ -1,6 +1,8 @@
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Producing;
+using Barnabas.Protocol.Messages;
 using Barnabas.Testing;
+using Barnabas.Testing.Fakes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -26,6 +28,27 @@ public sealed class FirstRecordTests
 
         await kafka.IdleAsync(Cluster.Bound);
         Assert.Equal(["after"], handled);
+    }
+
+    [Fact]
+    public async Task A_new_group_gets_what_is_sent_right_after_it_has_found_no_recent_record()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("orders");
+        TaskCompletionSource searched = new(TaskCreationOptions.RunContinuationsAsynchronously), sent = new();
+        kafka.Replies.On<ListOffsetsRequest>(request => request.Topics[0].Partitions[0].Timestamp >= 0
+            ? FakeReply.Change<ListOffsetsResponse>(_ => searched.TrySetResult())
+            : FakeReply.When(searched.Task.IsCompleted ? sent.Task : Task.CompletedTask));
+        var ledger = new Ledger();
+        await using var service = new Instance(kafka, "billing") { Reset = null };
+        await service.StartAsync(Instance.Reading("orders"), (record, _) => ledger.Add(service, record));
+
+        await searched.Task.WaitAsync(Cluster.Bound);
+        await kafka.FillAsync("orders", 1);
+        sent.SetResult();
+
+        await ledger.HasAsync(1);
+        Assert.Equal([0], ledger.Numbers);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Barnabas.Client.Producing;
 using Barnabas.Testing;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Barnabas.Client.Hosting.Tests.Consuming;
 
@@ -107,6 +108,26 @@ public sealed class InterruptedHandlerTests(Cluster cluster)
 
         await _ledger.HasAsync(3);
         Assert.Equal([0, 1, 2], _ledger.Numbers.Order());
+    }
+
+    [Fact]
+    public async Task A_stop_that_uses_up_the_last_delivery_of_a_paused_job_is_reported()
+    {
+        string topic = await cluster.NewTopicAsync();
+        await _kafka.FillAsync(topic, 1);
+        await _kafka.ConfigureGroupAsync(_group, ("share.delivery.count.limit", "2"), ("share.auto.offset.reset", "earliest"));
+        for (int delivery = 1; delivery <= 2; delivery++)
+        {
+            await using var service = new Instance(_kafka, _group);
+            await service.StartAsync(services => services
+                .AddKafkaQueueService<string, string>(new() { Topics = [topic] }, options => options with { GroupId = _group })
+                .PauseOn<IOException>()
+                .Handle(static (_, _, _) => throw new IOException("down")));
+            await service.LogsAsync("A dependency is down");
+            await service.StopAsync();
+
+            Assert.Equal(delivery == 2, service.Log.Any(static line => line.Contains("was its last")));
+        }
     }
 
     private static Func<ProducerOptions, ProducerOptions>? TransactionsIf(bool isExactlyOnce) => isExactlyOnce ? static options => options : null;

@@ -32,9 +32,9 @@ internal sealed class PollLoop<TKey, TValue>(
     private volatile ServiceHealth? _health;
     private volatile Trouble? _trouble;
 
-    /// <summary>Why the service makes no progress; null if it does, or has nothing to do. Thread-safe.</summary>
     public HandlingContext Context => context;
 
+    /// <summary>Why the service makes no progress; null if it does, or has nothing to do. Thread-safe.</summary>
     public Trouble? Trouble => context.Control.IsPaused ? new("is paused") : _health?.Check();
 
     public async Task RunAsync(CancellationToken stopping)

@@ -59,6 +59,30 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
         OnceAsync(ByTimestampAsync(leader, [.. timestamps], view, cancellation));
 
     /// <summary>
+    /// Like <see cref="FindOnceAsync"/>. A place at a fixed time falls back to the end that the partition had before the search,
+    /// because a later end would skip the records that arrive in between.
+    /// </summary>
+    internal async Task<Dictionary<TopicPartition, FoundOffset>> FindPlacesOnceAsync(
+        int leader, Dictionary<TopicPartition, AutoOffsetReset> places, ClusterView view, CancellationToken cancellation)
+    {
+        long nowMs = options.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        var latest = places.Where(static place => place.Value.FromMs is not null)
+            .ToDictionary(static place => place.Key, _ => AutoOffsetReset.Latest.Timestamp(nowMs));
+        var ends = latest.Count == 0 ? [] : await FindOnceAsync(leader, latest, view, cancellation).ConfigureAwait(false);
+        var times = places.Select(place => KeyValuePair.Create(place.Key, place.Value.Timestamp(nowMs)));
+        var found = await FindOnceAsync(leader, times, view, cancellation).ConfigureAwait(false);
+        foreach (var (partition, end) in ends)
+        {
+            if (found.GetValueOrDefault(partition) is { Error: ErrorCode.None, Offset: < 0 })
+            {
+                found[partition] = end;
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>
     /// Returns the end offsets of leader epochs from one leader, without retries. The epoch of each result is the largest in the log that is not above the
     /// requested one.
     /// </summary>
