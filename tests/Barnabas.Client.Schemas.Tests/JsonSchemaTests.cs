@@ -42,6 +42,16 @@ public sealed class JsonSchemaTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_value_with_more_properties_than_the_schema_of_its_base_type_is_refused()
+    {
+        var serializer = Serializers.JsonSchema<Payment>(registry: Options);
+
+        Assert.Equal("""{"Cents":5}"""u8.ToArray(), (await WriteAsync(serializer, new Cash(5)))[5..]);
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => WriteAsync(serializer, new Card(5, "visa")));
+        Assert.Contains("[JsonDerivedType(typeof(Card))]", refusal.Message);
+    }
+
+    [Fact]
     public async Task With_the_latest_version_each_value_is_validated()
     {
         await _registry.RegisterAsync("orders-value", """{"properties":{"Customer":{"maxLength":3}}}""", SchemaType.Json);
@@ -71,4 +81,10 @@ public sealed class JsonSchemaTests : IAsyncDisposable
     private sealed record Circle(int Radius) : Shape;
 
     private sealed record Square(int Side) : Shape;
+
+    private abstract record Payment(int Cents);
+
+    private sealed record Cash(int Cents) : Payment(Cents);
+
+    private sealed record Card(int Cents, string Brand) : Payment(Cents);
 }

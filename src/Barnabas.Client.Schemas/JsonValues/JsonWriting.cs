@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Schemas.Registry;
 using Barnabas.Client.Serialization;
 using Barnabas.Schemas.Languages;
@@ -19,7 +20,7 @@ internal sealed class JsonWriting<T> : LocalSchema<T>, IWritingFormat<T>
         options ??= JsonSerializerOptions.Default;
         options.MakeReadOnly(populateMissingResolver: true);
         _type = (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
-        _json = Serializers.Json(_type);
+        _json = Serializers.Json(OwnTypeJson.Refusing(_type));
     }
 
     public SchemaType Type => SchemaType.Json;

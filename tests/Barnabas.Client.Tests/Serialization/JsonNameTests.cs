@@ -45,6 +45,20 @@ public sealed partial class JsonNameTests
     }
 
     [Fact]
+    public void A_converter_may_read_a_type_with_such_names()
+    {
+        var options = new JsonSerializerOptions { Converters = { new QuoteConverter() } };
+        Assert.Equal(new Tick { Small = 1, Large = 2 }, Read(Deserializers.Json<Quote>(options), """{"s":1,"S":2}""")!.Tick);
+    }
+
+    [Fact]
+    public void A_derived_type_without_properties_ignores_those_of_the_writer()
+    {
+        Assert.IsType<Ping>(Read(Deserializers.Json<Signal>(), """{"$type":"ping","at":1}"""));
+        Assert.Throws<JsonException>(static () => Read(Deserializers.Json<Signal>(), """{"$type":"alarm","at":1}"""));
+    }
+
+    [Fact]
     public void A_bad_value_beside_such_names_is_not_read_as_an_empty_object() =>
         Assert.Throws<JsonException>(static () => Read(Deserializers.Json<Bill>(), """{"customer":7,"s":1,"S":2}"""));
 
@@ -96,4 +110,23 @@ public sealed partial class JsonNameTests
 
     [JsonSerializable(typeof(Bill))]
     private sealed partial class BillContext : JsonSerializerContext;
+
+    [JsonDerivedType(typeof(Ping), "ping")]
+    [JsonDerivedType(typeof(Alarm), "alarm")]
+    private abstract record Signal;
+
+    private sealed record Ping : Signal;
+
+    private sealed record Alarm(int Level) : Signal;
+
+    private sealed record Quote(Tick Tick);
+
+    private sealed class QuoteConverter : JsonConverter<Quote>
+    {
+        public override Quote Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            new(JsonSerializer.Deserialize<Tick>(ref reader, options)!);
+
+        public override void Write(Utf8JsonWriter writer, Quote value, JsonSerializerOptions options) =>
+            JsonSerializer.Serialize(writer, value.Tick, options);
+    }
 }

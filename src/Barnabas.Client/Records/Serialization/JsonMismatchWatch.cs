@@ -20,8 +20,9 @@ internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logge
 
     /// <param name="json">At the start of valid JSON.</param>
     /// <param name="topic">The record's topic.</param>
+    /// <param name="actual">The type of the value that was read, if a discriminator may have chosen it.</param>
     /// <exception cref="JsonException">The object would be read as empty.</exception>
-    public void Check(Utf8JsonReader json, string topic)
+    public void Check(Utf8JsonReader json, string topic, Type? actual)
     {
         if (_names.Count == 0 || !json.Read() || json.TokenType != JsonTokenType.StartObject)
         {
@@ -50,12 +51,15 @@ internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logge
             json.Skip();
         }
 
-        if (hasOthers && !hasMatch)
+        if (hasOthers && !hasMatch && !IsMarker(actual))
         {
             throw new JsonException($"The JSON object has none of the properties of {type.Type.Name}: {string.Join(", ", _names)}. "
                 + "Check the type, or give the deserializer options with the writer's PropertyNamingPolicy.");
         }
     }
+
+    /// <summary>A derived type without properties is whole once its discriminator is read.</summary>
+    private bool IsMarker(Type? actual) => actual is not null && actual != type.Type && type.Options.GetTypeInfo(actual).Properties.Count == 0;
 
     /// <summary>Overwrites the name.</summary>
     private static ReadOnlySpan<char> WithoutSeparators(Span<char> name)

@@ -33,7 +33,7 @@ internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type, JsonMismatchWa
         try
         {
             T? value = type is JsonTypeInfo<T> same ? JsonSerializer.Deserialize(bytes, same) : (T?)JsonSerializer.Deserialize(bytes, type);
-            Watch.Check(Open(bytes), topic);
+            Watch.Check(Open(bytes), topic, type.PolymorphismOptions is null ? null : value?.GetType());
             return value;
         }
         catch (JsonException failure) when (UnknownDiscriminatorOf(bytes) is { } name)
@@ -41,8 +41,9 @@ internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type, JsonMismatchWa
             UnknownType.Mark(failure, name);
             throw;
         }
-        catch (JsonException) when (_twins is not null && _twins.AreIn(Open(bytes)))
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException && _twins?.AreIn(Open(bytes)) == true)
         {
+            // An InvalidOperationException comes from a converter that reads a type with such names.
             return (T?)JsonSerializer.Deserialize(bytes, _twins.Exact);
         }
     }

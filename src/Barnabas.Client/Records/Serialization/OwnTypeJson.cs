@@ -12,15 +12,19 @@ namespace Barnabas.Client.Records.Serialization;
 /// Writes a value that is declared as an abstract class or an interface with the properties of its own type.
 /// System.Text.Json would write only those of the declared type. Thread-safe.
 /// </summary>
-internal sealed class OwnTypeJson(JsonSerializerOptions given, Type declared) : JsonConverter<object>
+internal sealed class OwnTypeJson(JsonSerializerOptions given, Type declared, bool mayAddProperties) : JsonConverter<object>
 {
     private static readonly ConditionalWeakTable<JsonTypeInfo, JsonTypeInfo> Replacements = [];
 
     private readonly ConcurrentDictionary<Type, JsonTypeInfo> _chosen = [];
 
     /// <summary>Returns the same metadata unless a value could lose properties, or if the application built it by hand.</summary>
-    public static JsonTypeInfo<T> Of<T>(JsonTypeInfo<T> type) =>
-        (JsonTypeInfo<T>)Replacements.GetValue(type, static type => NeedsReplacement(type) ? Replace(type) : type);
+    public static JsonTypeInfo<T> Of<T>(JsonTypeInfo<T> type) => (JsonTypeInfo<T>)Replacements.GetValue(
+        type, static type => NeedsReplacement(type) ? Replace(type, mayAddProperties: true) : type);
+
+    /// <summary>Refuses such a value instead, for a schema that allows only the declared properties.</summary>
+    public static JsonTypeInfo<T> Refusing<T>(JsonTypeInfo<T> type) =>
+        NeedsReplacement(type) ? (JsonTypeInfo<T>)Replace(type, mayAddProperties: false) : type;
 
     public override bool CanConvert(Type typeToConvert) => typeToConvert == declared;
 
@@ -33,9 +37,9 @@ internal sealed class OwnTypeJson(JsonSerializerOptions given, Type declared) : 
     private static bool NeedsReplacement(JsonTypeInfo type) =>
         type.Options.IsReadOnly && Find(type.Options, type.Type) == type && MayLoseProperties(type, seen: []);
 
-    private static JsonTypeInfo Replace(JsonTypeInfo type)
+    private static JsonTypeInfo Replace(JsonTypeInfo type, bool mayAddProperties)
     {
-        var copy = new JsonSerializerOptions(type.Options) { Converters = { new Factory(type) } };
+        var copy = new JsonSerializerOptions(type.Options) { Converters = { new Factory(type, mayAddProperties) } };
         copy.MakeReadOnly();
         return copy.GetTypeInfo(type.Type);
     }
@@ -79,14 +83,14 @@ internal sealed class OwnTypeJson(JsonSerializerOptions given, Type declared) : 
             return asDeclared;
         }
 
-        return own is not null && NamesOf(own).IsSupersetOf(NamesOf(asDeclared)) && !NamesOf(own).Overlaps(hidden)
+        return mayAddProperties && own is not null && NamesOf(own).IsSupersetOf(NamesOf(asDeclared)) && !NamesOf(own).Overlaps(hidden)
             ? own
             : throw new NotSupportedException(
                 $"A {actual.Name} would lose properties if it were written as {declared.Name}. Add [JsonDerivedType(typeof({actual.Name}))] "
                 + $"to {declared.Name}, and check that {actual.Name} has the same JSON attributes.");
     }
 
-    private sealed class Factory(JsonTypeInfo root) : JsonConverterFactory
+    private sealed class Factory(JsonTypeInfo root, bool mayAddProperties) : JsonConverterFactory
     {
         /// <summary>A converter starts a new scope of references, so with a reference handler it may take only the root.</summary>
         public override bool CanConvert(Type typeToConvert) => typeToConvert.IsAbstract
@@ -94,6 +98,6 @@ internal sealed class OwnTypeJson(JsonSerializerOptions given, Type declared) : 
             && IsBareBase(Find(root.Options, typeToConvert));
 
         public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
-            new OwnTypeJson(root.Options, typeToConvert);
+            new OwnTypeJson(root.Options, typeToConvert, mayAddProperties);
     }
 }
