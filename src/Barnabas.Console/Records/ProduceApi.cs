@@ -21,14 +21,14 @@ internal static class ProduceApi
     {
         var record = await call.ReadAsync<NewRecord>();
         var all = await call.Session.Brokers.PartitionsAsync(call["topic"]);
-        var headers = new Headers((record.Headers ?? []).Select(static header =>
-            header is null ? throw new Refusal("A header must not be null.") : new Header(header.Key, header.Value)));
-        byte[]? key = await EncodeAsync(call, record.Key, record.KeySchema, headers, isKey: true);
-        byte[]? value = await EncodeAsync(call, record.Value, record.ValueSchema, headers, isKey: false);
-        int index = record.Partition ?? (key is null ? RandomNumberGenerator.GetInt32(all.Length) : Murmur2.Partition(key, all.Length));
+        List<string> warnings = [];
+        var prepared = await PrepareAsync(call, record, all.Length, time, warnings.Add);
+        int index = prepared.Partition
+            ?? (prepared.Key is { } key ? Murmur2.Partition(key, all.Length) : RandomNumberGenerator.GetInt32(all.Length));
         var partition = RecordApi.Pick(all, index);
+        RecordHeader[] headers = [.. prepared.Headers!.Select(static header => new RecordHeader(header.Key, header.Value))];
         using var batch = new RecordBatchBuilder();
-        batch.Append(time.GetUtcNow().ToUnixTimeMilliseconds(), key, value, [.. headers.Select(static header => new RecordHeader(header.Key, header.Value))]);
+        batch.Append(time.GetUtcNow().ToUnixTimeMilliseconds(), prepared.Key, prepared.Value, headers);
         var request = new ProduceRequest
         {
             Acks = -1,
@@ -38,7 +38,7 @@ internal static class ProduceApi
         var result = (await call.Session.Brokers.SendAsync(partition.Leader, request, PartitionReader.VersionWithNames)).Responses[0].PartitionResponses[0];
         Failure.ThrowIf(result.ErrorCode, result.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage ?? result.ErrorMessage);
         call.Session.Surveys.Outdate();
-        return new Fields { ["partition"] = partition.Index, ["offset"] = result.BaseOffset };
+        return new Fields { ["partition"] = partition.Index, ["offset"] = result.BaseOffset, ["warnings"] = warnings };
     }
 
     /// <summary>The version of a subject that a record would be encoded with, by default the latest.</summary>
@@ -56,6 +56,43 @@ internal static class ProduceApi
             ["example"] = ExampleOf(schema, call.Text("message")),
         };
     });
+
+    /// <summary>Applies the checks of <c>barnabas produce</c>. The user has chosen the format, so the bytes are exact.</summary>
+    private static async Task<ProducerRecord<byte[]?, byte[]?>> PrepareAsync(
+        ApiCall call, NewRecord record, int partitionCount, TimeProvider time, Action<string> warn)
+    {
+        var headers = new Headers((record.Headers ?? []).Select(static header =>
+            header is null ? throw new Refusal("A header must not be null.") : new Header(header.Key, header.Value)));
+        var key = new ExportPart(null, await EncodeAsync(call, record.Key, record.KeySchema, headers, isKey: true));
+        var value = new ExportPart(null, await EncodeAsync(call, record.Value, record.ValueSchema, headers, isKey: false));
+        var exact = new ExportRecord(key, value, [.. headers.Select(static header => (header.Key, new ExportPart(header.Value)))]);
+        var options = new ImportOptions(call["topic"])
+        {
+            Partition = record.Partition,
+            IsRaw = !record.CheckSchemas,
+            ConversionAdvice = "To encode a record, choose the format \"By schema\" with that subject.",
+        };
+        var import = new RecordImport(options, call.Registry is { } registry ? new RegistryClient(registry) : null, call.Aborted)
+        {
+            PartitionCount = partitionCount,
+
+            // A record with the current time is within any retention.
+            Settings = null,
+            Time = time,
+            OnWarning = warn,
+        };
+        try
+        {
+            // A check blocks while it asks the registry, so it gets its own thread.
+            return options.IsRaw
+                ? import.Prepare(exact)
+                : await Task.Factory.StartNew(() => import.Prepare(exact), call.Aborted, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+        catch (FormatException e)
+        {
+            throw new Refusal($"The record was not sent. {(e.InnerException ?? e).Message}", HttpStatusCode.ServiceUnavailable);
+        }
+    }
 
     private static string? ExampleOf(ParsedSchema schema, string? message)
     {
@@ -131,7 +168,8 @@ internal static class ProduceApi
         int? Partition = null,
         FoundRecord.Header[]? Headers = null,
         SchemaChoice? KeySchema = null,
-        SchemaChoice? ValueSchema = null);
+        SchemaChoice? ValueSchema = null,
+        bool CheckSchemas = false);
 
     internal sealed record SchemaChoice(string Subject, int? Version = null, string? Message = null);
 }

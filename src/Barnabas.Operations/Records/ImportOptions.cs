@@ -16,6 +16,15 @@ internal sealed record ImportOptions(string Topic)
     /// <summary>Whether exact bytes are sent without comparing them with the text beside them.</summary>
     public bool PrefersBytes { get; init; }
 
+    /// <summary>Whether a record is refused if the registry cannot check it. Scripts for 0.5.0 needed no registry.</summary>
+    public bool RequiresRegistry { get; init; }
+
+    /// <summary>Which parts of the topic's records name schemas. Evaluated only if the registry fails.</summary>
+    public Lazy<(bool Keys, bool Values)>? EncodedParts { get; init; }
+
+    /// <summary>How the front end's user converts bytes to the topic's schema.</summary>
+    public string ConversionAdvice { get; init; } = "To convert such records, export them with 'consume --decode'.";
+
     /// <summary>Whether newly encoded records name their schema in a header instead of a prefix.</summary>
     public bool SchemaIdInHeader { get; init; }
 }

@@ -28,6 +28,7 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
             return part switch
             {
                 { Bytes: { } bytes } => Exact(part, bytes, headers),
+                { Text: { } text } when !options.IsRaw && schemas?.Outage is not null => Unchecked(part, text, headers),
                 { Text: { } text } when !options.IsRaw && (part.Schema is not null || schemas?.Latest is not null) =>
                     BySchema(part, text, headers),
                 _ => part.Text,
@@ -37,6 +38,16 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
         {
             throw new FormatException($"the schema of its {_name} is unknown. {e.Message.TrimEnd('.')}. {RawAdvice}", e);
         }
+    }
+
+    /// <summary>A topic without schemas does not depend on the registry.</summary>
+    private byte[] Unchecked(in ExportPart part, byte[] text, Headers headers)
+    {
+        bool mayNeedSchema = part.Schema is not null || options.RequiresRegistry
+            || (!TryFrame(text, headers, out _) && options.EncodedParts?.Value is var (keys, values) && (isKey ? keys : values));
+        return mayNeedSchema
+            ? throw new FormatException($"its {_name} may need a schema, and the registry is not available. {RawAdvice}")
+            : text;
     }
 
     private byte[] Exact(in ExportPart part, byte[] bytes, Headers headers)
@@ -73,8 +84,14 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
             return TextForms.AreSameJson(text, _decoded.WrittenSpan);
         }
 
-        warn($"Without its schema, {_name} cannot be compared with {_name}Base64. "
-            + $"{_name}Base64 is sent, and any edits of {_name} are ignored.");
+        string problem = $"{_name} cannot be compared with {_name}Base64, because its schema is not available.";
+        if (options.RequiresRegistry)
+        {
+            throw new FormatException($"its {problem} If you have not edited the file, add --prefer-base64.");
+        }
+
+        warn($"A {problem} {_name}Base64 is sent, and any edits of {_name} are ignored. "
+            + "Add --schema-registry to check such records, or else refuse them.");
         return true;
     }
 
@@ -114,9 +131,29 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     /// <summary>A schema for strings takes text without quotes, as in <c>-k alice</c>.</summary>
     private static byte[] Quoted(byte[] text, SchemaCodec codec) =>
         text is not [(byte)'"' or (byte)'{', ..] && Utf8.IsValid(text)
-        && codec.Schema.Example(null)?.GetValueKind() == JsonValueKind.String
+        && codec.Schema.Example(null)?.GetValueKind() == JsonValueKind.String && !FitsAnotherBranch(text, codec)
             ? [(byte)'"', .. JsonEncodedText.Encode(text).EncodedUtf8Bytes, (byte)'"']
             : text;
+
+    /// <summary>A union may also take text such as <c>7</c> or <c>null</c> as JSON, which is how <c>consume</c> prints it.</summary>
+    private static bool FitsAnotherBranch(byte[] text, SchemaCodec codec)
+    {
+        // Spares a schema without alternatives an exception for each record.
+        if (!codec.Schema.Text.Contains('[', StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        try
+        {
+            codec.Schema.Encode(JsonElement.Parse(text, SchemaCodec.Parsing), codec.Message, new ArrayBufferWriter<byte>());
+            return true;
+        }
+        catch (Exception e) when (e is JsonException or InvalidPayloadException or InvalidOperationException)
+        {
+            return false;
+        }
+    }
 
     private void WarnIfForeign(byte[] bytes, Headers headers)
     {
@@ -124,8 +161,8 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
             || schemas!.Find(framed.Id) is not { } schema
             || !schemas.IsInSubject(framed.Id, schema))
         {
-            warn($"Some {_name}s name no schema of {schemas!.Subject}, so consumers may fail to decode them. "
-                + "Their bytes are sent unchanged. To convert them, export with 'consume --decode'.");
+            warn($"A {_name} names no schema of {schemas!.Subject}, so consumers may fail to decode it. "
+                + $"Its bytes are sent unchanged. {options.ConversionAdvice}");
         }
     }
 

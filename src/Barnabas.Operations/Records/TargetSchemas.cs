@@ -13,18 +13,22 @@ internal sealed class TargetSchemas(RegistryClient registry, string subject, Act
     private readonly Dictionary<SchemaId, RemoteSchema?> _byId = [];
     private readonly Dictionary<SchemaId, RemoteVersion?> _versions = [];
     private Lazy<RemoteVersion?>? _latest;
+    private RegistryException? _outage;
 
     public string Subject => subject;
 
-    /// <summary>Null if the topic has no subject.</summary>
+    /// <summary>Null if the topic has no subject, or after an <see cref="Outage"/>.</summary>
     public RemoteVersion? Latest => (_latest ??= new Lazy<RemoteVersion?>(FindLatest)).Value;
 
     /// <summary>False until <see cref="Latest"/> has been looked up.</summary>
-    public bool LacksSubject => _latest is { IsValueCreated: true, Value: null };
+    public bool LacksSubject => _latest is { IsValueCreated: true, Value: null } && _outage is null;
+
+    /// <summary>Why the registry could not say whether the subject exists. It is then not asked again.</summary>
+    public RegistryException? Outage => Latest is null ? _outage : null;
 
     public RemoteSchema? Find(SchemaId id)
     {
-        if (!_byId.TryGetValue(id, out RemoteSchema? schema) && _byId.Count < MaxIds)
+        if (!_byId.TryGetValue(id, out RemoteSchema? schema) && _byId.Count < MaxIds && Outage is null)
         {
             schema = Ask(() => registry.GetAsync(id, subject, cancellation).AsTask());
             _byId[id] = schema;
@@ -64,7 +68,19 @@ internal sealed class TargetSchemas(RegistryClient registry, string subject, Act
         return version is not null;
     }
 
-    private RemoteVersion? FindLatest() => Ask(() => registry.GetVersionAsync(subject, RegistryClient.Latest, cancellation));
+    private RemoteVersion? FindLatest()
+    {
+        try
+        {
+            return Ask(() => registry.GetVersionAsync(subject, RegistryClient.Latest, cancellation));
+        }
+        catch (RegistryException e)
+        {
+            _outage = e;
+            warn($"The records cannot be checked against {subject}. {e.Message}");
+            return null;
+        }
+    }
 
     private T? Ask<T>(Func<Task<T>> call)
         where T : class

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using Barnabas.Client;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
@@ -83,17 +84,22 @@ internal sealed class ProduceTool : Tool
             KeepsTimestamps = Choice(run, KeepTimestamps, NewTimestamps),
             IsRaw = run.Has(Raw),
             PrefersBytes = run.Has(PreferBase64),
+            RequiresRegistry = run.Has(Registry),
         };
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         var topic = await KnownTopic.DescribeAsync(run, admin, choices.Topic).ConfigureAwait(false);
-        _ = KnownTopic.PartitionsOf(topic, choices.Partition);
+        TopicPartition[] partitions = KnownTopic.PartitionsOf(topic, choices.Partition);
         var settings = format.IsJson ? await KnownTopic.SettingsAsync(run, admin, topic.Name).ConfigureAwait(false) : null;
         ProducerOptions options = await OptionsAsync(run).ConfigureAwait(false);
         using ToolRegistry? registry = choices.IsRaw
             ? null
             : ToolRegistry.Named(run, Connection, options.SchemaRegistry)
                 ?? await LocalRegistry.FindUsedAsync(run, admin).ConfigureAwait(false);
-        choices = choices with { SchemaIdInHeader = options.SchemaRegistry.SchemaIdInHeader };
+        choices = choices with
+        {
+            SchemaIdInHeader = options.SchemaRegistry.SchemaIdInHeader,
+            EncodedParts = new(() => Blocking.Wait(() => EncodedParts.FindAsync(run, Connection, admin, partitions))),
+        };
         var import = new RecordImport(choices, registry?.Client, run.Cancellation)
         {
             PartitionCount = topic.Partitions.Length,

@@ -75,6 +75,19 @@ public sealed class EarlierFilesTests : Workstation
             $$"""[{"value":"{{value}}","valueSchema":{"id":1},"valueFormat":"{{format}}","valueBase64":"{{base64}}"}]""";
     }
 
+    [Fact]
+    public async Task A_download_without_its_schema_imports_with_a_warning_unless_a_registry_is_to_check_it()
+    {
+        const string Download = """[{"value":"{}","valueSchema":{"id":9},"valueFormat":"Avro","valueBase64":"AAAAAAkC"}]""";
+        string checking = $"produce orders --input json --schema-registry {Kafka.SchemaRegistryUrl}";
+
+        Assert.Contains("edits of value are ignored", await NotesAsync("produce orders --input json", Download));
+        Assert.Contains("--prefer-base64", await ErrorAsync(checking, Download));
+        await LinesAsync($"{checking} --prefer-base64", Download);
+
+        Assert.Equal([[0, 0, 0, 0, 9, 2], [0, 0, 0, 0, 9, 2]], (await ReadAsync("orders")).Select(static one => one.Value));
+    }
+
     [Theory]
     [MemberData(nameof(Releases))]
     public async Task Profiles_keep_their_login_and_their_marks(string release)

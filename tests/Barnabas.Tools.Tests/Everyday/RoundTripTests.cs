@@ -87,6 +87,56 @@ public sealed class RoundTripTests : Workstation
         Assert.Contains("holds the schema registry", await ErrorAsync("topics set _schemas cleanup.policy=delete"));
     }
 
+    [Fact]
+    public async Task A_union_takes_text_as_a_string_only_if_no_other_branch_fits()
+    {
+        await using var http = await ServeAsync();
+        byte[] id = await RegisterAsync("orders-value", """["null","string","long"]""");
+
+        await LinesAsync("produce orders -p 0", "null\n7\n\"7\"\nann");
+
+        Assert.Equal(
+            [[.. id, 0], [.. id, 4, 14], [.. id, 2, 2, .. "7"u8], [.. id, 2, 6, .. "ann"u8]],
+            (await ReadAsync("orders")).Select(static one => one.Value));
+    }
+
+    [Fact]
+    [Slow]
+    public async Task A_registry_that_is_down_stops_only_text_that_may_need_a_schema()
+    {
+        const string Produce = "produce orders -p 0 -k ann --command-config ~/client", Encoded = "\0\0\0\0\u0001\u0006pen";
+        await File.WriteAllTextAsync(Path.Combine(Home, "client"), $"schema.registry.url=http://{_address}\nschema.registry.max.retries=0");
+
+        Assert.Contains("cannot be checked against orders-value", await NotesAsync(Produce, "plain"));
+        Assert.Contains("may need a schema", await ErrorAsync($"{Produce} --schema-registry http://{_address}", "{}"));
+        await LinesAsync(Produce, Encoded);
+        Assert.Contains("its value may need a schema", await ErrorAsync(Produce, "{}"));
+        await LinesAsync(Produce, Encoded);
+
+        Assert.Equal([Utf8("plain"), Utf8(Encoded), Utf8(Encoded)], (await ReadAsync("orders")).Select(static one => one.Value));
+    }
+
+    [Fact]
+    public async Task The_consoles_form_warns_of_bytes_without_the_topics_schema()
+    {
+        await using var service = await ServeAsync();
+        byte[] own = [.. await RegisterAsync("orders-value", Avro), 0], foreign = [.. await RegisterAsync("other", Proto), 0];
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+
+        Assert.Empty(await WarningsAsync(own));
+        Assert.Empty(await WarningsAsync(null));
+        Assert.Contains("names no schema of orders-value", (string?)Assert.Single(await WarningsAsync(foreign)));
+        Assert.Single(await WarningsAsync(Utf8("{}")));
+        Assert.Equal([own, null, foreign, Utf8("{}")], (await ReadAsync("orders")).Select(static one => one.Value));
+
+        async Task<JsonArray> WarningsAsync(byte[]? value)
+        {
+            var record = new { value, partition = 0, checkSchemas = true };
+            using var response = await http.PostAsJsonAsync($"http://{_address}/api/records?topic=orders", record);
+            return (await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>())!["warnings"]!.AsArray();
+        }
+    }
+
     private static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);
 
     private static string Show(ProducerRecord<byte[]?, byte[]?> record)

@@ -16,6 +16,7 @@ export interface Produced {
     topic: string;
     partition: number;
     offset: number;
+    warnings: string[];
 }
 
 interface Version {
@@ -61,7 +62,7 @@ export function Produce({ topic, original }: { topic: string; original?: KafkaRe
 
     async function send(values: Values) {
         const target = values.topic?.trim() ?? topic;
-        const place = await change<Produced>("POST", url("records", { topic: target }), recordOf(values, original));
+        const place = await change<Produced>("POST", url("records", { topic: target }), { ...recordOf(values, original), checkSchemas: true });
         dispatchEvent(new CustomEvent("produced", { detail: { ...place, topic: target } }));
     }
 

@@ -131,6 +131,7 @@ export function Records({ topic }: { topic: string }) {
                     </>
                 )}
             </Notice>
+            <Notice tone="warn">{produced?.warnings.join(" ")}</Notice>
             <Notice tone="warn">
                 {search.unreadable &&
                     `The filter has left out ${count(search.unreadable.records, "record")} whose fields it cannot read. ${visible(search.unreadable.example)}` +
