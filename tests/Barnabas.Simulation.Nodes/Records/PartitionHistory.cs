@@ -8,6 +8,9 @@ internal sealed class PartitionHistory(TopicPlan topic)
     /// <summary>The size of the largest batch that any replica has had at each offset, committed or not.</summary>
     private readonly Dictionary<long, int> _sizes = [];
 
+    /// <summary>The batches that compaction has removed or changed, whose timestamps no longer keep a segment.</summary>
+    private readonly HashSet<long> _compacted = [];
+
     private (long Offset, int LeaderEpoch) _highWatermark;
 
     /// <summary>The highest local start of any replica while it was tiered.</summary>
@@ -26,6 +29,15 @@ internal sealed class PartitionHistory(TopicPlan topic)
     {
         _localStart = isTiered ? Math.Max(_localStart, localStart) : _localStart;
         MayStartAt = isTiered || !topic.IsSwitched ? MayStartAt : Math.Max(MayStartAt, Math.Min(start, _localStart));
+    }
+
+    public void OnCompacted(long start, long end, IEnumerable<Batch> left)
+    {
+        var intact = left.Select(static batch => (batch.BaseOffset, batch.Crc)).ToHashSet();
+        _compacted.UnionWith(
+            from batch in Committed
+            where batch.BaseOffset >= start && batch.LastOffset < end && !intact.Contains((batch.BaseOffset, batch.Crc))
+            select batch.BaseOffset);
     }
 
     public void OnAppended(Batch batch) => _sizes[batch.BaseOffset] = Math.Max(batch.Size, _sizes.GetValueOrDefault(batch.BaseOffset));
@@ -64,7 +76,7 @@ internal sealed class PartitionHistory(TopicPlan topic)
             return $"starts at {start}, but only the records below {MayStartAt} were deleted";
         }
 
-        foreach (Batch batch in _committed.Values.Where(batch => batch.LastOffset >= MayStartAt && batch.BaseOffset < start))
+        foreach (Batch batch in _committed.Values.Where(batch => batch.LastOffset >= MayStartAt && batch.BaseOffset < start && !_compacted.Contains(batch.BaseOffset)))
         {
             bool isOld = topic.RetentionMs >= 0 && nowMs - batch.MaxTimestamp > topic.RetentionMs;
             if (!isOld && (topic.RetentionBytes < 0 || _sizes.Where(size => size.Key > batch.BaseOffset).Sum(static size => size.Value) < topic.RetentionBytes))

@@ -16,6 +16,7 @@ internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, Partiti
     private IReadOnlyList<EpochEntry>? _epochs;
     private long _checkedEnd;
     private long _comparedEnd;
+    private long _cleanedUpTo;
     private long _lastStable;
     private bool _hadRecords;
 
@@ -90,6 +91,12 @@ internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, Partiti
 
                 _comparedEnd = batch.LastOffset + 1;
             }
+        }
+
+        if (log.CleanedUpTo != _cleanedUpTo)
+        {
+            _cleanedUpTo = log.CleanedUpTo;
+            history.OnCompacted(log.LocalLogStartOffset, _cleanedUpTo, Batch.From(log, log.LocalLogStartOffset, topic));
         }
 
         return history.OnStart(log.LogStartOffset, clock.LatestMs)
