@@ -10,6 +10,7 @@ using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Mirroring;
 
+[Slow]
 public sealed class MirrorRefusalTests(TwoClusters clusters) : MirrorTestBase(clusters)
 {
     [Theory]

@@ -33,6 +33,9 @@ public sealed class MirrorSimulationTests(ITestOutputHelper output)
         Assert.Equal(Run(1, Mistake.None), Run(1, Mistake.None));
     }
 
+    [Fact]
+    public void A_failback_notices_a_tombstone_that_expires_by_the_other_clusters_delete_horizon() => Assert.Null(Run(513, Mistake.None).Failure);
+
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void A_deliberate_mistake_is_found(string name)

@@ -84,8 +84,30 @@ public sealed class MirrorVerdictTests(TwoClusters clusters) : MirrorTestBase(cl
         // Clients have moved, so a repeated command must not rewind them.
         (await RunAsync($"finish {Both} --use-source-offsets --execute")).Succeeded();
         Assert.Equal(3, (await CommittedAsync(New, "moved"))!.Offset);
+    }
+
+    [Fact]
+    public async Task Topics_move_one_by_one_and_a_group_that_only_the_destination_has_keeps_its_offsets()
+    {
+        await using KafkaCluster fresh = New = await KafkaCluster.StartAsync();
+        string later = $"{Topic}.later";
+        await Old.CreateTopicAsync(later);
+        await CreateAndCopyAsync("a", "b");
+        await CommitAsync(New, "new", 2);
+        (await RunAsync($"verify {Both}")).Succeeded();
+        Assert.Contains("but no offset in the source", (await RunAsync($"finish {Both} --exclude {later} --execute")).Succeeded().Error);
+        Assert.Equal(2, (await CommittedAsync(New, "new"))!.Offset);
+
+        string status = $"status {To} --max-age-seconds 3600";
+        Assert.Contains($"{Topic} is no longer mirrored", (await RunAsync(status)).Succeeded().Error);
         using var scraper = new Scraper(New.Broker);
-        Assert.DoesNotContain((await scraper.ScrapeAsync()).Keys, static series => series.Contains("_lag") && series.Contains("barnabas-mirror"));
+        await Until.ReachedAsync("only the mirror topic has a lag series", async () => (await scraper.ScrapeAsync()).Keys
+            .Where(static series => series.Contains("lag_sum{consumergroup=\"barnabas-mirror\"")).ToList() is [var only] && only.Contains(later));
+
+        await WriteAsync(Old, "forgotten");
+        await using RunningMirror run = Start($"run {Both}");
+        await run.UntilAsync("were left behind");
+        Assert.Contains("were left behind", (await RunAsync(status)).Failed().Error);
     }
 
     [Fact]

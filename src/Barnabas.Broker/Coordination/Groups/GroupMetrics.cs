@@ -4,12 +4,13 @@ using Barnabas.Broker.Background;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Peers;
 using Barnabas.Memory;
+using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Copying;
 
 namespace Barnabas.Broker.Groups;
 
 /// <summary>The groups that this broker coordinates. Coordinators that are still loading are left out. Thread-safe.</summary>
-internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, MemoryBudget memory, NodeTasks tasks)
+internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, MemoryBudget memory, Func<MetadataImage> image, NodeTasks tasks)
 {
     public void Declare(Instruments instruments, bool isLagByTopic)
     {
@@ -76,14 +77,11 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, Memory
                 }
 
                 GroupSample[] taken = [.. shard.Groups.All.Where(group => room.TryTake(shard, group)).Select(GroupSample.Of)];
-
-                // The mirror's group consumes nothing, and its lag would grow for a week after a migration.
-                var consumers = taken.Select(static group => group.Id).Where(static id => id != MirrorProgress.Group);
-                shards.Enqueue((taken, [.. GroupLag.PositionsOf(shard, decision.Topics, [.. consumers])]));
+                shards.Enqueue((taken, [.. GroupLag.PositionsOf(shard, decision.Topics, [.. taken.Select(static group => group.Id)])]));
             },
             PeerQuestions.RequestTimeout,
             tasks.Time).ConfigureAwait(false);
-        GroupLag.Position[] positions = [.. shards.SelectMany(static shard => shard.Positions)];
+        GroupLag.Position[] positions = [.. shards.SelectMany(static shard => shard.Positions).Where(position => !IsEndedMirror(position))];
         var (lags, totals) = await lag.MeasureAsync(positions).ConfigureAwait(false);
         var topics = lags.ToLookup(static one => (one.Group, one.Partition.Topic), static one => one.Offsets);
 
@@ -96,6 +94,10 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, Memory
         ];
         return new(counts.ToArray(), [.. shards.SelectMany(static shard => shard.Groups)], lags, sums, topics.Count - sums.Length + room.LeftOut, totals);
     }
+
+    /// <summary>Such offsets only record where mirroring ended, so their lag would raise alerts until they expire.</summary>
+    private bool IsEndedMirror(GroupLag.Position position) => position.Group == MirrorProgress.Group
+        && image().Configurations.OfTopic(position.Topic).GetValueOrDefault(MirrorSetting.Key) == MirrorSetting.Ended;
 
     private sealed record Figures(
         KeyValuePair<(string Protocol, string State), int>[] Counts,

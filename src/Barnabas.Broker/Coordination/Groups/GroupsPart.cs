@@ -64,7 +64,8 @@ internal sealed class GroupsPart : BackgroundPart
     {
         if (_node.Configuration.IsBroker)
         {
-            new GroupMetrics(Coordinator, _lag, _node.Memory, Tasks).Declare(instruments, _node.Configuration.Monitoring.IsLagByTopic);
+            new GroupMetrics(Coordinator, _lag, _node.Memory, _metadata.Image, Tasks)
+                .Declare(instruments, _node.Configuration.Monitoring.IsLagByTopic);
             new ShareGroupMetrics(Coordinator, ShareLag, _metadata.Image, Tasks).Declare(instruments);
             new MirrorMetrics(Coordinator, _metadata.Image, Tasks).Declare(instruments);
         }

@@ -80,6 +80,12 @@ internal sealed class GroupComparison
         }
 
         Resets.Add((here, pair.Partition, original));
+        if (there.Offsets.Count == 0)
+        {
+            // A new application, or any console consumer, leaves such a group.
+            return difference with { IsAccepted = true, Message = $"{fact} With --use-source-offsets, finish deletes its offsets; otherwise they stay." };
+        }
+
         return difference with { Message = $"{fact} It would skip records: rewind it here, or run finish with --use-source-offsets. {keep}" };
 
         static string At(long offset) => offset < 0 ? "no offset" : $"offset {offset}";

@@ -97,7 +97,7 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
             }
             else
             {
-                HoldFor($"it was behind for longer than delete.retention.ms, and has missed a tombstone: {difference}");
+                HoldFor($"it has missed a tombstone that the source removed after delete.retention.ms: {difference}");
             }
         }
     }
@@ -348,7 +348,13 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
         return null;
     }
 
-    private bool MayLackTombstones(Moment now) => now.WallMs - Math.Max(_progress!.SinceMs, _emptyAtMs) > Plan.TombstoneMs;
+    private bool MayLackTombstones(Moment now)
+    {
+        // A former mirror topic has tombstones with another cluster's delete horizon, so they may vanish at its first compaction.
+        bool mayHaveInherited = Plan is { TombstoneMs: not null, Source: { HasEnded: true } or { Settings.Count: 0 } };
+        bool isFirstCopy = _progress is not { WasComplete: true, SinceMs: > 0 };
+        return (mayHaveInherited && isFirstCopy) || now.WallMs - Math.Max(_progress!.SinceMs, _emptyAtMs) > Plan.TombstoneMs;
+    }
 
     private void Advance(CopyStep step)
     {

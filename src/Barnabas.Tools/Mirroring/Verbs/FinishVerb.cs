@@ -190,9 +190,11 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
         {
             var result = await comparison.CompareAsync(mirror.Topics.Plans, ComparedRecords.None).ConfigureAwait(false);
             RequireNone(run, Lasting(run, result, mirror.Topics.Plans).Where(static difference => !difference.IsAccepted), Unchanged);
+            if (run.Has(UseSourceOffsets))
+            {
+                await ResetOffsetsAsync(session, result.Groups).ConfigureAwait(false);
+            }
 
-            // Without --use-source-offsets, a group that needs a reset has just been refused.
-            await ResetOffsetsAsync(session, result.Groups).ConfigureAwait(false);
             return obstacles;
         }
         catch (KafkaException e) when (e.IsRetriable)

@@ -36,11 +36,16 @@ internal sealed record RecordedState(List<(TopicFacts Topic, MirrorProgress?[] P
             {
                 state.Differences.AddRange(MirrorVerdict.Of(topic.Name, partitions, session.Clock.Now.WallMs, maxAgeSeconds));
             }
-            else if (maxAgeSeconds is not null)
-            {
-                string message = $"{topic.Name} is no longer mirrored: resume with 'barnabas mirror rejoin --as-standby', or leave it out with --exclude.";
-                state.Differences.Add(new MirrorDifference(DifferenceKind.Stale, topic.Name, message));
-            }
+        }
+
+        if (maxAgeSeconds is not null)
+        {
+            // Topics may move one by one. If the source of an ended topic gets records, the run for the others records that.
+            bool isMirroring = state.Topics.Exists(static one => !one.Topic.HasEnded);
+            state.Differences.AddRange(
+                from one in state.Topics
+                where one.Topic.HasEnded
+                select Ended(one.Topic.Name) with { IsAccepted = isMirroring });
         }
 
         state = state with { Differences = [.. state.Differences.Where(IsSelected).Distinct().Select(session.Judge)] };
@@ -49,6 +54,9 @@ internal sealed record RecordedState(List<(TopicFacts Topic, MirrorProgress?[] P
 
         bool IsSelected(MirrorDifference difference) => difference.Topic is "" || session.IsSelected(difference.Topic);
     }
+
+    private static MirrorDifference Ended(string topic) => new(
+        DifferenceKind.Stale, topic, $"{topic} is no longer mirrored: resume with 'barnabas mirror rejoin --as-standby', or leave it out with --exclude.");
 
     private static MirrorProgress? Current(TopicFacts topic, MirrorProgress? stored)
     {

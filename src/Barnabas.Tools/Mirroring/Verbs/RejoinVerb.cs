@@ -213,6 +213,11 @@ internal sealed class RejoinVerb : MirrorVerb
         }
 
         run.Results.Show(listing, isWide: true);
+        if (plans.Any(plan => StaysOriginal(plan.Copy!)))
+        {
+            run.Results.Tell("Topics that keep their settings follow neither the source's retention nor its deletions. For a standby, add --as-standby.");
+        }
+
         run.Results.Tell(verdicts.SelectMany(static topic => topic).Where(static verdict => verdict.File is not null)
             .Select(static verdict => $"Saved {Counted.Of(verdict.Lost, "record")} in {verdict.File}."));
         run.Results.Tell(Few(plans.Where(plan => plan.IsCompacted && verdicts[plan.Name].Any(static verdict => verdict.Lost > 0))

@@ -19,7 +19,7 @@ internal sealed class StatusVerb(MirrorEnvironment environment) : MirrorVerb(env
 
     protected override string DefaultTopics => ".*";
 
-    private Option<long?> MaxAge { get; } = Flags.LongNumber("--max-age-seconds", "seconds", "Also fails if records or group offsets are older, or a topic is no longer mirrored.");
+    private Option<long?> MaxAge { get; } = Flags.LongNumber("--max-age-seconds", "seconds", "Also fails if records or group offsets are older, or if mirroring has ended for all topics.");
 
     protected override bool OnlyReads(ParseResult parsed) => true;
 
