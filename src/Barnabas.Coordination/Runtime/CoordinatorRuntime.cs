@@ -28,6 +28,8 @@ public sealed class CoordinatorRuntime<TShard>(
     /// <summary>The partitions that have a coordinator here or are about to get one.</summary>
     public ICollection<int> Partitions => _loops.Keys;
 
+    internal int CountIn(ShardState state) => _loops.Count(loop => loop.Value.State == state);
+
     /// <summary>Returns the leader epoch of a shard, or null if it no longer coordinates its partition.</summary>
     internal int? EpochOf(int partition, TShard shard) =>
         _loops.TryGetValue(partition, out var loop) && loop.Shard == shard && loop.State == ShardState.Active ? loop.Epoch : null;

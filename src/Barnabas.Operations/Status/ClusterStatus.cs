@@ -47,7 +47,8 @@ internal sealed class ClusterStatus(ClusterFacts facts)
     public long? MirrorAgeMs => Reports.Max(static report => StatusField.TimeOf(report.MirrorAgeMs));
 
     /// <summary>Whether every broker that the metadata lists as running has sent its report.</summary>
-    public bool HasAllReports => facts.Brokers.All(broker => broker.Value == BrokerState.Down || ReportOf(broker.Key) is not null);
+    public bool HasAllReports => facts.Brokers.All(
+        broker => broker.Value == BrokerState.Down || (broker.Value == BrokerState.Up && ReportOf(broker.Key) is not null));
 
     public StatusReply.NodeReport? ReportOf(int node) => Reports.FirstOrDefault(report => report.NodeId == node);
 

@@ -32,13 +32,14 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         StatusReply whole = (await explaining.ConfigureAwait(false)).Value ?? new StatusReply();
         ControllerView controller = await asking.ConfigureAwait(false);
 
-        var brokers = StatesOf(metadata, fenced.Select(static broker => broker.BrokerId));
+        var brokers = StatesOf(metadata, fenced.Select(static broker => broker.BrokerId), whole);
         StatusReply.NodeReport[] reports = [.. Responding.Order().Select(ReportOf).OfType<StatusReply.NodeReport>(), .. whole.Nodes.Skip(1)];
         int[] voters = [.. controller.Quorum?.CurrentVoters.Select(static voter => voter.ReplicaId) ?? ReportOf(source)?.Voters ?? []];
         int[] unheard = [.. voters.Except(brokers.Keys).Except(reports.Select(static report => report.NodeId))];
-        _unchecked.AddRange(from broker in brokers
-                            where broker.Value == BrokerState.Unknown
-                            select $"Broker {broker.Key}: {_replies[broker.Key].Failure!.Message}");
+        _unchecked.AddRange(from reply in _replies
+                            where !reply.Value.HasResponded && brokers.GetValueOrDefault(reply.Key) == BrokerState.Unknown
+                            select $"Broker {reply.Key}: {reply.Value.Failure!.Message}");
+        _unchecked.AddRange(_replies[source].Value?.Nodes.SelectMany(static report => report.Unchecked) ?? []);
         NoteGaps(reports, controller, unasked: whole.Nodes.Count == 0 ? unheard : []);
 
         var plain = new KafkaChecks(calls, _unchecked);
@@ -141,10 +142,17 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
     }
 
     /// <summary>In ZooKeeper mode, a stopped broker shows up only in the lists of replicas.</summary>
-    private Dictionary<int, BrokerState> StatesOf(MetadataResponse metadata, IEnumerable<int> fenced)
+    private Dictionary<int, BrokerState> StatesOf(MetadataResponse metadata, IEnumerable<int> fenced, StatusReply whole)
     {
         var replicas = metadata.Topics.SelectMany(static topic => topic.Partitions).SelectMany(static partition => partition.ReplicaNodes);
         var states = replicas.Union(fenced).ToDictionary(static id => id, static _ => BrokerState.Down);
+
+        // The metadata also omits a running broker that lacks this client's listener.
+        foreach (int id in whole.Nodes.Skip(1).Select(static report => report.NodeId).Where(states.ContainsKey))
+        {
+            states[id] = BrokerState.Unknown;
+        }
+
         foreach (int id in metadata.Brokers.Select(static broker => broker.NodeId))
         {
             states[id] = _replies[id].HasResponded ? BrokerState.Up : BrokerState.Unknown;

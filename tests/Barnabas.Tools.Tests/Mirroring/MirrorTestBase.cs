@@ -160,8 +160,8 @@ public abstract class MirrorTestBase(TwoClusters clusters) : IClassFixture<TwoCl
     /// <summary>Makes the new cluster the source.</summary>
     protected void Reverse() => (Old, New) = (New, Old);
 
-    private protected RunningMirror Start(string arguments) => new(
+    private protected RunningMirror Start(string arguments, MirrorClock? clock = null) => new(
         arguments,
-        new MirrorEnvironment(Sync) { Timing = IsImpatient ? Quick with { MaxWaitMs = 2000 } : Quick },
+        new MirrorEnvironment(Sync) { Timing = IsImpatient ? Quick with { MaxWaitMs = 2000 } : Quick, Clock = clock },
         name => name is "HOME" or "APPDATA" ? Files.Path : null);
 }

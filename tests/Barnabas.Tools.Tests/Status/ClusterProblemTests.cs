@@ -19,18 +19,19 @@ public sealed class ClusterProblemTests
         await cluster.CreateTopicAsync("orders", 30);
         await cluster.Node(3).StopAsync();
 
-        var down = await person.SeesAsync("broker-down");
+        var status = await person.UntilAsync(1, static status => status["problems"]!.AsArray() is [{ } only] && only["since"] is not null
+            && $"{only["code"]}" == "broker-down");
+        var down = status["problems"]![0]!;
         Assert.Equal(30, (int)down["partitions"]!);
         Assert.InRange(DateTime.UtcNow - (DateTime)down["since"]!, TimeSpan.Zero, TimeSpan.FromMinutes(5));
-        Assert.Contains("WARNING broker-down: Broker 3 is down.\n  Affects  node 3; 30 partitions of orders", (await person.TryAsync("cluster status")).Out);
+        await person.ReadsAsync("cluster status", "WARNING broker-down: Broker 3 is down.\n  Affects  node 3; 30 partitions of orders");
         await Wait.UntilAsync(async () => (await scraper.ScrapeAsync()).ContainsKey("""barnabas_problems{code="broker-down",severity="warning"}"""));
 
         cluster.Node(2).CutOff();
         await cluster.Node(2).KillAsync();
         var lost = await person.SeesAsync("no-quorum", "partitions-offline", "broker-down", "node-unreachable");
         Assert.StartsWith("Start nodes 2 and 3.", $"{lost["fix"]}");
-        var why = await person.TryAsync("why topic orders");
-        Assert.Contains("problem no-quorum", why.Out);
+        var why = await person.ReadsAsync("why topic orders", "problem no-quorum");
         Assert.DoesNotContain("advertised", why.Error);
 
         cluster.Node(2).Heal();
@@ -48,7 +49,7 @@ public sealed class ClusterProblemTests
         await cluster.Node(2).StopAsync();
 
         var blocked = await person.SeesAsync("partitions-below-min-isr", "broker-down");
-        Assert.Contains("below min.insync.replicas", await person.RunAsync("why partition orders-0"));
+        await person.ReadsAsync("why partition orders-0", "below min.insync.replicas");
         await person.FixAsync(blocked);
         await person.SeesAsync("broker-down");
         await person.RunAsync("console-producer --topic orders", "lost\n");

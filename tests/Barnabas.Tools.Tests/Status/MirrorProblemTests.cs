@@ -1,3 +1,4 @@
+using Barnabas.Tools.Mirroring;
 using Barnabas.Tools.Tests.Mirroring;
 
 namespace Barnabas.Tools.Tests.Status;
@@ -12,10 +13,9 @@ public sealed class MirrorProblemTests(TwoClusters clusters) : MirrorTestBase(cl
         await CreateAndCopyAsync("a", "b");
         await person.UntilAsync(0, static status => status["mirrorAgeMs"] is not null);
 
-        // The command's clock stays, so a running mirror is just young enough, and a stopped one is soon too old.
-        New.Time.Advance(TimeSpan.FromSeconds(117));
+        New.Time.Advance(TimeSpan.FromSeconds(125));
         Assert.Equal(Topic, $"{(await person.SeesAsync("mirror-stale"))["topics"]![0]}");
-        await using (Start($"run {Both}"))
+        await using (Start($"run {Both}", new MirrorClock(New.Time)))
         {
             await person.SeesNoProblemAsync();
             (await Old.Admin.DeleteTopicsAsync([Topic])).EnsureSuccess();

@@ -2,6 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Client;
 using Barnabas.Client.Producing;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing;
@@ -29,7 +30,7 @@ public sealed class NodeProblemTests
         cluster.Disk.Fill();
         var refused = producer.SendAsync(new("orders", "key", "second"));
         await person.SeesAsync("disk-full");
-        Assert.Contains("is full", await person.RunAsync("why partition orders-0"));
+        await person.ReadsAsync("why partition orders-0", "is full");
         cluster.Disk.MakeRoom();
         await refused;
         await person.SeesNoProblemAsync();
@@ -104,6 +105,51 @@ public sealed class NodeProblemTests
             (await OurTool.RunAsync("storage", ["format", "-t", "4L6g3nShT-eMCtK--X86sw", "-c", file, flag])).Succeeded();
             return await StartNodeAsync(below, settings);
         }
+    }
+
+    [Fact]
+    public async Task A_broker_without_the_clients_listener_is_neither_healthy_nor_down()
+    {
+        using var files = new TemporaryDirectory();
+        int port = Ports.NextRow(4);
+        await using var first = await StartWithAsync(1, "broker,controller", $",OUTSIDE://127.0.0.1:{port},CONTROLLER://127.0.0.1:{port + 3}");
+        await using var second = await StartWithAsync(2, "broker", "");
+        var inside = new OnCall($"127.0.0.1:{port + 1}");
+        var outside = new OnCall($"127.0.0.1:{port}");
+        await outside.UntilAsync(2, static status => $"{status["unchecked"]}".Contains("has no listener OUTSIDE"));
+
+        await inside.RunAsync("topics --create --topic orders --replica-assignment 1:2");
+        await outside.SeesAsync("node-unreachable");
+        await inside.SeesNoProblemAsync();
+
+        async Task<KafkaBroker> StartWithAsync(int id, string roles, string listeners)
+        {
+            string[] settings =
+            [
+                $"node.id={id}", $"process.roles={roles}", $"listeners=PLAINTEXT://127.0.0.1:{port + id}{listeners}",
+                "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,OUTSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT",
+                "controller.listener.names=CONTROLLER", $"controller.quorum.voters=1@127.0.0.1:{port + 3}",
+                $"log.dirs={files.Combine($"{id}").Replace('\\', '/')}",
+            ];
+            string file = files.Combine($"{id}.properties");
+            await File.WriteAllLinesAsync(file, settings);
+            (await OurTool.RunAsync("storage", ["format", "-t", "4L6g3nShT-eMCtK--X86sw", "-c", file])).Succeeded();
+            return await StartNodeAsync(FileDisk.Instance, settings);
+        }
+    }
+
+    [Fact]
+    public async Task A_coordinator_that_cannot_load_is_not_healthy()
+    {
+        await using var cluster = await StartAsync(("offsets.topic.num.partitions", "1"));
+        await cluster.Admin.ListConsumerGroupOffsetsAsync("billing", [new TopicPartition("orders", 0)]);
+        await using (var producer = cluster.CreateProducer<string, string>(new ProducerOptions { ClientId = "__admin_client" }))
+        {
+            await producer.SendAsync(new("__consumer_offsets", "?", "not a record of a group"));
+        }
+
+        await cluster.Node(1).RestartAsync();
+        await new OnCall(cluster.BootstrapServers).UntilAsync(2, static status => $"{status["unchecked"]}".Contains("a coordinator has failed"));
     }
 
     [Fact]

@@ -14,6 +14,14 @@ internal sealed class OnCall(string servers, string flags = "")
 
     public async Task<string> RunAsync(string command, string input = "") => (await TryAsync(command, input)).Succeeded().Out;
 
+    /// <summary>Repeats a command until it prints a text, because its short timeouts expire on a busy machine.</summary>
+    public async Task<ToolResult> ReadsAsync(string command, string text)
+    {
+        ToolResult? last = null;
+        await Until.ReachedAsync($"{command} prints {text}", async () => (last = await TryAsync(command)).Out.Contains(text));
+        return last!;
+    }
+
     /// <summary>Waits until these are all the problems, in this order, and returns the first.</summary>
     public async Task<JsonNode> SeesAsync(params string[] codes) =>
         (await UntilAsync(1, status => ProblemsOf(status).Select(static one => $"{one["code"]}").SequenceEqual(codes)))["problems"]![0]!;

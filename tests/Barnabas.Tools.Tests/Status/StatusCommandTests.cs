@@ -1,10 +1,12 @@
 using System.Text.RegularExpressions;
+using Barnabas.Broker.History;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Status;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Testing;
 using Barnabas.Testing.Fakes;
@@ -46,6 +48,21 @@ public sealed class StatusCommandTests
     }
 
     [Fact]
+    public void Changes_of_groups_with_long_ids_neither_fill_the_memory_nor_evict_the_others()
+    {
+        var history = new ChangeHistory(1, TimeProvider.System);
+        history.Add("deleted orders", [new() { Name = "orders" }]);
+        for (int group = 0; group < 100; group++)
+        {
+            history.Add("reset", [new() { Name = $"{group}".PadRight(32_000) }]);
+        }
+
+        var kept = history.Find(new HistoryQuery(HistoryKind.Changes, ""));
+        Assert.Equal("deleted orders", kept[0].Text);
+        Assert.InRange(kept.Sum(static change => change.Rights[0].Name.Length), 0, 250_000);
+    }
+
+    [Fact]
     public async Task A_failure_to_ask_is_unknown_too()
     {
         var status = await new OnCall("127.0.0.1:1", "--command-config no-such-file").UntilAsync(2, static _ => true);
@@ -73,7 +90,7 @@ public sealed class StatusCommandTests
         await admin.RunAsync("topics empty orders --yes");
         await admin.SeesNoProblemAsync();
 
-        string[] changes = (await admin.RunAsync("why")).Split('\n');
+        string[] changes = (await admin.ReadsAsync("why", "7654321")).Out.Split('\n');
         Assert.Single(changes, static line => Regex.IsMatch(line, @"User:admin.*7654321.*\(was not set\)"));
         Assert.Single(changes, static line => line.Contains("salaries"));
         Assert.Matches("User:admin.*deleted records .* before 2", await As("reader").RunAsync("why topic orders"));

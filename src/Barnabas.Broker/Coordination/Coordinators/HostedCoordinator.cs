@@ -1,3 +1,4 @@
+using Barnabas.Broker.Checks;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.Groups;
@@ -85,6 +86,19 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
             decision.Reply(reply, this);
         });
         await replies.WaitAsync(timeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>The partition of a coordinator that serves nobody still looks healthy.</summary>
+    public void Check(Inspection inspection)
+    {
+        if (Runtime.CountIn(ShardState.Failed) > 0)
+        {
+            inspection.Skip($"the state in {topic}", "a coordinator has failed and serves no clients; see the node's log");
+        }
+        else if (Runtime.CountIn(ShardState.Loading) > 0)
+        {
+            inspection.Skip($"the state in {topic}", "a coordinator is still loading");
+        }
     }
 
     public void OnMetadataChange(MetadataChange change)

@@ -27,6 +27,7 @@ internal sealed class GroupsPart : BackgroundPart
         (_node, _metadata) = (node, metadata);
         BrokerShareGroupHost shareHost = new(node.Current, metadata.Image, shareState);
         Coordinator = new(node.Id, partitions, node.Current, shareHost, node.DiskThreads, node.Time, node.NewRandom(), node.Logging, node.History.Add);
+        node.Checks.AddInstant("the group coordinators", Coordinator.Check);
         Coordinator.Memory = new(
             Coordinator, GroupSizes.Of, node.Memory, MemoryUse.Groups, Tasks, node.Logging.CreateLogger<GroupCoordinator>());
         EndOffsets = new(partitions, peers, metadata.Image);

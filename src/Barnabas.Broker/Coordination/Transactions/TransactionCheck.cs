@@ -74,7 +74,8 @@ internal sealed class TransactionCheck(
         {
             Problem problem = ProblemKind.TransactionStuck.Of(
                 "A transaction that no coordinator knows is hanging, and blocks read_committed consumers.",
-                "Abort it with `barnabas transactions --bootstrap-server HOST:PORT abort --topic TOPIC --partition N --start-offset OFFSET`.");
+                "Abort it with `barnabas transactions --bootstrap-server HOST:PORT abort --topic TOPIC --partition N --start-offset OFFSET`, "
+                + "but only if `find-hanging` lists it too when an administrator runs that command.");
             string detail = $"The transaction in {id} starts at offset {producer.CurrentTransactionStartOffset}.";
             inspection.Report(problem with { Partitions = [id], Details = [detail] });
         }

@@ -9,8 +9,12 @@ internal sealed class ChangeHistory(int nodeId, TimeProvider time)
 {
     public const int MaxChanges = 1000;
 
+    /// <summary>Any client can make a broker fetch the changes of all others, and a group id may have 32,767 characters.</summary>
+    public const int MaxCharacters = 250_000;
+
     private readonly Lock _gate = new();
     private readonly List<RecentChanges.RecentChange> _changes = [];
+    private int _characters;
 
     /// <summary>The first right names the changed resource. A flood of changes to one resource evicts only its own.</summary>
     public void Add(string text, List<RecentChanges.NeededRight> rights)
@@ -18,13 +22,19 @@ internal sealed class ChangeHistory(int nodeId, TimeProvider time)
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         lock (_gate)
         {
-            if (_changes.Count == MaxChanges)
-            {
-                _changes.RemoveAt(_changes.Count(IsOfResource) >= EventRings.EventsPerSubject ? _changes.FindIndex(IsOfResource) : 0);
-            }
-
             _changes.Add(new RecentChanges.RecentChange { TimeMs = nowMs, NodeId = nodeId, Text = text, Rights = rights });
+            _characters += SizeOf(_changes[^1]);
+            while (_changes.Count > MaxChanges || _characters > MaxCharacters)
+            {
+                var own = _changes.FindAll(IsOfResource);
+                bool isFlood = own.Count > EventRings.EventsPerSubject || own.Sum(SizeOf) > MaxCharacters / 10;
+                RecentChanges.RecentChange evicted = isFlood ? own[0] : _changes[0];
+                _changes.Remove(evicted);
+                _characters -= SizeOf(evicted);
+            }
         }
+
+        static int SizeOf(RecentChanges.RecentChange change) => change.Text.Length + change.Rights.Sum(static right => right.Name.Length);
 
         bool IsOfResource(RecentChanges.RecentChange change) => change.Rights[0].Name == rights[0].Name;
     }

@@ -22,7 +22,8 @@ internal sealed class QuorumCheck(BrokerOptions options, QuorumMetadata metadata
             string fix = options.HasManagedQuorum
                 ? "Find out with `kubectl get pods` why the other controllers do not start. They join by themselves."
                 : "Start the other controllers, and run `barnabas metadata-quorum --bootstrap-server HOST:PORT --command-config "
-                    + "server.properties add-controller` on each. Remove a retired one from controller.quorum.bootstrap.servers.";
+                    + "server.properties add-controller` on each. Remove retired controllers, and second addresses of "
+                    + "the same controller, from controller.quorum.bootstrap.servers.";
             string text = $"The quorum has {StatusWords.Counted(voters.Count, "voter")}, but {expected} controllers are configured.";
             inspection.Report(ProblemKind.VotersMissing.Of(text, fix));
         }

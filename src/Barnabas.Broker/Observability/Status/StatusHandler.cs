@@ -11,8 +11,16 @@ namespace Barnabas.Broker.Status;
 internal sealed class StatusHandler(Func<StatusQuery, Task<StatusReply>> inspect, Func<MetadataImage> image, bool isOfController)
     : TaggedQuery(ExtensionTags.Status)
 {
+    /// <summary>Leaves room for later releases. The query's own fields are decoded outside the request's memory budget.</summary>
+    private const int MaxQueryBytes = 1024;
+
     public override async ValueTask<IResponse?> AnswerAsync(RequestContext context, DescribeClusterRequest request)
     {
+        if (request.UnknownTaggedFields!.Exists(static tagged => tagged.Data.Length > MaxQueryBytes))
+        {
+            return new DescribeClusterResponse { ErrorCode = ErrorCode.InvalidRequest };
+        }
+
         var reply = new StatusReply { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
         // Every page of the console asks, so a denial is not worth a line in the audit log.
@@ -23,12 +31,23 @@ internal sealed class StatusHandler(Func<StatusQuery, Task<StatusReply>> inspect
             // The broker that fetches a controller's report filters it for its own caller.
             if (!isOfController)
             {
+                reply.Nodes.AddRange(BrokersWithout(context.Connection.ListenerName));
                 Redact(context, reply);
             }
         }
 
         return new DescribeClusterResponse { UnknownTaggedFields = [ExtensionField.Of(Tag, reply)] };
     }
+
+    /// <summary>Kafka's responses omit these brokers, so the caller would overlook them or report them as down.</summary>
+    private IEnumerable<StatusReply.NodeReport> BrokersWithout(string listener) =>
+        from broker in image().Cluster.Brokers.Values
+        where !broker.Fenced && broker.Endpoint(listener) is null
+        select new StatusReply.NodeReport
+        {
+            NodeId = broker.Id,
+            Unchecked = [$"Broker {broker.Id}: it is running, but has no listener {listener}. Use a listener that all brokers have."],
+        };
 
     private void Redact(RequestContext context, StatusReply reply)
     {

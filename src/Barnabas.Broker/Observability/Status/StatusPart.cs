@@ -36,6 +36,10 @@ internal sealed class StatusPart : BackgroundPart
             node.Checks.AddInstant("the quorum", new QuorumCheck(node.Options, quorum).Run);
             _controllers = new ControllerReports(node, links, quorum);
         }
+        else if (node.Configuration.ZooKeeper.IsMigrating)
+        {
+            node.Checks.AddInstant("the quorum", static inspection => inspection.Skip("the quorum", "it is migrating from ZooKeeper"));
+        }
     }
 
     public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_onsets.OnChange)];

@@ -20,7 +20,19 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
     public override ValueTask<IResponse?> AnswerAsync(RequestContext context, DescribeClusterRequest request)
     {
         HistoryQuery query = HistoryQuery.Of(request)!;
-        return RefusalOf(context, query) is not ErrorCode.None and var refusal ? new(new HistoryReport(refusal, [], []).ToResponse()) : AnswerAsync(context, query);
+        if (RefusalOf(context, query) is not ErrorCode.None and var refusal)
+        {
+            return new(new HistoryReport(refusal, [], []).ToResponse());
+        }
+
+        Task<IResponse?> answer = AnswerAsync(context, query);
+        if (query is { Kind: HistoryKind.Changes, IsLocal: false })
+        {
+            // This query needs no permission and fetches all changes of all brokers, so a connection gets one at a time.
+            context.HoldNextUntil(answer);
+        }
+
+        return new(answer);
     }
 
     /// <summary>A producer id is not a resource, so its events are filtered by their topics instead.</summary>
@@ -67,7 +79,7 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
     private static List<QueueStatus> MostUrgent(IEnumerable<QueueStatus> queues) =>
         [.. queues.OrderByDescending(static queue => (queue.DeadLetterProblem is not null, queue.IsFull, !queue.IsIdle)).Take(MaxQueues)];
 
-    private async ValueTask<IResponse?> AnswerAsync(RequestContext context, HistoryQuery query)
+    private async Task<IResponse?> AnswerAsync(RequestContext context, HistoryQuery query)
     {
         // A topic may have tens of thousands of events, so they are sorted off the network thread.
         var (events, queues) = await context.Offload(() => (Newest(history.Find(query)), MostUrgent(history.FindQueues(query)))).ConfigureAwait(false);
