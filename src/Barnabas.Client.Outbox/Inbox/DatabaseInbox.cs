@@ -28,6 +28,13 @@ internal sealed class DatabaseInbox(Type contextType, TimeSpan retention) : IInb
     private readonly ConcurrentDictionary<RecordNotes, bool> _excused = [];
     private volatile bool _isDown;
 
+    public Task CheckAsync(IServiceProvider services)
+    {
+        var context = (DbContext)services.GetRequiredService(contextType);
+        TimeProvider time = services.GetService<TimeProvider>() ?? TimeProvider.System;
+        return WithoutRetriesAsync(context, () => ProbeAsync(context, new RecordNotes(Guid.Empty, Typed: null, ByOffset: null), time));
+    }
+
     public async Task RunFiltersAsync(Func<Task> filters, CancellationToken cancellation)
     {
         var others = SecondContexts.Begin();

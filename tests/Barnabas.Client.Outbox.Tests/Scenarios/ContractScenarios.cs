@@ -158,6 +158,28 @@ public abstract class ContractScenarios : InboxScenarios
     }
 
     [Fact]
+    public async Task Queue_that_restarts_during_an_outage_uses_up_no_delivery()
+    {
+        await Kafka.ConfigureGroupAsync("billing", ("share.delivery.count.limit", "2"));
+        await ExecuteAsync(ReadOnlySql.Begin);
+        for (int start = 0; start < 3; start++)
+        {
+            using var log = new LogLines();
+            await using Instance shop = await StartAsync(relay: null, more: services => AddInbox(
+                services.AddScoped<IShopDb>(static scope => scope.GetRequiredService<ShopDb>()).AddSingleton<ILoggerFactory>(log), isQueue: true));
+            await SendAsync($"{start}");
+            await Poll.UntilAsync("the queue waits", Bound, () => log.Texts.Any(static line => line.Contains("dependency is down")));
+            if (start == 2)
+            {
+                await ExecuteAsync(ReadOnlySql.End);
+                await Kafka.IdleAsync(Bound);
+            }
+        }
+
+        Assert.Equal(Numbers(0, 3), await OrdersAsync());
+    }
+
+    [Fact]
     public async Task Types_and_senders_ids_tell_records_apart_and_earlier_notes_still_count()
     {
         Assert.True(await IsNewAsync("outbox.id", "1", "Paid"));
@@ -190,7 +212,9 @@ public abstract class ContractScenarios : InboxScenarios
         await using Instance shop = await StartShopAsync(isPooled: false, more: services =>
         {
             services.AddHealthChecks().AddKafkaConsumers();
-            AddInbox(services, isQueue, handlerTimeout);
+
+            // With a filter, a queue meets the outage only when it has a job.
+            AddInbox(services, isQueue, handlerTimeout).AddFilter(static (_, _, next, _) => next());
         });
         await SendAsync("1");
 

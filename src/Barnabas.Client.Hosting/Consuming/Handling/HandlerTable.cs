@@ -25,6 +25,9 @@ internal sealed class HandlerTable<TKey, TValue>
     /// <summary>Runs inside all filters, because a filter may choose the database. Null if the service has none.</summary>
     public IInbox? Inbox { get; set; }
 
+    /// <summary>The inbox, if its database is known without a record.</summary>
+    public IInbox? FixedInbox => _filters.Count == 0 ? Inbox : null;
+
     public OutageRules Outages { get; } = new();
 
     /// <summary>The handlers' code, by which two services are compared.</summary>

@@ -8,6 +8,9 @@ internal interface IInbox
     /// <summary>How long the inbox may take after a failure to find out whether its database is down.</summary>
     static readonly TimeSpan MaxProbeTime = TimeSpan.FromSeconds(5);
 
+    /// <exception cref="Polling.OutageException">The inbox of this scope's database cannot be used.</exception>
+    Task CheckAsync(IServiceProvider services);
+
     /// <summary>Runs a service's filters, which in turn call <see cref="HandleOnceAsync"/>.</summary>
     Task RunFiltersAsync(Func<Task> filters, CancellationToken cancellation);
 

@@ -138,5 +138,5 @@ internal class HandlingContext(
         return new LocalWorker.Reader(client, group, Reads) { Subscription = service.Subscription };
     }
 
-    private TimeSpan BackoffAfter(int failures) => new(Math.Max(service.PauseAfter(failures).Ticks, ShortestPause.Ticks));
+    public TimeSpan BackoffAfter(int failures) => new(Math.Max(service.PauseAfter(failures).Ticks, ShortestPause.Ticks));
 }

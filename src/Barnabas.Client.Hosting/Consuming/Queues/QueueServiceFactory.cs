@@ -72,7 +72,10 @@ internal static class QueueServiceFactory
             services.GetRequiredService<HostedGroups>().Add(context, handlers.Methods);
 
             var wanted = declared.UnionBy(ClientDefaults.ShareGroup(services, section), static pair => pair.Key).ToDictionary();
-            var start = new QueueStart(new QueueSettings(wanted, context), services.GetRequiredService<StartDelay>(), context);
+            var start = new QueueStart(new QueueSettings(wanted, context), services.GetRequiredService<StartDelay>(), context)
+            {
+                Inbox = handlers.FixedInbox,
+            };
             var watch = new QueueWatch(queue, consumer.Inspector, context);
             var processor = new DeliveryProcessor<TKey, TValue>(queue, new(handlers, deserializer, context), topics, watch, context);
             return new QueueLoop<TKey, TValue>(consumer, [.. queue.Topics, .. topics.Read], queue.Concurrency, processor, start, watch, context);

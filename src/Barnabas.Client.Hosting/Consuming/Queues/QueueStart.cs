@@ -1,9 +1,12 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.Handling;
 using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Hosting.Registration;
 using Barnabas.Protocol.Errors;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Barnabas.Client.Hosting.Consuming.Queues;
 
@@ -23,6 +26,9 @@ internal sealed class QueueStart(QueueSettings settings, StartDelay delay, Handl
     private readonly long _startedMs = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
     private volatile bool _hasHostStarted;
     private TopicPartition[] _withoutStart = [];
+    private bool _hasAllStarts;
+
+    public IInbox? Inbox { get; init; }
 
     public QueueSettings Settings => settings;
 
@@ -51,11 +57,17 @@ internal sealed class QueueStart(QueueSettings settings, StartDelay delay, Handl
         {
             await TryAsync(FindNewTopicsAsync, StartDelay.Max, stopping).ConfigureAwait(false);
         }
+
+        // A group that has yet to get its start would skip the jobs that are sent during the wait.
+        if (Inbox is { } inbox && (_hasAllStarts || !MayStartAtEnd))
+        {
+            await AwaitInboxAsync(inbox, stopping).ConfigureAwait(false);
+        }
     }
 
     public async Task AfterJoinAsync(CancellationToken stopping)
     {
-        if (MayStartAtEnd)
+        if (MayStartAtEnd && !_done.Task.IsCompleted)
         {
             await TryAsync(AwaitStartOffsetsAsync, StartDelay.Max, stopping).ConfigureAwait(false);
         }
@@ -64,6 +76,39 @@ internal sealed class QueueStart(QueueSettings settings, StartDelay delay, Handl
     }
 
     public ValueTask DisposeAsync() => _done.TrySetResult() ? _admin.DisposeAsync() : ValueTask.CompletedTask;
+
+    /// <summary>A job that is taken during an outage loses a delivery at each restart, until the brokers give it up.</summary>
+    private async Task AwaitInboxAsync(IInbox inbox, CancellationToken stopping)
+    {
+        const string Action = "take jobs while a dependency is down";
+        using Waits.Call wait = context.Waits.Begin(Action);
+        for (int attempt = 1; await FindOutageAsync(inbox).ConfigureAwait(false) is { } outage; attempt++)
+        {
+            wait.Failure = outage;
+            ConsumerServiceLog.WillRetry(context.Logger, outage, Action, attempt);
+
+            // Lets the host go on, because a later service may be the one that creates the table.
+            await DisposeAsync().ConfigureAwait(false);
+            await Task.Delay(context.BackoffAfter(attempt), context.Time, stopping).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<OutageException?> FindOutageAsync(IInbox inbox)
+    {
+        AsyncServiceScope scope = context.Scopes.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            try
+            {
+                await inbox.CheckAsync(scope.ServiceProvider).ConfigureAwait(false);
+                return null;
+            }
+            catch (OutageException outage)
+            {
+                return outage;
+            }
+        }
+    }
 
     /// <summary>One partition that is offline must not keep the service from the others.</summary>
     private async Task TryAsync(Func<CancellationToken, Task> step, TimeSpan timeout, CancellationToken stopping)
@@ -141,6 +186,7 @@ internal sealed class QueueStart(QueueSettings settings, StartDelay delay, Handl
         HashSet<string> begun = [.. partitions.Except(open).Select(static partition => partition.Topic)];
         open = Array.FindAll(open, partition => !begun.Contains(partition.Topic));
         _withoutStart = open;
+        _hasAllStarts = begun.IsSupersetOf(context.Service.Topics);
 
         var oldest = await OffsetsAsync(open, OffsetSpec.Earliest, cancellation).ConfigureAwait(false);
         var ends = await OffsetsAsync(open, OffsetSpec.Latest, cancellation).ConfigureAwait(false);
