@@ -17,9 +17,18 @@ internal sealed class StatusCheck : IAsyncDisposable
     {
         bool hasOwnTimeout = options.RequestTimeoutMs != new AdminOptions().RequestTimeoutMs;
         int timeoutMs = hasOwnTimeout ? options.RequestTimeoutMs : DefaultTimeoutMs;
+        _options = options with
+        {
+            RequestTimeoutMs = timeoutMs,
+            SocketConnectionSetupTimeoutMs = timeoutMs,
+            SocketConnectionSetupTimeoutMaxMs = timeoutMs,
 
-        // The result names the nodes that cannot be reached, so the client's warnings would only repeat that.
-        _options = options with { RequestTimeoutMs = timeoutMs, SocketConnectionSetupTimeoutMs = timeoutMs, Logging = NullLoggerFactory.Instance };
+            // Retry while a frozen bootstrap address is still in its reconnect backoff, so that another address is tried next.
+            RetryBackoffMs = 5,
+
+            // The result names the nodes that cannot be reached, so the client's warnings would only repeat that.
+            Logging = NullLoggerFactory.Instance,
+        };
         _cluster = new ClusterClient(_options, random);
     }
 
