@@ -105,7 +105,6 @@ internal sealed class RestoreTool : Tool
             From = BackupOf(run.Get(From)),
             Brokers = BrokersOf(run.Get(Brokers)),
             Point = run.Get(Point),
-            AtMs = TimeOf(run),
             AcceptsLoss = run.Has(AcceptLoss),
             IsForced = run.Has(Force),
             IsDryRun = run.Has(DryRun),
@@ -117,6 +116,7 @@ internal sealed class RestoreTool : Tool
 
         try
         {
+            request = request with { AtMs = await TimeOfAsync(run, request).ConfigureAwait(false) };
             return await RestoreAsync(run, request).ConfigureAwait(false);
         }
         catch (RestoreException refusal)
@@ -312,7 +312,7 @@ internal sealed class RestoreTool : Tool
         return run.Has(DryRun) ? run.Get(ClusterId) : run.Require(ClusterId);
     }
 
-    private long? TimeOf(Invocation run)
+    private async Task<long?> TimeOfAsync(Invocation run, RestoreRequest request)
     {
         if (run.Get(At) is not { } text)
         {
@@ -320,7 +320,16 @@ internal sealed class RestoreTool : Tool
         }
 
         run.Refuse(At.Name, Point);
-        return text == "start" ? PointHistory.Start : TimeArguments.Past(At.Name, text, run.Context.NowMs, "start");
+        try
+        {
+            return text == "start" ? PointHistory.Start : TimeArguments.Past(At.Name, text, run.Context.NowMs, "start");
+        }
+        catch (UsageException mistake)
+        {
+            using IObjectStore store = Open(AddressOf(run.Get(RehearseFrom) is { } file ? OfOriginal(file) : request.Node), run.Context.Time);
+            PointHistory history = await PointHistory.RequireAsync(store, request.From, run.Cancellation).ConfigureAwait(false);
+            throw new UsageException($"{mistake.Message} {history.DescribeRange()}");
+        }
     }
 
     private bool HasMetadata(Invocation run, BrokerConfiguration node) =>

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Tests.Tiering;
 using Barnabas.Client;
@@ -31,6 +32,20 @@ public sealed class BackupSpaceTests
     }
 
     [Fact]
+    public async Task Compacted_records_leave_although_they_are_not_most_of_their_log()
+    {
+        await using var site = await SavingSite.StartAsync(settings: [Sweeps, Backup + "history.ms=200", "log.cleaner.backoff.ms=20"]);
+        await site.CreateTopicAsync("orders", Untiered);
+        await site.ProduceAsync("orders", 6);
+        await UntilAsync(() => IsPacked(site, 0) && IsPacked(site, 5));
+
+        // Compaction removes records without keys, but not the three of the active segment.
+        Assert.Null(await site.AlterAsync("orders", "cleanup.policy=compact"));
+
+        await UntilAsync(() => !IsPacked(site, 0) && IsPacked(site, 3));
+    }
+
+    [Fact]
     public async Task Expired_segments_leave_only_after_the_last_point_that_needs_them()
     {
         await using var site = await SavingSite.StartAsync(settings: [Sweeps, Backup + "history.ms=1000"]);
@@ -42,6 +57,30 @@ public sealed class BackupSpaceTests
 
         await UntilAsync(() => site.SegmentKeys.Count == 0);
         Assert.DoesNotContain((await site.UntilPointAsync(static _ => true)).Points, point => point.Round <= saved.Latest.Round);
+    }
+
+    [Fact]
+    public async Task Expired_segments_stay_although_the_earlier_release_has_dropped_their_holds()
+    {
+        await using var site = await SavingSite.StartAsync(settings: [Sweeps]);
+        await site.CreateTopicAsync("orders");
+        await site.ProduceAsync("orders", 4);
+        await site.UntilPointAsync(static list => list.CopyOf("orders") is { From: 3, End: 4 });
+        string[] needed = [.. site.SegmentKeys];
+        await DeleteRecordsAsync(site, before: 3);
+        await site.UntilPointAsync(static list => list.CopyOf("orders")?.Start == 3);
+        await site.StopBrokerAsync(1);
+
+        // The last points of deleted topics are not thinned out, however slow the machine is.
+        PointList last = BackupJson.Parse(site.Store[site.ListKey()!]!, BackupJson.Default.PointList);
+        last = last with { Held = null, Kept = [.. last.Kept.Select(static kept => kept with { Topics = [Guid.AllBitsSet] })] };
+        site.Store[site.ListKey()!] = JsonSerializer.SerializeToUtf8Bytes(last, BackupJson.Default.PointList);
+
+        await site.StartBrokerAsync(1);
+
+        PointList swept = await site.UntilPointAsync(list => list.SweptRound > last.Latest.Round + 4);
+        Assert.Equal([(0L, 3L)], swept.Held!.Select(static held => (held.Start, held.End)));
+        Assert.Empty(needed.Except(site.SegmentKeys));
     }
 
     [Fact]

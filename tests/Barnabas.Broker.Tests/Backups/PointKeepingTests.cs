@@ -76,6 +76,25 @@ public sealed class PointKeepingTests
         Assert.Equal(116, Rounds.First());
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    [InlineData(10, false)]
+    public void Point_before_a_deletion_or_a_loss_survives_a_round_of_the_earlier_release(int historyMinutes, bool hasLost)
+    {
+        _keeping = _keeping with { HistoryMs = historyMinutes * Minute };
+        RestorePoint later = hasLost ? Consistent : Consistent with { Logs = [] };
+        Run(5, Consistent);
+        Run(3, later with { Flaw = "A broker restarts." }, hasLost);
+        Assert.Equal(5, _list.LastConsistent?.Round);
+
+        // This is what release 0.5.0 does with its first consistent point.
+        _list = _list with { Latest = _list.Latest with { Flaw = null }, Kept = [.. _list.Kept.Where(kept => kept != _list.LastConsistent)] };
+        Run(50, later);
+
+        Assert.Equal(hasLost ? KeptFor.Loss : KeptFor.Deletion, Assert.Single(_list.Kept, static kept => kept.Round == 5).Reason);
+    }
+
     [Fact]
     public void Large_point_is_compressed_and_its_damage_is_noticed()
     {

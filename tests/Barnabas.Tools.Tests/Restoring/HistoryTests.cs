@@ -60,6 +60,7 @@ public sealed class HistoryTests
             .ToDictionary(static row => $"{row.GetProperty("topic")}", static row => $"{row.GetProperty("point")}");
         Assert.Equal(["_schemas", "orders"], deleted.Keys.Order(StringComparer.Ordinal));
         Assert.Matches("history reaches from 2.*Z to 2.*Z", (await site.RestoreAsync(1, "--dry-run --at 2h")).Failed().Error);
+        Assert.Matches("future.*history reaches from 2", (await site.RestoreAsync(1, "--dry-run --at 2999-01-01")).Failed().Error);
 
         (await RestoreAsync(site, $"--topic orders --point {deleted["orders"]}")).Succeeded();
         (await RestoreAsync(site, "--topic _schemas")).Succeeded();

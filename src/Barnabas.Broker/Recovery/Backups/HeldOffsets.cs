@@ -11,6 +11,17 @@ internal sealed record HeldOffsets(Guid TopicId, int Partition, long Start, long
     [JsonIgnore]
     public (Guid TopicId, int Partition) Key => (TopicId, Partition);
 
+    /// <summary>A round of release 0.5.0 keeps the history but drops its holds. Then all offsets are held until the next sweep.</summary>
+    public static IEnumerable<HeldOffsets> Of(PointList list)
+    {
+        if (list.Held is not null || list.Kept.All(static kept => kept.Reason != KeptFor.History))
+        {
+            return list.Held ?? [];
+        }
+
+        return list.Latest.Logs.Select(log => new HeldOffsets(log.TopicId, log.Partition, 0, log.Copy.From, list.Latest.Round));
+    }
+
     /// <summary>Adds what the list's latest point needs, and the next point does not.</summary>
     public static List<HeldOffsets> After(PointList list, RestorePoint next)
     {
@@ -21,7 +32,7 @@ internal sealed record HeldOffsets(Guid TopicId, int Partition, long Start, long
                     select new HeldOffsets(log.TopicId, log.Partition, log.Copy.Start, log.Copy.From, next.Round);
         return
         [
-            .. from held in added.Concat(list.Held ?? [])
+            .. from held in added.Concat(Of(list))
                group held by held.Key into same
                select same.First() with { Start = same.Min(static one => one.Start), End = same.Max(static one => one.End) },
         ];

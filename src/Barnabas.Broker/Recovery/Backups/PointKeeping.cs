@@ -32,12 +32,16 @@ internal sealed record PointKeeping(long HistoryMs, long DeletedMs)
         }
 
         // A partition is usually offline before it loses records, so the point just before the loss is not consistent.
-        if (hasLost && list.LastConsistent is { PrecedesLoss: false } consistent)
+        if (hasLost && list.LastConsistent is { } consistent && !points.Exists(one => one.Name == consistent.Name && one.PrecedesLoss))
         {
             points[points.IndexOf(consistent)] = consistent with { PrecedesLoss = true, KeptAtMs = next.TakenAtMs };
         }
 
-        return Remaining(points, next, next.TakenAtMs);
+        // Release 0.5.0 may lead the next round. It acts on one reason for each entry, so a second reason needs its own entry.
+        List<KeptPoint> kept = Remaining(points, next, next.TakenAtMs);
+        return kept.Find(static one => one.Reason == KeptFor.Consistency && (one.PrecedesLoss || one.Topics.Count > 0)) is { } shared
+            ? Remaining([.. kept, shared with { Topics = [], PrecedesLoss = false }], next, next.TakenAtMs)
+            : kept;
     }
 
     public List<KeptPoint> Remaining(IReadOnlyList<KeptPoint> points, RestorePoint latest, long nowMs)

@@ -226,7 +226,7 @@ internal sealed class RoundLeader(
         var keeping = PointKeeping.Of(node.Current.Value, list.HasDefaultHistory);
         string name = PackStore.NewName(point.Round, "point", _random);
         List<KeptPoint> kept = keeping.After(list, point, reports.HasLost, name);
-        if (kept.Find(one => one.Name == name) is { } added)
+        if (kept.Where(one => one.Name == name).MaxBy(static one => one.IsWhole) is { } added)
         {
             // A restore takes the newest credentials, so replaced ones need not stay in the store.
             RestorePoint last = added.Narrow(list.Latest) with { Cluster = list.Latest.Cluster with { Credentials = null } };

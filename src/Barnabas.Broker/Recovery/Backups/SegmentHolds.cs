@@ -77,7 +77,9 @@ internal sealed class SegmentHolds
 
     private sealed record Reading(PointList? List, bool IsLost, long Timestamp)
     {
-        private readonly Dictionary<(Guid, int), HeldOffsets> _held = (List?.Held ?? []).ToDictionary(static held => held.Key);
+        private readonly Dictionary<(Guid, int), HeldOffsets> _held =
+            List is null ? [] : HeldOffsets.Of(List).ToDictionary(static held => held.Key);
+
         private readonly Dictionary<(Guid, int), long> _starts =
             (List?.Latest.Logs ?? []).ToDictionary(static log => log.Key, static log => log.Copy.Start);
 

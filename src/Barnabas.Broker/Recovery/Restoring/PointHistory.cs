@@ -14,7 +14,7 @@ internal sealed class PointHistory(BackupStore backup, PointList list, Cancellat
 
     public PointList List => list;
 
-    /// <summary>The oldest first. Release 0.5.0 lists a point once for each reason, and round 0 has saved nothing.</summary>
+    /// <summary>The oldest first. A point may be listed once for each reason, and round 0 has saved nothing.</summary>
     public IEnumerable<KeptPoint> Whole =>
         from point in list.Points
         where point is { IsWhole: true, Round: > 0 }
@@ -48,9 +48,11 @@ internal sealed class PointHistory(BackupStore backup, PointList list, Cancellat
         }
 
         return timeMs == Start ? usable[0] : usable.LastOrDefault(point => point.TimeMs <= timeMs) ?? throw new RestoreException(
-            $"The backup has no consistent restore point at or before {RestoreWords.Time(timeMs)}. Its history reaches from "
-            + $"{RestoreWords.At(usable[0].TimeMs)} to {RestoreWords.At(usable[^1].TimeMs)}. See barnabas restore --list.");
+            $"The backup has no consistent restore point at or before {RestoreWords.Time(timeMs)}. {RangeOf(usable[0], usable[^1])}");
     }
+
+    /// <exception cref="RestoreException">No point is consistent.</exception>
+    public string DescribeRange() => RangeOf(At(Start), At(long.MaxValue));
 
     public async Task<RestorePoint> ReadAsync(KeptPoint point) => point.Round == list.Latest.Round
         ? list.Latest
@@ -80,4 +82,7 @@ internal sealed class PointHistory(BackupStore backup, PointList list, Cancellat
 
         return ended;
     }
+
+    private static string RangeOf(KeptPoint first, KeptPoint last) =>
+        $"The history reaches from {RestoreWords.At(first.TimeMs)} to {RestoreWords.At(last.TimeMs)}. See barnabas restore --list.";
 }
