@@ -89,6 +89,13 @@ internal sealed class ModelLog
         Tip = Tip?.History().FirstOrDefault(entry => entry.Offset < End);
     }
 
+    /// <summary>A mirror topic's segments and epochs begin at its log end, so it also loses the gap before the lost batches.</summary>
+    public void TruncateCopy(int batches)
+    {
+        Truncate(batches);
+        End = _batches is [.., var last] ? last.Last + 1 : Start;
+    }
+
     /// <summary>What a restore makes of an untiered topic.</summary>
     public ModelLog EmptyAtEnd() => new() { Start = End, End = End, Leader = Leader, Epoch = Epoch };
 

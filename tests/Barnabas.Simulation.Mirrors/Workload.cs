@@ -121,7 +121,7 @@ internal sealed class Workload(Rules rules)
                 break;
             default:
                 World.Trace($"the destination cuts {partition} back");
-                rules.Destination.Find(partition)?.Truncate(World.Random.Next(1, 5));
+                rules.Destination.Find(partition)?.TruncateCopy(World.Random.Next(1, 5));
                 break;
         }
     }
