@@ -70,8 +70,8 @@ public sealed class PartitionLog
     /// <inheritdoc cref="LogState.DeletedBelow"/>
     internal long DeletedBelow => _state.DeletedBelow;
 
-    /// <summary>The <see cref="NoteKind.Dropped"/> note, while the log has got no records since.</summary>
-    internal LogNote? DroppedEnd => _state.Notes.Of(NoteKind.Dropped) is { } note && note.Offset == LogEndOffset ? note : null;
+    /// <summary>The note of this log's own deletion of uncommitted records, while the log has got no records since.</summary>
+    internal LogNote? DroppedEnd => Retention.EndNote is { } note && note.From < note.Offset ? note : null;
 
     /// <summary>See <see cref="NoteKind.Handover"/>. Saved by <see cref="Close"/>, so that no election waits for the disk.</summary>
     internal int? HandoverEpoch { get; set; }

@@ -1,5 +1,7 @@
 using System.Globalization;
 using Barnabas.Protocol.Wire;
+using Barnabas.Raft.Quorum;
+using Barnabas.Storage.Disk;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.LocalClusters;
@@ -75,8 +77,16 @@ internal sealed record LocalCluster(string DirectoryPath, IReadOnlyList<LocalNod
         }
 
         string clusterId = ids.FirstOrDefault() ?? KafkaUuid.ToText(KafkaUuid.Create(context.Random));
-        foreach (var node in Nodes.Where(static node => node.ClusterId is null))
+        LocalNode[] empty = [.. Nodes.Where(static node => node.ClusterId is null)];
+        bool couldFoundAnother = empty.Length >= Majority
+            && Nodes.Any(static node => QuorumDirectory.Read(FileDisk.Instance, node.DataDirectory) is { HasRecords: true });
+        foreach (var node in empty)
         {
+            if (couldFoundAnother)
+            {
+                ReplacementMark.Write(FileDisk.Instance, node.DataDirectory);
+            }
+
             ClusterFiles.Format(node.DataDirectory, node.Id, clusterId, context);
         }
     }

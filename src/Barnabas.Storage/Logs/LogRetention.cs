@@ -20,6 +20,28 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         ? state.LogEndOffset
         : state.HighWatermark;
 
+    /// <summary>The <see cref="NoteKind.Dropped"/> note, while the log has got no records since.</summary>
+    public LogNote? EndNote => state.Notes.Of(NoteKind.Dropped) is { } note && note.Offset == state.LogEndOffset ? note : null;
+
+    /// <summary>The epoch of the leader from which this empty log has taken its end offset.</summary>
+    public int? EmptiedInEpoch => EndNote is { } note && note.From == note.Offset ? note.Epoch : null;
+
+    /// <summary>
+    /// Sets <see cref="EmptiedInEpoch"/> if the log is empty. That leader may have deleted uncommitted records, whose offsets
+    /// a later leader uses again.
+    /// </summary>
+    public ErrorCode NoteIfEmptied(int leaderEpoch)
+    {
+        lock (state.AppendLock)
+        {
+            long end = state.LogEndOffset;
+            bool isDue = EndNote is null
+                ? end > 0 && state.LogStartOffset == end && state.Config.Tiering is null
+                : EmptiedInEpoch < leaderEpoch;
+            return isDue ? state.Change(() => NoteEnd(end, leaderEpoch)) : ErrorCode.None;
+        }
+    }
+
     /// <summary>Applies new settings. A log that is known not to be tiered gives up what lies below its first segment.</summary>
     public void Configure(LogConfig config)
     {
@@ -145,10 +167,15 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         state.Context.Report(new LogEvent.DroppedUncommitted(state.TopicPartition, committed, state.LogStartOffset));
         if (state.LogStartOffset == state.LogEndOffset && lastEpoch >= 0)
         {
-            state.Notes.Remove(static note => note.Kind == NoteKind.Dropped);
-            var dropped = new LogNote(NoteKind.Dropped, state.LogEndOffset, From: committed, Epoch: lastEpoch);
-            state.WithReserve(() => state.Notes.Keep(dropped));
+            NoteEnd(committed, lastEpoch);
         }
+    }
+
+    private void NoteEnd(long from, int epoch)
+    {
+        state.Notes.Remove(static note => note.Kind == NoteKind.Dropped);
+        var dropped = new LogNote(NoteKind.Dropped, state.LogEndOffset, From: from, Epoch: epoch);
+        state.WithReserve(() => state.Notes.Keep(dropped));
     }
 
     private int DeleteExpired(long now)

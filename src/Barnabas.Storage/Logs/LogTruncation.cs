@@ -32,7 +32,16 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher)
     });
 
     /// <summary>Drops all records, and begins at an offset.</summary>
-    public ErrorCode Reset(long offset, int? leaderEpoch) => Run(leaderEpoch, () => ResetTo(offset));
+    public ErrorCode Reset(long offset, int? leaderEpoch) => Run(leaderEpoch, () =>
+    {
+        long deletedBelow = state.DeletedBelow;
+        ResetTo(offset);
+        if (leaderEpoch is not null && state.Notes.Start is null)
+        {
+            // The leader's first segments may have been removed by hand. Its next response says what was deleted.
+            state.DeletedBelow = Math.Min(deletedBelow, offset);
+        }
+    });
 
     /// <summary>Drops all records, and continues after remote ones. Until the flusher has finished that, a crash leaves an empty log at its start.</summary>
     public ErrorCode Restart(RestartPoint point, int? leaderEpoch) => Run(leaderEpoch, () =>

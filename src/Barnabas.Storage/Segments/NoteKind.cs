@@ -39,7 +39,10 @@ internal enum NoteKind
     /// <summary><c>N.committed.deleted</c>: the records below N are committed. For the metadata log.</summary>
     Committed,
 
-    /// <summary><c>N.dropped-FROM-EPOCH.deleted</c>: the offsets from FROM to below N were deleted before their commit.</summary>
+    /// <summary>
+    /// <c>N.dropped-FROM-EPOCH.deleted</c>: the offsets from FROM to below N were deleted before their commit. If FROM is N,
+    /// the leader of EPOCH has made this follower start at N.
+    /// </summary>
     Dropped,
 
     /// <summary><c>N.handover.deleted</c>: this replica led until a clean election began leader epoch N.</summary>

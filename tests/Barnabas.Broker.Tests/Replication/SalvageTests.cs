@@ -170,6 +170,41 @@ public sealed class SalvageTests : IDisposable
     }
 
     [Theory]
+    [InlineData(20, 12, 12)]
+    [InlineData(20, 25, 20)] // The later leader has written nothing below the start.
+    [InlineData(10, 8, 8)]
+    public void Follower_that_a_leader_has_emptied_fetches_what_a_later_leader_has_written_below_its_start(long start, long shared, long end)
+    {
+        Assign(State(leader: 3, epoch: 2, isr: [3]));
+        Assert.Equal(ErrorCode.None, start > 10
+            ? FollowerLog.AlignStart(_replica, FollowerLog.Begin(_replica, 2), start)
+            : _replica.AsFollower.Append(default, leaderEpoch: 2, highWatermark: start, logStart: start));
+        RunBackground();
+
+        EpochAfterRestart(static () => { });
+        _replica = Host(highWatermark: start);
+        Assign(State(leader: 1, Epoch, isr: [1]));
+
+        Assert.Equal(2, FollowerLog.Begin(_replica, Epoch).LastEpoch);
+        Assert.Equal(ErrorCode.None, Diverge(shared));
+        var next = FollowerLog.Begin(_replica, Epoch);
+        Assert.Equal((end, end, -1), (_replica.Log.LogStartOffset, next.Offset, next.LastEpoch));
+    }
+
+    [Theory]
+    [InlineData(20)]
+    [InlineData(3)] // The leader's other segments were removed by hand.
+    public void Follower_that_starts_over_passes_on_only_what_its_leader_has_deleted_on_purpose(long deletedBelow)
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+
+        FollowerLog.AlignStart(_replica, FollowerLog.Begin(_replica, Epoch), leaderStart: 20);
+        _replica.AsFollower.Append(default, Epoch, highWatermark: 20, logStart: deletedBelow);
+
+        Assert.Equal((20, deletedBelow), (_replica.Log.LogStartOffset, _replica.Log.DeletedBelow));
+    }
+
+    [Theory]
     [InlineData(1, Epoch, 0)]
     [InlineData(3, Epoch, 1)] // The successor was not in sync.
     [InlineData(1, Epoch - 1, 1)] // The replica has missed an election.

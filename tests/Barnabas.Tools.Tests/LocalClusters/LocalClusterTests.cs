@@ -33,6 +33,25 @@ public sealed class LocalClusterTests : LocalClusterTestBase
     }
 
     [Theory]
+    [InlineData("records", 2)]
+    [InlineData("", 0)]
+    public void Emptied_majority_only_joins_if_another_node_has_metadata(string log, int replacements)
+    {
+        var cluster = LocalCluster.Create(Cluster, nodes: 3, Ports.NextRow(6));
+        Format();
+        string metadata = Directory.CreateDirectory(Path.Combine(cluster.Node(1).DataDirectory, "__cluster_metadata-0")).FullName;
+        File.WriteAllText(Path.Combine(metadata, "00000000000000000000.log"), log);
+        Directory.Delete(cluster.Node(2).DataDirectory, recursive: true);
+        Directory.Delete(cluster.Node(3).DataDirectory, recursive: true);
+
+        Format();
+
+        Assert.Equal(replacements, Directory.GetFiles(Cluster, "replaces-lost-node", SearchOption.AllDirectories).Length);
+
+        void Format() => LocalCluster.Find(Cluster)!.FormatNew(new(Stream.Null, Stream.Null, TextWriter.Null) { Random = new Random() });
+    }
+
+    [Theory]
     [InlineData("status", "There is no cluster in")]
     [InlineData("start 2", "There is no cluster in")]
     [InlineData("start --nodes 0", "--nodes is 0; it is from 1 to 99.")]

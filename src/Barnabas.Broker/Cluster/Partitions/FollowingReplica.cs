@@ -53,7 +53,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
                     partition.OnCommittedByLeader();
                 }
 
-                FollowLogStart(logStart);
+                FollowLogStart(logStart, leaderEpoch);
             }
 
             if (result.ErrorCode != ErrorCode.None)
@@ -71,7 +71,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
 
         _hasReplicated = true;
         partition.Repair.OnCopied(highWatermark);
-        FollowLogStart(logStart);
+        FollowLogStart(logStart, leaderEpoch);
         if (moved)
         {
             partition.OnCommittedByLeader();
@@ -127,11 +127,17 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
         && leadership.IsInSync(elected.Leader);
 
     /// <summary>The log notes its new start before the next fetch confirms it.</summary>
-    private void FollowLogStart(long logStart)
+    private void FollowLogStart(long logStart, int leaderEpoch)
     {
         long offset = Math.Min(logStart, leadership.HighWatermark);
         if (offset > Log.DeletedBelow && Log.DeleteRecords(offset) == ErrorCode.None)
         {
+            if (partition.Repair.IsOutOfSync)
+            {
+                // A failed disk takes the log offline, and a full one leaves the note in memory.
+                Log.Retention.NoteIfEmptied(leaderEpoch);
+            }
+
             Log.Retention.PostSyncStart();
         }
     }

@@ -29,7 +29,7 @@ internal static class FollowerLog
         {
             Offset = unconfirmed ?? partition.Log.LogEndOffset,
             UnconfirmedFrom = unconfirmed,
-            LastEpoch = OwnOf(partition).LastEpoch,
+            LastEpoch = EpochToCheck(partition, leaderEpoch) ?? OwnOf(partition).LastEpoch,
             LogStart = partition.Log.LogStartOffset,
         };
     }
@@ -45,7 +45,7 @@ internal static class FollowerLog
         if (data.DivergingEpoch.EndOffset >= 0)
         {
             long divergence = Alignment.DivergenceOf(partition.Log, data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset);
-            var truncated = Align(partition, new Alignment.Other(data.LogStartOffset, followed.LeaderEpoch) { Divergence = divergence });
+            var truncated = Realign(partition, new Alignment.Other(data.LogStartOffset, followed.LeaderEpoch) { Divergence = divergence });
             followed.UnconfirmedFrom = truncated == ErrorCode.None ? UnconfirmedIn(partition, from: 0) : null;
             return truncated;
         }
@@ -78,7 +78,7 @@ internal static class FollowerLog
     /// returns null: the leader's log then starts later, see <see cref="AlignStart"/>.
     /// </summary>
     public static ErrorCode? AlignEnd(Partition partition, FollowedPartition followed, long leaderEnd) =>
-        leaderEnd < partition.Log.LogEndOffset ? Align(partition, new Alignment.Other(Start: -1, followed.LeaderEpoch) { End = leaderEnd }) : null;
+        leaderEnd < partition.Log.LogEndOffset ? Realign(partition, new Alignment.Other(Start: -1, followed.LeaderEpoch) { End = leaderEnd }) : null;
 
     /// <summary>Starts over at the leader's log start offset, if the records before that were deleted while this follower was away.</summary>
     public static ErrorCode AlignStart(Partition partition, FollowedPartition followed, long leaderStart)
@@ -89,7 +89,7 @@ internal static class FollowerLog
             followed.UnconfirmedFrom = leaderStart;
         }
 
-        return Align(partition, new Alignment.Other(leaderStart, followed.LeaderEpoch));
+        return Realign(partition, new Alignment.Other(leaderStart, followed.LeaderEpoch));
     }
 
     /// <summary>Takes the place of all other steps while <see cref="FollowedPartition.IsAtDamage"/>.</summary>
@@ -116,7 +116,8 @@ internal static class FollowerLog
 
         followed.UnconfirmedFrom = followed.UnconfirmedFrom is { } from ? UnconfirmedIn(partition, from) : null;
         var own = OwnOf(partition);
-        plan.Move(followed, followed.UnconfirmedFrom ?? own.End, own.LastEpoch, own.Start);
+        int lastEpoch = EpochToCheck(partition, followed.LeaderEpoch) ?? own.LastEpoch;
+        plan.Move(followed, followed.UnconfirmedFrom ?? own.End, lastEpoch, own.Start);
     }
 
     /// <summary>Starts a flush in the background if one is due and none is running. Returns whether one is due.</summary>
@@ -129,6 +130,17 @@ internal static class FollowerLog
         }
 
         return isDue;
+    }
+
+    /// <summary>An empty log has no record by whose epoch a later leader could see a divergence.</summary>
+    private static int? EpochToCheck(Partition partition, int leaderEpoch) =>
+        partition.Log.Retention.EmptiedInEpoch is { } epoch && epoch < leaderEpoch ? epoch : null;
+
+    /// <summary>Aligns the log with a leader that has rejected its end offset.</summary>
+    private static ErrorCode Realign(Partition partition, in Alignment.Other leader)
+    {
+        var error = Align(partition, leader);
+        return error != ErrorCode.None ? error : partition.Log.Retention.NoteIfEmptied(leader.Epoch);
     }
 
     private static ErrorCode Align(Partition partition, in Alignment.Other leader) => Alignment.Decide(OwnOf(partition), leader) switch
