@@ -34,6 +34,6 @@ internal static partial class BrokerLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "The controlled shutdown was not complete: {Reason}")]
     public static partial void ShutdownIncomplete(ILogger logger, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Tiered storage is off on this broker, and replicas of tiered topics stay offline, because {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Tiered storage is off on this broker, nothing is backed up, and replicas of tiered topics stay offline, because {Reason}")]
     public static partial void NoTieredStorage(ILogger logger, string reason);
 }
