@@ -164,6 +164,18 @@ public sealed class RecoveryTests
         Assert.Equal(2, Partition.Leader);
     }
 
+    [Theory]
+    [InlineData(0, 2)]
+    [InlineData(1, 1)]
+    public void A_longer_log_that_a_leader_has_emptied_loses_to_the_records_of_a_later_leader(int emptiedIn, int leader)
+    {
+        CrashAll();
+        ReplicaLog emptied = Parse("1000") with { DeletedBelow = 1000, EmptiedInEpoch = emptiedIn };
+        Array.ForEach([1, 2, 3], id => Report(id, broker => broker == 1 ? emptied : Parse("900 0@0 1@800")));
+
+        Assert.Equal(leader, Partition.Leader);
+    }
+
     [Fact]
     public void One_broker_reports_for_those_that_cannot()
     {

@@ -116,6 +116,7 @@ internal sealed partial class ElectionsPart : BackgroundPart
         return new ReplicaLog(end, log.DroppedEnd is { } dropped ? [(dropped.Epoch, end - 1)] : [.. epochs.TakeLast(ReplicaLog.MaxEpochs)])
         {
             DeletedBelow = log.DeletedBelow,
+            EmptiedInEpoch = log.Retention.EmptiedInEpoch,
             IsDamaged = log.Damage.From is not null,
 
             // Losing the leader has raised the epoch.

@@ -21,6 +21,12 @@ internal sealed record ReplicaLog(long End, ImmutableArray<(int Epoch, long Star
     /// <summary>The records below this offset were deleted on purpose; 0 if the broker does not say.</summary>
     public long DeletedBelow { get; init; }
 
+    /// <summary>
+    /// For an empty log that took its end from a leader: that leader's epoch. The leader may have deleted uncommitted records,
+    /// so the end says nothing about the records of later epochs.
+    /// </summary>
+    public int? EmptiedInEpoch { get; init; }
+
     /// <summary>Whether its broker knows of a hole or a bad batch below the end.</summary>
     public bool IsDamaged { get; init; }
 
@@ -38,7 +44,7 @@ internal sealed record ReplicaLog(long End, ImmutableArray<(int Epoch, long Star
     /// <summary>Whether this log is the same as the other or continues it, as far as their epochs show.</summary>
     public bool Covers(ReplicaLog other)
     {
-        if (End < other.End)
+        if (End < other.End || EmptiedInEpoch < other.LastEpoch)
         {
             return false;
         }

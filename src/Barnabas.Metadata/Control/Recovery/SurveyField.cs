@@ -14,7 +14,7 @@ internal static class SurveyField
 
     private const int Tag = ExtensionTags.LogSurvey;
 
-    /// <summary>A second field, with <see cref="ReplicaLog.DeletedBelow"/> of each report.</summary>
+    /// <summary>A second field, with <see cref="ReplicaLog.DeletedBelow"/> and <see cref="ReplicaLog.EmptiedInEpoch"/> of each report.</summary>
     private const int StartsTag = ExtensionTags.SurveyStarts;
 
     private delegate T Read<T>(ref MessageReader reader);
@@ -22,7 +22,7 @@ internal static class SurveyField
     public static List<RawTaggedField> Of(IReadOnlyList<LogQuestion> questions) => [Encode(Tag, questions, Write)];
 
     public static List<RawTaggedField> Of(IReadOnlyList<LogReport> reports) => reports.Any(static report => report.Log.DeletedBelow > 0)
-        ? [Encode(Tag, reports, Write), Encode(StartsTag, reports, static (writer, report) => writer.WriteInt64(report.Log.DeletedBelow))]
+        ? [Encode(Tag, reports, Write), Encode(StartsTag, reports, WriteStart)]
         : [Encode(Tag, reports, Write)];
 
     /// <exception cref="ProtocolException">The field is malformed.</exception>
@@ -32,10 +32,14 @@ internal static class SurveyField
     /// <exception cref="ProtocolException">The field is malformed.</exception>
     public static List<LogReport>? ReportsIn(List<RawTaggedField>? fields)
     {
-        List<long> starts = Decode(StartsTag, fields, static (ref MessageReader reader) => reader.ReadInt64()) ?? [];
-        return Decode(Tag, fields, ReadReport)
-            ?.Select((report, index) => report with { Log = report.Log with { DeletedBelow = starts.ElementAtOrDefault(index) } })
-            .ToList();
+        var starts = Decode(StartsTag, fields, ReadStart) ?? [];
+        return Decode(Tag, fields, ReadReport)?.Select(WithStart).ToList();
+
+        LogReport WithStart(LogReport report, int index)
+        {
+            var (deletedBelow, emptiedInEpoch) = starts.ElementAtOrDefault(index);
+            return report with { Log = report.Log with { DeletedBelow = deletedBelow, EmptiedInEpoch = emptiedInEpoch } };
+        }
     }
 
     private static RawTaggedField Encode<T>(int tag, IReadOnlyList<T> entries, Action<MessageWriter, T> write)
@@ -84,6 +88,15 @@ internal static class SurveyField
         WritePairs(writer, report.Log.Epochs);
         WritePairs(writer, report.Log.Covered);
     }
+
+    private static void WriteStart(MessageWriter writer, LogReport report)
+    {
+        writer.WriteInt64(report.Log.DeletedBelow);
+        writer.WriteInt32(report.Log.EmptiedInEpoch ?? -1);
+    }
+
+    private static (long DeletedBelow, int? EmptiedInEpoch) ReadStart(ref MessageReader reader) =>
+        (reader.ReadInt64(), reader.ReadInt32() is >= 0 and var epoch ? epoch : null);
 
     private static void WritePairs(MessageWriter writer, ImmutableArray<(int, long)> pairs)
     {
