@@ -17,6 +17,9 @@ internal sealed class RepairSite : IAsyncDisposable
     private readonly List<string> _records = [];
     private readonly List<string> _mounts = [];
 
+    /// <summary>The release that nodes run from their next start on.</summary>
+    public string Executable { get; set; } = RealTool.Executable;
+
     public string Root => _home.Combine("prod");
 
     public string ClusterId => File.ReadAllText(Path.Combine(Root, "authority", "cluster-id")).Trim();
@@ -44,7 +47,16 @@ internal sealed class RepairSite : IAsyncDisposable
         await WriteAsync();
     }
 
-    public RealTool Launch(int node) => _nodes[node] = RealTool.Start("server", "start", FileOf(node));
+    public RealTool Launch(int node) => _nodes[node] = RealTool.StartCommand(Executable, ["server", "start", FileOf(node)]);
+
+    public async Task RestartAsync(int node)
+    {
+        await RunAsync("can-stop", $"{Admin} --node {node} --wait 2m");
+        _nodes[node].Terminate();
+        await _nodes[node].EndAsync();
+        await _nodes[node].DisposeAsync();
+        await StartAsync(node);
+    }
 
     public Task StartAsync(params int[] nodes) => Task.WhenAll(nodes.Select(node => Launch(node).SeeAsync("Barnabas listens on")));
 

@@ -28,6 +28,23 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public async Task Upgrade_is_rolled_back_also_on_a_node_that_has_crashed()
+    {
+        Storm.Require();
+        string earlier = Path.Combine(await Release.Last.BuildAsync(), "barnabas");
+        await using var site = new RepairSite();
+        await site.CreateAsync();
+
+        site.Executable = earlier;
+        await site.CutPowerAsync(3);
+        await site.StartAsync(3);
+        await site.RestartAsync(2);
+        await site.RestartAsync(1);
+
+        await site.RequireWholeAsync(victim: 2);
+    }
+
+    [Fact]
     public async Task Power_failure_that_takes_a_node_and_then_a_lost_disk_are_repaired()
     {
         Storm.Require();
