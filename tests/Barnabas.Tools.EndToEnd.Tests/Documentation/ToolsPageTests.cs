@@ -60,7 +60,7 @@ public sealed partial class ToolsPageTests
         int blocks = 0;
         foreach (string path in (await release.FilesAsync("docs")).Where(static path => path.EndsWith(".md", StringComparison.Ordinal)))
         {
-            MatchCollection found = Block().Matches(await release.ReadAsync(path));
+            MatchCollection found = Block().Matches(WithTodaysHint(await release.ReadAsync(path)));
             blocks += found.Count;
             if (found.Count == 0 || RunsToday(found))
             {
@@ -82,6 +82,12 @@ public sealed partial class ToolsPageTests
 
         Assert.True(blocks >= 20, $"Only {blocks} blocks were found.");
     }
+
+    /// <summary>The earlier hint names a script that the .NET tool does not have.</summary>
+    private static string WithTodaysHint(string page) => page.Replace(
+        "start one, for example with bin/kafka-server-start.sh config/server.properties,",
+        "start one with 'barnabas server start',",
+        StringComparison.Ordinal);
 
     /// <summary>Whether one of today's pages has the same blocks, so that they need not run twice.</summary>
     private static bool RunsToday(MatchCollection blocks) => PageNames.Any(name =>
