@@ -46,7 +46,8 @@ internal sealed class ReplacedControllers(Cluster cluster, Random random)
         }
 
         cluster.HealAll(cluster.Nodes);
-        if (2 * lost.Length < voting.Length)
+        bool hasPartner = voting.Length == 2 && lost is [var one] && voters.Voters.Contains(one.Self.Key);
+        if (2 * lost.Length < voting.Length || hasPartner)
         {
             InterruptCopy(lost, survivors, committed);
             RunUntil("a replacement does not vote", () => lost.All(static node => node is { IsCurrentVoter: true, Disk.Replacement: Replacement.None }));
@@ -97,6 +98,17 @@ internal sealed class ReplacedControllers(Cluster cluster, Random random)
 
         cluster.HealAll(founders);
         RunUntil("the founders elect nobody", () => founders.All(static node => node.HighWatermark > 0));
+        if (random.Next(4) > 0)
+        {
+            // By its offset and epoch, a snapshot of the new cluster then looks like one of the old cluster.
+            long oldEnd = cluster.Ledger.EndOffset;
+            RunUntil("the founders commit nothing", () =>
+            {
+                Array.ForEach(founders, node => node.Append((int)oldEnd));
+                return founders.All(node => node.HighWatermark > oldEnd);
+            });
+            Array.ForEach(founders, static node => node.Snapshot());
+        }
     }
 
     private void RunFor(long ms) => cluster.Events.RunUntil(cluster.Events.Now + ms);

@@ -34,4 +34,7 @@ internal enum Sabotage
 
     /// <summary>Recovers the quorum in an epoch that the other nodes cannot tell from an ordinary one.</summary>
     RecoverInTheNextEpoch,
+
+    /// <summary>Follows the leader of a cluster that was founded again.</summary>
+    TrustAnyHistory,
 }

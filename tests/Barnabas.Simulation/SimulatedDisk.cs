@@ -34,6 +34,8 @@ internal sealed class SimulatedDisk
     /// <summary>What the mark of --replace says.</summary>
     public Replacement Replacement { get; set; }
 
+    public Membership? Membership { get; set; }
+
     public SortedDictionary<OffsetAndEpoch, byte[]> Snapshots { get; } = [];
 
     /// <summary>The snapshot that the log goes on from, or zeros.</summary>
@@ -104,7 +106,7 @@ internal sealed class SimulatedDisk
     }
 
     /// <summary>Returns the batches from an offset on, a few at a time.</summary>
-    public IReadOnlyList<ReplicatedBatch> Read(long offset, int count) => [.. _current.Batches.SkipWhile(b => b.BaseOffset < offset).Take(count)];
+    public IReadOnlyList<ReplicatedBatch> Read(long offset, int count) => [.. _current.Batches.SkipWhile(b => b.EndOffset <= offset).Take(count)];
 
     /// <summary>Finds the batch that contains an offset. Returns null if there is none, or only in a snapshot.</summary>
     public ReplicatedBatch? Find(long offset) => _current.Find(offset);

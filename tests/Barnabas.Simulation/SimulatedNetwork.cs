@@ -49,7 +49,7 @@ internal sealed class SimulatedNetwork(Cluster cluster, Random random)
             return;
         }
 
-        Deliver(sender, back.Node, () => OnSender(back, (machine, now) => machine.OnResponse(now, sender.Id, back.RequestId, response)));
+        Deliver(sender, back.Node, () => OnSender(back, (machine, now) => machine.OnResponse(now, sender.Id, back.RequestId, back.Node.Compare(response, sender))));
     }
 
     private static void OnSender(Return back, Action<QuorumMachine, long> input)

@@ -60,7 +60,8 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
         _highWatermark = Disk.Start.Offset;
         _state = Disk.Snapshots.TryGetValue(Disk.Start, out byte[]? content) ? ReplayedState.FromSnapshot(content) : ReplayedState.Empty;
         var node = new QuorumNode(Self) { Contacts = [.. cluster.Nodes.Select(other => other.Id).Where(other => other != id)], AutoJoins = cluster.Settings.AutoJoins };
-        _machine = new QuorumMachine(node with { Replacement = Disk.Replacement }, cluster.Settings.Times, random, Disk.Outline(), Disk.History());
+        node = node with { Replacement = Disk.Replacement, Membership = Disk.Membership };
+        _machine = new QuorumMachine(node, cluster.Settings.Times, random, Disk.Outline(), Disk.History());
         Do((machine, now) => machine.Start(now, Disk.Election));
     }
 
@@ -91,7 +92,15 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
     public void LoseLog(VoterSet configured)
     {
         Crash();
-        Disk = new SimulatedDisk(Disk.Directory, new VoterState(0, configured));
+        Disk = new SimulatedDisk(Disk.Directory, new VoterState(0, configured)) { Membership = Disk.Membership };
+    }
+
+    /// <summary>Compares a response with the log, for a probe. A snapshot's header settles the question only at times.</summary>
+    public QuorumResponse Compare(QuorumResponse response, SimulatedNode sender)
+    {
+        bool showsHistory = response is FetchResponse { Batches.Count: > 0 }
+            || (response is FetchSnapshotResponse { Position: 0 } && cluster.Events.Now % 2 == 0);
+        return _machine!.IsProbing && showsHistory ? response with { SharesHistory = SharesHistoryWith(sender) } : response;
     }
 
     public void ChangeVoters(VoterRequest request) => Do((machine, now) =>
@@ -168,7 +177,7 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
             {
                 Carry(effect);
             }
-            catch (DiskFullException)
+            catch (Exception stop) when (stop is DiskFullException or ConflictingLogException)
             {
                 Kill();
                 return;
@@ -228,6 +237,8 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
 
     public static Guid DirectoryOf(int node, int disk) => new(node + 1, (short)disk, 0, new byte[8]);
 
+    private bool SharesHistoryWith(SimulatedNode other) => SecondLedger == other.SecondLedger || cluster.Sabotage == Sabotage.TrustAnyHistory;
+
     private void ScheduleTick(QuorumMachine machine)
     {
         long number = ++_lastTick;
@@ -262,6 +273,18 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
                 break;
             case SaveReplacement save:
                 Disk.Replacement = save.Stage;
+                break;
+            case SaveMembership save:
+                Disk.RequireSpace();
+                Disk.Membership = save.Membership;
+                break;
+            case CompareSnapshot compare:
+                _fetching.Remove(compare.Snapshot);
+                if (!SharesHistoryWith(cluster.Nodes[_machine!.Leader.LeaderId]))
+                {
+                    throw ConflictingLogException.OfAnotherHistory(_machine.Leader, Disk.Committed);
+                }
+
                 break;
             case AppendLeaderChange change:
                 Ledger.OnEpoch(change);
@@ -300,7 +323,7 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
             case InstallSnapshot install:
                 byte[] content = [.. _fetching[install.Snapshot]];
                 _state = ReplayedState.FromSnapshot(content);
-                Ledger ledger = cluster.LedgerAt(install.Snapshot.Offset);
+                Ledger ledger = SecondLedger ?? cluster.LedgerAt(install.Snapshot.Offset);
                 ledger.OnReplayed(this, install.Snapshot.Offset, _state);
                 VoterState voters = ledger.VotersAt(install.Snapshot.Offset);
                 Disk.RestartAfter(install.Snapshot, content, voters);

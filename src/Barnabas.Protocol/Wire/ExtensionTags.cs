@@ -11,7 +11,6 @@ internal static class ExtensionTags
     public const int Changes = 0xBA43;
     public const int LogSurvey = 0xBA45;
     public const int SurveyStarts = 0xBA46;
-    public const int LastCommit = 0xBA47;
     public const int Holes = 0xBA48;
     public const int Deletion = 0xBA49;
     public const int History = 0xBA4A;

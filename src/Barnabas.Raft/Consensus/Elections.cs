@@ -26,7 +26,7 @@ internal sealed class Elections(ReplicaKey self, QuorumTimes times, Random rando
             return (ErrorCode.InvalidVoterKey, false);
         }
 
-        if (!state.MayVote)
+        if (!state.MayVote && !state.IsFromPartner(vote))
         {
             // The candidate takes this node for the lost one, which may have had records that the candidate lacks.
             return (ErrorCode.None, false);

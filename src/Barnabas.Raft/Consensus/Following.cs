@@ -9,8 +9,11 @@ namespace Barnabas.Raft.Consensus;
 /// </summary>
 internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHistory voters, ICollection<QuorumEffect> effects)
 {
-    /// <summary>The snapshot that is being fetched, and how much of it has arrived.</summary>
-    private (OffsetAndEpoch Id, long Position)? _snapshot;
+    /// <summary>The snapshot that is going to replace the log.</summary>
+    private SnapshotDownload? _snapshot;
+
+    /// <summary>Null once the leader has passed. Until then the log does not change.</summary>
+    private HistoryProbe? _probe = NewProbe(leader, log, effects);
 
     /// <summary>The time of the first failed request since the leader last responded.</summary>
     private long? _failingSince;
@@ -21,13 +24,13 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     /// <summary>Whether this node has had everything that the leader had committed, at some time in this epoch.</summary>
     public bool HasCaughtUp { get; private set; }
 
-    /// <summary>Whether the leader has accepted the end of this log, and has responded ever since.</summary>
-    public bool IsMatched { get; private set; }
+    public bool IsProbing => _probe is not null;
 
     /// <summary>The next request to the leader.</summary>
-    public QuorumRequest NextFetch(ReplicaKey self, int maxWait) => _snapshot is { } snapshot
-        ? new FetchSnapshotRequest(leader.Epoch, self, snapshot.Id, snapshot.Position)
-        : new FetchRequest(leader.Epoch, self, log.End, log.HighWatermark, maxWait);
+    public QuorumRequest NextFetch(ReplicaKey self, int maxWait) =>
+        _snapshot?.NextFetch(leader.Epoch, self)
+        ?? _probe?.NextFetch(self)
+        ?? new FetchRequest(leader.Epoch, self, log.End, log.HighWatermark, maxWait);
 
     /// <summary>The leader resigned, so this node is free to help a successor.</summary>
     public void Release() => HasFetched = false;
@@ -36,7 +39,9 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     public long OnFailure(long now)
     {
         Release();
-        IsMatched = false;
+
+        // Another process may answer the next request.
+        _probe ??= NewProbe(leader, log, effects);
         return now - (_failingSince ??= now);
     }
 
@@ -44,14 +49,18 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     public void OnRefused()
     {
         _snapshot = null;
-        IsMatched = false;
+        _probe = NewProbe(leader, log, effects);
     }
 
     /// <exception cref="ConflictingLogException">The leader lacks committed records.</exception>
     public void OnFetched(FetchResponse fetched)
     {
         (HasFetched, _failingSince) = (true, null);
-        if (fetched.DivergingEnd is { } end)
+        if (_probe is not null)
+        {
+            _probe = _probe.OnFetched(fetched) ? null : _probe;
+        }
+        else if (fetched.DivergingEnd is { } end)
         {
             // The common end never lies below the start of this log, so it can hide a conflict within the snapshot.
             RequireCommittedBelow(end.Offset);
@@ -60,11 +69,10 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         else if (fetched.Snapshot is { } snapshot)
         {
             RequireCommittedBelow(snapshot.Offset);
-            _snapshot = (snapshot, 0);
+            _snapshot = new SnapshotDownload(snapshot, effects);
         }
         else
         {
-            IsMatched = true;
             if (fetched.Batches.Count > 0)
             {
                 effects.Add(new AppendFetched(fetched.Batches));
@@ -88,15 +96,11 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     public void OnFetched(FetchSnapshotResponse part)
     {
         (HasFetched, _failingSince) = (true, null);
-        if (_snapshot is not { } snapshot || part.Position != snapshot.Position)
+        if (_snapshot is not { } snapshot)
         {
-            return;
+            _probe = _probe?.OnFetched(part) == true ? null : _probe;
         }
-
-        effects.Add(new WriteSnapshotPart(snapshot.Id, part.Position, part.Bytes));
-        long position = part.Position + part.Bytes.Length;
-        _snapshot = (snapshot.Id, position);
-        if (position >= part.Size)
+        else if (snapshot.Completes(part))
         {
             _snapshot = null;
             effects.Add(new InstallSnapshot(snapshot.Id));
@@ -104,6 +108,9 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
             Commit(snapshot.Id.Offset);
         }
     }
+
+    private static HistoryProbe? NewProbe(LeaderAndEpoch leader, LogOutline log, ICollection<QuorumEffect> effects) =>
+        log.KnownCommit > 0 ? new HistoryProbe(leader, log, effects) : null;
 
     private void Truncate(long endOffset)
     {

@@ -89,6 +89,9 @@ internal sealed class LogOutline
         }
     }
 
+    /// <summary>The epoch of a record in the log.</summary>
+    public int EpochAt(long offset) => _epochs.FindLast(e => e.Start <= offset).Epoch;
+
     /// <summary>The last epoch up to <paramref name="epoch"/> that the log has, and where it ends.</summary>
     public OffsetAndEpoch EndOf(int epoch)
     {

@@ -15,6 +15,9 @@ internal sealed record SaveElection(QuorumState State, bool IsDynamic) : QuorumE
 /// <summary>Writes and syncs how far this node has come as a replacement.</summary>
 internal sealed record SaveReplacement(Replacement Stage) : QuorumEffect;
 
+/// <summary>Writes and syncs what this node has to know even without its log.</summary>
+internal sealed record SaveMembership(Membership Membership) : QuorumEffect;
+
 /// <summary>Appends the control batch that starts the epoch of this node as leader, with the voters if the log does not name them correctly yet.</summary>
 internal sealed record AppendLeaderChange(long Offset, int Epoch, IReadOnlyList<int> GrantingVoters, VoterChange? Voters) : QuorumEffect
 {
@@ -41,6 +44,9 @@ internal sealed record FlushLog : QuorumEffect;
 
 /// <summary>Writes a part of a snapshot that is being fetched.</summary>
 internal sealed record WriteSnapshotPart(OffsetAndEpoch Snapshot, long Position, ReadOnlyMemory<byte> Bytes) : QuorumEffect;
+
+/// <summary>Deletes the fetched snapshot, and stops the node if that snapshot belongs to another history than the log.</summary>
+internal sealed record CompareSnapshot(OffsetAndEpoch Snapshot) : QuorumEffect;
 
 /// <summary>Syncs the fetched snapshot and replaces the whole log with it. The snapshot's voters replace those in <see cref="QuorumMachine.Voters"/>.</summary>
 internal sealed record InstallSnapshot(OffsetAndEpoch Snapshot) : QuorumEffect;

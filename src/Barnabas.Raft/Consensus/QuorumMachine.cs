@@ -62,8 +62,8 @@ internal sealed class QuorumMachine
 
     public bool IsCurrentVoter => CommittedVoters > 0 && Voters.Current.Voters.Contains(_node.Key);
 
-    /// <inheritdoc cref="Following.IsMatched"/>
-    public bool IsMatched => _state.Following is { IsMatched: true };
+    /// <summary>Whether responses need <see cref="QuorumResponse.SharesHistory"/>.</summary>
+    public bool IsProbing => _state.Following is { IsProbing: true };
 
     /// <summary>Returns what has to be done now, in order.</summary>
     public IReadOnlyList<QuorumEffect> TakeEffects()
@@ -115,6 +115,7 @@ internal sealed class QuorumMachine
         }
 
         _state.AdvanceReplacement(IsCurrentVoter);
+        _state.UpdateMembership(IsCurrentVoter);
         if (now >= _state.Until)
         {
             EndRole(now);

@@ -24,6 +24,9 @@ internal sealed record QuorumNode(Voter Self)
     /// <summary>What <see cref="SaveReplacement"/> or the formatting wrote last.</summary>
     public Replacement Replacement { get; init; }
 
+    /// <summary>What <see cref="SaveMembership"/> wrote last.</summary>
+    public Membership? Membership { get; init; }
+
     /// <summary>Whether the node's own controller.quorum.voters lists it. It then takes its vote back after a recovery.</summary>
     public bool IsConfiguredVoter { get; init; }
 }

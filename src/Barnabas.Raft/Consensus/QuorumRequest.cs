@@ -26,8 +26,8 @@ internal sealed record EndEpochRequest(int Epoch, int LeaderId, IReadOnlyList<Re
 /// <summary>Requests the records after the end of the sender's log. Everything before <paramref name="LogEnd"/> is on the sender's disk.</summary>
 internal sealed record FetchRequest(int Epoch, ReplicaKey Replica, OffsetAndEpoch LogEnd, long HighWatermark, int MaxWait) : QuorumRequest(Epoch)
 {
-    /// <summary>Sent until the leader has accepted the sender's log. The machine neither sets nor reads it.</summary>
-    public LastCommit? LastCommit { get; init; }
+    /// <summary>Whether this is the request of a <see cref="HistoryProbe"/>, for the batch that contains the offset.</summary>
+    public bool IsProbe => Replica == ReplicaKey.Nobody;
 
     /// <summary>The size limit of the batches in the response; the first one may be larger.</summary>
     public int MaxBytes { get; init; } = DefaultMaxBytes;

@@ -17,12 +17,14 @@ internal sealed class RoleState
     private readonly PendingRequests _requests;
     private readonly ICollection<QuorumEffect> _effects;
     private Replacement _replacement;
+    private Membership? _membership;
 
     public RoleState(
         QuorumNode node, VoterHistory voters, QuorumTimes times, Random random, LogOutline log, PendingRequests requests, ICollection<QuorumEffect> effects)
     {
         _node = node;
         _replacement = node.Replacement;
+        _membership = node.Membership;
         _voters = voters;
         _times = times;
         _random = random;
@@ -139,6 +141,27 @@ internal sealed class RoleState
             _replacement = next;
             _effects.Add(new SaveReplacement(next));
         }
+    }
+
+    /// <summary>Records a change of the <see cref="Membership"/>.</summary>
+    public void UpdateMembership(bool isCurrentVoter)
+    {
+        // A log that is still being copied may end with earlier voters.
+        if (MayVote && _log.KnownCommit > 0
+            && Membership.Next(_membership, _voters.Current, _node.Key, isCurrentVoter) is { } next && next != _membership)
+        {
+            _membership = next;
+            _effects.Add(new SaveMembership(next));
+        }
+    }
+
+    /// <summary>Of two voters, each has every committed record. So even a node that has lost its log may elect the other.</summary>
+    public bool IsFromPartner(VoteRequest vote)
+    {
+        // Only a candidate with configured voters does not name this node's directory.
+        bool isConfigured = vote.Voter.DirectoryId == Guid.Empty && !_voters.Current.IsDynamic;
+        int? partner = isConfigured ? _voters.Current.PartnerOf(_node.Key) : _membership?.Partner;
+        return vote.Candidate.Id == partner && vote.LogEnd.Offset > 0;
     }
 
     /// <summary>Gives the vote of this epoch to a candidate.</summary>

@@ -37,7 +37,6 @@ public sealed class MetadataLog : IDisposable
     private OffsetAndEpoch? _damaged;
     private bool _isGivenUp;
     private long _origin;
-    private long _loadedSnapshotTime;
 
     private MetadataLog(MetadataLogOptions options)
     {
@@ -130,7 +129,6 @@ public sealed class MetadataLog : IDisposable
     {
         Snapshot? snapshot = LatestSnapshot is { } latest ? ReadSnapshot(latest) : null;
         Origin = snapshot?.Origin ?? (KnownCommit > 0 ? TimestampAt(0) : null);
-        _loadedSnapshotTime = snapshot is { Id.Offset: > 0 } ? snapshot.Timestamp : 0;
         return snapshot;
     }
 
@@ -260,7 +258,6 @@ public sealed class MetadataLog : IDisposable
     internal void RestartAfter(Snapshot snapshot)
     {
         Origin = snapshot.Origin;
-        _loadedSnapshotTime = snapshot.Timestamp;
         _snapshots.Add(snapshot.Id);
         Check(_log.TruncateFullyAndStartAt(snapshot.Id.Offset));
     }
@@ -283,9 +280,17 @@ public sealed class MetadataLog : IDisposable
             ? new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp
             : null;
 
-    /// <summary>Describes a committed record, so that a leader can compare its own history.</summary>
-    internal LastCommit DescribeCommit(long offset) =>
-        TimestampAt(offset) is { } timestamp ? new(offset, timestamp, Origin) : new(-1, _loadedSnapshotTime, Origin);
+    /// <summary>Describes the last record, which may be only in the latest snapshot.</summary>
+    internal HistoryPoint EndPoint()
+    {
+        long? timestamp = TimestampAt(EndOffset - 1);
+        if (timestamp is null && LatestSnapshot is { } latest)
+        {
+            timestamp = Snapshot.ReadPoint(_disk, Path.Combine(Directory, SnapshotFileName.Of(latest)), latest)?.Timestamp;
+        }
+
+        return new HistoryPoint(EndOffset, timestamp ?? 0, Origin);
+    }
 
     /// <summary>Flushes everything appended, so that it survives a power failure.</summary>
     public void Flush() => Check(_log.Flush());

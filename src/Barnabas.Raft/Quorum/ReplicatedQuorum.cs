@@ -20,6 +20,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private readonly MetadataLogOptions _logOptions;
     private readonly QuorumStateFile _stateFile;
     private readonly SnapshotTransfer _transfer;
+    private readonly HistoryComparison _history;
     private readonly QuorumAddresses _addresses;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -60,6 +61,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         _post = post;
         _stateFile = new QuorumStateFile(logOptions.Storage.Disk, log.Directory);
         _transfer = new SnapshotTransfer(logOptions.Storage.Disk, log.Directory);
+        _history = new HistoryComparison(log, options.UniqueIdOf);
         _addresses = new QuorumAddresses(options.Node.Self, options.Addresses, options.ListenerNames);
         _timer = _time.CreateTimer(_ => _post(() => Drive((machine, now) => machine.Tick(now))), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _description = new QuorumDescription(new LeaderAndEpoch(-1, log.LastEpoch), 0, [], []);
@@ -193,12 +195,6 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 _addresses.Learn(begin.LeaderId, begin.LeaderAddress);
             }
 
-            if (request is FetchRequest fetch && IsOfAnotherHistory(fetch))
-            {
-                Complete(asked, new FetchResponse(ErrorCode.None, Machine.Leader, -1) { DivergingEnd = new OffsetAndEpoch(0, 0) });
-                return;
-            }
-
             Drive((machine, now) => machine.OnRequest(now, asked, request));
         });
         return asked.Response.Task;
@@ -237,15 +233,6 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private static bool IsSavedAgain(IReadOnlyList<QuorumEffect> effects, int index) =>
         effects.Skip(index + 1).FirstOrDefault(static effect => effect is not (ChangeLeader or Consensus.FlushLog)) is SaveElection;
 
-    private bool IsOfAnotherHistory(FetchRequest fetch) =>
-        fetch.LastCommit is { } commit && Machine.Role == QuorumRole.Leader && fetch.Epoch == Machine.Leader.Epoch
-        && commit.ConflictsWith(_log.TimestampAt(commit.Offset), _log.Origin);
-
-    private SendRequest WithLastCommit(SendRequest send) =>
-        send.Request is FetchRequest fetch && Machine is { Role: QuorumRole.Follower, IsMatched: false, Log.KnownCommit: > 0 and var end }
-            ? send with { Request = fetch with { LastCommit = _log.DescribeCommit(end - 1) } }
-            : send;
-
     private void RequireOnlyVoter(IReadOnlyList<int> voters)
     {
         if (voters.Any(id => id != _options.Node.Id))
@@ -262,6 +249,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         try
         {
             input(Machine, now);
+            Execute(Machine.TakeEffects());
         }
         catch (OutdatedLogException outdated)
         {
@@ -276,7 +264,6 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 conflict);
         }
 
-        Execute(Machine.TakeEffects());
         Announce();
         if (!_hasOtherVoters && Machine.Voters.Current.Voters is { Ids.Count: > 1 } voters && voters.Contains(_options.Node.Key))
         {
@@ -310,6 +297,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             case SaveReplacement save:
                 ReplacementMark.Save(_logOptions.Storage.Disk, _logOptions.LogDirectory, save.Stage);
                 break;
+            case SaveMembership save when _options.SavesMembership:
+                MembershipFile.Save(_logOptions.Storage.Disk, _logOptions.LogDirectory, _options.Node.Key.DirectoryId, save.Membership);
+                break;
             case AppendLeaderChange change:
                 _ownStart = change.Offset;
                 _log.Append(ControlBatches.LeaderChange(_options.Node.Id, Machine.Voters.Current.Voters.Ids, change, WallClock));
@@ -330,6 +320,13 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             case WriteSnapshotPart part:
                 _transfer.Write(part.Snapshot, part.Position, part.Bytes.Span);
                 break;
+            case CompareSnapshot compare:
+                if (!_history.Shares(_transfer.Take(compare.Snapshot)))
+                {
+                    throw ConflictingLogException.OfAnotherHistory(Machine.Leader, Machine.Log.KnownCommit);
+                }
+
+                break;
             case InstallSnapshot install:
                 Snapshot snapshot = _transfer.Complete(install.Snapshot);
                 _log.RestartAfter(snapshot);
@@ -338,7 +335,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 _listener!.OnSnapshot(snapshot);
                 break;
             case SendRequest send:
-                Task sending = SendAsync(WithLastCommit(send));
+                Task sending = SendAsync(send);
                 _resignations?.Add(sending);
                 break;
             case Answer answer:
@@ -386,7 +383,8 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             _post(() =>
             {
                 _addresses.LearnFromResponse(response.Leader.LeaderId, response.LeaderAddress);
-                Drive((machine, now) => machine.OnResponse(now, send.NodeId, send.RequestId, response));
+                QuorumResponse compared = Machine.IsProbing ? response with { SharesHistory = _history.Compare(send.Request, response) } : response;
+                Drive((machine, now) => machine.OnResponse(now, send.NodeId, send.RequestId, compared));
             });
         }
         catch (Exception failure)

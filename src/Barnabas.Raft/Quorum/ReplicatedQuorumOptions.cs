@@ -29,6 +29,15 @@ internal sealed record ReplicatedQuorumOptions
     /// <summary>Called once, on the quorum's loop, when this node is first found to be one of several voters.</summary>
     public Action? OnSeveralVoters { get; init; }
 
+    /// <summary>Whether the node writes the <see cref="MembershipFile"/>. Off for an owner whose start does not read it.</summary>
+    public bool SavesMembership { get; init; }
+
+    /// <summary>
+    /// Returns an id in a record that no other history has, or null if the record has none. These ids identify a snapshot
+    /// that has no <see cref="Log.MetadataLog.Origin"/>.
+    /// </summary>
+    public Func<ReadOnlyMemory<byte>, string?>? UniqueIdOf { get; init; }
+
     /// <summary>What the operator has to do when most voters have lost their disks.</summary>
     public string RecoveryAdvice { get; init; } =
         "Stop all controllers, and run 'barnabas storage recover-quorum' on a node that has kept its disk: see docs/operate/lost-majority.md.";

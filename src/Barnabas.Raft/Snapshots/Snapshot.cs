@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Barnabas.Protocol.Records;
+using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Storage.Disk;
@@ -26,6 +27,26 @@ public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState V
     /// <summary>Checks a whole file without decoding its data records.</summary>
     /// <exception cref="RaftStorageException">The file is damaged or incomplete.</exception>
     internal static void Check(IDisk disk, string path) => Scan(disk, path, null);
+
+    /// <summary>Reads only a file's header. Returns null if the header is damaged.</summary>
+    internal static HistoryPoint? ReadPoint(IDisk disk, string path, OffsetAndEpoch id)
+    {
+        using IDiskFile file = disk.Open(path, create: false);
+        byte[] buffer = new byte[RecordBatchHeader.Size];
+        return PointIn(ReadBatch(file, 0, ref buffer), id);
+    }
+
+    /// <summary>Reads the header from the first bytes of a file. Returns null if they do not contain it.</summary>
+    internal static HistoryPoint? PointIn(ReadOnlyMemory<byte> bytes, OffsetAndEpoch id)
+    {
+        var decoder = new BatchDecoder(VoterSetState.Static);
+        if (RecordBatchValidator.Check(bytes.Span, out int size) == RecordBatchFault.None)
+        {
+            decoder.Decode(bytes[..size]);
+        }
+
+        return decoder.SnapshotHeader is { } header ? new(id.Offset, header.LastContainedLogTimestamp, OriginField.Read(header)) : null;
+    }
 
     private static (long Timestamp, VoterSetState Voters, long? Origin) Scan(IDisk disk, string path, List<ReadOnlyMemory<byte>>? records)
     {

@@ -9,6 +9,9 @@ namespace Barnabas.Raft.Voters;
 /// <remarks>A class, like the other small values of the quorum: collections of a struct are compiled at run time, which every start would pay for.</remarks>
 internal sealed record ReplicaKey(int Id, Guid DirectoryId) : IComparable<ReplicaKey>
 {
+    /// <summary>A leader serves the fetches of this key, but does not take them for a node's progress.</summary>
+    public static ReplicaKey Nobody { get; } = new(-1, Guid.Empty);
+
     /// <summary>Whether both keys may be the same replica. An unknown directory id matches any.</summary>
     public bool Matches(ReplicaKey other) =>
         Id == other.Id && (DirectoryId == other.DirectoryId || DirectoryId == Guid.Empty || other.DirectoryId == Guid.Empty);

@@ -13,6 +13,10 @@ internal sealed record VoterState(short KRaftVersion, VoterSet Voters)
     /// <summary>Converts to the form that snapshots use.</summary>
     public VoterSetState ToRecords() => IsDynamic ? new VoterSetState(KRaftVersion, VoterRecords.Write(Voters)) : VoterSetState.Static;
 
+    /// <summary>The other voter, if this node is one of exactly two.</summary>
+    public int? PartnerOf(ReplicaKey self) =>
+        Voters.Ids is [var first, var second] && Voters.Contains(self) ? (first == self.Id ? second : first) : null;
+
     /// <summary>Whether a node at this stage of a replacement may take part in elections.</summary>
     public bool Admits(Replacement stage) => stage == Replacement.None || (stage == Replacement.Joining && IsDynamic);
 }

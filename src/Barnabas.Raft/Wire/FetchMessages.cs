@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
@@ -46,15 +45,6 @@ internal static class FetchMessages
                 },
             ],
         };
-        if (request.LastCommit is var (offset, timestamp, origin))
-        {
-            byte[] data = new byte[3 * sizeof(long)];
-            BinaryPrimitives.WriteInt64BigEndian(data, offset);
-            BinaryPrimitives.WriteInt64BigEndian(data.AsSpan(sizeof(long)), timestamp);
-            BinaryPrimitives.WriteInt64BigEndian(data.AsSpan(2 * sizeof(long)), origin ?? 0);
-            message.UnknownTaggedFields = [new RawTaggedField(ExtensionTags.LastCommit, data)];
-        }
-
         if (version >= FirstVersionWithReplicaState)
         {
             message.ReplicaState = new() { ReplicaId = request.Replica.Id };
@@ -82,11 +72,7 @@ internal static class FetchMessages
 
         var replica = new ReplicaKey(Math.Max(message.ReplicaState.ReplicaId, message.ReplicaId), fetch.ReplicaDirectoryId);
         var logEnd = new OffsetAndEpoch(fetch.FetchOffset, fetch.LastFetchedEpoch);
-        return new FetchRequest(fetch.CurrentLeaderEpoch, replica, logEnd, fetch.HighWatermark, message.MaxWaitMs)
-        {
-            MaxBytes = message.MaxBytes,
-            LastCommit = LastCommitIn(message.UnknownTaggedFields),
-        };
+        return new FetchRequest(fetch.CurrentLeaderEpoch, replica, logEnd, fetch.HighWatermark, message.MaxWaitMs) { MaxBytes = message.MaxBytes };
     }
 
     public static Messages.FetchResponse Write(QuorumResponse response, short version)
@@ -140,7 +126,8 @@ internal static class FetchMessages
 
         var leader = new LeaderAndEpoch(partition.CurrentLeader.LeaderId, partition.CurrentLeader.LeaderEpoch);
         ReadOnlyMemory<byte> records = partition.Records.Memory;
-        IReadOnlyList<ReplicatedBatch> batches = FetchedBatches.Read(records, request.LogEnd, leader.Epoch);
+        IReadOnlyList<ReplicatedBatch> batches =
+            request.IsProbe ? FetchedBatches.ReadFirst(records) : FetchedBatches.Read(records, request.LogEnd, leader.Epoch);
         bool isDamaged = batches.Count == 0 && records.Length > 0;
         return new FetchResponse(isDamaged ? ErrorCode.CorruptMessage : partition.ErrorCode, leader, partition.HighWatermark)
         {
@@ -149,18 +136,6 @@ internal static class FetchMessages
             Batches = batches,
             LeaderAddress = message.NodeEndpoints.Find(node => node.NodeId == leader.LeaderId) is { } node ? new NodeAddress(node.Host, node.Port) : null,
         };
-    }
-
-    private static LastCommit? LastCommitIn(List<RawTaggedField>? fields)
-    {
-        if (fields?.Find(static tagged => tagged.Tag == ExtensionTags.LastCommit) is not { Data: { Length: >= 3 * sizeof(long) } data })
-        {
-            return null;
-        }
-
-        return new LastCommit(At(0), At(1), At(2) is > 0 and var origin ? origin : null);
-
-        long At(int index) => BinaryPrimitives.ReadInt64BigEndian(data.Span[(index * sizeof(long))..]);
     }
 
     /// <summary>A message has either the topic's id or, in version 12, its name.</summary>

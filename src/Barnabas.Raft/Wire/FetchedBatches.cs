@@ -36,4 +36,16 @@ internal static class FetchedBatches
 
         return batches;
     }
+
+    /// <summary>Returns the first batch, wherever it starts, unless it is damaged.</summary>
+    public static IReadOnlyList<ReplicatedBatch> ReadFirst(ReadOnlyMemory<byte> bytes)
+    {
+        if (RecordBatchValidator.Check(bytes.Span, out int size) != RecordBatchFault.None)
+        {
+            return [];
+        }
+
+        var header = new RecordBatchHeader(bytes.Span);
+        return [new ReplicatedBatch(header.BaseOffset, header.RecordCount, header.PartitionLeaderEpoch, bytes[..size])];
+    }
 }

@@ -178,6 +178,55 @@ public sealed class FormingTests : IAsyncDisposable
 
     [Fact]
     [Slow]
+    public async Task Dedicated_controllers_that_have_lost_their_metadata_logs_found_a_cluster_only_when_formatted_again()
+    {
+        KafkaBroker[] nodes = await Task.WhenAll(StartDedicatedAsync(1), StartDedicatedAsync(2));
+        await QuorumSite.UntilAsync(() => _disks.Values.All(static disk => disk.FileExists("/data/quorum-voter")));
+        await Task.WhenAll(nodes.Select(static node => node.KillAsync()));
+
+        await Task.WhenAll(_disks.Keys.Select(async id =>
+        {
+            _disks[id].DeleteDirectory("/data/__cluster_metadata-0");
+            var failure = await Assert.ThrowsAsync<BrokerStartException>(() => StartDedicatedAsync(id, "server.max.startup.time.ms=8000"));
+            Assert.Contains("did not start within", failure.Message);
+            _disks[id].DeleteDirectory("/data/__cluster_metadata-0");
+            Array.ForEach([.. _disks[id].Files("/data").Except(["quorum-voter"])], name => _disks[id].DeleteFile($"/data/{name}"));
+        }));
+
+        await Task.WhenAll(StartDedicatedAsync(1), StartDedicatedAsync(2));
+        Assert.Equal(2, _warnings.Texts.Count(static line => line.Contains("has no metadata, although this controller has been in use")));
+
+        Task<KafkaBroker> StartDedicatedAsync(int id, params string[] settings) => StartAsync(id, ClusterId,
+        [
+            "process.roles=controller",
+            $"listeners=CONTROLLERS://node-{id}:9093",
+            "controller.quorum.voters=1@node-1:9093,2@node-2:9093,3@node-3:9093",
+            .. settings,
+        ]);
+    }
+
+    [Fact]
+    [Slow]
+    public async Task One_of_two_dynamic_voters_that_has_lost_its_metadata_log_copies_it_from_the_other()
+    {
+        const string both = "controller.quorum.bootstrap.servers=node-1:9093,node-2:9093";
+        KafkaBroker first = await StartAsync(1, clusterId: null, "controller.quorum.bootstrap.servers=node-1:9093");
+        var upgrade = new UpdateFeaturesRequest { FeatureUpdates = [new() { Feature = "kraft.version", MaxVersionLevel = 1, UpgradeType = 1 }] };
+        Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(first, upgrade, 1)).ErrorCode);
+        KafkaBroker second = await StartAsync(2, first.ClusterId, both, "controller.quorum.auto.join.enable=true");
+        await QuorumSite.UntilAsync(() => _disks[2].FileExists("/data/quorum-voter"));
+        await QuorumSite.CreateTopicAsync(first, "orders", 1, 2);
+        await QuorumSite.UntilAsync(() => _disks[2].DirectoryExists("/data/orders-0"));
+        await Task.WhenAll(first.KillAsync(), second.KillAsync());
+        _disks[2].DeleteDirectory("/data/__cluster_metadata-0");
+
+        KafkaBroker[] nodes = await Task.WhenAll(StartAsync(1, first.ClusterId, both), StartAsync(2, first.ClusterId, both));
+
+        Assert.All(nodes, static node => Assert.NotNull(node.Image.Topics.Find("orders")));
+    }
+
+    [Fact]
+    [Slow]
     public async Task Voter_of_several_warns_if_its_bootstrap_servers_name_no_other()
     {
         const string both = "controller.quorum.bootstrap.servers=node-1:9093,node-2:9093";

@@ -40,6 +40,9 @@ internal sealed class Cluster : IAsyncDisposable
         return new Cluster(nodes, nodes).RunAsync(network: null);
     }
 
+    /// <summary>Starts one controller and one broker, and disposes them at its end.</summary>
+    public static Task<Cluster> StartAsync(BrokerProcess controller, BrokerProcess broker) => new Cluster([controller], [broker]).RunAsync(network: null);
+
     /// <summary>Starts three controllers of ours, and brokers that are processes of their own.</summary>
     public static Task<Cluster> StartSeparateAsync(params BrokerKind[] brokers) => new Cluster(
         [.. Enumerable.Range(0, 3).Select(static _ => new BrokerProcess(BrokerKind.Barnabas, null, BrokerProcess.ShortSessions))],

@@ -144,6 +144,35 @@ public sealed class LostMajorityTests
         await cluster.AssertRecordsAsync("orders", 110);
     }
 
+    [Fact]
+    public async Task A_recovery_from_the_copy_of_a_broker_is_undone_when_the_other_controllers_return()
+    {
+        Storm.Require();
+        await using Cluster cluster = await Cluster.StartSeparateAsync(BrokerKind.Barnabas);
+        BrokerProcess replaced = cluster.Controllers[0];
+        BrokerProcess broker = cluster.Brokers[0];
+        await NumberedRecords.CreateAsync(broker, "orders", "4");
+        await cluster.WriteAsync("orders", 0, 100);
+        await Task.WhenAll(cluster.Nodes.Select(static node => node.KillAsync()));
+        Directory.Delete(replaced.DataDirectory, recursive: true);
+        await replaced.FormatAsync("--replace");
+        (await Tool.RunAsync("cp", ["-r", MetadataOf(broker), replaced.DataDirectory])).Succeeded();
+        (await RecoverAsync(replaced, "--execute")).Succeeded();
+
+        Directory.Move(MetadataOf(replaced), Path.Combine(replaced.Directory, "recovered"));
+        Directory.Move(StraysOf(replaced).Single(), MetadataOf(replaced));
+        string mark = Path.Combine(replaced.DataDirectory, "replaces-lost-node");
+        await File.WriteAllTextAsync(mark, "");
+        await Task.WhenAll(cluster.Nodes.Select(static node => node.StartAsync()));
+
+        await Poll.UntilAsync("the replacement votes", Bound, () => !File.Exists(mark));
+        Assert.Contains("This node replaces a lost controller", replaced.Log);
+        await cluster.Controllers[1].KillAsync();
+        await NumberedRecords.CreateAsync(broker, "later", "4");
+        await cluster.WriteAsync("orders", 100, 10);
+        await cluster.AssertRecordsAsync("orders", 110);
+    }
+
     private static async Task AppendUnconfirmedAsync(BrokerProcess stopped)
     {
         using var batch = new RecordBatchBuilder(new RecordBatchOptions { BaseOffset = 100, PartitionLeaderEpoch = 0 });

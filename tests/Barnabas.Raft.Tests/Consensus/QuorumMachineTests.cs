@@ -106,6 +106,7 @@ public sealed class QuorumMachineTests
             effect => Assert.Equal([batch], Assert.IsType<AppendFetched>(effect).Batches),
             effect => Assert.IsType<FlushLog>(effect),
             effect => Assert.Equal(new Commit(11), effect),
+            effect => Assert.IsType<SaveMembership>(effect),
             effect => Assert.Equal(new FetchRequest(4, Key(1), new OffsetAndEpoch(12, 4), 11, Times.FetchMaxWait), Assert.IsType<SendRequest>(effect).Request));
     }
 
@@ -116,6 +117,9 @@ public sealed class QuorumMachineTests
         QuorumMachine machine = Create(new LogOutline(snapshot, 10, [], snapshot));
         machine.Start(0, new QuorumState(2, 4, -1, Guid.Empty, [1, 2, 3]));
         var nothingNew = new FetchResponse(ErrorCode.None, machine.Leader, 10);
+        machine.OnResponse(1, 2, Requests(machine).Single().RequestId, nothingNew with { Snapshot = snapshot });
+        var header = new FetchSnapshotResponse(ErrorCode.None, machine.Leader, 1000, 0, new byte[100]) { SharesHistory = true };
+        machine.OnResponse(1, 2, Requests(machine).Single().RequestId, header);
 
         machine.OnResponse(2, 2, Requests(machine).Single().RequestId, nothingNew);
         IReadOnlyList<QuorumEffect> effects = machine.TakeEffects();

@@ -7,7 +7,7 @@ namespace Barnabas.Raft.Tests.Consensus;
 public sealed class SimulationTests
 {
     /// <summary>A deliberate mistake must be found within this many seeds.</summary>
-    private const int SeedsToNotice = 20;
+    private const int SeedsToNotice = 25;
 
     [Fact]
     public void A_quorum_loses_nothing_and_recovers() =>

@@ -130,15 +130,69 @@ public sealed class LastCopyTests
         Assert.NotNull(Assert.Single(origins.Distinct()));
     }
 
+    /// <summary>Apache Kafka, and releases up to 0.5.0, write such snapshots.</summary>
     [Theory]
-    [InlineData(100L, 100L, 50, false)] // A clock went back.
-    [InlineData(50L, 100L, 200, true)]
-    [InlineData(300L, null, 200, true)]
-    [InlineData(100L, null, 200, false)] // Another node still had the first batch at the upgrade.
-    [InlineData(100L, null, 0, false)] // A new node.
-    [InlineData(null, 100L, 200, false)] // Apache Kafka wrote the leader's snapshot.
-    public void Origins_conflict_only_on_evidence(long? offered, long? own, long lastCommitTime, bool conflicts) =>
-        Assert.Equal(conflicts, new LastCommit(-1, lastCommitTime, own).ConflictsWith(null, offered));
+    [InlineData("old", 1, true)]
+    [InlineData("new", 4, false)]
+    public async Task Snapshot_without_an_origin_replaces_the_log_only_if_they_share_an_id(string leaderName, int seed, bool isShared)
+    {
+        using var home = new TemporaryDirectory();
+        var network = new PeerNetwork();
+        await using (ControllerNode old = await FoundAsync(home.Combine("old"), network, topics: 2))
+        await using (ControllerNode follower = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 2))
+        {
+            await Poll.UntilAsync("the follower has the topics", Bound, () => follower.Image.Topics.ById.Count == 2);
+        }
+
+        string directory = home.Combine(leaderName);
+        await using (ControllerNode growing = ControllerNode.Start(1, [1], directory, network, 10 + seed, maxBytesBetweenSnapshots: 1))
+        {
+            await GrowAsync(growing, () => HasOnlySnapshotsBeyond(directory, 50));
+        }
+
+        KeepOnlySnapshotWithoutOrigin(directory);
+        await using ControllerNode leader = ControllerNode.Start(1, [1], directory, network, 20 + seed);
+        await leader.Started.WaitAsync(Bound);
+        await using ControllerNode survivor = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 3);
+
+        if (isShared)
+        {
+            await Poll.UntilAsync("the follower has the topics", Bound, () => survivor.Image.Topics.ById.Count == leader.Image.Topics.ById.Count);
+            Assert.EndsWith(".checkpoint", Assert.Single(Files(home.Combine("copy"), "*.checkpoint*")), StringComparison.Ordinal);
+        }
+        else
+        {
+            Exception stop = await Assert.ThrowsAnyAsync<Exception>(() => survivor.Started.WaitAsync(Bound));
+            Assert.Contains("recover-quorum", stop.ToString(), StringComparison.Ordinal);
+            Assert.Empty(Files(home.Combine("copy"), "*.checkpoint*"));
+        }
+    }
+
+    [Theory]
+    [InlineData(100L, 100L, 50, true)] // A clock went back.
+    [InlineData(50L, 100L, 200, false)]
+    [InlineData(300L, null, 200, false)]
+    [InlineData(100L, null, 200, null)] // Another node still had the first batch at the upgrade.
+    [InlineData(100L, null, 0, null)]
+    [InlineData(null, 100L, 200, null)] // Apache Kafka wrote the leader's snapshot.
+    [InlineData(null, null, 400, true)] // Both end with the same record.
+    public void Headers_decide_only_on_evidence(long? offered, long? own, long ownTime, bool? isShared) =>
+        Assert.Equal(isShared, new HistoryPoint(10, ownTime, own).SharesHistoryWith(new HistoryPoint(10, 400, offered)));
+
+    private static void KeepOnlySnapshotWithoutOrigin(string node)
+    {
+        string name = Path.GetFileName(Files(node, "*.checkpoint").Order().Last());
+        Assert.True(SnapshotFileName.TryParse(name, out OffsetAndEpoch id));
+        Snapshot snapshot = Snapshot.Read(FileDisk.Instance, Files(node, name).Single(), id);
+        Array.ForEach(Files(node, "0*"), File.Delete);
+        using var writer = new SnapshotWriter(FileDisk.Instance, MetadataLog.PathIn(node), name, id, snapshot.Timestamp, snapshot.Voters, now: 0);
+        foreach (ReadOnlyMemory<byte> record in snapshot.Records)
+        {
+            writer.Append(record);
+        }
+
+        writer.Freeze();
+    }
 
     private static string[] Files(string node, string pattern) => Directory.GetFiles(MetadataLog.PathIn(node), pattern);
 

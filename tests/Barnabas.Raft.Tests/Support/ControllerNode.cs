@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Quorum;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
@@ -99,6 +100,7 @@ internal sealed class ControllerNode : IMetadataPublisher, IAsyncDisposable
                 Network = network.From(id),
                 Random = new Random(random.Next()),
                 Times = Times,
+                UniqueIdOf = UniqueIds.Of,
             },
             MetadataLog.Open(logOptions),
             logOptions,
@@ -130,7 +132,7 @@ internal sealed class ControllerNode : IMetadataPublisher, IAsyncDisposable
         {
             BrokerId = broker,
             ClusterId = ClusterId,
-            IncarnationId = new Guid(broker, 0, 0, new byte[8]),
+            IncarnationId = DirectoryId,
             LogDirs = [new Guid(broker, 1, 0, new byte[8])],
             Listeners = [new() { Name = "PLAINTEXT", Host = "127.0.0.1", Port = 9092 }],
             Features = [.. SupportedFeatures.All.Select(f => new BrokerRegistrationRequest.Feature { Name = f.Key, MinSupportedVersion = f.Value.Min, MaxSupportedVersion = f.Value.Max })],

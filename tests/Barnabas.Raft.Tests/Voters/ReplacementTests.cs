@@ -90,6 +90,44 @@ public sealed class ReplacementTests
         Assert.True(machine.TakeEffects() is [AppendFetched, FlushLog, Commit, SaveReplacement(Replacement.Joining), SendRequest]);
     }
 
+    [Theory]
+    [InlineData(2, 5, true)]
+    [InlineData(2, 0, false)] // The partner has lost its log too.
+    [InlineData(3, 5, false)] // A former voter.
+    public void One_of_two_voters_that_has_lost_its_log_elects_only_the_other(int candidate, int records, bool isGranted)
+    {
+        QuorumMachine machine = Create(Node with { Replacement = Replacement.Refilling, Membership = new Membership(2) }, records: 0);
+        machine.Start(0, null);
+
+        machine.OnRequest(1, 0, new VoteRequest(2, new ReplicaKey(candidate, Guid.NewGuid()), Node.Key, new(records, 1), IsPreVote: false));
+
+        Assert.Equal(isGranted, Assert.IsType<VoteResponse>(machine.TakeEffects().OfType<Answer>().Single().Response).IsGranted);
+    }
+
+    [Fact]
+    public void Partner_is_saved_only_once_committed_and_forgotten_before_a_third_voter_is_confirmed()
+    {
+        QuorumMachine machine = Create(Node, records: 0);
+        var leader = new LeaderAndEpoch(2, 1);
+        machine.Start(0, new QuorumState(leader.LeaderId, leader.Epoch, -1, Guid.Empty, []));
+        IReadOnlyList<QuorumEffect> effects = machine.TakeEffects();
+
+        Assert.Equal(new Membership(null), Fetch([2, 3], committed: 1));
+        Assert.Null(Fetch([2], committed: 1));
+        Assert.Equal(new Membership(2), Fetch(null, committed: 2));
+        Assert.Equal(new Membership(null), Fetch([2, 3], committed: 3));
+
+        Membership? Fetch(int[]? others, long committed)
+        {
+            SendRequest send = Assert.IsType<SendRequest>(effects[^1]);
+            VoterChange? change = others is null ? null : new VoterChange(1, VoterSet.Of(others).With(Node.Self));
+            var batch = new ReplicatedBatch(machine.Log.EndOffset, 1, leader.Epoch, default) { Voters = change };
+            machine.OnResponse(1, send.NodeId, send.RequestId, new FetchResponse(ErrorCode.None, leader, committed) { Batches = [batch] });
+            effects = machine.TakeEffects();
+            return effects.TakeWhile(static effect => effect is not SendRequest).OfType<SaveMembership>().SingleOrDefault()?.Membership;
+        }
+    }
+
     private static QuorumMachine Create(QuorumNode node, int records)
     {
         var log = new LogOutline(default, records, records == 0 ? [] : [(RecoveredEpoch, 0)], null);

@@ -79,11 +79,14 @@ internal sealed class RepairSite : IAsyncDisposable
         return RunAsync("cluster", $"add-node {Root} --replace {node}");
     }
 
-    public async Task ReplaceDiskAsync(int node, string flags)
+    public Task ReplaceDiskAsync(int node, string flags)
     {
         Directory.Delete(DataOf(node), recursive: true);
-        (await RealTool.RunAsync($"storage format -t {ClusterId} -c {FileOf(node)} {flags}".TrimEnd())).Succeeded();
+        return FormatAsync(node, flags);
     }
+
+    public async Task FormatAsync(int node, string flags) =>
+        (await RealTool.RunAsync($"storage format -t {ClusterId} -c {FileOf(node)} {flags}".TrimEnd())).Succeeded();
 
     public Task<ToolResult> RecoverAsync(int node) => RealTool.RunAsync($"storage recover-quorum -c {FileOf(node)} --execute");
 

@@ -113,4 +113,31 @@ public sealed class RepairTests
         await site.StartAsync(1, 2, 3);
         await site.RequireWholeAsync(victim: 1);
     }
+
+    [Fact]
+    public async Task Founder_of_an_empty_cluster_is_replaced_when_the_right_cluster_runs_again()
+    {
+        Storm.Require();
+        await using var site = new RepairSite();
+        await site.CreateAsync();
+        await site.CutPowerAsync(1, 2, 3);
+
+        // The disk of node 2 is only unmounted.
+        string unmounted = Path.Combine(site.Root, "unmounted");
+        Directory.Move(site.DataOf(2), unmounted);
+        Directory.CreateDirectory(site.DataOf(2));
+        await Task.WhenAll(site.ReplaceDiskAsync(2, ""), site.ReplaceDiskAsync(3, ""));
+        await site.StartAsync(2, 3);
+        await site.CutPowerAsync(2, 3);
+        Directory.Delete(site.DataOf(2), recursive: true);
+        Directory.Move(unmounted, site.DataOf(2));
+        await site.StartAsync(1, 2);
+        await site.Launch(3).SeeAsync("Most controllers seem to have lost their disks");
+        await site.CutPowerAsync(3);
+
+        Directory.Move(Path.Combine(site.DataOf(3), "__cluster_metadata-0"), Path.Combine(site.Root, "other-history"));
+        await site.FormatAsync(3, "--replace");
+        await site.StartAsync(3);
+        await site.RequireWholeAsync(victim: 1);
+    }
 }

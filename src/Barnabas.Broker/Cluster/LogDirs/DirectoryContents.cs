@@ -74,6 +74,7 @@ internal sealed record DirectoryContents(string Path)
     private static bool IsData(string name) => !name.StartsWith('.')
         && !name.StartsWith(StorageFormatter.BootstrapFileName, StringComparison.Ordinal)
         && !name.StartsWith(ReplacementMark.FileName, StringComparison.Ordinal)
+        && !name.StartsWith(MembershipFile.FileName, StringComparison.Ordinal)
         && !name.StartsWith(RestoreFile, StringComparison.Ordinal)
         && !name.StartsWith(MetaProperties.FileName, StringComparison.Ordinal);
 }

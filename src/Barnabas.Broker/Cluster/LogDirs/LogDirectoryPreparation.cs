@@ -94,6 +94,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         return new StartFacts(_configuration, directories)
         {
             Log = log,
+            WasVoter = own?.DirectoryId is { } id && MembershipFile.Read(storage.Disk, _metadataDirectory, id) is not null,
             Servers = BootstrapServers.Locate(_configuration, needsLookup ? options.LookUpHost : static _ => []),
             HasClusterId = GivenClusterId is not null,
         };
@@ -123,8 +124,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         FormatEmpty(facts);
         if (StartRules.HasLostLog(facts))
         {
-            // Of two voters, the other one has every committed record, and cannot lead without this node's vote.
-            ReplacementMark.Save(storage.Disk, _metadataDirectory, voters.Count == 2 ? Replacement.None : Replacement.Refilling);
+            ReplacementMark.Save(storage.Disk, _metadataDirectory, Replacement.Refilling);
             LogLostLog(_metadataDirectory);
         }
 
@@ -305,7 +305,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Directory} has no metadata, although this controller has been in use. That is expected after a restore. "
-            + "If a disk is not mounted, stop the node and mount the disk")]
+            + "If a disk is not mounted, stop the node and mount the disk. To start a new cluster, empty all log directories")]
     private partial void LogLostLog(string directory);
 
     [LoggerMessage(

@@ -11,6 +11,9 @@ internal sealed record StartFacts(BrokerConfiguration Configuration, IReadOnlyLi
     /// <summary>The metadata log in the first directory; null if there is none.</summary>
     public QuorumDirectory? Log { get; init; }
 
+    /// <summary>Whether the <see cref="MembershipFile"/> shows that the node has had committed metadata.</summary>
+    public bool WasVoter { get; init; }
+
     public BootstrapTarget Servers { get; init; }
 
     /// <summary>Whether the node was given a cluster id with which it may format empty directories.</summary>

@@ -65,7 +65,7 @@ internal static class StartRules
         foreach (DirectoryContents directory in facts.Directories)
         {
             // A failed first start leaves the same signs of use, but it also leaves a metadata log without records.
-            if (directory.Partition is not null || (directory.WasInService && facts.Log is null))
+            if (directory.Partition is not null || facts.WasVoter || (directory.WasInService && facts.Log is null))
             {
                 string evidence = directory.Partition is { } name ? $"holds the partition {name}" : "has been in use";
                 return $"{facts.MetadataDirectory.Path} has no metadata, but {directory.Path} {evidence}. This node would start an empty cluster. Set "

@@ -64,6 +64,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
             AutoJoins = configuration is { IsController: true, JoinsQuorum: true },
             JoinsOnce = options.HasManagedQuorum,
             Replacement = configuration.IsController ? ReplacementMark.Read(log.Storage.Disk, log.LogDirectory) : Replacement.None,
+            Membership = MembershipFile.Read(log.Storage.Disk, log.LogDirectory, directoryId),
             IsConfiguredVoter = configuration.IsController && configuration.QuorumVoters.Any(voter => voter.Id == identity.NodeId),
         };
         if (node.Replacement != Replacement.None)
@@ -83,6 +84,8 @@ internal sealed partial class QuorumMember : IAsyncDisposable
                 Threads = options.Threads,
                 Random = new Random(random.Next()),
                 Times = configuration.QuorumTimes,
+                SavesMembership = true,
+                UniqueIdOf = UniqueIds.Of,
                 OnSeveralVoters = configuration is { IsBroker: true, QuorumVoters.Count: 0 } && !options.HasManagedQuorum
                     ? () => _threads.Post(() => WarnIfAlone(configuration, logger))
                     : null,

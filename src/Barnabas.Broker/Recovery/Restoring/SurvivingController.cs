@@ -26,7 +26,6 @@ internal sealed class SurvivingController : IDisposable
     private readonly MetadataLog _log;
     private readonly Voter _self;
     private readonly string _directory;
-    private readonly Replacement _replacement;
 
     private SurvivingController(BrokerConfiguration node, StorageContext storage, MetadataLog log, Voter self)
     {
@@ -34,7 +33,6 @@ internal sealed class SurvivingController : IDisposable
         _log = log;
         _self = self;
         _directory = LogDirectory.FullPath(node.MetadataLogDir);
-        _replacement = ReplacementMark.Read(storage.Disk, _directory);
         Snapshot? snapshot = log.Resume();
         Image = Replay(log, snapshot);
         var configured = new VoterSet(node.QuorumVoters.Select(voter => new Voter(new ReplicaKey(voter.Id, Guid.Empty))
@@ -45,7 +43,7 @@ internal sealed class SurvivingController : IDisposable
         Others = history.Current.Voters.Without(self.Id).Voters;
 
         // A replacement has only a copy of a broker's log, which may be outdated.
-        bool isCopy = !history.Current.Admits(_replacement);
+        bool isCopy = !history.Current.Admits(ReplacementMark.Read(storage.Disk, _directory));
         IsOnlyVoter = Others.Count == 0 && history.Current.Voters.Contains(self.Key) && !isCopy;
     }
 
@@ -115,11 +113,7 @@ internal sealed class SurvivingController : IDisposable
             _storage.Now,
             QuorumRecovery.VotersOf(_self).ToRecords(),
             records.Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record)));
-        if (_replacement != Replacement.None)
-        {
-            ReplacementMark.Save(_storage.Disk, _directory, Replacement.None);
-        }
-
+        ReplacementMark.Save(_storage.Disk, _directory, Replacement.None);
         return copy;
     }
 

@@ -1,0 +1,56 @@
+using Barnabas.Raft.Quorum;
+using Barnabas.Raft.Voters;
+
+namespace Barnabas.Raft.Consensus;
+
+/// <summary>
+/// Finds out whether a leader continues this node's committed records, because a cluster that was founded again repeats the
+/// epochs and offsets. It uses only Kafka's own requests, so it works with any leader. Owned by <see cref="Following"/>.
+/// </summary>
+internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log, ICollection<QuorumEffect> effects)
+{
+    private SnapshotDownload? _snapshot;
+
+    /// <summary>Asks for the last committed batch or, if only a snapshot has that batch, for the leader's beginning.</summary>
+    public QuorumRequest NextFetch(ReplicaKey self)
+    {
+        long last = log.KnownCommit - 1;
+        OffsetAndEpoch from = last > 0 && last >= log.Start.Offset ? new(last, log.EpochAt(last)) : default;
+        return _snapshot is not null
+            ? _snapshot.NextFetch(leader.Epoch, self)
+            : new FetchRequest(leader.Epoch, ReplicaKey.Nobody, from, log.HighWatermark, MaxWait: 0) { MaxBytes = 1 };
+    }
+
+    /// <summary>Returns whether the leader has passed.</summary>
+    /// <exception cref="ConflictingLogException">The leader has another history.</exception>
+    public bool OnFetched(FetchResponse fetched)
+    {
+        if (fetched.Snapshot is { } snapshot)
+        {
+            _snapshot = new SnapshotDownload(snapshot, effects);
+            return false;
+        }
+
+        return Passes(fetched.Batches.Count == 0 ? false : fetched.SharesHistory);
+    }
+
+    /// <inheritdoc cref="OnFetched(FetchResponse)"/>
+    public bool OnFetched(FetchSnapshotResponse part)
+    {
+        if (Passes(part.SharesHistory))
+        {
+            return true;
+        }
+
+        if (_snapshot?.Completes(part) != true)
+        {
+            return false;
+        }
+
+        effects.Add(new CompareSnapshot(_snapshot.Id));
+        return true;
+    }
+
+    private bool Passes(bool? sharesHistory) =>
+        sharesHistory == false ? throw ConflictingLogException.OfAnotherHistory(leader, log.KnownCommit) : sharesHistory == true;
+}

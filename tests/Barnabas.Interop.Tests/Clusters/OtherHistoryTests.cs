@@ -1,0 +1,72 @@
+using System.Globalization;
+
+namespace Barnabas.Interop.Tests.Clusters;
+
+/// <summary>A broker of ours has the last copy of the metadata, because its controller has founded the cluster again.</summary>
+public sealed class OtherHistoryTests
+{
+    private static readonly TimeSpan Bound = TimeSpan.FromSeconds(90);
+
+    [Theory]
+    [InlineData(BrokerKind.Apache)]
+    [InlineData(BrokerKind.Apache39)]
+    [InlineData(BrokerKind.Apache44)]
+    public async Task A_broker_tells_the_histories_of_Apache_Kafkas_controllers_apart(BrokerKind kind)
+    {
+        if (kind != BrokerKind.Apache)
+        {
+            Storm.Require();
+        }
+
+        var controller = new BrokerProcess(
+            kind, null, ("metadata.max.idle.interval.ms", "50"), ("metadata.log.max.snapshot.interval.ms", "1000"));
+        var broker = new BrokerProcess(BrokerKind.Barnabas);
+        await using Cluster cluster = await Cluster.StartAsync(controller, broker);
+        await NumberedRecords.CreateAsync(broker, "orders", "2");
+        await cluster.WriteAsync("orders", 0, 100);
+        await broker.StopAsync();
+        long committed = FilesOf(broker, "*.committed.deleted").Max(OffsetOf);
+        await UntilSnapshotAsync(controller, committed);
+        await controller.KillAsync();
+        string kept = Path.Combine(controller.Directory, "kept");
+        Directory.Move(controller.DataDirectory, kept);
+        byte[][] before = MetadataOf(broker);
+
+        // By epochs and offsets, the new log continues the old one.
+        await controller.StartAsync();
+        await UntilSnapshotAsync(controller, committed + 10);
+        await AssertStopsAsync();
+
+        // Without its note, as after an upgrade, a broker that has no snapshot compares the leader's snapshot instead of a batch.
+        Array.ForEach(FilesOf(broker, "*.committed.deleted"), File.Delete);
+        await AssertStopsAsync();
+
+        await controller.KillAsync();
+        Directory.Delete(controller.DataDirectory, recursive: true);
+        Directory.Move(kept, controller.DataDirectory);
+        await controller.StartAsync();
+        await broker.StartAsync();
+        await cluster.WriteAsync("orders", 100, 10);
+        await cluster.AssertRecordsAsync("orders", 110);
+
+        async Task AssertStopsAsync()
+        {
+            int logged = broker.Log.Length;
+            await Assert.ThrowsAsync<InvalidOperationException>(broker.StartAsync);
+            await Poll.UntilAsync("the broker has named the remedy", Bound, () =>
+                broker.Log[logged..].Contains("Most controllers seem to have lost their disks", StringComparison.Ordinal));
+            Assert.Equal(before, MetadataOf(broker));
+        }
+    }
+
+    private static Task UntilSnapshotAsync(BrokerProcess node, long offset) =>
+        Poll.UntilAsync($"a snapshot is beyond {offset}", Bound, () => FilesOf(node, "*.checkpoint").Any(file => OffsetOf(file) > offset));
+
+    private static byte[][] MetadataOf(BrokerProcess node) =>
+        [.. FilesOf(node, "*.log").Concat(FilesOf(node, "*.checkpoint*")).Order().Select(File.ReadAllBytes)];
+
+    private static long OffsetOf(string file) => long.Parse(Path.GetFileName(file).Split('-', '.')[0], CultureInfo.InvariantCulture);
+
+    private static string[] FilesOf(BrokerProcess node, string pattern) =>
+        node.PartitionDirectory("__cluster_metadata", 0) is var log && Directory.Exists(log) ? Directory.GetFiles(log, pattern) : [];
+}
