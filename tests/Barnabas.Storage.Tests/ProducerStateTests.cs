@@ -338,6 +338,66 @@ public sealed class ProducerStateTests
         log.CloseHandles();
     }
 
+    [Theory]
+    [InlineData(0, 2, false)]
+    [InlineData(2, 2, false)]
+    [InlineData(2, 3, false)]
+    [InlineData(2, 2, true)]
+    public void A_transaction_whose_segment_is_deleted_stays_open_after_a_restart_and_a_kill(int laterRecords, long start, bool isCut)
+    {
+        using var fixture = new LogFixture();
+        Transactional(fixture, Producer, sequence: 0, records: 2);
+        fixture.Log.Roll();
+        for (int i = 0; i < laterRecords; i++)
+        {
+            fixture.Add();
+        }
+
+        fixture.Log.DeleteRecords(start);
+        fixture.Log.DeleteOldSegments(fixture.Now);
+        Assert.Equal(1, fixture.Log.SegmentCount);
+        if (isCut)
+        {
+            Assert.Equal(ErrorCode.None, fixture.Log.TruncateTo(3));
+        }
+
+        Assert.Single(fixture.ReopenAfterCleanStop().ActiveProducers());
+        PartitionLog log = fixture.OpenAfterKill();
+        log.CloseHandles();
+
+        Assert.Equal(0, Assert.Single(log.ActiveProducers()).CurrentTransactionStartOffset);
+    }
+
+    [Fact]
+    public void A_producer_whose_records_are_deleted_is_known_after_a_kill_and_a_restart()
+    {
+        using var fixture = new LogFixture();
+        Send(fixture, sequence: 0, records: 2);
+        fixture.Log.DeleteRecords(2);
+        fixture.Log.CloseHandles();
+        Assert.Equal(ErrorCode.None, fixture.Open(clean: false, logStartOffset: 2).Close());
+
+        PartitionLog log = fixture.Open(clean: true, logStartOffset: 2);
+        log.CloseHandles();
+
+        Assert.Equal(1, Assert.Single(log.ActiveProducers()).LastSequence);
+    }
+
+    [Fact]
+    public void A_cut_at_the_log_start_forgets_the_producers_of_deleted_records()
+    {
+        using var fixture = new LogFixture();
+        Transactional(fixture, Producer, sequence: 0, records: 2);
+        fixture.Log.Roll();
+        fixture.Add();
+        fixture.Log.DeleteRecords(2);
+        fixture.Log.DeleteOldSegments(fixture.Now);
+
+        Assert.Equal(ErrorCode.None, fixture.Log.TruncateTo(2));
+
+        Assert.Empty(fixture.ReopenAfterCleanStop().ActiveProducers());
+    }
+
     /// <summary>Some versions of Apache Kafka let a transaction begin in this epoch, and its marker cannot have a higher one.</summary>
     [Fact]
     public void A_transaction_in_the_highest_epoch_can_be_ended()

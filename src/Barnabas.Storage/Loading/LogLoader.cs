@@ -433,9 +433,9 @@ internal sealed class LogLoader
     private void LoadProducers(SegmentSet segments, long start, long end)
     {
         // Delete the snapshots beyond the end first. One of them, which belongs to lost records, would otherwise be mistaken for the snapshot at the end of the
-        // log.
+        // log. The one at the first segment stays, because no batch tells of the producers whose records are deleted.
         bool hadSnapshots = !_snapshots.IsEmpty;
-        _snapshots.DeleteOutside(start, end);
+        _snapshots.DeleteOutside(segments.First.BaseOffset - 1, end);
         _snapshots.DeleteStray(segments);
 
         // A log that was closed cleanly and has no snapshot dates from before producer ids existed, so it has no producer state.

@@ -305,7 +305,9 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
     {
         // Neither snapshots nor batches say which markers are replicated: a replay would make all its transactions unstable again, and a snapshot none.
         (long Marker, long First)[] unreplicated = state.Producers.UnreplicatedBelow(end);
-        state.Snapshots.DeleteOutside(state.LogStartOffset, end);
+
+        // If no record is left that matches the leader's, the deleted ones may be of another history, and so may their producers.
+        state.Snapshots.DeleteOutside(end > state.LogStartOffset ? state.Segments.First.BaseOffset - 1 : end, end);
         state.Snapshots.LoadLatest(state.Producers, state.LocalStart, end, state.Context.Now, state.Context.ProducerIdExpirationMs());
         points.SkipProducersAhead();
         ProducerRestoration.Replay(state.Producers, state.Segments.All, end);

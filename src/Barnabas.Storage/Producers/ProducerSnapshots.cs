@@ -105,13 +105,13 @@ internal sealed class ProducerSnapshots
         }
 
         producers.Clear(logStartOffset);
-        _lastTaken = logStartOffset;
+        _lastTaken = Math.Min(logStartOffset, maxOffset);
     }
 
-    /// <summary>Deletes snapshots outside of (logStartOffset, logEndOffset].</summary>
-    public void DeleteOutside(long logStartOffset, long logEndOffset)
+    /// <summary>Deletes snapshots outside of (after, logEndOffset].</summary>
+    public void DeleteOutside(long after, long logEndOffset)
     {
-        foreach (long offset in _offsets.Where(offset => offset <= logStartOffset || offset > logEndOffset).ToArray())
+        foreach (long offset in _offsets.Where(offset => offset <= after || offset > logEndOffset).ToArray())
         {
             Delete(offset);
         }
