@@ -95,11 +95,11 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
         Disk = new SimulatedDisk(Disk.Directory, new VoterState(0, configured)) { Membership = Disk.Membership };
     }
 
-    /// <summary>Compares a response with the log, for a probe. A snapshot's header settles the question only at times.</summary>
+    /// <summary>Compares a response with the log, for a probe. A part of a snapshot settles the question only at times.</summary>
     public QuorumResponse Compare(QuorumResponse response, SimulatedNode sender)
     {
         bool showsHistory = response is FetchResponse { Batches.Count: > 0 }
-            || (response is FetchSnapshotResponse { Position: 0 } && cluster.Events.Now % 2 == 0);
+            || (response is FetchSnapshotResponse && cluster.Events.Now % 2 == 0);
         return _machine!.IsProbing && showsHistory ? response with { SharesHistory = SharesHistoryWith(sender) } : response;
     }
 
@@ -177,7 +177,7 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
             {
                 Carry(effect);
             }
-            catch (Exception stop) when (stop is DiskFullException or ConflictingLogException)
+            catch (DiskFullException)
             {
                 Kill();
                 return;
@@ -277,14 +277,6 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
             case SaveMembership save:
                 Disk.RequireSpace();
                 Disk.Membership = save.Membership;
-                break;
-            case CompareSnapshot compare:
-                _fetching.Remove(compare.Snapshot);
-                if (!SharesHistoryWith(cluster.Nodes[_machine!.Leader.LeaderId]))
-                {
-                    throw ConflictingLogException.OfAnotherHistory(_machine.Leader, Disk.Committed);
-                }
-
                 break;
             case AppendLeaderChange change:
                 Ledger.OnEpoch(change);

@@ -10,6 +10,7 @@ using Barnabas.Broker.Tls;
 using Barnabas.Broker.ZooKeeperMode.Membership;
 using Barnabas.Memory;
 using Barnabas.Raft.Log;
+using Barnabas.Raft.Quorum;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
@@ -51,7 +52,8 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         var directories = configuration.LogDirs.Append(configuration.MetadataLogDir).Select(LogDirectory.FullPath);
         var watch = new DiskWatch(options.Disk, directories, options.Threads, options.Time);
         var diskThreads = new ThreadsWithSpares(options.Threads, watch);
-        var disk = new ReserveDisk(new WatchedDisk(options.Disk, watch), MetadataLog.PathIn(LogDirectory.FullPath(configuration.MetadataLogDir)));
+        string metadataLog = MetadataLog.PathIn(LogDirectory.FullPath(configuration.MetadataLogDir));
+        var disk = new ReserveDisk(new WatchedDisk(options.Disk, watch), metadataLog, MembershipFile.FileName, ReplacementMark.FileName);
         var memory = MemoryBudget.OfHeap(options.HeapBytes, options.Threads, options.Time);
         var storage = new StorageContext(options.Time, new Random(random.Next()))
         {

@@ -9,11 +9,11 @@ namespace Barnabas.Raft.Consensus;
 /// </summary>
 internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHistory voters, ICollection<QuorumEffect> effects)
 {
-    /// <summary>The snapshot that is going to replace the log.</summary>
-    private SnapshotDownload? _snapshot;
+    /// <summary>The snapshot that is being fetched, and how much of it has arrived.</summary>
+    private (OffsetAndEpoch Id, long Position)? _snapshot;
 
     /// <summary>Null once the leader has passed. Until then the log does not change.</summary>
-    private HistoryProbe? _probe = NewProbe(leader, log, effects);
+    private HistoryProbe? _probe = NewProbe(leader, log);
 
     /// <summary>The time of the first failed request since the leader last responded.</summary>
     private long? _failingSince;
@@ -24,13 +24,12 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     /// <summary>Whether this node has had everything that the leader had committed, at some time in this epoch.</summary>
     public bool HasCaughtUp { get; private set; }
 
-    public bool IsProbing => _probe is not null;
+    public bool IsProbing => _probe is not null && _snapshot is null;
 
     /// <summary>The next request to the leader.</summary>
-    public QuorumRequest NextFetch(ReplicaKey self, int maxWait) =>
-        _snapshot?.NextFetch(leader.Epoch, self)
-        ?? _probe?.NextFetch(self)
-        ?? new FetchRequest(leader.Epoch, self, log.End, log.HighWatermark, maxWait);
+    public QuorumRequest NextFetch(ReplicaKey self, int maxWait) => _snapshot is { } snapshot
+        ? new FetchSnapshotRequest(leader.Epoch, self, snapshot.Id, snapshot.Position)
+        : _probe?.NextFetch(self) ?? new FetchRequest(leader.Epoch, self, log.End, log.HighWatermark, maxWait);
 
     /// <summary>The leader resigned, so this node is free to help a successor.</summary>
     public void Release() => HasFetched = false;
@@ -41,7 +40,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         Release();
 
         // Another process may answer the next request.
-        _probe ??= NewProbe(leader, log, effects);
+        _probe ??= NewProbe(leader, log);
         return now - (_failingSince ??= now);
     }
 
@@ -49,7 +48,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     public void OnRefused()
     {
         _snapshot = null;
-        _probe = NewProbe(leader, log, effects);
+        _probe = NewProbe(leader, log);
     }
 
     /// <exception cref="ConflictingLogException">The leader lacks committed records.</exception>
@@ -69,7 +68,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         else if (fetched.Snapshot is { } snapshot)
         {
             RequireCommittedBelow(snapshot.Offset);
-            _snapshot = new SnapshotDownload(snapshot, effects);
+            _snapshot = (snapshot, 0);
         }
         else
         {
@@ -96,11 +95,20 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     public void OnFetched(FetchSnapshotResponse part)
     {
         (HasFetched, _failingSince) = (true, null);
-        if (_snapshot is not { } snapshot)
+        if (IsProbing && _probe!.OnFetched(part))
         {
-            _probe = _probe?.OnFetched(part) == true ? null : _probe;
+            _probe = null;
         }
-        else if (snapshot.Completes(part))
+
+        if (_snapshot is not { } snapshot || part.Position != snapshot.Position)
+        {
+            return;
+        }
+
+        effects.Add(new WriteSnapshotPart(snapshot.Id, part.Position, part.Bytes));
+        long position = part.Position + part.Bytes.Length;
+        _snapshot = (snapshot.Id, position);
+        if (position >= part.Size)
         {
             _snapshot = null;
             effects.Add(new InstallSnapshot(snapshot.Id));
@@ -109,8 +117,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         }
     }
 
-    private static HistoryProbe? NewProbe(LeaderAndEpoch leader, LogOutline log, ICollection<QuorumEffect> effects) =>
-        log.KnownCommit > 0 ? new HistoryProbe(leader, log, effects) : null;
+    private static HistoryProbe? NewProbe(LeaderAndEpoch leader, LogOutline log) => log.KnownCommit > 0 ? new(leader, log) : null;
 
     private void Truncate(long endOffset)
     {

@@ -7,17 +7,17 @@ namespace Barnabas.Raft.Consensus;
 /// Finds out whether a leader continues this node's committed records, because a cluster that was founded again repeats the
 /// epochs and offsets. It uses only Kafka's own requests, so it works with any leader. Owned by <see cref="Following"/>.
 /// </summary>
-internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log, ICollection<QuorumEffect> effects)
+internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
 {
-    private SnapshotDownload? _snapshot;
+    private (OffsetAndEpoch Id, long Position)? _snapshot;
 
     /// <summary>Asks for the last committed batch or, if only a snapshot has that batch, for the leader's beginning.</summary>
     public QuorumRequest NextFetch(ReplicaKey self)
     {
         long last = log.KnownCommit - 1;
         OffsetAndEpoch from = last > 0 && last >= log.Start.Offset ? new(last, log.EpochAt(last)) : default;
-        return _snapshot is not null
-            ? _snapshot.NextFetch(leader.Epoch, self)
+        return _snapshot is { } snapshot
+            ? new FetchSnapshotRequest(leader.Epoch, self, snapshot.Id, snapshot.Position)
             : new FetchRequest(leader.Epoch, ReplicaKey.Nobody, from, log.HighWatermark, MaxWait: 0) { MaxBytes = 1 };
     }
 
@@ -27,7 +27,7 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log, IColle
     {
         if (fetched.Snapshot is { } snapshot)
         {
-            _snapshot = new SnapshotDownload(snapshot, effects);
+            _snapshot = (snapshot, 0);
             return false;
         }
 
@@ -37,20 +37,14 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log, IColle
     /// <inheritdoc cref="OnFetched(FetchResponse)"/>
     public bool OnFetched(FetchSnapshotResponse part)
     {
-        if (Passes(part.SharesHistory))
-        {
-            return true;
-        }
-
-        if (_snapshot?.Completes(part) != true)
-        {
-            return false;
-        }
-
-        effects.Add(new CompareSnapshot(_snapshot.Id));
-        return true;
+        long next = part.Position + part.Bytes.Length;
+        _snapshot = _snapshot is { } snapshot && next < part.Size ? (snapshot.Id, next) : null;
+        return Passes(part.SharesHistory);
     }
 
-    private bool Passes(bool? sharesHistory) =>
-        sharesHistory == false ? throw ConflictingLogException.OfAnotherHistory(leader, log.KnownCommit) : sharesHistory == true;
+    private bool Passes(bool? sharesHistory) => sharesHistory == false
+        ? throw new ConflictingLogException(
+            $"Controller {leader.LeaderId}, which leads epoch {leader.Epoch}, lacks this node's metadata, "
+            + $"although everything below offset {log.KnownCommit} was committed.")
+        : sharesHistory == true;
 }

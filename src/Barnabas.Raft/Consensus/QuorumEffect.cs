@@ -45,9 +45,6 @@ internal sealed record FlushLog : QuorumEffect;
 /// <summary>Writes a part of a snapshot that is being fetched.</summary>
 internal sealed record WriteSnapshotPart(OffsetAndEpoch Snapshot, long Position, ReadOnlyMemory<byte> Bytes) : QuorumEffect;
 
-/// <summary>Deletes the fetched snapshot, and stops the node if that snapshot belongs to another history than the log.</summary>
-internal sealed record CompareSnapshot(OffsetAndEpoch Snapshot) : QuorumEffect;
-
 /// <summary>Syncs the fetched snapshot and replaces the whole log with it. The snapshot's voters replace those in <see cref="QuorumMachine.Voters"/>.</summary>
 internal sealed record InstallSnapshot(OffsetAndEpoch Snapshot) : QuorumEffect;
 

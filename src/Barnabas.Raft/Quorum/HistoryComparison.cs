@@ -11,29 +11,21 @@ namespace Barnabas.Raft.Quorum;
 /// <param name="uniqueIdOf">See <see cref="ReplicatedQuorumOptions.UniqueIdOf"/>.</param>
 internal sealed class HistoryComparison(MetadataLog log, Func<ReadOnlyMemory<byte>, string?>? uniqueIdOf)
 {
-    /// <summary>The last snapshot that passed as a whole. Reading it may outlast the fetch timeout, which starts a new probe.</summary>
-    private HistoryPoint? _passed;
+    private SnapshotStream? _snapshot;
+
+    // Reading a large log may outlast the fetch timeout. The probe then starts again, and must not repeat that work.
+    private HashSet<string>? _ownIds;
+    private HistoryPoint? _ownIdsEnd;
 
     /// <summary>Returns the value of <see cref="QuorumResponse.SharesHistory"/>.</summary>
+    /// <exception cref="RaftStorageException">The leader's snapshot is damaged.</exception>
     public bool? Compare(QuorumRequest request, QuorumResponse response) => (request, response) switch
     {
         (FetchRequest { IsProbe: true } fetch, FetchResponse { Batches: [var batch, ..] }) =>
             CompareBatch(fetch.LogEnd.Offset, new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp),
-        (FetchSnapshotRequest fetch, FetchSnapshotResponse { Error: ErrorCode.None, Position: 0 } part)
-            when Snapshot.PointIn(part.Bytes, fetch.Snapshot) is { } point => CompareHeader(point),
+        (FetchSnapshotRequest fetch, FetchSnapshotResponse { Error: ErrorCode.None } part) => ComparePart(fetch.Snapshot, part),
         _ => null,
     };
-
-    /// <summary>Whether a leader's snapshot belongs to this log's history.</summary>
-    public bool Shares(Snapshot snapshot)
-    {
-        var point = new HistoryPoint(snapshot.Id.Offset, snapshot.Timestamp, snapshot.Origin);
-
-        // An earlier snapshot may be older than all the ids in this log.
-        bool isShared = CompareHeader(point) ?? (SharesAnId(snapshot) || point.Precedes(log.EndPoint()));
-        _passed = isShared ? point : null;
-        return isShared;
-    }
 
     private bool? CompareBatch(long offset, long timestamp)
     {
@@ -46,16 +38,61 @@ internal sealed class HistoryComparison(MetadataLog log, Func<ReadOnlyMemory<byt
         return offset == 0 ? log.EndPoint().SharesHistoryWith(new HistoryPoint(1, timestamp, Origin: timestamp)) != false : null;
     }
 
-    private bool? CompareHeader(HistoryPoint point) =>
-        log.EndPoint().SharesHistoryWith(point) ?? (point == _passed || uniqueIdOf is null ? true : null);
-
-    private bool SharesAnId(Snapshot snapshot)
+    private bool? ComparePart(OffsetAndEpoch id, FetchSnapshotResponse part)
     {
-        OffsetAndEpoch? latest = log.LatestSnapshot;
-        IEnumerable<ReadOnlyMemory<byte>> earlier = latest is { } id ? log.ReadSnapshot(id).Records : [];
-        IEnumerable<QuorumBatch> later = log.Read(latest?.Offset ?? log.StartOffset, VoterSetState.Static, static _ => { });
-        HashSet<string> own = [.. IdsIn(earlier.Concat(later.SelectMany(static batch => batch.Records)))];
-        return own.Count == 0 || own.Overlaps(IdsIn(snapshot.Records));
+        SnapshotStream? snapshot = part.Position == 0 ? new SnapshotStream(id) : _snapshot;
+        if (snapshot?.Id != id || snapshot.Position != part.Position)
+        {
+            return null;
+        }
+
+        bool? isShared = CompareRecords(snapshot, snapshot.Add(part.Bytes.Span));
+        if (isShared is null && (snapshot.IsStuck || snapshot.Position >= part.Size))
+        {
+            throw new RaftStorageException(
+                $"The snapshot {SnapshotFileName.Of(id)} of controller {part.Leader.LeaderId} is damaged, so this node cannot "
+                + "compare its own metadata with it. Stop that controller, and start this node again.");
+        }
+
+        _snapshot = isShared is null ? snapshot : null;
+        return isShared;
+    }
+
+    private bool? CompareRecords(SnapshotStream snapshot, List<ReadOnlyMemory<byte>> records)
+    {
+        if (snapshot.Point is not { } point)
+        {
+            return null;
+        }
+
+        HistoryPoint end = log.EndPoint();
+        if (end.SharesHistoryWith(point) is { } isShared)
+        {
+            return isShared;
+        }
+
+        HashSet<string> own = uniqueIdOf is null ? [] : OwnIds(end);
+        if (own.Count == 0 || own.Overlaps(IdsIn(records)))
+        {
+            return true;
+        }
+
+        // An earlier snapshot may be older than all the ids in this log.
+        return snapshot.IsComplete ? point.Precedes(end) : null;
+    }
+
+    private HashSet<string> OwnIds(HistoryPoint end)
+    {
+        if (_ownIds is null || _ownIdsEnd != end)
+        {
+            OffsetAndEpoch? latest = log.LatestSnapshot;
+            IEnumerable<ReadOnlyMemory<byte>> earlier = latest is { } id ? log.ReadSnapshot(id).Records : [];
+            IEnumerable<QuorumBatch> later = log.Read(latest?.Offset ?? log.StartOffset, VoterSetState.Static, static _ => { });
+            _ownIds = [.. IdsIn(earlier.Concat(later.SelectMany(static batch => batch.Records)))];
+            _ownIdsEnd = end;
+        }
+
+        return _ownIds;
     }
 
     private IEnumerable<string> IdsIn(IEnumerable<ReadOnlyMemory<byte>> records) =>

@@ -249,7 +249,6 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         try
         {
             input(Machine, now);
-            Execute(Machine.TakeEffects());
         }
         catch (OutdatedLogException outdated)
         {
@@ -264,6 +263,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 conflict);
         }
 
+        Execute(Machine.TakeEffects());
         Announce();
         if (!_hasOtherVoters && Machine.Voters.Current.Voters is { Ids.Count: > 1 } voters && voters.Contains(_options.Node.Key))
         {
@@ -319,13 +319,6 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 break;
             case WriteSnapshotPart part:
                 _transfer.Write(part.Snapshot, part.Position, part.Bytes.Span);
-                break;
-            case CompareSnapshot compare:
-                if (!_history.Shares(_transfer.Take(compare.Snapshot)))
-                {
-                    throw ConflictingLogException.OfAnotherHistory(Machine.Leader, Machine.Log.KnownCommit);
-                }
-
                 break;
             case InstallSnapshot install:
                 Snapshot snapshot = _transfer.Complete(install.Snapshot);

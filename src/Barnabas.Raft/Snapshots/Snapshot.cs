@@ -33,19 +33,9 @@ public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState V
     {
         using IDiskFile file = disk.Open(path, create: false);
         byte[] buffer = new byte[RecordBatchHeader.Size];
-        return PointIn(ReadBatch(file, 0, ref buffer), id);
-    }
-
-    /// <summary>Reads the header from the first bytes of a file. Returns null if they do not contain it.</summary>
-    internal static HistoryPoint? PointIn(ReadOnlyMemory<byte> bytes, OffsetAndEpoch id)
-    {
-        var decoder = new BatchDecoder(VoterSetState.Static);
-        if (RecordBatchValidator.Check(bytes.Span, out int size) == RecordBatchFault.None)
-        {
-            decoder.Decode(bytes[..size]);
-        }
-
-        return decoder.SnapshotHeader is { } header ? new(id.Offset, header.LastContainedLogTimestamp, OriginField.Read(header)) : null;
+        var stream = new SnapshotStream(id);
+        stream.Add(ReadBatch(file, 0, ref buffer).Span);
+        return stream.Point;
     }
 
     private static (long Timestamp, VoterSetState Voters, long? Origin) Scan(IDisk disk, string path, List<ReadOnlyMemory<byte>>? records)

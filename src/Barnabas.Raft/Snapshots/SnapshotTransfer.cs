@@ -41,20 +41,6 @@ internal sealed class SnapshotTransfer(IDisk disk, string directory)
         return snapshot;
     }
 
-    /// <summary>Every part was received, but only for a comparison: reads the file and deletes it.</summary>
-    /// <exception cref="RaftStorageException">The snapshot is damaged.</exception>
-    public Snapshot Take(OffsetAndEpoch id)
-    {
-        try
-        {
-            return Snapshot.Read(disk, Partial(id), id);
-        }
-        finally
-        {
-            disk.DeleteFile(Partial(id));
-        }
-    }
-
     /// <summary>
     /// Reads up to <paramref name="maxBytes"/> of a snapshot, or returns null if the snapshot was deleted. The part is empty if <paramref name="position"/> is
     /// outside the file. <paramref name="size"/> is the size of the whole file.

@@ -9,7 +9,8 @@ namespace Barnabas.Storage.Disk;
 /// </summary>
 /// <param name="disk">The real disk.</param>
 /// <param name="favoured">The directory that may use the reserve. The file is next to it.</param>
-internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
+/// <param name="companions">The names of files next to that directory that may use the reserve too.</param>
+internal sealed class ReserveDisk(IDisk disk, string favoured, params string[] companions) : IDisk
 {
     public const string FileName = ".metadata-reserve";
 
@@ -22,6 +23,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
     private const int Slack = 16 << 10;
 
     private readonly string _path = Path.Combine(Path.GetDirectoryName(favoured)!, FileName);
+    private readonly string[] _prefixes = [favoured, .. companions.Select(name => Path.Combine(Path.GetDirectoryName(favoured)!, name))];
     private readonly Lock _gate = new();
 
     /// <summary>Creates or refills the reserve if space is getting low but is not nearly exhausted. Call it about once a second.</summary>
@@ -43,7 +45,8 @@ internal sealed class ReserveDisk(IDisk disk, string favoured) : IDisk
     public IDiskFile Open(string path, bool create)
     {
         // A snapshot can wait, and a large one would take the whole reserve.
-        if (!path.StartsWith(favoured, StringComparison.Ordinal) || path.EndsWith(PartialSnapshot, StringComparison.Ordinal))
+        if (!Array.Exists(_prefixes, prefix => path.StartsWith(prefix, StringComparison.Ordinal))
+            || path.EndsWith(PartialSnapshot, StringComparison.Ordinal))
         {
             return disk.Open(path, create);
         }

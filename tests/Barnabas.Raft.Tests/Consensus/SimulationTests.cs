@@ -7,7 +7,10 @@ namespace Barnabas.Raft.Tests.Consensus;
 public sealed class SimulationTests
 {
     /// <summary>A deliberate mistake must be found within this many seeds.</summary>
-    private const int SeedsToNotice = 25;
+    private const int SeedsToNotice = 20;
+
+    /// <summary>Only about one seed in fifteen founds a second cluster that has a snapshot.</summary>
+    private const int SeedsToMeetAnotherHistory = 100;
 
     [Fact]
     public void A_quorum_loses_nothing_and_recovers() =>
@@ -33,7 +36,7 @@ public sealed class SimulationTests
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void A_mistake_is_noticed(string mistake) => Assert.Contains(
-        Enumerable.Range(1, SeedsToNotice),
+        Enumerable.Range(1, mistake == nameof(Sabotage.TrustAnyHistory) ? SeedsToMeetAnotherHistory : SeedsToNotice),
         seed => InvariantWatch.Tolerate(() => Cluster.Run(seed, Enum.Parse<Sabotage>(mistake))).Failure is not null);
 
     [Fact]

@@ -132,12 +132,13 @@ public sealed class LastCopyTests
 
     /// <summary>Apache Kafka, and releases up to 0.5.0, write such snapshots.</summary>
     [Theory]
-    [InlineData("old", 1, true)]
-    [InlineData("new", 4, false)]
-    public async Task Snapshot_without_an_origin_replaces_the_log_only_if_they_share_an_id(string leaderName, int seed, bool isShared)
+    [InlineData("old", 1, null)]
+    [InlineData("old", 1, "is damaged")]
+    [InlineData("new", 4, "recover-quorum")]
+    public async Task Snapshot_without_an_origin_replaces_the_log_only_if_they_share_an_id(string leaderName, int seed, string? refusal)
     {
         using var home = new TemporaryDirectory();
-        var network = new PeerNetwork();
+        var network = new PeerNetwork { MaxFetchBytes = 70 };
         await using (ControllerNode old = await FoundAsync(home.Combine("old"), network, topics: 2))
         await using (ControllerNode follower = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 2))
         {
@@ -153,9 +154,15 @@ public sealed class LastCopyTests
         KeepOnlySnapshotWithoutOrigin(directory);
         await using ControllerNode leader = ControllerNode.Start(1, [1], directory, network, 20 + seed);
         await leader.Started.WaitAsync(Bound);
+        if (refusal == "is damaged")
+        {
+            using IDiskFile file = FileDisk.Instance.Open(Files(directory, "*.checkpoint").Single(), create: false);
+            file.Write("damage"u8, file.Length / 2);
+        }
+
         await using ControllerNode survivor = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 3);
 
-        if (isShared)
+        if (refusal is null)
         {
             await Poll.UntilAsync("the follower has the topics", Bound, () => survivor.Image.Topics.ById.Count == leader.Image.Topics.ById.Count);
             Assert.EndsWith(".checkpoint", Assert.Single(Files(home.Combine("copy"), "*.checkpoint*")), StringComparison.Ordinal);
@@ -163,7 +170,7 @@ public sealed class LastCopyTests
         else
         {
             Exception stop = await Assert.ThrowsAnyAsync<Exception>(() => survivor.Started.WaitAsync(Bound));
-            Assert.Contains("recover-quorum", stop.ToString(), StringComparison.Ordinal);
+            Assert.Contains(refusal, stop.ToString(), StringComparison.Ordinal);
             Assert.Empty(Files(home.Combine("copy"), "*.checkpoint*"));
         }
     }

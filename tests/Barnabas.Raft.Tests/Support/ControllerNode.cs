@@ -100,6 +100,7 @@ internal sealed class ControllerNode : IMetadataPublisher, IAsyncDisposable
                 Network = network.From(id),
                 Random = new Random(random.Next()),
                 Times = Times,
+                MaxFetchBytes = network.MaxFetchBytes,
                 UniqueIdOf = UniqueIds.Of,
             },
             MetadataLog.Open(logOptions),

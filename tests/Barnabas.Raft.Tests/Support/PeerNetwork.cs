@@ -10,6 +10,8 @@ internal sealed class PeerNetwork
     private readonly ConcurrentDictionary<int, IQuorumPeer> _peers = new();
     private readonly ConcurrentDictionary<int, bool> _isolated = new();
 
+    public int MaxFetchBytes { get; init; } = 1 << 20;
+
     public void Join(int node, IQuorumPeer peer) => _peers[node] = peer;
 
     public void Leave(int node) => _peers.TryRemove(node, out _);
