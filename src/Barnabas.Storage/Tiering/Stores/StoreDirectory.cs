@@ -326,15 +326,18 @@ internal sealed partial class StoreDirectory(string root, StoreContext context)
         {
             // Creating the parents must not create the root.
             CheckRoot();
+            bool hasParent = false;
             try
             {
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+                hasParent = true;
                 FileDisk.Instance.MoveFile(temporary, path);
                 break;
             }
-            catch (IOException failure) when (failure is DirectoryNotFoundException or FileNotFoundException && attempt < MaxRenames)
+            catch (IOException failure)
+                when ((!hasParent || failure is DirectoryNotFoundException or FileNotFoundException) && attempt < MaxRenames)
             {
-                // A deletion has removed the directory while it was empty.
+                // A deletion has removed the directory while it was empty. During its creation, .NET reports that as "already exists".
             }
         }
 
