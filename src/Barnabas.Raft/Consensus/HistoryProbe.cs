@@ -10,12 +10,13 @@ namespace Barnabas.Raft.Consensus;
 internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
 {
     private (OffsetAndEpoch Id, long Position)? _snapshot;
+    private bool _hasSeenBatch;
 
-    /// <summary>Asks for the last committed batch or, if only a snapshot has that batch, for the leader's beginning.</summary>
+    /// <summary>Asks for the last committed batch or, if that batch has proved nothing, for the leader's beginning.</summary>
     public QuorumRequest NextFetch(ReplicaKey self)
     {
         long last = log.KnownCommit - 1;
-        OffsetAndEpoch from = last > 0 && last >= log.Start.Offset ? new(last, log.EpochAt(last)) : default;
+        OffsetAndEpoch from = last > 0 && !_hasSeenBatch ? new(last, log.EpochAt(last)) : default;
         return _snapshot is { } snapshot
             ? new FetchSnapshotRequest(leader.Epoch, self, snapshot.Id, snapshot.Position)
             : new FetchRequest(leader.Epoch, ReplicaKey.Nobody, from, log.HighWatermark, MaxWait: 0) { MaxBytes = 1 };
@@ -31,6 +32,7 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
             return false;
         }
 
+        _hasSeenBatch = true;
         return Passes(fetched.Batches.Count == 0 ? false : fetched.SharesHistory);
     }
 
@@ -44,7 +46,7 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
 
     private bool Passes(bool? sharesHistory) => sharesHistory == false
         ? throw new ConflictingLogException(
-            $"Controller {leader.LeaderId}, which leads epoch {leader.Epoch}, lacks this node's metadata, "
+            $"Controller {leader.LeaderId}, which leads epoch {leader.Epoch}, does not continue this node's metadata, "
             + $"although everything below offset {log.KnownCommit} was committed.")
         : sharesHistory == true;
 }

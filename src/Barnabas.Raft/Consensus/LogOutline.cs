@@ -89,8 +89,8 @@ internal sealed class LogOutline
         }
     }
 
-    /// <summary>The epoch of a record in the log.</summary>
-    public int EpochAt(long offset) => _epochs.FindLast(e => e.Start <= offset).Epoch;
+    /// <summary>The epoch of a record in the log, or of the last record before the log's start.</summary>
+    public int EpochAt(long offset) => offset < Start.Offset ? Start.Epoch : _epochs.FindLast(e => e.Start <= offset).Epoch;
 
     /// <summary>The last epoch up to <paramref name="epoch"/> that the log has, and where it ends.</summary>
     public OffsetAndEpoch EndOf(int epoch)

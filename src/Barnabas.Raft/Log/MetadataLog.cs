@@ -281,16 +281,11 @@ public sealed class MetadataLog : IDisposable
             : null;
 
     /// <summary>Describes the last record, which may be only in the latest snapshot.</summary>
-    internal HistoryPoint EndPoint()
-    {
-        long? timestamp = TimestampAt(EndOffset - 1);
-        if (timestamp is null && LatestSnapshot is { } latest)
-        {
-            timestamp = Snapshot.ReadPoint(_disk, Path.Combine(Directory, SnapshotFileName.Of(latest)), latest)?.Timestamp;
-        }
+    internal HistoryPoint EndPoint() => new(EndOffset, TimestampAt(EndOffset - 1) ?? SnapshotPoint()?.Timestamp ?? 0, Origin);
 
-        return new HistoryPoint(EndOffset, timestamp ?? 0, Origin);
-    }
+    /// <summary>Describes the latest snapshot, if there is one.</summary>
+    internal HistoryPoint? SnapshotPoint() =>
+        LatestSnapshot is { } latest ? Snapshot.ReadPoint(_disk, Path.Combine(Directory, SnapshotFileName.Of(latest)), latest) : null;
 
     /// <summary>Flushes everything appended, so that it survives a power failure.</summary>
     public void Flush() => Check(_log.Flush());

@@ -8,14 +8,15 @@ namespace Barnabas.Raft.Quorum;
 
 /// <summary>Compares what a <see cref="HistoryProbe"/> has fetched with this node's files. Owned by the quorum's loop.</summary>
 /// <param name="log">This node's log.</param>
-/// <param name="uniqueIdOf">See <see cref="ReplicatedQuorumOptions.UniqueIdOf"/>.</param>
-internal sealed class HistoryComparison(MetadataLog log, Func<ReadOnlyMemory<byte>, string?>? uniqueIdOf)
+/// <param name="traitsOf">See <see cref="ReplicatedQuorumOptions.TraitsOf"/>.</param>
+internal sealed class HistoryComparison(MetadataLog log, Func<ReadOnlyMemory<byte>, RecordTraits?>? traitsOf)
 {
     private SnapshotStream? _snapshot;
+    private bool _snapshotHasIds;
 
     // Reading a large log may outlast the fetch timeout. The probe then starts again, and must not repeat that work.
-    private HashSet<string>? _ownIds;
-    private HistoryPoint? _ownIdsEnd;
+    private HashSet<RecordTraits> _own = [];
+    private HistoryPoint? _ownEnd;
 
     /// <summary>Returns the value of <see cref="QuorumResponse.SharesHistory"/>.</summary>
     /// <exception cref="RaftStorageException">The leader's snapshot is damaged.</exception>
@@ -34,8 +35,13 @@ internal sealed class HistoryComparison(MetadataLog log, Func<ReadOnlyMemory<byt
             return own == timestamp;
         }
 
-        // At any other offset, retention has deleted this node's batch since the request.
-        return offset == 0 ? log.EndPoint().SharesHistoryWith(new HistoryPoint(1, timestamp, Origin: timestamp)) != false : null;
+        if (offset == 0)
+        {
+            return log.EndPoint().SharesHistoryWith(new HistoryPoint(1, timestamp, Origin: timestamp)) != false;
+        }
+
+        // A difference proves nothing, because the writer of a snapshot may have read its own clock.
+        return log.SnapshotPoint() is { } snapshot && (snapshot.Offset, snapshot.Timestamp) == (offset + 1, timestamp) ? true : null;
     }
 
     private bool? ComparePart(OffsetAndEpoch id, FetchSnapshotResponse part)
@@ -46,6 +52,7 @@ internal sealed class HistoryComparison(MetadataLog log, Func<ReadOnlyMemory<byt
             return null;
         }
 
+        _snapshotHasIds &= part.Position > 0;
         bool? isShared = CompareRecords(snapshot, snapshot.Add(part.Bytes.Span));
         if (isShared is null && (snapshot.IsStuck || snapshot.Position >= part.Size))
         {
@@ -71,30 +78,33 @@ internal sealed class HistoryComparison(MetadataLog log, Func<ReadOnlyMemory<byt
             return isShared;
         }
 
-        HashSet<string> own = uniqueIdOf is null ? [] : OwnIds(end);
-        if (own.Count == 0 || own.Overlaps(IdsIn(records)))
+        ReadOwn(end);
+        RecordTraits[] ids = [.. TraitsIn(records).Where(static traits => traits.UniqueId is not null)];
+
+        // Without any id, no broker has ever joined this log's cluster.
+        bool wasInUse = _own.Any(static traits => traits.IsIrreplaceable) && _own.Any(static traits => traits.UniqueId is not null);
+        if (!wasInUse || _own.Overlaps(ids))
         {
             return true;
         }
 
-        // An earlier snapshot may be older than all the ids in this log.
-        return snapshot.IsComplete ? point.Precedes(end) : null;
+        // The leader may have written its snapshot before the first broker registered.
+        _snapshotHasIds |= ids.Length > 0;
+        return snapshot.IsComplete ? !_snapshotHasIds && point.Precedes(end) : null;
     }
 
-    private HashSet<string> OwnIds(HistoryPoint end)
+    private void ReadOwn(HistoryPoint end)
     {
-        if (_ownIds is null || _ownIdsEnd != end)
+        if (traitsOf is not null && _ownEnd != end)
         {
             OffsetAndEpoch? latest = log.LatestSnapshot;
             IEnumerable<ReadOnlyMemory<byte>> earlier = latest is { } id ? log.ReadSnapshot(id).Records : [];
             IEnumerable<QuorumBatch> later = log.Read(latest?.Offset ?? log.StartOffset, VoterSetState.Static, static _ => { });
-            _ownIds = [.. IdsIn(earlier.Concat(later.SelectMany(static batch => batch.Records)))];
-            _ownIdsEnd = end;
+            _own = [.. TraitsIn(earlier.Concat(later.SelectMany(static batch => batch.Records)))];
+            _ownEnd = end;
         }
-
-        return _ownIds;
     }
 
-    private IEnumerable<string> IdsIn(IEnumerable<ReadOnlyMemory<byte>> records) =>
-        records.Select(record => uniqueIdOf?.Invoke(record)).OfType<string>();
+    private IEnumerable<RecordTraits> TraitsIn(IEnumerable<ReadOnlyMemory<byte>> records) =>
+        records.Select(record => traitsOf?.Invoke(record)).OfType<RecordTraits>();
 }

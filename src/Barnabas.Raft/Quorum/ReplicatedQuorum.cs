@@ -61,7 +61,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         _post = post;
         _stateFile = new QuorumStateFile(logOptions.Storage.Disk, log.Directory);
         _transfer = new SnapshotTransfer(logOptions.Storage.Disk, log.Directory);
-        _history = new HistoryComparison(log, options.UniqueIdOf);
+        _history = new HistoryComparison(log, options.TraitsOf);
         _addresses = new QuorumAddresses(options.Node.Self, options.Addresses, options.ListenerNames);
         _timer = _time.CreateTimer(_ => _post(() => Drive((machine, now) => machine.Tick(now))), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _description = new QuorumDescription(new LeaderAndEpoch(-1, log.LastEpoch), 0, [], []);

@@ -33,14 +33,15 @@ internal sealed record ReplicatedQuorumOptions
     public bool SavesMembership { get; init; }
 
     /// <summary>
-    /// Returns an id in a record that no other history has, or null if the record has none. These ids identify a snapshot
-    /// that has no <see cref="Log.MetadataLog.Origin"/>.
+    /// Returns null for a record that does not matter when a snapshot without an <see cref="Log.MetadataLog.Origin"/> is
+    /// compared. Not set by an owner that identifies its history itself.
     /// </summary>
-    public Func<ReadOnlyMemory<byte>, string?>? UniqueIdOf { get; init; }
+    public Func<ReadOnlyMemory<byte>, RecordTraits?>? TraitsOf { get; init; }
 
     /// <summary>What the operator has to do when most voters have lost their disks.</summary>
     public string RecoveryAdvice { get; init; } =
-        "Stop all controllers, and run 'barnabas storage recover-quorum' on a node that has kept its disk: see docs/operate/lost-majority.md.";
+        "If the running cluster has all its records, move that directory out of the log directories, and replace this node. Otherwise "
+        + "stop all controllers, and run 'barnabas storage recover-quorum' on a node that has kept its disk: see docs/operate/lost-majority.md.";
 
     /// <summary>Randomizes election timeouts. Each node needs its own seed.</summary>
     public required Random Random { get; init; }

@@ -50,8 +50,8 @@ internal sealed class SelfReport(QuorumNode node, VoterHistory voters, QuorumTim
         Voter? known = current.Voters.Find(node.Id);
         if (known?.Key.Matches(node.Key) == true)
         {
-            // Below kraft.version 1 only the leader remembers the report, so each new leader needs it again.
-            bool isDue = current.IsDynamic ? !known.IsDescribedBy(node.Self) : !_isReported;
+            // Below kraft.version 1 only the leader remembers the report, so each new leader needs it again. It serves the upgrade.
+            bool isDue = current.IsDynamic ? !known.IsDescribedBy(node.Self) : !_isReported && node.Self.MaxKRaftVersion > 0;
             return isDue ? new UpdateVoterRequest(epoch, node.Self) : null;
         }
 

@@ -125,17 +125,12 @@ internal static class FetchMessages
         }
 
         var leader = new LeaderAndEpoch(partition.CurrentLeader.LeaderId, partition.CurrentLeader.LeaderEpoch);
-        ReadOnlyMemory<byte> records = partition.Records.Memory;
-        IReadOnlyList<ReplicatedBatch> batches =
-            request.IsProbe ? FetchedBatches.ReadFirst(records) : FetchedBatches.Read(records, request.LogEnd, leader.Epoch);
-        bool isDamaged = batches.Count == 0 && records.Length > 0;
-        return new FetchResponse(isDamaged ? ErrorCode.CorruptMessage : partition.ErrorCode, leader, partition.HighWatermark)
+        return new FetchResponse(partition.ErrorCode, leader, partition.HighWatermark)
         {
             DivergingEnd = partition.DivergingEpoch is { Epoch: >= 0, EndOffset: >= 0 } end ? new OffsetAndEpoch(end.EndOffset, end.Epoch) : null,
             Snapshot = partition.SnapshotId is { Epoch: >= 0, EndOffset: >= 0 } snapshot ? new OffsetAndEpoch(snapshot.EndOffset, snapshot.Epoch) : null,
-            Batches = batches,
             LeaderAddress = message.NodeEndpoints.Find(node => node.NodeId == leader.LeaderId) is { } node ? new NodeAddress(node.Host, node.Port) : null,
-        };
+        }.WithBatches(partition.Records.Memory, request);
     }
 
     /// <summary>A message has either the topic's id or, in version 12, its name.</summary>

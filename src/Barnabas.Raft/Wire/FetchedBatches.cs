@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Voters;
@@ -7,6 +8,13 @@ namespace Barnabas.Raft.Wire;
 /// <summary>Finds the batches in the bytes that a leader sent. Stateless.</summary>
 internal static class FetchedBatches
 {
+    /// <summary>Adds the batches to a response. Bytes without a usable batch are an error, because an empty response has a meaning.</summary>
+    public static FetchResponse WithBatches(this FetchResponse response, ReadOnlyMemory<byte> bytes, FetchRequest request)
+    {
+        IReadOnlyList<ReplicatedBatch> batches = request.IsProbe ? ReadFirst(bytes) : Read(bytes, request.LogEnd, response.Leader.Epoch);
+        return batches.Count == 0 && bytes.Length > 0 ? response with { Error = ErrorCode.CorruptMessage } : response with { Batches = batches };
+    }
+
     /// <summary>
     /// Returns the batches up to the first one that is damaged, incomplete, or does not continue the log. The last batch is often incomplete, because leaders
     /// fill a response up to its size limit.
@@ -38,7 +46,7 @@ internal static class FetchedBatches
     }
 
     /// <summary>Returns the first batch, wherever it starts, unless it is damaged.</summary>
-    public static IReadOnlyList<ReplicatedBatch> ReadFirst(ReadOnlyMemory<byte> bytes)
+    private static IReadOnlyList<ReplicatedBatch> ReadFirst(ReadOnlyMemory<byte> bytes)
     {
         if (RecordBatchValidator.Check(bytes.Span, out int size) != RecordBatchFault.None)
         {

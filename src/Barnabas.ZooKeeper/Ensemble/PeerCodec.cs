@@ -105,8 +105,7 @@ internal static class PeerCodec
             {
                 DivergingEnd = from.Bool() ? Position(from) : null,
                 Snapshot = from.Bool() ? Position(from) : null,
-                Batches = FetchedBatches.Read(from.Take(from.Remaining), fetch.LogEnd, fetch.Epoch),
-            },
+            }.WithBatches(from.Take(from.Remaining), fetch),
             FetchSnapshotRequest => new FetchSnapshotResponse(error, leader, from.Long(), from.Long(), from.Take(from.Remaining)),
             _ => new QuorumResponse(error, leader),
         };

@@ -101,7 +101,7 @@ internal sealed class ControllerNode : IMetadataPublisher, IAsyncDisposable
                 Random = new Random(random.Next()),
                 Times = Times,
                 MaxFetchBytes = network.MaxFetchBytes,
-                UniqueIdOf = UniqueIds.Of,
+                TraitsOf = MetadataTraits.Of,
             },
             MetadataLog.Open(logOptions),
             logOptions,

@@ -21,6 +21,11 @@ public sealed class SelfReportTests
     public void Refused_report_is_repeated_and_does_not_restart_the_download() =>
         Assert.InRange(ReportsDuringDownload(new VoterResponse(ErrorCode.RequestTimedOut, Leader, null)), 2, Parts);
 
+    /// <summary>The servers of a ZooKeeper ensemble have no message for the report.</summary>
+    [Fact]
+    public void Voter_that_knows_only_configured_voters_does_not_report() =>
+        Assert.Equal(0, ReportsDuringDownload(QuorumResponse.Failed(ErrorCode.NetworkException), maxKRaftVersion: 0));
+
     /// <summary>With the high watermark at 2, the node only replays that it once was a voter.</summary>
     [Theory]
     [InlineData(false, 1, true)]
@@ -48,9 +53,13 @@ public sealed class SelfReportTests
         }
     }
 
-    private static int ReportsDuringDownload(QuorumResponse toReport)
+    private static int ReportsDuringDownload(QuorumResponse toReport, short maxKRaftVersion = 1)
     {
-        var node = new QuorumNode(new Voter(new ReplicaKey(1, Guid.NewGuid())) { Endpoints = [new("CONTROLLER", new NodeAddress("localhost", 1))] });
+        var node = new QuorumNode(new Voter(new ReplicaKey(1, Guid.NewGuid()))
+        {
+            Endpoints = [new("CONTROLLER", new NodeAddress("localhost", 1))],
+            MaxKRaftVersion = maxKRaftVersion,
+        });
         var machine = new QuorumMachine(node, Times, new Random(1), new LogOutline(default, 0, [], null), new VoterHistory(VoterSet.Of([1, 2, 3])));
         machine.Start(0, new QuorumState(Leader.LeaderId, Leader.Epoch, -1, Guid.Empty, [1, 2, 3]));
         int reports = 0;

@@ -25,6 +25,22 @@ public sealed class EnsembleTests : Lab
     }
 
     [Fact]
+    public async Task A_follower_whose_last_batch_has_several_writes_rejoins()
+    {
+        ServerFiles[] files = ConfigureEnsemble();
+        ZooKeeperServer[] servers = [await StartAsync(files[0]), await StartAsync(files[1]), await StartAsync(files[2])];
+        int follower = (await LeaderAsync(files) + 1) % 3;
+        TestSession writer = await ConnectAsync(files[follower].Address);
+        await Task.WhenAll(Enumerable.Range(0, 50).Select(number => writer.DoAsync(Operation.Create($"/node{number}"))));
+
+        await servers[follower].DisposeAsync();
+        await StartAsync(files[follower]);
+
+        TestSession reader = await ConnectAsync(files[follower].Address);
+        Assert.Equal(KeeperError.NodeExists, (await reader.Client.SendAsync(Operation.Create("/node49"))).Error);
+    }
+
+    [Fact]
     public async Task An_observer_that_comes_late_gets_a_snapshot_and_keeps_its_sessions_alive()
     {
         ServerFiles[] files = ConfigureEnsemble("snapCount=2", $"server.3=127.0.0.1:{Ports.Next()}:{Ports.Next()}:observer");
