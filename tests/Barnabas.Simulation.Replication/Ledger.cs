@@ -153,12 +153,7 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
         copy.LostIn = ReplicaOf(original).LostIn;
     }
 
-    public void OnCompacted(SimulatedBroker broker, PartitionLog real)
-    {
-        var replica = ReplicaOf(broker);
-        replica.ReadAgain();
-        replica.Update(real);
-    }
+    public void OnCompacted(SimulatedBroker broker, PartitionLog real) => ReplicaOf(broker).OnCompacted(real);
 
     /// <summary>A broker has deleted a log that it was told to give up. Nobody may count on that log any more.</summary>
     public void OnDeleted(SimulatedBroker broker) => _replicas.Remove(broker);

@@ -119,6 +119,18 @@ internal sealed class Replica(int broker)
         ? committed.DependentOn(offset).Cast<int?>().FirstOrDefault(other => other >= Start && _entries[other.Value].HasRecord)
         : null;
 
+    /// <summary>A delete horizon can make a batch larger. As in Apache Kafka, those bytes do not complete a waiting fetch.</summary>
+    public void OnCompacted(PartitionLog real)
+    {
+        int[] before = [.. _sizes];
+        ReadAgain();
+        Update(real);
+        for (int offset = 0; offset < Math.Min(before.Length, _sizes.Count); offset++)
+        {
+            _sizes[offset] = Math.Min(_sizes[offset], before[offset]);
+        }
+    }
+
     /// <summary>Whether the batches that end between two offsets have at least so many bytes.</summary>
     public bool HasBytes(long from, long end, int bytes)
     {
