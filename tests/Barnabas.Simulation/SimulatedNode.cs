@@ -95,12 +95,26 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
         Disk = new SimulatedDisk(Disk.Directory, new VoterState(0, configured)) { Membership = Disk.Membership };
     }
 
-    /// <summary>Compares a response with the log, for a probe. A part of a snapshot settles the question only at times.</summary>
+    /// <summary>Compares a response with the log, for a probe. As with real records, only some responses settle the question.</summary>
     public QuorumResponse Compare(QuorumResponse response, SimulatedNode sender)
     {
-        bool showsHistory = response is FetchResponse { Batches.Count: > 0 }
-            || (response is FetchSnapshotResponse && cluster.Events.Now % 2 == 0);
-        return _machine!.IsProbing && showsHistory ? response with { SharesHistory = SharesHistoryWith(sender) } : response;
+        if (!_machine!.IsProbing)
+        {
+            return response;
+        }
+
+        bool isSame = SecondLedger == sender.SecondLedger || cluster.Sabotage == Sabotage.TrustAnyHistory;
+        HistoryMatch truth = isSame ? HistoryMatch.Same : HistoryMatch.Different;
+        return response with
+        {
+            Match = response switch
+            {
+                FetchResponse { Batches: [var batch, ..] } when (Disk.Find(batch.BaseOffset) ?? batch).Epoch == batch.Epoch => truth,
+                FetchSnapshotResponse { Position: 0 } when cluster.Events.Now % 2 == 0 => truth,
+                FetchSnapshotResponse part when part.Position + part.Bytes.Length == part.Size => isSame ? truth : HistoryMatch.Unrelated,
+                _ => HistoryMatch.Unknown,
+            },
+        };
     }
 
     public void ChangeVoters(VoterRequest request) => Do((machine, now) =>
@@ -236,8 +250,6 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
     }
 
     public static Guid DirectoryOf(int node, int disk) => new(node + 1, (short)disk, 0, new byte[8]);
-
-    private bool SharesHistoryWith(SimulatedNode other) => SecondLedger == other.SecondLedger || cluster.Sabotage == Sabotage.TrustAnyHistory;
 
     private void ScheduleTick(QuorumMachine machine)
     {

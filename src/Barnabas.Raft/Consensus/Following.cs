@@ -97,7 +97,9 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         (HasFetched, _failingSince) = (true, null);
         if (IsProbing && _probe!.OnFetched(part))
         {
+            _snapshot = _probe.RequiredSnapshot is { } required ? (required, 0) : null;
             _probe = null;
+            return;
         }
 
         if (_snapshot is not { } snapshot || part.Position != snapshot.Position)

@@ -6,15 +6,11 @@ namespace Barnabas.Raft.Consensus;
 /// <param name="Origin">The <see cref="Log.MetadataLog.Origin"/>.</param>
 internal sealed record HistoryPoint(long Offset, long Timestamp, long? Origin)
 {
-    /// <summary>Whether a leader's point belongs to the same history. Null if the two points do not show that.</summary>
-    public bool? SharesHistoryWith(HistoryPoint leader) => this switch
+    /// <summary>Different timestamps prove nothing, because a snapshot's timestamp is not always that of its last batch.</summary>
+    public HistoryMatch Match(HistoryPoint leader) => this switch
     {
-        { Origin: not null } when leader.Origin is not null => Origin == leader.Origin,
-        { Timestamp: > 0 } when leader.Origin > Timestamp => false,
-        { Timestamp: > 0 } when (leader.Offset, leader.Timestamp) == (Offset, Timestamp) => true,
-        _ => null,
+        { Origin: not null } when leader.Origin is not null => Origin == leader.Origin ? HistoryMatch.Same : HistoryMatch.Different,
+        { Timestamp: > 0 } when (leader.Offset, leader.Timestamp) == (Offset, Timestamp) => HistoryMatch.Same,
+        _ => HistoryMatch.Unknown,
     };
-
-    /// <summary>Whether this point is the earlier one by both its offset and its time.</summary>
-    public bool Precedes(HistoryPoint other) => Offset < other.Offset && Timestamp <= other.Timestamp;
 }

@@ -62,7 +62,7 @@ internal sealed class QuorumMachine
 
     public bool IsCurrentVoter => CommittedVoters > 0 && Voters.Current.Voters.Contains(_node.Key);
 
-    /// <summary>Whether responses need <see cref="QuorumResponse.SharesHistory"/>.</summary>
+    /// <summary>Whether responses need <see cref="QuorumResponse.Match"/>.</summary>
     public bool IsProbing => _state.Following is { IsProbing: true };
 
     /// <summary>Returns what has to be done now, in order.</summary>

@@ -11,11 +11,8 @@ internal record QuorumResponse(ErrorCode Error, LeaderAndEpoch Leader)
     /// <summary>The leader's address, if known. The machine neither sets nor reads it.</summary>
     public NodeAddress? LeaderAddress { get; init; }
 
-    /// <summary>
-    /// Whether the content belongs to the receiver's history, or null if it does not show that. The receiver sets this for a
-    /// <see cref="HistoryProbe"/>, because the machine reads no records.
-    /// </summary>
-    public bool? SharesHistory { get; init; }
+    /// <summary>The receiver sets this for a <see cref="HistoryProbe"/>, because the machine reads no records.</summary>
+    public HistoryMatch Match { get; init; }
 
     /// <summary>A response that says nothing about leader and epoch, because the request was not understood or never arrived.</summary>
     public static QuorumResponse Failed(ErrorCode error) => new(error, new LeaderAndEpoch(-1, -1));

@@ -274,17 +274,16 @@ public sealed class MetadataLog : IDisposable
         };
     }
 
-    /// <summary>The timestamp of the batch that has an offset, or null if the log lacks that offset.</summary>
-    internal long? TimestampAt(long offset) =>
-        offset >= StartOffset && offset < EndOffset && ReadReplicated(offset, 1) is [var batch, ..]
-            ? new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp
-            : null;
+    /// <summary>The batch that has an offset, or null if the log lacks that offset.</summary>
+    internal ReplicatedBatch? BatchAt(long offset) =>
+        offset >= StartOffset && offset < EndOffset && ReadReplicated(offset, 1) is [var batch, ..] ? batch : null;
+
+    private long? TimestampAt(long offset) => BatchAt(offset) is { } batch ? new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp : null;
 
     /// <summary>Describes the last record, which may be only in the latest snapshot.</summary>
     internal HistoryPoint EndPoint() => new(EndOffset, TimestampAt(EndOffset - 1) ?? SnapshotPoint()?.Timestamp ?? 0, Origin);
 
-    /// <summary>Describes the latest snapshot, if there is one.</summary>
-    internal HistoryPoint? SnapshotPoint() =>
+    private HistoryPoint? SnapshotPoint() =>
         LatestSnapshot is { } latest ? Snapshot.ReadPoint(_disk, Path.Combine(Directory, SnapshotFileName.Of(latest)), latest) : null;
 
     /// <summary>Flushes everything appended, so that it survives a power failure.</summary>

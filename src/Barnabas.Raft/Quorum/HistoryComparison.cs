@@ -12,99 +12,104 @@ namespace Barnabas.Raft.Quorum;
 internal sealed class HistoryComparison(MetadataLog log, Func<ReadOnlyMemory<byte>, RecordTraits?>? traitsOf)
 {
     private SnapshotStream? _snapshot;
-    private bool _snapshotHasIds;
 
-    // Reading a large log may outlast the fetch timeout. The probe then starts again, and must not repeat that work.
-    private HashSet<RecordTraits> _own = [];
-    private HistoryPoint? _ownEnd;
+    /// <summary>Reading a large log may outlast the fetch timeout. The probe then starts again, and must not repeat that work.</summary>
+    private Contents? _own;
 
-    /// <summary>Returns the value of <see cref="QuorumResponse.SharesHistory"/>.</summary>
+    /// <summary>Returns the value of <see cref="QuorumResponse.Match"/>.</summary>
     /// <exception cref="RaftStorageException">The leader's snapshot is damaged.</exception>
-    public bool? Compare(QuorumRequest request, QuorumResponse response) => (request, response) switch
+    public HistoryMatch Compare(QuorumRequest request, QuorumResponse response) => (request, response) switch
     {
-        (FetchRequest { IsProbe: true } fetch, FetchResponse { Batches: [var batch, ..] }) =>
-            CompareBatch(fetch.LogEnd.Offset, new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp),
+        (FetchRequest { IsProbe: true } fetch, FetchResponse fetched) => CompareBatches(fetch.LogEnd.Offset, fetched.Batches),
         (FetchSnapshotRequest fetch, FetchSnapshotResponse { Error: ErrorCode.None } part) => ComparePart(fetch.Snapshot, part),
-        _ => null,
+        _ => HistoryMatch.Unknown,
     };
 
-    private bool? CompareBatch(long offset, long timestamp)
+    private static long TimestampOf(ReplicatedBatch batch) => new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp;
+
+    private HistoryMatch CompareBatches(long from, IReadOnlyList<ReplicatedBatch> batches)
     {
-        if (log.TimestampAt(offset) is { } own)
-        {
-            return own == timestamp;
-        }
-
-        if (offset == 0)
-        {
-            return log.EndPoint().SharesHistoryWith(new HistoryPoint(1, timestamp, Origin: timestamp)) != false;
-        }
-
-        // A difference proves nothing, because the writer of a snapshot may have read its own clock.
-        return log.SnapshotPoint() is { } snapshot && (snapshot.Offset, snapshot.Timestamp) == (offset + 1, timestamp) ? true : null;
+        HistoryPoint end = log.EndPoint();
+        return batches
+            .TakeWhile(batch => batch.BaseOffset < end.Offset)
+            .Select(batch => CompareBatch(end, Math.Max(from, batch.BaseOffset), batch))
+            .FirstOrDefault(static match => match != HistoryMatch.Unknown);
     }
 
-    private bool? ComparePart(OffsetAndEpoch id, FetchSnapshotResponse part)
+    private HistoryMatch CompareBatch(HistoryPoint end, long offset, ReplicatedBatch batch)
+    {
+        long timestamp = TimestampOf(batch);
+        if (log.BatchAt(offset) is { } own)
+        {
+            // An election may have replaced this node's batch.
+            return own.Epoch != batch.Epoch ? HistoryMatch.Unknown
+                : TimestampOf(own) == timestamp ? HistoryMatch.Same
+                : HistoryMatch.Different;
+        }
+
+        var point = new HistoryPoint(batch.EndOffset, timestamp, batch.BaseOffset == 0 ? timestamp : null);
+        return CompareRecords(end, point, new BatchDecoder(VoterSetState.Static).Decode(batch.Bytes)?.Records ?? []);
+    }
+
+    private HistoryMatch ComparePart(OffsetAndEpoch id, FetchSnapshotResponse part)
     {
         SnapshotStream? snapshot = part.Position == 0 ? new SnapshotStream(id) : _snapshot;
         if (snapshot?.Id != id || snapshot.Position != part.Position)
         {
-            return null;
+            return HistoryMatch.Unknown;
         }
 
-        _snapshotHasIds &= part.Position > 0;
-        bool? isShared = CompareRecords(snapshot, snapshot.Add(part.Bytes.Span));
-        if (isShared is null && (snapshot.IsStuck || snapshot.Position >= part.Size))
+        _snapshot = null;
+        HistoryPoint end = log.EndPoint();
+        List<ReadOnlyMemory<byte>> records = snapshot.Add(part.Bytes.Span);
+        if (snapshot.Point is { } point && CompareRecords(end, point, records) is not HistoryMatch.Unknown and var match)
+        {
+            return match;
+        }
+
+        if (snapshot.IsComplete)
+        {
+            return OwnContents(end).IsIrreplaceable ? HistoryMatch.Unrelated : HistoryMatch.Replaceable;
+        }
+
+        if (snapshot.IsStuck || snapshot.Position >= part.Size)
         {
             throw new RaftStorageException(
                 $"The snapshot {SnapshotFileName.Of(id)} of controller {part.Leader.LeaderId} is damaged, so this node cannot "
                 + "compare its own metadata with it. Stop that controller, and start this node again.");
         }
 
-        _snapshot = isShared is null ? snapshot : null;
-        return isShared;
+        _snapshot = snapshot;
+        return HistoryMatch.Unknown;
     }
 
-    private bool? CompareRecords(SnapshotStream snapshot, List<ReadOnlyMemory<byte>> records)
+    private HistoryMatch CompareRecords(HistoryPoint end, HistoryPoint leader, IEnumerable<ReadOnlyMemory<byte>> records)
     {
-        if (snapshot.Point is not { } point)
-        {
-            return null;
-        }
+        HistoryMatch match = end.Match(leader);
+        return match == HistoryMatch.Unknown && (traitsOf is null || TraitsIn(records).Any(IsShared)) ? HistoryMatch.Same : match;
 
-        HistoryPoint end = log.EndPoint();
-        if (end.SharesHistoryWith(point) is { } isShared)
-        {
-            return isShared;
-        }
-
-        ReadOwn(end);
-        RecordTraits[] ids = [.. TraitsIn(records).Where(static traits => traits.UniqueId is not null)];
-
-        // Without any id, no broker has ever joined this log's cluster.
-        bool wasInUse = _own.Any(static traits => traits.IsIrreplaceable) && _own.Any(static traits => traits.UniqueId is not null);
-        if (!wasInUse || _own.Overlaps(ids))
-        {
-            return true;
-        }
-
-        // The leader may have written its snapshot before the first broker registered.
-        _snapshotHasIds |= ids.Length > 0;
-        return snapshot.IsComplete ? !_snapshotHasIds && point.Precedes(end) : null;
+        bool IsShared(RecordTraits traits) => traits.UniqueId is { } id && OwnContents(end).Ids.Contains(id);
     }
 
-    private void ReadOwn(HistoryPoint end)
+    private Contents OwnContents(HistoryPoint end)
     {
-        if (traitsOf is not null && _ownEnd != end)
+        if (_own?.End != end)
         {
             OffsetAndEpoch? latest = log.LatestSnapshot;
             IEnumerable<ReadOnlyMemory<byte>> earlier = latest is { } id ? log.ReadSnapshot(id).Records : [];
             IEnumerable<QuorumBatch> later = log.Read(latest?.Offset ?? log.StartOffset, VoterSetState.Static, static _ => { });
-            _own = [.. TraitsIn(earlier.Concat(later.SelectMany(static batch => batch.Records)))];
-            _ownEnd = end;
+            var byId = TraitsIn(earlier.Concat(later.SelectMany(static batch => batch.Records))).ToLookup(static traits => traits.UniqueId);
+            HashSet<string> ids = [.. byId.Select(static group => group.Key).OfType<string>()];
+
+            // Without any id, no broker has ever joined this log's cluster.
+            _own = new Contents(end, ids, ids.Count > 0 && byId.Any(static group => group.Last().IsIrreplaceable));
         }
+
+        return _own;
     }
 
     private IEnumerable<RecordTraits> TraitsIn(IEnumerable<ReadOnlyMemory<byte>> records) =>
         records.Select(record => traitsOf?.Invoke(record)).OfType<RecordTraits>();
+
+    private sealed record Contents(HistoryPoint End, HashSet<string> Ids, bool IsIrreplaceable);
 }

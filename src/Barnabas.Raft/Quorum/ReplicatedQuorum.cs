@@ -376,7 +376,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             _post(() =>
             {
                 _addresses.LearnFromResponse(response.Leader.LeaderId, response.LeaderAddress);
-                QuorumResponse compared = Machine.IsProbing ? response with { SharesHistory = _history.Compare(send.Request, response) } : response;
+                QuorumResponse compared = Machine.IsProbing ? response with { Match = _history.Compare(send.Request, response) } : response;
                 Drive((machine, now) => machine.OnResponse(now, send.NodeId, send.RequestId, compared));
             });
         }

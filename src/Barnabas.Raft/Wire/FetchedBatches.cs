@@ -11,7 +11,11 @@ internal static class FetchedBatches
     /// <summary>Adds the batches to a response. Bytes without a usable batch are an error, because an empty response has a meaning.</summary>
     public static FetchResponse WithBatches(this FetchResponse response, ReadOnlyMemory<byte> bytes, FetchRequest request)
     {
-        IReadOnlyList<ReplicatedBatch> batches = request.IsProbe ? ReadFirst(bytes) : Read(bytes, request.LogEnd, response.Leader.Epoch);
+        // A probe's offset may lie within a batch, of any epoch.
+        OffsetAndEpoch start = request.IsProbe && bytes.Length >= RecordBatchHeader.Size
+            ? new OffsetAndEpoch(new RecordBatchHeader(bytes.Span).BaseOffset, 0)
+            : request.LogEnd;
+        IReadOnlyList<ReplicatedBatch> batches = Read(bytes, start, response.Leader.Epoch);
         return batches.Count == 0 && bytes.Length > 0 ? response with { Error = ErrorCode.CorruptMessage } : response with { Batches = batches };
     }
 
@@ -43,17 +47,5 @@ internal static class FetchedBatches
         }
 
         return batches;
-    }
-
-    /// <summary>Returns the first batch, wherever it starts, unless it is damaged.</summary>
-    private static IReadOnlyList<ReplicatedBatch> ReadFirst(ReadOnlyMemory<byte> bytes)
-    {
-        if (RecordBatchValidator.Check(bytes.Span, out int size) != RecordBatchFault.None)
-        {
-            return [];
-        }
-
-        var header = new RecordBatchHeader(bytes.Span);
-        return [new ReplicatedBatch(header.BaseOffset, header.RecordCount, header.PartitionLeaderEpoch, bytes[..size])];
     }
 }

@@ -37,7 +37,7 @@ public sealed class OtherHistoryTests
         await UntilSnapshotAsync(controller, committed + 10);
         await AssertStopsAsync();
 
-        // Without its note, as after an upgrade, a broker that has no snapshot compares the leader's snapshot instead of a batch.
+        // After an upgrade, no note says how much is committed.
         Array.ForEach(FilesOf(broker, "*.committed.deleted"), File.Delete);
         await AssertStopsAsync();
 

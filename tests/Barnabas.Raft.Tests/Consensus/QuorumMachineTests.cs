@@ -118,7 +118,7 @@ public sealed class QuorumMachineTests
         machine.Start(0, new QuorumState(2, 4, -1, Guid.Empty, [1, 2, 3]));
         var nothingNew = new FetchResponse(ErrorCode.None, machine.Leader, 10);
         machine.OnResponse(1, 2, Requests(machine).Single().RequestId, nothingNew with { Snapshot = snapshot });
-        var header = new FetchSnapshotResponse(ErrorCode.None, machine.Leader, 1000, 0, new byte[100]) { SharesHistory = true };
+        var header = new FetchSnapshotResponse(ErrorCode.None, machine.Leader, 1000, 0, new byte[100]) { Match = HistoryMatch.Same };
         machine.OnResponse(1, 2, Requests(machine).Single().RequestId, header);
 
         machine.OnResponse(2, 2, Requests(machine).Single().RequestId, nothingNew);

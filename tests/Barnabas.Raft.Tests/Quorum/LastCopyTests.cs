@@ -1,6 +1,5 @@
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
-using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Snapshots;
 using Barnabas.Raft.Tests.Support;
@@ -175,17 +174,6 @@ public sealed class LastCopyTests
         }
     }
 
-    [Theory]
-    [InlineData(100L, 100L, 50, true)] // A clock went back.
-    [InlineData(50L, 100L, 200, false)]
-    [InlineData(300L, null, 200, false)]
-    [InlineData(100L, null, 200, null)] // Another node still had the first batch at the upgrade.
-    [InlineData(100L, null, 0, null)]
-    [InlineData(null, 100L, 200, null)] // Apache Kafka wrote the leader's snapshot.
-    [InlineData(null, null, 400, true)] // Both end with the same record.
-    public void Headers_decide_only_on_evidence(long? offered, long? own, long ownTime, bool? isShared) =>
-        Assert.Equal(isShared, new HistoryPoint(10, ownTime, own).SharesHistoryWith(new HistoryPoint(10, 400, offered)));
-
     private static void KeepOnlySnapshotWithoutOrigin(string node)
     {
         string name = Path.GetFileName(Files(node, "*.checkpoint").Order().Last());
@@ -208,7 +196,8 @@ public sealed class LastCopyTests
 
     private static async Task<ControllerNode> FoundAsync(string directory, PeerNetwork network, int topics)
     {
-        var node = ControllerNode.Start(1, [1], directory, network, seed: 1);
+        // Two clusters do not draw the same ids.
+        var node = ControllerNode.Start(1, [1], directory, network, seed: 100 + topics);
         await node.Started.WaitAsync(Bound);
         await node.RegisterBrokerAsync(11);
         for (int i = 0; i < topics; i++)

@@ -10,6 +10,7 @@ internal static class MetadataTraits
     public static RecordTraits? Of(ReadOnlyMemory<byte> record) => MetadataRecordCodec.Decode(record).Message switch
     {
         TopicRecord topic => new($"{topic.TopicId}", IsIrreplaceable: true),
+        RemoveTopicRecord removal => new($"{removal.TopicId}", IsIrreplaceable: false),
 
         // A running node may register with both clusters. Only a broker's registration has an epoch that tells them apart.
         RegisterBrokerRecord broker => new($"{broker.IncarnationId} {broker.BrokerEpoch}", IsIrreplaceable: false),
