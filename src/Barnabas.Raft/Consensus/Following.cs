@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Errors;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Voters;
 
@@ -45,10 +46,18 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     }
 
     /// <summary>The leader refused the request. If it was for a snapshot, a fetch finds out which snapshot the leader has now.</summary>
-    public void OnRefused()
+    public void OnRefused(ErrorCode error)
     {
         _snapshot = null;
-        _probe = NewProbe(leader, log);
+        if (error is ErrorCode.CorruptMessage or ErrorCode.UnknownServerError)
+        {
+            // The leader's log is damaged. A new probe would succeed, and so keep this node from looking for a better leader.
+            _probe?.SkipLastRecord();
+        }
+        else
+        {
+            _probe = NewProbe(leader, log);
+        }
     }
 
     /// <exception cref="ConflictingLogException">The leader lacks committed records.</exception>

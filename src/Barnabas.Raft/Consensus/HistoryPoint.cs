@@ -6,6 +6,9 @@ namespace Barnabas.Raft.Consensus;
 /// <param name="Origin">The <see cref="Log.MetadataLog.Origin"/>.</param>
 internal sealed record HistoryPoint(long Offset, long Timestamp, long? Origin)
 {
+    /// <summary>The timestamp in the header of a snapshot's last batch, if the writer has recorded it.</summary>
+    public long? BatchTimestamp { get; init; }
+
     /// <summary>Different timestamps prove nothing, because a snapshot's timestamp is not always that of its last batch.</summary>
     public HistoryMatch Match(HistoryPoint leader) => this switch
     {

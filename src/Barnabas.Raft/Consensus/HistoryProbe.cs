@@ -51,7 +51,7 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
         }
         else if (fetched.Batches.Count > 0 && Last < log.Start.Offset)
         {
-            _read = new OffsetAndEpoch(0, 0);
+            SkipLastRecord();
         }
         else
         {
@@ -84,10 +84,21 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
             return false;
         }
 
+        var lastInLaterEpoch = new OffsetAndEpoch(Last, id.Epoch);
+        if (part.Match == HistoryMatch.Unrelated && id.Epoch > log.EpochAt(Last) && _read != lastInLaterEpoch)
+        {
+            // Apache Kafka offers its snapshot for any earlier epoch, even if it still has the record.
+            _read = lastInLaterEpoch;
+            return false;
+        }
+
         Require(part.Match == HistoryMatch.Replaceable && id.Offset >= log.KnownCommit && id.Epoch >= log.EpochAt(log.KnownCommit - 1));
         RequiredSnapshot = id;
         return true;
     }
+
+    /// <summary>The last record cannot be compared, so the proof has to come from the leader's beginning.</summary>
+    public void SkipLastRecord() => (_snapshot, _read) = (null, new OffsetAndEpoch(0, 0));
 
     private FetchRequest FetchFrom(OffsetAndEpoch position) => new(leader.Epoch, ReplicaKey.Nobody, position, log.HighWatermark, MaxWait: 0);
 

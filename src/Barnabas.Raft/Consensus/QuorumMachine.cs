@@ -272,7 +272,7 @@ internal sealed class QuorumMachine
                 _requests.BackOff(now, from);
                 break;
             case { Error: not ErrorCode.None }:
-                _state.Following?.OnRefused();
+                _state.Following?.OnRefused(response.Error);
                 _requests.BackOff(now, from);
                 break;
             case VoteResponse vote when _state.Votes is not null:

@@ -104,7 +104,7 @@ public sealed class MetadataLog : IDisposable
 
     /// <summary>
     /// The timestamp of the log's first batch, which snapshots pass on. Null before <see cref="Resume"/>, and if that batch was
-    /// deleted by Apache Kafka or a release up to 0.5.0. Thread-safe.
+    /// deleted by Apache Kafka or a release up to 0.5.0. A restored log has no first batch, and gets another number. Thread-safe.
     /// </summary>
     internal long? Origin
     {
@@ -278,12 +278,21 @@ public sealed class MetadataLog : IDisposable
     internal ReplicatedBatch? BatchAt(long offset) =>
         offset >= StartOffset && offset < EndOffset && ReadReplicated(offset, 1) is [var batch, ..] ? batch : null;
 
-    private long? TimestampAt(long offset) => BatchAt(offset) is { } batch ? new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp : null;
+    /// <summary>The timestamp of the batch that has an offset, or null if that batch cannot be read. Thread-safe.</summary>
+    private long? TimestampAt(long offset)
+    {
+        (_, IMemoryOwner<byte>? memory, int length) = _log.ReadToMemory(offset, 1, minOneMessage: true, EndOffset);
+        using (memory)
+        {
+            return memory is null || length == 0 ? null : new RecordBatchHeader(memory.Memory.Span).MaxTimestamp;
+        }
+    }
 
     /// <summary>Describes the last record, which may be only in the latest snapshot.</summary>
     internal HistoryPoint EndPoint() => new(EndOffset, TimestampAt(EndOffset - 1) ?? SnapshotPoint()?.Timestamp ?? 0, Origin);
 
-    private HistoryPoint? SnapshotPoint() =>
+    /// <summary>Describes the latest snapshot, if there is one.</summary>
+    internal HistoryPoint? SnapshotPoint() =>
         LatestSnapshot is { } latest ? Snapshot.ReadPoint(_disk, Path.Combine(Directory, SnapshotFileName.Of(latest)), latest) : null;
 
     /// <summary>Flushes everything appended, so that it survives a power failure.</summary>
@@ -292,7 +301,8 @@ public sealed class MetadataLog : IDisposable
     /// <summary>Writes a snapshot file. Thread-safe. The snapshot counts only after <see cref="AddSnapshot"/>.</summary>
     public void WriteSnapshot(OffsetAndEpoch id, long lastTimestamp, VoterSetState voters, IEnumerable<ReadOnlyMemory<byte>> records)
     {
-        using var writer = new SnapshotWriter(_disk, Directory, SnapshotFileName.Of(id), id, lastTimestamp, voters, _options.Storage.Now, Origin);
+        using var writer = new SnapshotWriter(
+            _disk, Directory, SnapshotFileName.Of(id), id, lastTimestamp, voters, _options.Storage.Now, Origin, TimestampAt(id.Offset - 1));
         foreach (ReadOnlyMemory<byte> record in records)
         {
             writer.Append(record);

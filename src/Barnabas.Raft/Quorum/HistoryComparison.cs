@@ -47,6 +47,11 @@ internal sealed class HistoryComparison(MetadataLog log, Func<ReadOnlyMemory<byt
                 : HistoryMatch.Different;
         }
 
+        if (offset + 1 == log.LatestSnapshot?.Offset && log.SnapshotPoint()?.BatchTimestamp is { } recorded)
+        {
+            return recorded == timestamp ? HistoryMatch.Same : HistoryMatch.Different;
+        }
+
         var point = new HistoryPoint(batch.EndOffset, timestamp, batch.BaseOffset == 0 ? timestamp : null);
         return CompareRecords(end, point, new BatchDecoder(VoterSetState.Static).Decode(batch.Bytes)?.Records ?? []);
     }

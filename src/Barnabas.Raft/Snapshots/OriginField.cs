@@ -4,18 +4,28 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Raft.Snapshots;
 
-/// <summary>The <see cref="Log.MetadataLog.Origin"/> in a snapshot's header. Stateless.</summary>
+/// <summary>The <see cref="Log.MetadataLog.Origin"/> in a snapshot's header, and the timestamp of its last batch. Stateless.</summary>
 internal static class OriginField
 {
-    public static void Write(SnapshotHeaderRecord header, long origin)
+    public static void Write(SnapshotHeaderRecord header, long? origin, long? batchTimestamp)
     {
-        byte[] data = new byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64BigEndian(data, origin);
-        header.UnknownTaggedFields = [new RawTaggedField(ExtensionTags.Origin, data)];
+        if ((origin ?? batchTimestamp) is not null)
+        {
+            byte[] data = new byte[2 * sizeof(long)];
+            BinaryPrimitives.WriteInt64BigEndian(data, origin ?? 0);
+            BinaryPrimitives.WriteInt64BigEndian(data.AsSpan(sizeof(long)), batchTimestamp ?? 0);
+            header.UnknownTaggedFields = [new RawTaggedField(ExtensionTags.Origin, data)];
+        }
     }
 
-    public static long? Read(SnapshotHeaderRecord header) =>
-        header.UnknownTaggedFields?.Find(static tagged => tagged.Tag == ExtensionTags.Origin) is { Data: { Length: >= sizeof(long) } data }
-            ? BinaryPrimitives.ReadInt64BigEndian(data.Span)
+    public static long? Read(SnapshotHeaderRecord header) => At(header, 0);
+
+    public static long? ReadBatchTimestamp(SnapshotHeaderRecord header) => At(header, sizeof(long));
+
+    private static long? At(SnapshotHeaderRecord header, int position) =>
+        header.UnknownTaggedFields?.Find(static tagged => tagged.Tag == ExtensionTags.Origin) is { Data: var data }
+        && data.Length >= position + sizeof(long)
+        && BinaryPrimitives.ReadInt64BigEndian(data.Span[position..]) is > 0 and var value
+            ? value
             : null;
 }

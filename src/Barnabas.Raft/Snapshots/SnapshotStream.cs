@@ -19,8 +19,9 @@ internal sealed class SnapshotStream(OffsetAndEpoch id)
     public long Position { get; private set; }
 
     /// <summary>Null until the header has arrived.</summary>
-    public HistoryPoint? Point =>
-        _decoder.SnapshotHeader is { } header ? new(id.Offset, header.LastContainedLogTimestamp, OriginField.Read(header)) : null;
+    public HistoryPoint? Point => _decoder.SnapshotHeader is { } header
+        ? new(id.Offset, header.LastContainedLogTimestamp, OriginField.Read(header)) { BatchTimestamp = OriginField.ReadBatchTimestamp(header) }
+        : null;
 
     public bool IsComplete => _decoder.SawFooter;
 

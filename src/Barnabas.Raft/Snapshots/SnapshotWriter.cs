@@ -34,8 +34,10 @@ internal sealed class SnapshotWriter : IDisposable
     /// <param name="voters">The voter set at that position.</param>
     /// <param name="now">The current time in ms.</param>
     /// <param name="origin">The <see cref="MetadataLog.Origin"/>, if it is known.</param>
+    /// <param name="batchTimestamp">See <see cref="Consensus.HistoryPoint.BatchTimestamp"/>.</param>
     public SnapshotWriter(
-        IDisk disk, string directory, string name, OffsetAndEpoch id, long lastTimestamp, VoterSetState voters, long now, long? origin = null)
+        IDisk disk, string directory, string name, OffsetAndEpoch id, long lastTimestamp, VoterSetState voters, long now,
+        long? origin = null, long? batchTimestamp = null)
     {
         _disk = disk;
         _directory = directory;
@@ -46,11 +48,7 @@ internal sealed class SnapshotWriter : IDisposable
         _file = disk.Open(_partial, create: true);
         _file.SetLength(0);
         var header = new SnapshotHeaderRecord { LastContainedLogTimestamp = lastTimestamp };
-        if (origin is { } known)
-        {
-            OriginField.Write(header, known);
-        }
-
+        OriginField.Write(header, origin, batchTimestamp);
         Write(ControlBatches.SnapshotHeader(header, voters, id.Epoch, now, out int count));
         _nextOffset = count;
         StartBatch();

@@ -92,17 +92,60 @@ public sealed class LastCopyTests
         await using (ControllerNode follower = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 2))
         {
             await Poll.UntilAsync("the follower has the topics", Bound, () => follower.Image.Topics.ById.Count == 2);
-            MetadataProvenance end = follower.Image.Provenance;
-            var records = ImageWriter.Write(follower.Image).Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record));
-            follower.Quorum.WriteSnapshot(end.LastOffset, end.LastEpoch, end.LastTimestamp, records);
+            WriteSnapshot(follower);
         }
 
-        Array.ForEach([.. Files(home.Combine("copy"), "0*").Except(Files(home.Combine("copy"), "*.checkpoint"))], File.Delete);
+        DeleteSegments(home.Combine("copy"));
 
         await using ControllerNode founder = await FoundAsync(home.Combine("new"), network, newTopics);
         await using ControllerNode survivor = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 3);
         Exception stop = await Assert.ThrowsAnyAsync<Exception>(() => survivor.Started.WaitAsync(Bound));
         Assert.Contains("recover-quorum", stop.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Node_that_has_only_a_snapshot_notices_a_leader_from_an_older_copy_of_its_disk()
+    {
+        using var home = new TemporaryDirectory();
+        var network = new PeerNetwork();
+        await (await FoundAsync(home.Combine("leader"), network, topics: 1)).DisposeAsync();
+        var backup = Files(home.Combine("leader"), "*").ToDictionary(static file => file, File.ReadAllBytes);
+        await using (ControllerNode leader = ControllerNode.Start(1, [1], home.Combine("leader"), network, seed: 5))
+        await using (ControllerNode follower = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 2))
+        {
+            await GrowAsync(leader, static () => true);
+            await Poll.UntilAsync("the follower has the topics", Bound, () => follower.Image.Topics.ById.Count == 2);
+            WriteSnapshot(follower);
+        }
+
+        DeleteSegments(home.Combine("copy"));
+        Array.ForEach(Files(home.Combine("leader"), "*"), File.Delete);
+        await Task.WhenAll(backup.Select(static file => File.WriteAllBytesAsync(file.Key, file.Value)));
+        await using ControllerNode restored = ControllerNode.Start(1, [1], home.Combine("leader"), network, seed: 6);
+        await GrowAsync(restored, () => restored.Image.Topics.ById.Count > 5);
+
+        await using ControllerNode survivor = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 3);
+        Exception stop = await Assert.ThrowsAnyAsync<Exception>(() => survivor.Started.WaitAsync(Bound));
+        Assert.Contains("recover-quorum", stop.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Node_that_has_only_a_snapshot_follows_a_leader_that_has_the_whole_log()
+    {
+        using var home = new TemporaryDirectory();
+        var network = new PeerNetwork();
+        await using ControllerNode leader = await FoundAsync(home.Combine("leader"), network, topics: 2);
+        await using (ControllerNode follower = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 2))
+        {
+            await Poll.UntilAsync("the follower has the topics", Bound, () => follower.Image.Topics.ById.Count == 2);
+            WriteSnapshot(follower);
+        }
+
+        DeleteSegments(home.Combine("copy"));
+        await leader.CreateAsync("later");
+
+        await using ControllerNode restarted = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 3);
+        await Poll.UntilAsync("the follower has the new topic", Bound, () => restarted.Image.Topics.ById.Count == 3);
     }
 
     [Fact]
@@ -173,6 +216,16 @@ public sealed class LastCopyTests
             Assert.Empty(Files(home.Combine("copy"), "*.checkpoint*"));
         }
     }
+
+    /// <summary>The timestamp is a little off, as on a node that was the leader.</summary>
+    private static void WriteSnapshot(ControllerNode node)
+    {
+        MetadataProvenance end = node.Image.Provenance;
+        var records = ImageWriter.Write(node.Image).Select(static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record));
+        node.Quorum.WriteSnapshot(end.LastOffset, end.LastEpoch, end.LastTimestamp - 1, records);
+    }
+
+    private static void DeleteSegments(string node) => Array.ForEach([.. Files(node, "0*").Except(Files(node, "*.checkpoint"))], File.Delete);
 
     private static void KeepOnlySnapshotWithoutOrigin(string node)
     {

@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.LogDirs;
@@ -147,7 +150,10 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
         Disk.EnsureDirectory(directory);
         VoterSetState voters = quorum.Voters is null ? VoterSetState.Static : Snapshot.Read(Disk, formatted, default).Voters;
         OffsetAndEpoch id = RestoredMetadata.SnapshotId;
-        using var writer = new SnapshotWriter(Disk, directory, SnapshotFileName.Of(id), id, storage.Now, voters, storage.Now);
+
+        // Each node is restored at another time, and all need the same origin.
+        long origin = BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(plan.Cluster.ClusterId))) & long.MaxValue;
+        using var writer = new SnapshotWriter(Disk, directory, SnapshotFileName.Of(id), id, storage.Now, voters, storage.Now, origin);
         foreach (VersionedRecord record in RestoredMetadata.Of(plan.Cluster).Concat(quorum.Credentials))
         {
             writer.Append(Encode(record));

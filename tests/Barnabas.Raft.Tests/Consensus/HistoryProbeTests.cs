@@ -1,0 +1,55 @@
+using Barnabas.Protocol.Errors;
+using Barnabas.Raft.Consensus;
+using Barnabas.Raft.Quorum;
+using Barnabas.Raft.Voters;
+
+namespace Barnabas.Raft.Tests.Consensus;
+
+/// <summary>A follower with ten committed records of epoch 1 meets the leader of epoch 3.</summary>
+public sealed class HistoryProbeTests
+{
+    private static readonly LeaderAndEpoch Leader = new(1, 3);
+    private static readonly FetchResponse Fetched = new(ErrorCode.None, Leader, 50);
+
+    private readonly Following _following = new(
+        Leader, new LogOutline(default, 10, [(1, 0)], null) { EarlierCommit = 10 }, new VoterHistory(VoterSet.Of([1])), []);
+
+    private OffsetAndEpoch Position => Assert.IsType<FetchRequest>(_following.NextFetch(new ReplicaKey(2, Guid.Empty), 0)).LogEnd;
+
+    [Fact]
+    public void A_batch_that_is_damaged_on_the_leader_is_not_asked_for_again()
+    {
+        Assert.Equal(new OffsetAndEpoch(9, 1), Position);
+
+        _following.OnRefused(ErrorCode.CorruptMessage);
+
+        Assert.Equal(new OffsetAndEpoch(0, 0), Position);
+    }
+
+    [Fact]
+    public void A_broken_connection_starts_another_probe_but_a_damaged_log_does_not()
+    {
+        _following.OnFetched(Fetched with { Match = HistoryMatch.Same });
+
+        _following.OnRefused(ErrorCode.UnknownServerError);
+        Assert.False(_following.IsProbing);
+
+        _following.OnFailure(0);
+        Assert.True(_following.IsProbing);
+    }
+
+    [Fact]
+    public void After_an_unrelated_snapshot_the_last_record_is_asked_for_once_in_that_snapshots_epoch()
+    {
+        OfferSnapshot();
+        Assert.Equal(new OffsetAndEpoch(9, 2), Position);
+
+        Assert.Throws<ConflictingLogException>(OfferSnapshot);
+
+        void OfferSnapshot()
+        {
+            _following.OnFetched(Fetched with { Snapshot = new OffsetAndEpoch(40, 2) });
+            _following.OnFetched(new FetchSnapshotResponse(ErrorCode.None, Leader, 1, 0, new byte[1]) { Match = HistoryMatch.Unrelated });
+        }
+    }
+}
