@@ -305,7 +305,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Directory} has no metadata, although this controller has been in use. That is expected after a restore. "
-            + "If a disk is not mounted, stop the node and mount the disk. To start a new cluster, empty all log directories")]
+            + "If a disk is not mounted, stop the node and mount the disk. To give up all data and start again, empty all log directories")]
     private partial void LogLostLog(string directory);
 
     [LoggerMessage(
