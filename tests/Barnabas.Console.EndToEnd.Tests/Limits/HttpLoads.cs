@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Barnabas.Protocol.Messages;
@@ -73,6 +74,11 @@ internal static class HttpLoads
         await content.LoadIntoBufferAsync();
         using HttpResponseMessage response = await http.PostAsync(path, content);
         string text = await response.Content.ReadAsStringAsync();
+        if (response.StatusCode == HttpStatusCode.RequestTimeout)
+        {
+            throw new TimeoutException(text);
+        }
+
         Assert.True(response.IsSuccessStatusCode, text);
         return JsonNode.Parse(text)!;
     }
