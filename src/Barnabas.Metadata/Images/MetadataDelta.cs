@@ -81,7 +81,10 @@ public sealed class MetadataDelta(MetadataImage image)
         ProducerIds ?? Image.ProducerIds,
         Acls?.Apply() ?? Image.Acls,
         Scram?.Apply() ?? Image.Scram,
-        DelegationTokens?.Apply() ?? Image.DelegationTokens);
+        DelegationTokens?.Apply() ?? Image.DelegationTokens)
+    {
+        UnprovenSnapshots = Image.UnprovenSnapshots,
+    };
 
     private void Replay(RemoveTopicRecord record)
     {

@@ -16,7 +16,7 @@ internal static class ExtensionTags
     public const int History = 0xBA4A;
     public const int RemoteSizes = 0xBA4A;
     public const int CopySupport = 0xBA4D;
-    public const int Origin = 0xBA4F;
+    public const int Lineage = 0xBA4F;
     public const int Status = 0xBA50;
     public const int Registry = 0xBA53;
     public const int Takeover = 0xBA54;

@@ -14,7 +14,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     private (OffsetAndEpoch Id, long Position)? _snapshot;
 
     /// <summary>Null once the leader has passed. Until then the log does not change.</summary>
-    private HistoryProbe? _probe = NewProbe(leader, log);
+    private HistoryProbe? _probe = NewProbe(leader, log, effects);
 
     /// <summary>The time of the first failed request since the leader last responded.</summary>
     private long? _failingSince;
@@ -41,7 +41,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         Release();
 
         // Another process may answer the next request.
-        _probe ??= NewProbe(leader, log);
+        _probe ??= NewProbe(leader, log, effects);
         return now - (_failingSince ??= now);
     }
 
@@ -56,7 +56,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         }
         else
         {
-            _probe = NewProbe(leader, log);
+            _probe = NewProbe(leader, log, effects);
         }
     }
 
@@ -128,7 +128,8 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         }
     }
 
-    private static HistoryProbe? NewProbe(LeaderAndEpoch leader, LogOutline log) => log.KnownCommit > 0 ? new(leader, log) : null;
+    private static HistoryProbe? NewProbe(LeaderAndEpoch leader, LogOutline log, ICollection<QuorumEffect> effects) =>
+        log.KnownCommit > 0 ? new(leader, log, effects) : null;
 
     private void Truncate(long endOffset)
     {

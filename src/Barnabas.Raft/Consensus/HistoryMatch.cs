@@ -3,13 +3,11 @@ namespace Barnabas.Raft.Consensus;
 /// <summary>What a response to a <see cref="HistoryProbe"/> shows about the leader's history and the follower's.</summary>
 internal enum HistoryMatch
 {
+    /// <summary>The response has nothing to compare.</summary>
     Unknown,
     Same,
     Different,
 
-    /// <summary>A whole snapshot has nothing in common with the follower's log.</summary>
-    Unrelated,
-
-    /// <summary>Like <see cref="Unrelated"/>, but the follower has nothing to lose.</summary>
-    Replaceable,
+    /// <summary>The writer of a snapshot has recorded too little for a verdict.</summary>
+    Inconclusive,
 }

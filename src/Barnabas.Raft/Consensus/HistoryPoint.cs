@@ -1,19 +1,67 @@
+using Barnabas.Raft.Snapshots;
+
 namespace Barnabas.Raft.Consensus;
 
-/// <summary>The end of a log or a snapshot, with what is known there about its history. Pure.</summary>
-/// <param name="Offset">The offset after the last record.</param>
-/// <param name="Timestamp">When that record was appended, or 0 if that is unknown.</param>
-/// <param name="Origin">The <see cref="Log.MetadataLog.Origin"/>.</param>
-internal sealed record HistoryPoint(long Offset, long Timestamp, long? Origin)
+/// <summary>What a node knows about one of its records, and the rules that compare a leader's history with that. Pure.</summary>
+/// <param name="Offset">The record's offset.</param>
+/// <param name="Epoch">The record's epoch.</param>
+/// <param name="Timestamp">When the record was appended, or null if that is unknown.</param>
+internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
 {
-    /// <summary>The timestamp in the header of a snapshot's last batch, if the writer has recorded it.</summary>
-    public long? BatchTimestamp { get; init; }
+    /// <summary>A controller dates its snapshot by the start of its last decision, and the batch by that decision's end.</summary>
+    private const long UsualDecisionMs = 1_000;
+    private const long LongestDecisionMs = 60_000;
 
-    /// <summary>Different timestamps prove nothing, because a snapshot's timestamp is not always that of its last batch.</summary>
-    public HistoryMatch Match(HistoryPoint leader) => this switch
+    /// <summary>False if the timestamp is that of a snapshot without a <see cref="Lineage"/>.</summary>
+    public required bool IsExact { get; init; }
+
+    /// <summary>The <see cref="EpochSpan.Timestamp"/> of the record's epoch, if it is known.</summary>
+    public long? Election { get; init; }
+
+    /// <summary>Compares the leader's batch that has the same offset.</summary>
+    public HistoryMatch MatchBatch(int epoch, long timestamp) =>
+        epoch != Epoch ? HistoryMatch.Unknown
+        : IsExact ? Verdict(timestamp == Timestamp)
+        : IsCloseTo(timestamp) ? HistoryMatch.Same
+        : MatchEarlier(timestamp - LongestDecisionMs);
+
+    /// <summary>Compares a batch that the leader has at a lower offset. In one history, that batch is not the newer one.</summary>
+    public HistoryMatch MatchEarlier(long timestamp) => timestamp > Timestamp ? HistoryMatch.Different : HistoryMatch.Inconclusive;
+
+    /// <summary>Compares the leader's snapshot.</summary>
+    /// <param name="id">The end of the snapshot.</param>
+    /// <param name="header">The header of the snapshot.</param>
+    /// <param name="isCommitted">False if an election may have replaced this record.</param>
+    public HistoryMatch MatchSnapshot(OffsetAndEpoch id, SnapshotHeader header, bool isCommitted)
     {
-        { Origin: not null } when leader.Origin is not null => Origin == leader.Origin ? HistoryMatch.Same : HistoryMatch.Different,
-        { Timestamp: > 0 } when (leader.Offset, leader.Timestamp) == (Offset, Timestamp) => HistoryMatch.Same,
-        _ => HistoryMatch.Unknown,
-    };
+        EpochSpan? span = header.Lineage.Floor(Offset);
+        if (Offset < span?.EndOffset)
+        {
+            if (span.Epoch != Epoch)
+            {
+                return isCommitted ? HistoryMatch.Different : HistoryMatch.Inconclusive;
+            }
+
+            if (Election is not null)
+            {
+                return Verdict(span.Timestamp == Election);
+            }
+        }
+
+        if (id == new OffsetAndEpoch(Offset + 1, Epoch)
+            && (header.Lineage.LastTimestamp is { } exact ? MatchBatch(Epoch, exact) : MatchRoughly(header.Timestamp)) is var match
+            && match != HistoryMatch.Inconclusive)
+        {
+            return match;
+        }
+
+        return span?.Epoch <= Epoch ? MatchEarlier(span.Timestamp) : HistoryMatch.Inconclusive;
+    }
+
+    private static HistoryMatch Verdict(bool isSame) => isSame ? HistoryMatch.Same : HistoryMatch.Different;
+
+    /// <summary>A distant timestamp proves nothing: up to 0.5.0, a restore gave each node's snapshot another one.</summary>
+    private HistoryMatch MatchRoughly(long timestamp) => IsCloseTo(timestamp) ? HistoryMatch.Same : HistoryMatch.Inconclusive;
+
+    private bool IsCloseTo(long timestamp) => timestamp - Timestamp is >= -UsualDecisionMs and <= UsualDecisionMs;
 }

@@ -4,62 +4,59 @@ using Barnabas.Raft.Voters;
 namespace Barnabas.Raft.Consensus;
 
 /// <summary>
-/// Looks for proof that a leader continues this node's committed records, because a cluster that was founded again repeats the
-/// epochs and offsets. It asks for the last record that both logs can have. If retention has deleted that record from either
-/// log, it reads the leader's snapshot, and then the leader's log up to that record. It uses only Kafka's own requests, so it
-/// works with any leader. Owned by <see cref="Following"/>.
+/// Looks for proof that a leader continues this node's committed records, because controllers with empty or outdated disks
+/// repeat epochs and offsets. It asks for the last record that both logs can have. If retention has deleted that record, it
+/// reads the header of the leader's snapshot. It uses only Kafka's own requests, so it works with any leader. Owned by
+/// <see cref="Following"/>.
 /// </summary>
-internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
+internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log, ICollection<QuorumEffect> effects)
 {
     /// <summary>The leader lacks this node's records from here on.</summary>
     private long _divergence = long.MaxValue;
     private (OffsetAndEpoch Id, long Position)? _snapshot;
 
-    /// <summary>How far the leader's log has been read; null while only the last record is asked for.</summary>
-    private OffsetAndEpoch? _read;
+    /// <summary>Apache Kafka offers its snapshot for any epoch before the snapshot's, even if it still has the record.</summary>
+    private int _lowestEpoch;
+    private bool _skipsLastRecord;
 
-    /// <summary>Set if the leader has passed without proof. The node must then install this snapshot before it appends.</summary>
+    /// <summary>A snapshot that the node must install before it appends, because the leader has passed without proof.</summary>
     public OffsetAndEpoch? RequiredSnapshot { get; private set; }
 
     private long Last => Math.Min(_divergence, log.EndOffset) - 1;
 
-    public QuorumRequest NextFetch(ReplicaKey self) => (_snapshot, _read) switch
-    {
-        ({ } snapshot, _) => new FetchSnapshotRequest(leader.Epoch, self, snapshot.Id, snapshot.Position),
-        (_, { } read) => FetchFrom(read),
-        _ => FetchFrom(new OffsetAndEpoch(Last, log.EpochAt(Last))) with { MaxBytes = 1 },
-    };
+    private OffsetAndEpoch Position => _skipsLastRecord ? default : new(Last, Math.Max(log.EpochAt(Last - 1), _lowestEpoch));
+
+    public QuorumRequest NextFetch(ReplicaKey self) => _snapshot is { } snapshot
+        ? new FetchSnapshotRequest(leader.Epoch, self, snapshot.Id, snapshot.Position)
+        : new FetchRequest(leader.Epoch, ReplicaKey.Nobody, Position, log.HighWatermark, MaxWait: 0) { MaxBytes = 1 };
 
     /// <summary>Returns whether the leader has passed.</summary>
     /// <exception cref="ConflictingLogException">The leader has another history.</exception>
     public bool OnFetched(FetchResponse fetched)
     {
         Require(fetched.Match != HistoryMatch.Different);
-        if (fetched.Match == HistoryMatch.Same)
-        {
-            return true;
-        }
-
         if (fetched.Snapshot is { } snapshot)
         {
             _snapshot = (snapshot, 0);
+            return false;
         }
-        else if (_read is not null)
+
+        if (_skipsLastRecord)
         {
-            Require(fetched.Batches is [.., var last] && last.EndOffset <= Last);
-            _read = new OffsetAndEpoch(fetched.Batches[^1].EndOffset, fetched.Batches[^1].Epoch);
+            return PassWithoutProof(null);
         }
-        else if (fetched.Batches.Count > 0 && Last < log.Start.Offset)
+
+        if (fetched.Match == HistoryMatch.Inconclusive)
         {
             SkipLastRecord();
         }
-        else
+        else if (fetched.Match == HistoryMatch.Unknown)
         {
             _divergence = fetched.DivergingEnd is { } end ? Math.Min(Last, Math.Min(end.Offset, log.CommonEnd(end))) : Last;
             Require(_divergence >= log.KnownCommit);
         }
 
-        return false;
+        return fetched.Match == HistoryMatch.Same;
     }
 
     /// <inheritdoc cref="OnFetched(FetchResponse)"/>
@@ -73,34 +70,36 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
 
         long next = part.Position + part.Bytes.Length;
         _snapshot = part.Match == HistoryMatch.Unknown && next < part.Size ? (id, next) : null;
-        if (part.Match is HistoryMatch.Unknown or HistoryMatch.Same)
+        if (part.Match != HistoryMatch.Inconclusive)
         {
             return part.Match == HistoryMatch.Same;
         }
 
-        if (id.Offset <= Last && id.Epoch <= log.EpochAt(Last))
+        if (_skipsLastRecord && id.Offset <= Last)
         {
-            _read = id;
+            return PassWithoutProof(null);
+        }
+
+        if (!_skipsLastRecord && id.Epoch > Position.Epoch)
+        {
+            _lowestEpoch = id.Epoch;
             return false;
         }
 
-        var lastInLaterEpoch = new OffsetAndEpoch(Last, id.Epoch);
-        if (part.Match == HistoryMatch.Unrelated && id.Epoch > log.EpochAt(Last) && _read != lastInLaterEpoch)
-        {
-            // Apache Kafka offers its snapshot for any earlier epoch, even if it still has the record.
-            _read = lastInLaterEpoch;
-            return false;
-        }
-
-        Require(part.Match == HistoryMatch.Replaceable && id.Offset >= log.KnownCommit && id.Epoch >= log.EpochAt(log.KnownCommit - 1));
-        RequiredSnapshot = id;
-        return true;
+        Require(id.Offset >= log.KnownCommit && id.Epoch >= log.EpochAt(log.KnownCommit - 1));
+        return PassWithoutProof(id);
     }
 
-    /// <summary>The last record cannot be compared, so the proof has to come from the leader's beginning.</summary>
-    public void SkipLastRecord() => (_snapshot, _read) = (null, new OffsetAndEpoch(0, 0));
+    /// <summary>The last record cannot be compared. The beginning of the leader's log may still reveal another history.</summary>
+    public void SkipLastRecord() => (_snapshot, _skipsLastRecord) = (null, true);
 
-    private FetchRequest FetchFrom(OffsetAndEpoch position) => new(leader.Epoch, ReplicaKey.Nobody, position, log.HighWatermark, MaxWait: 0);
+    /// <summary>A healthy cluster looks the same after a long absence, so the node must not stop.</summary>
+    private bool PassWithoutProof(OffsetAndEpoch? snapshot)
+    {
+        effects.Add(new KeepLog(leader.LeaderId));
+        RequiredSnapshot = snapshot;
+        return true;
+    }
 
     private void Require(bool mayBeSameHistory)
     {

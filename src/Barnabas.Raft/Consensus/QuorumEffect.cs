@@ -39,6 +39,9 @@ internal sealed record AppendFetched(IReadOnlyList<ReplicatedBatch> Batches) : Q
 /// <summary>Truncates the log to an offset.</summary>
 internal sealed record TruncateLog(long EndOffset) : QuorumEffect;
 
+/// <summary>Writes and syncs a copy of the log, because nothing proves that the leader continues it.</summary>
+internal sealed record KeepLog(int LeaderId) : QuorumEffect;
+
 /// <summary>Syncs the log.</summary>
 internal sealed record FlushLog : QuorumEffect;
 

@@ -70,6 +70,24 @@ internal static class ControlBatches
         return builder.ToArray();
     }
 
+    /// <summary>Whether an intact batch is the first of its epoch.</summary>
+    public static bool IsLeaderChange(ReadOnlyMemory<byte> bytes)
+    {
+        if (new RecordBatchHeader(bytes.Span).Attributes.IsControl)
+        {
+            using BatchRecords batch = BatchRecords.Open(bytes, MetadataLog.MaxBatchBytes);
+            foreach (Record record in batch)
+            {
+                if (ControlRecords.TypeOf(record) == ControlRecordType.LeaderChange)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
     private static void Append(RecordBatchBuilder builder, VoterChange change, long timestamp)
     {
         if (change.KRaftVersion is { } version)

@@ -36,7 +36,9 @@ public sealed class MetadataLog : IDisposable
     /// <summary>The snapshot that last failed its check, so that it is read and reported only once.</summary>
     private OffsetAndEpoch? _damaged;
     private bool _isGivenUp;
-    private long _origin;
+
+    /// <summary>The lineage of the latest snapshot, once <see cref="Resume"/> has read it.</summary>
+    private volatile Lineage _lineage = Lineage.None;
 
     private MetadataLog(MetadataLogOptions options)
     {
@@ -102,16 +104,6 @@ public sealed class MetadataLog : IDisposable
 
     public OffsetAndEpoch? LatestSnapshot => _snapshots.Count == 0 ? null : _snapshots.Max;
 
-    /// <summary>
-    /// The timestamp of the log's first batch, which snapshots pass on. Null before <see cref="Resume"/>, and if that batch was
-    /// deleted by Apache Kafka or a release up to 0.5.0. A restored log has no first batch, and gets another number. Thread-safe.
-    /// </summary>
-    internal long? Origin
-    {
-        get => Volatile.Read(ref _origin) is > 0 and var origin ? origin : null;
-        private set => Volatile.Write(ref _origin, value ?? 0);
-    }
-
     /// <summary>Other software leaves no note. But no controller writes metadata before the log's first record is committed.</summary>
     private long KnownCommit => _log.NotedCommit ?? (StartOffset == 0 && Read(0, VoterSetState.Static, static _ => { }).Any() ? 1 : 0);
 
@@ -124,11 +116,11 @@ public sealed class MetadataLog : IDisposable
 
     public Snapshot ReadSnapshot(OffsetAndEpoch id) => Snapshot.Read(_disk, Path.Combine(Directory, SnapshotFileName.Of(id)), id);
 
-    /// <summary>Returns the latest snapshot, if there is one, and finds the <see cref="Origin"/> that later snapshots pass on.</summary>
+    /// <summary>Returns the latest snapshot, if there is one, and takes over the <see cref="Lineage"/> that later snapshots pass on.</summary>
     internal Snapshot? Resume()
     {
         Snapshot? snapshot = LatestSnapshot is { } latest ? ReadSnapshot(latest) : null;
-        Origin = snapshot?.Origin ?? (KnownCommit > 0 ? TimestampAt(0) : null);
+        _lineage = snapshot?.Lineage ?? Lineage.None;
         return snapshot;
     }
 
@@ -257,7 +249,7 @@ public sealed class MetadataLog : IDisposable
     /// <summary>Replaces the whole log with a snapshot fetched from another node.</summary>
     internal void RestartAfter(Snapshot snapshot)
     {
-        Origin = snapshot.Origin;
+        _lineage = snapshot.Lineage;
         _snapshots.Add(snapshot.Id);
         Check(_log.TruncateFullyAndStartAt(snapshot.Id.Offset));
     }
@@ -274,26 +266,28 @@ public sealed class MetadataLog : IDisposable
         };
     }
 
-    /// <summary>The batch that has an offset, or null if the log lacks that offset.</summary>
-    internal ReplicatedBatch? BatchAt(long offset) =>
-        offset >= StartOffset && offset < EndOffset && ReadReplicated(offset, 1) is [var batch, ..] ? batch : null;
-
     /// <summary>The timestamp of the batch that has an offset, or null if that batch cannot be read. Thread-safe.</summary>
-    private long? TimestampAt(long offset)
+    internal long? TimestampAt(long offset) => TimestampAt(offset, static _ => true);
+
+    /// <summary>The epochs below an offset. Thread-safe.</summary>
+    internal Lineage LineageUpTo(long endOffset) =>
+        _lineage.Extend(_log.Epochs.Entries, Math.Min(endOffset, EndOffset), start => TimestampAt(start, ControlBatches.IsLeaderChange));
+
+    /// <summary>The header of the latest snapshot, or null if that snapshot does not end at the offset.</summary>
+    internal SnapshotHeader? HeaderOfSnapshotAt(long endOffset) => LatestSnapshot is { } latest && latest.Offset == endOffset
+        ? Snapshot.ReadHeader(_disk, Path.Combine(Directory, SnapshotFileName.Of(latest)))
+        : null;
+
+    private long? TimestampAt(long offset, Func<ReadOnlyMemory<byte>, bool> isWanted)
     {
         (_, IMemoryOwner<byte>? memory, int length) = _log.ReadToMemory(offset, 1, minOneMessage: true, EndOffset);
         using (memory)
         {
-            return memory is null || length == 0 ? null : new RecordBatchHeader(memory.Memory.Span).MaxTimestamp;
+            ReadOnlyMemory<byte> batch = memory?.Memory[..length] ?? default;
+            bool isIntact = RecordBatchValidator.Check(batch.Span, out _) == RecordBatchFault.None;
+            return isIntact && isWanted(batch) ? new RecordBatchHeader(batch.Span).MaxTimestamp : null;
         }
     }
-
-    /// <summary>Describes the last record, which may be only in the latest snapshot.</summary>
-    internal HistoryPoint EndPoint() => new(EndOffset, TimestampAt(EndOffset - 1) ?? SnapshotPoint()?.Timestamp ?? 0, Origin);
-
-    /// <summary>Describes the latest snapshot, if there is one.</summary>
-    internal HistoryPoint? SnapshotPoint() =>
-        LatestSnapshot is { } latest ? Snapshot.ReadPoint(_disk, Path.Combine(Directory, SnapshotFileName.Of(latest)), latest) : null;
 
     /// <summary>Flushes everything appended, so that it survives a power failure.</summary>
     public void Flush() => Check(_log.Flush());
@@ -301,8 +295,8 @@ public sealed class MetadataLog : IDisposable
     /// <summary>Writes a snapshot file. Thread-safe. The snapshot counts only after <see cref="AddSnapshot"/>.</summary>
     public void WriteSnapshot(OffsetAndEpoch id, long lastTimestamp, VoterSetState voters, IEnumerable<ReadOnlyMemory<byte>> records)
     {
-        using var writer = new SnapshotWriter(
-            _disk, Directory, SnapshotFileName.Of(id), id, lastTimestamp, voters, _options.Storage.Now, Origin, TimestampAt(id.Offset - 1));
+        Lineage lineage = LineageUpTo(id.Offset) with { LastTimestamp = TimestampAt(id.Offset - 1) };
+        using var writer = new SnapshotWriter(_disk, Directory, SnapshotFileName.Of(id), id, lastTimestamp, voters, _options.Storage.Now, lineage);
         foreach (ReadOnlyMemory<byte> record in records)
         {
             writer.Append(record);
@@ -311,13 +305,16 @@ public sealed class MetadataLog : IDisposable
         writer.Freeze();
     }
 
-    public void AddSnapshot(OffsetAndEpoch id) => _snapshots.Add(id);
+    public void AddSnapshot(OffsetAndEpoch id)
+    {
+        _lineage = LineageUpTo(id.Offset);
+        _snapshots.Add(id);
+    }
 
     /// <summary>Sets the end of the committed records. Snapshots and retention stay below it.</summary>
     public void UpdateHighWatermark(long offset)
     {
         _log.UpdateHighWatermark(offset);
-        Origin ??= offset > 0 ? TimestampAt(0) : null;
         if (offset > (_log.NotedCommit ?? 0))
         {
             Check(_log.Note(NoteKind.Committed, offset));

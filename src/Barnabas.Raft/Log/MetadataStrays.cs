@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
@@ -9,11 +11,40 @@ internal static class MetadataStrays
 {
     private const int CopyBytes = 1 << 20;
 
+    /// <summary>Opening a log rebuilds or deletes these files. In an open log, some of them may vanish during the copy.</summary>
+    private static readonly string[] NeedlessEndings = ["index", "index.deleted", ".log.deleted", ".part", ".tmp"];
+
     /// <returns>The stray, which is synced.</returns>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static string Copy(StorageContext storage, string log)
+    public static string Copy(StorageContext storage, string log) => Copy(storage.Disk, log, PathOf(log, storage.NewId()));
+
+    /// <summary>Copies a log unless it has not changed since the last call, so that retries do not fill the disk.</summary>
+    /// <inheritdoc cref="Copy(StorageContext, string)"/>
+    public static string CopyOnce(IDisk disk, MetadataLog log)
     {
-        IDisk disk = storage.Disk;
+        long? timestamp = log.TimestampAt(log.EndOffset - 1) ?? log.HeaderOfSnapshotAt(log.EndOffset)?.Timestamp;
+        byte[] hash = SHA256.HashData(Encoding.ASCII.GetBytes($"{log.EndOffset} {log.LastEpoch} {timestamp}"));
+        string stray = PathOf(log.Directory, new Guid(hash.AsSpan(0, 16)));
+        if (!disk.DirectoryExists(stray))
+        {
+            return Copy(disk, log.Directory, stray);
+        }
+
+        // The process may have been killed right after the rename.
+        LogSyncer.Beside(disk, log.Directory).SyncDirectory(Path.GetDirectoryName(stray)!);
+        return stray;
+    }
+
+    /// <summary>Renames a closed log, so that the next start has none.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static void SetAside(StorageContext storage, string log)
+    {
+        storage.Disk.MoveDirectory(log, PathOf(log, storage.NewId()));
+        LogSyncer.Beside(storage.Disk, log).SyncDirectory(Path.GetDirectoryName(log)!);
+    }
+
+    private static string Copy(IDisk disk, string log, string stray)
+    {
         LogSyncer syncer = LogSyncer.Beside(disk, log);
         byte[] buffer = new byte[CopyBytes];
 
@@ -25,30 +56,32 @@ internal static class MetadataStrays
         }
 
         disk.CreateDirectory(partial);
-        foreach (string name in disk.Files(log).Where(static name => !name.EndsWith("index", StringComparison.Ordinal)))
+        try
         {
-            using IDiskFile from = disk.Open(Path.Combine(log, name), create: false);
-            using IDiskFile to = disk.Open(Path.Combine(partial, name), create: true);
-            from.CopyTo(to, 0, from.Length, buffer);
-            syncer.Sync(to, Path.Combine(partial, name));
+            foreach (string name in disk.Files(log).Where(IsNeeded))
+            {
+                using IDiskFile from = disk.Open(Path.Combine(log, name), create: false);
+                using IDiskFile to = disk.Open(Path.Combine(partial, name), create: true);
+                from.CopyTo(to, 0, from.Length, buffer);
+                syncer.Sync(to, Path.Combine(partial, name));
+            }
+        }
+        catch (IOException)
+        {
+            // The copy may have taken the last free space.
+            disk.DeleteDirectory(partial);
+            throw;
         }
 
         syncer.SyncDirectory(partial);
-        string stray = NewPath(storage, log);
         disk.MoveDirectory(partial, stray);
         syncer.SyncDirectory(Path.GetDirectoryName(log)!);
         return stray;
     }
 
-    /// <summary>Renames a closed log, so that the next start has none.</summary>
-    /// <exception cref="IOException">The disk failed.</exception>
-    public static void SetAside(StorageContext storage, string log)
-    {
-        storage.Disk.MoveDirectory(log, NewPath(storage, log));
-        LogSyncer.Beside(storage.Disk, log).SyncDirectory(Path.GetDirectoryName(log)!);
-    }
+    private static bool IsNeeded(string name) => !NeedlessEndings.Any(ending => name.EndsWith(ending, StringComparison.Ordinal));
 
-    private static string NewPath(StorageContext storage, string log) => Path.Combine(
+    private static string PathOf(string log, Guid id) => Path.Combine(
         Path.GetDirectoryName(log)!,
-        PartitionDirectoryName.Of(new TopicPartition(DirectoryNames.MetadataTopic, 0), storage.NewId(), PartitionDirectoryName.Stray));
+        PartitionDirectoryName.Of(new TopicPartition(DirectoryNames.MetadataTopic, 0), id, PartitionDirectoryName.Stray));
 }

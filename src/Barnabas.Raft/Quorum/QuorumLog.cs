@@ -15,4 +15,11 @@ internal static partial class QuorumLog
         "controller.quorum.voters has changed from the voters {Before} to {After}. Restart every node with this setting, and let all voters catch up, before "
         + "you change it again: otherwise metadata may be lost")]
     public static partial void VotersChanged(ILogger logger, string before, string after);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "This node cannot verify that node {LeaderId} continues its metadata. It follows that leader, and keeps its own metadata in "
+        + "{Copy}. If most voters have lost their disks or were restored from a backup, that may be the last copy: see {Page}. "
+        + "Otherwise you can delete the copy")]
+    public static partial void HistoryUnproven(ILogger logger, int leaderId, string copy, string page);
 }

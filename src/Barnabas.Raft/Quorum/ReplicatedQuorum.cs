@@ -35,6 +35,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private long _delivered;
     private bool _hasOtherVoters;
 
+    /// <summary>Whether a leader has passed without proof since the last snapshot was installed.</summary>
+    private bool _isUnproven;
+
     /// <summary>
     /// The offset at which this node's term as leader begins. The listener already knows the records from there on, because it appended them.
     /// </summary>
@@ -61,7 +64,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         _post = post;
         _stateFile = new QuorumStateFile(logOptions.Storage.Disk, log.Directory);
         _transfer = new SnapshotTransfer(logOptions.Storage.Disk, log.Directory);
-        _history = new HistoryComparison(log, options.TraitsOf);
+        _history = new HistoryComparison(log);
         _addresses = new QuorumAddresses(options.Node.Self, options.Addresses, options.ListenerNames);
         _timer = _time.CreateTimer(_ => _post(() => Drive((machine, now) => machine.Tick(now))), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _description = new QuorumDescription(new LeaderAndEpoch(-1, log.LastEpoch), 0, [], []);
@@ -259,7 +262,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         {
             throw new RaftStorageException(
                 $"{conflict.Message} Most controllers seem to have lost their disks. This node stops and keeps {_log.Directory}, which may "
-                + $"be the last copy of the metadata. {_options.RecoveryAdvice}",
+                + $"be the last copy of the metadata. {_options.RecoveryAdvice} See {_options.RecoveryPage}.",
                 conflict);
         }
 
@@ -314,6 +317,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 _log.Truncate(truncate.EndOffset);
                 _flushed = Math.Min(_flushed, truncate.EndOffset);
                 break;
+            case KeepLog keep:
+                KeepCopy(keep.LeaderId);
+                break;
             case Consensus.FlushLog:
                 FlushLog();
                 break;
@@ -321,7 +327,8 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 _transfer.Write(part.Snapshot, part.Position, part.Bytes.Span);
                 break;
             case InstallSnapshot install:
-                Snapshot snapshot = _transfer.Complete(install.Snapshot);
+                Snapshot snapshot = _transfer.Complete(install.Snapshot) with { IsUnproven = _isUnproven };
+                _isUnproven = false;
                 _log.RestartAfter(snapshot);
                 _delivered = install.Snapshot.Offset;
                 Machine.Voters.RestartAfter(install.Snapshot, snapshot.Voters);
@@ -343,6 +350,23 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             case Commit commit:
                 Deliver(commit.HighWatermark);
                 break;
+        }
+    }
+
+    private void KeepCopy(int leaderId)
+    {
+        try
+        {
+            string copy = MetadataStrays.CopyOnce(_logOptions.Storage.Disk, _log);
+            QuorumLog.HistoryUnproven(_logger, leaderId, copy, _options.RecoveryPage);
+            _isUnproven = true;
+        }
+        catch (IOException failure)
+        {
+            throw new RaftStorageException(
+                $"This node cannot verify that node {leaderId} continues its metadata, so it has to keep a copy of {_log.Directory}. "
+                + $"The copy failed, and nothing has changed. Make room on that disk, and start the node again. {failure.Message}",
+                failure);
         }
     }
 
@@ -376,7 +400,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             _post(() =>
             {
                 _addresses.LearnFromResponse(response.Leader.LeaderId, response.LeaderAddress);
-                QuorumResponse compared = Machine.IsProbing ? response with { Match = _history.Compare(send.Request, response) } : response;
+                QuorumResponse compared = Machine.IsProbing
+                    ? response with { Match = _history.Compare(Machine.Log, send.Request, response) }
+                    : response;
                 Drive((machine, now) => machine.OnResponse(now, send.NodeId, send.RequestId, compared));
             });
         }

@@ -32,16 +32,13 @@ internal sealed record ReplicatedQuorumOptions
     /// <summary>Whether the node writes the <see cref="MembershipFile"/>. Off for an owner whose start does not read it.</summary>
     public bool SavesMembership { get; init; }
 
-    /// <summary>
-    /// Returns null for a record that does not matter when a snapshot without an <see cref="Log.MetadataLog.Origin"/> is
-    /// compared. Not set by an owner that identifies its history itself.
-    /// </summary>
-    public Func<ReadOnlyMemory<byte>, RecordTraits?>? TraitsOf { get; init; }
-
     /// <summary>What the operator has to do when most voters have lost their disks.</summary>
     public string RecoveryAdvice { get; init; } =
         "If the running cluster has all its records, move that directory out of the log directories, and replace this node. Otherwise "
-        + "stop all controllers, and run 'barnabas storage recover-quorum' on a node that has kept its disk: see docs/operate/lost-majority.md.";
+        + "stop all controllers, and run 'barnabas storage recover-quorum' on a node that has kept its disk.";
+
+    /// <summary>The page of the manual that has the steps.</summary>
+    public string RecoveryPage { get; init; } = "docs/operate/lost-majority.md";
 
     /// <summary>Randomizes election timeouts. Each node needs its own seed.</summary>
     public required Random Random { get; init; }

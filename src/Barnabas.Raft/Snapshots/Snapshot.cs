@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Barnabas.Protocol.Records;
-using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Storage.Disk;
@@ -12,16 +11,18 @@ namespace Barnabas.Raft.Snapshots;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState Voters, IReadOnlyList<ReadOnlyMemory<byte>> Records)
 {
-    /// <summary>The <see cref="MetadataLog.Origin"/>, if the writer knew it.</summary>
-    internal long? Origin { get; init; }
+    internal Lineage Lineage { get; init; } = Lineage.None;
+
+    /// <summary>Whether the snapshot has replaced a log that it may not continue. What it lacks need not have been deleted.</summary>
+    internal bool IsUnproven { get; init; }
 
     /// <summary>Reads and checks a whole file.</summary>
     /// <exception cref="RaftStorageException">The file is damaged or incomplete.</exception>
     internal static Snapshot Read(IDisk disk, string path, OffsetAndEpoch id)
     {
         var records = new List<ReadOnlyMemory<byte>>();
-        (long timestamp, VoterSetState voters, long? origin) = Scan(disk, path, records);
-        return new Snapshot(id, timestamp, voters, records) { Origin = origin };
+        (long timestamp, VoterSetState voters, Lineage lineage) = Scan(disk, path, records);
+        return new Snapshot(id, timestamp, voters, records) { Lineage = lineage };
     }
 
     /// <summary>Checks a whole file without decoding its data records.</summary>
@@ -29,16 +30,14 @@ public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState V
     internal static void Check(IDisk disk, string path) => Scan(disk, path, null);
 
     /// <summary>Reads only a file's header. Returns null if the header is damaged.</summary>
-    internal static HistoryPoint? ReadPoint(IDisk disk, string path, OffsetAndEpoch id)
+    internal static SnapshotHeader? ReadHeader(IDisk disk, string path)
     {
         using IDiskFile file = disk.Open(path, create: false);
         byte[] buffer = new byte[RecordBatchHeader.Size];
-        var stream = new SnapshotStream(id);
-        stream.Add(ReadBatch(file, 0, ref buffer).Span);
-        return stream.Point;
+        return SnapshotHeader.Decode(ReadBatch(file, 0, ref buffer));
     }
 
-    private static (long Timestamp, VoterSetState Voters, long? Origin) Scan(IDisk disk, string path, List<ReadOnlyMemory<byte>>? records)
+    private static (long Timestamp, VoterSetState Voters, Lineage Lineage) Scan(IDisk disk, string path, List<ReadOnlyMemory<byte>>? records)
     {
         using IDiskFile file = disk.Open(path, create: false);
         var decoder = new BatchDecoder(VoterSetState.Static);
@@ -69,7 +68,7 @@ public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState V
         }
 
         return decoder is { SnapshotHeader: { } header, SawFooter: true }
-            ? (header.LastContainedLogTimestamp, decoder.Voters, OriginField.Read(header))
+            ? (header.LastContainedLogTimestamp, decoder.Voters, LineageField.Read(header))
             : throw new RaftStorageException($"The snapshot {path} is incomplete: its header or footer is missing.");
     }
 

@@ -33,11 +33,10 @@ internal sealed class SnapshotWriter : IDisposable
     /// <param name="lastTimestamp">When the last record in it was appended, in ms.</param>
     /// <param name="voters">The voter set at that position.</param>
     /// <param name="now">The current time in ms.</param>
-    /// <param name="origin">The <see cref="MetadataLog.Origin"/>, if it is known.</param>
-    /// <param name="batchTimestamp">See <see cref="Consensus.HistoryPoint.BatchTimestamp"/>.</param>
+    /// <param name="lineage">The epochs up to that position, if they are known.</param>
     public SnapshotWriter(
         IDisk disk, string directory, string name, OffsetAndEpoch id, long lastTimestamp, VoterSetState voters, long now,
-        long? origin = null, long? batchTimestamp = null)
+        Lineage? lineage = null)
     {
         _disk = disk;
         _directory = directory;
@@ -48,7 +47,7 @@ internal sealed class SnapshotWriter : IDisposable
         _file = disk.Open(_partial, create: true);
         _file.SetLength(0);
         var header = new SnapshotHeaderRecord { LastContainedLogTimestamp = lastTimestamp };
-        OriginField.Write(header, origin, batchTimestamp);
+        LineageField.Write(header, lineage ?? Lineage.None);
         Write(ControlBatches.SnapshotHeader(header, voters, id.Epoch, now, out int count));
         _nextOffset = count;
         StartBatch();

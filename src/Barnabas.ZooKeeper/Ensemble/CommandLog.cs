@@ -45,7 +45,8 @@ internal sealed class CommandLog : IQuorumListener, IDisposable
 
             // The log records the ensemble's members, and a standalone server has another id than its first member.
             ChecksVoters = false,
-            RecoveryAdvice = "Stop all ZooKeeper servers, and copy a survivor's data to the others: see docs/operate/zookeeper-server.md.",
+            RecoveryAdvice = "Stop all ZooKeeper servers, and copy a survivor's data to the others.",
+            RecoveryPage = "docs/operate/zookeeper-server.md",
             Network = network,
             Threads = threads,
             Random = entropy.NewRandom(),

@@ -59,6 +59,46 @@ public sealed class OtherHistoryTests
         }
     }
 
+    [Fact]
+    public async Task A_running_broker_deletes_nothing_for_a_snapshot_that_it_cannot_verify()
+    {
+        var controller = new BrokerProcess(
+            BrokerKind.Apache, null, ("metadata.max.idle.interval.ms", "50"), ("metadata.log.max.snapshot.interval.ms", "1000"));
+        var broker = new BrokerProcess(BrokerKind.Barnabas);
+        await using Cluster cluster = await Cluster.StartAsync(controller, broker);
+        await NumberedRecords.CreateAsync(broker, "orders", "2");
+        await cluster.WriteAsync("orders", 0, 100);
+        await broker.FreezeAsync();
+        await controller.KillAsync();
+        long end = FilesOf(broker, "*.committed.deleted").Max(OffsetOf);
+        string kept = Path.Combine(controller.Directory, "kept");
+        Directory.Move(controller.DataDirectory, kept);
+
+        // Apache Kafka applies retention only once a minute.
+        await controller.StartAsync();
+        await UntilSnapshotAsync(controller, end + 50);
+        await controller.KillAsync();
+        string latest = FilesOf(controller, "*.checkpoint").Order().Last();
+        Array.ForEach([.. FilesOf(controller, "0*").Except([latest]), .. FilesOf(controller, "leader-epoch-checkpoint")], File.Delete);
+        await controller.StartAsync();
+        await broker.WakeAsync();
+        await Poll.UntilAsync("the partition is set aside", Bound, () => StraysOf("orders").Length > 0);
+        await broker.KillAsync();
+        await controller.KillAsync();
+        Assert.Contains(Assert.Single(StraysOf("__cluster_metadata")), broker.Log, StringComparison.Ordinal);
+
+        Directory.Delete(broker.PartitionDirectory("__cluster_metadata", 0), recursive: true);
+        Array.ForEach(["__cluster_metadata", "orders"], topic => Directory.Move(StraysOf(topic).Single(), broker.PartitionDirectory(topic, 0)));
+        Directory.Delete(controller.DataDirectory, recursive: true);
+        Directory.Move(kept, controller.DataDirectory);
+        await controller.StartAsync();
+        await broker.StartAsync();
+        await cluster.WriteAsync("orders", 100, 10);
+        await cluster.AssertRecordsAsync("orders", 110);
+
+        string[] StraysOf(string topic) => Directory.GetDirectories(broker.DataDirectory, $"{topic}-0.*-stray");
+    }
+
     private static Task UntilSnapshotAsync(BrokerProcess node, long offset) =>
         Poll.UntilAsync($"a snapshot is beyond {offset}", Bound, () => FilesOf(node, "*.checkpoint").Any(file => OffsetOf(file) > offset));
 

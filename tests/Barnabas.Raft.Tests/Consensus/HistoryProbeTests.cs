@@ -39,17 +39,18 @@ public sealed class HistoryProbeTests
     }
 
     [Fact]
-    public void After_an_unrelated_snapshot_the_last_record_is_asked_for_once_in_that_snapshots_epoch()
+    public void After_an_inconclusive_snapshot_the_last_record_is_asked_for_once_in_that_snapshots_epoch()
     {
         OfferSnapshot();
         Assert.Equal(new OffsetAndEpoch(9, 2), Position);
 
-        Assert.Throws<ConflictingLogException>(OfferSnapshot);
+        OfferSnapshot();
+        Assert.False(_following.IsProbing);
 
         void OfferSnapshot()
         {
             _following.OnFetched(Fetched with { Snapshot = new OffsetAndEpoch(40, 2) });
-            _following.OnFetched(new FetchSnapshotResponse(ErrorCode.None, Leader, 1, 0, new byte[1]) { Match = HistoryMatch.Unrelated });
+            _following.OnFetched(new FetchSnapshotResponse(ErrorCode.None, Leader, 1, 0, new byte[1]) { Match = HistoryMatch.Inconclusive });
         }
     }
 }

@@ -1,7 +1,5 @@
-using Barnabas.Broker.Quorum;
-using Barnabas.Metadata.Records;
+using System.Globalization;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Records;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
@@ -9,58 +7,108 @@ using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
 using Barnabas.Raft.Voters;
 using Barnabas.Storage;
+using Barnabas.Storage.Disk;
+using Barnabas.Storage.Epochs;
 
 namespace Barnabas.Raft.Tests.Quorum;
 
 /// <summary>
-/// A follower and a leader whose snapshots have no origin. Each word is a batch of one record, and a bar is a snapshot that has
-/// replaced the batches before it. A dash is a record without an id, and a quote marks a batch of the second epoch.
+/// Each word is a batch: a letter for its epoch, and its time in seconds. A snapshot has replaced the batches before a bar. A
+/// slash is a snapshot without a lineage, dated earlier by the seconds that follow. The batches after a dot are not committed.
 /// </summary>
 public sealed class HistoryComparisonTests
 {
     [Theory]
-    [InlineData("- broker1 topic1", "- broker1 topic1 -", "appends")]
-    [InlineData("- broker1 topic1 topic2", "- broker1 -' -' -'", "appends")] // An election has replaced two batches.
-    [InlineData("- broker1 topic1", "- broker1 -' -'", "appends")]
-    [InlineData("- broker1", "- broker2 topic2", "stops")]
-    [InlineData("broker1 topic1", "broker2 topic1 - |", "appends")]
-    [InlineData("broker1 topic1", "broker1 topic2 - |", "appends")]
-    [InlineData("broker1 topic1", "broker2 topic2 - |", "stops")]
-    [InlineData("broker1 topic1 controller1", "controller1 - - - |", "stops")] // That controller has registered with both.
-    [InlineData("broker1 acl1", "broker2 acl1 - |", "stops")]
-    [InlineData("- broker1", "broker2 topic2 | -", "installs")]
-    [InlineData("broker1 topic1 removal1", "broker2 topic2 - - |", "installs")]
-    [InlineData("- acl1", "broker2 acl1 - |", "installs")]
-    [InlineData("- - broker1 - |", "- | - broker1 - -", "appends")] // The proof is in the leader's log.
-    [InlineData("- - broker1 - |", "- - broker1 - -", "appends")]
-    [InlineData("- - broker1 - |", "- | - broker2 - -", "stops")]
-    [InlineData("- broker1 topic1 - |", "- broker2 topic2 - -", "stops")]
-    [InlineData("- broker1 topic1 - |", "- -", "stops")]
-    public void Follower_appends_only_with_proof_of_a_common_history(string own, string offered, string outcome)
+    [InlineData("a10 a20", "a10 a20 a30", "follows")]
+    [InlineData("a10 a20 . a30 a40", "a10 a20 b50 b60 b70", "follows")]
+    [InlineData("a10 a20 . a30 a40", "a10 a20 b50 b60 b70 |", "follows")]
+    [InlineData("a10 a20 . b30", "a10 a20 a25 c50 |", "follows")]
+    [InlineData("a10 a20", "a10 a20 a30 b40 |", "follows")]
+    [InlineData("a10 | a20 |", "a10 | a20 a30 | b40 |", "follows")]
+    [InlineData("a10 a20 |", "a10 a20 b30", "follows")]
+    [InlineData("a10 a20", "a50 a60 a70", "stops")] // Founded again.
+    [InlineData("a10 a20", "a50 a60 a70 |", "stops")]
+    [InlineData("a10 a20 |", "a50 a60 a70", "stops")]
+    [InlineData("a10 a20 |", "a50", "stops")]
+    [InlineData("a10 a20 a30", "a10 a20 b50 b60", "stops")] // Restored from a copy of a running node.
+    [InlineData("a10 a20 a30", "a10 a20 b50 b60 |", "stops")]
+    [InlineData("a10 b20 b30 |", "a10 b50 b60 b70 |", "stops")] // Restored from a copy of a stopped node.
+    [InlineData("a10 b20 b30", "a10 b11 b12 b13 |", "stops")] // Its clock has gone back too.
+    [InlineData("a10 . b20 b30", "a10 b50 b60 b70 |", "stops")]
+    public void Batches_and_lineages_settle_the_question(string own, string offered, string outcome) =>
+        Assert.Equal(outcome, Meet(own, offered));
+
+    [Theory]
+    [InlineData("a10 a20 /0", "a10 a20 b30", "follows")]
+    [InlineData("a10 a20 /1", "a10 a20 /0 b30", "follows")] // The rolling upgrade of an idle cluster.
+    [InlineData("a10 a20 /1", "a10 a20 | b30", "follows")]
+    [InlineData("a10 a20 /0 b30", "a10 a20 /0 b30 c40", "follows")]
+    [InlineData("a10 a20 /0 b30", "a10 a20 /0 b30 c40 |", "follows")]
+    [InlineData("a10 a20", "a10 a20 a30 /0", "copies and installs")]
+    [InlineData("a10 a20", "a50 a60 b70 /0", "copies and installs")]
+    [InlineData("a10 /0 a20", "a10 a20 a30 |", "copies and installs")]
+    [InlineData("a10 a20", "a10 /0 a20 a30 |", "copies and installs")] // The second batch does not start the epoch.
+    [InlineData("a10 a20 /5", "a10 a20 /0", "copies and installs")]
+    [InlineData("a10 a20 /5", "a10 a20 a30", "copies and follows")]
+    [InlineData("a10 a20 /0", "a30 a40 a50", "stops")]
+    [InlineData("a10 a20 /0", "a30 | a40 a50", "stops")]
+    [InlineData("a10 /0 a20", "a30 a40 a50 |", "stops")]
+    [InlineData("a10 b20 /0", "a10 b90 b95", "stops")]
+    [InlineData("a10 b20", "a50 a60 a70 /0", "stops")]
+    [InlineData("a10 a20 a30", "a10 b50 /0 b60", "stops")]
+    public void Without_a_lineage_the_log_changes_only_after_other_proof_or_a_copy(string own, string offered, string outcome) =>
+        Assert.Equal(outcome, Meet(own, offered));
+
+    [Fact]
+    public void A_lineage_keeps_the_latest_epochs()
+    {
+        EpochEntry[] epochs = [.. Enumerable.Range(1, 1500).Select(static epoch => new EpochEntry(epoch, 10 * epoch))];
+
+        Lineage lineage = Lineage.None.Extend(epochs, 9005, static start => start + 1).Extend(epochs[899..], 14_005, static start => start + 1);
+
+        Assert.Equal(1000, lineage.Spans.Count);
+        Assert.Equal(new EpochSpan(900, 9000, 9010, 9001), lineage.Floor(9009));
+        Assert.Equal(new EpochSpan(1400, 14_000, 14_005, 14_001), lineage.Spans[^1]);
+    }
+
+    [Fact]
+    public void A_log_is_copied_again_only_if_it_has_changed()
     {
         using var home = new TemporaryDirectory();
-        using MetadataLog follower = Create(home.Combine("follower"), own, snapshotTime: 1);
-        using MetadataLog leader = Create(home.Combine("leader"), offered, snapshotTime: 2);
+        using MetadataLog log = Create(home.Combine("node"), "a10 a20");
+        string first = MetadataStrays.CopyOnce(FileDisk.Instance, log);
 
-        if (outcome == "stops")
+        Assert.Equal(first, MetadataStrays.CopyOnce(FileDisk.Instance, log));
+        Append(log, 1, 30_000);
+        Assert.NotEqual(first, MetadataStrays.CopyOnce(FileDisk.Instance, log));
+    }
+
+    private static string Meet(string own, string offered)
+    {
+        using var home = new TemporaryDirectory();
+        using MetadataLog follower = Create(home.Combine("follower"), own);
+        using MetadataLog leader = Create(home.Combine("leader"), offered);
+        List<QuorumEffect> effects = [];
+        try
         {
-            Assert.Throws<ConflictingLogException>(() => RequestAfterProbe(follower, leader));
+            string step = RequestAfterProbe(follower, leader, effects) is FetchSnapshotRequest ? "installs" : "follows";
+            return effects is [KeepLog] ? $"copies and {step}" : step;
         }
-        else
+        catch (ConflictingLogException) when (effects is [])
         {
-            Assert.IsType(outcome == "installs" ? typeof(FetchSnapshotRequest) : typeof(FetchRequest), RequestAfterProbe(follower, leader));
+            return "stops";
         }
     }
 
-    private static QuorumRequest RequestAfterProbe(MetadataLog follower, MetadataLog leader)
+    private static QuorumRequest RequestAfterProbe(MetadataLog follower, MetadataLog leader, List<QuorumEffect> effects)
     {
         var epoch = new LeaderAndEpoch(1, 3);
         var self = new ReplicaKey(2, Guid.Empty);
         var voters = new VoterHistory(VoterSet.Of([1]));
         List<QuorumEffect> answers = [];
         var leadership = new Leadership(epoch, new QuorumNode(voters.Current.Voters.Voters[0]), leader.Outline(), voters, new(), 0, answers);
-        var following = new Following(epoch, follower.Outline(), voters, []);
-        var comparison = new HistoryComparison(follower, MetadataTraits.Of);
+        var following = new Following(epoch, follower.Outline(), voters, effects);
+        var comparison = new HistoryComparison(follower);
         for (int round = 0; following.IsProbing; round++)
         {
             Assert.InRange(round, 0, 10);
@@ -69,56 +117,65 @@ public sealed class HistoryComparisonTests
             {
                 byte[] bytes = File.ReadAllBytes(Path.Combine(leader.Directory, SnapshotFileName.Of(id)));
                 var part = new FetchSnapshotResponse(ErrorCode.None, epoch, bytes.Length, 0, bytes);
-                following.OnFetched(part with { Match = comparison.Compare(request, part) });
+                following.OnFetched(part with { Match = comparison.Compare(follower.Outline(), request, part) });
                 continue;
             }
 
             leadership.OnFetch(0, round, (FetchRequest)request);
             leadership.Tick(0, new PendingRequests(new(), []));
             FetchResponse fetched = answers[^1] is AnswerWithBatches answer
-                ? answer.Response with { Batches = leader.BatchAt(answer.Offset) is { } batch ? [batch] : [] }
+                ? answer.Response with { Batches = leader.ReadReplicated(answer.Offset, 1) }
                 : (FetchResponse)((Answer)answers[^1]).Response;
-            following.OnFetched(fetched with { Match = comparison.Compare(request, fetched) });
+            following.OnFetched(fetched with { Match = comparison.Compare(follower.Outline(), request, fetched) });
         }
 
         return following.NextFetch(self, 0);
     }
 
-    private static MetadataLog Create(string directory, string text, long snapshotTime)
+    private static MetadataLog Create(string directory, string text)
     {
         var log = MetadataLog.Open(new() { LogDirectory = directory, Storage = new StorageContext(TimeProvider.System, new Random(1)) });
-        string[] words = text.Split(' ');
-        int bar = Array.IndexOf(words, "|");
-        if (bar > 0)
+        long? committed = null;
+        long now = 0;
+        foreach (string word in text.Split(' '))
         {
-            var id = new OffsetAndEpoch(bar, 1);
-            log.WriteSnapshot(id, snapshotTime, VoterSetState.Static, words[..bar].Select(Encode));
-            log.RestartAfter(log.ReadSnapshot(id));
+            var end = new OffsetAndEpoch(log.EndOffset, log.LastEpoch);
+            long ms = word.Length > 1 ? 1000 * long.Parse(word[1..], CultureInfo.InvariantCulture) : 0;
+            switch (word[0])
+            {
+                case '.':
+                    committed = end.Offset;
+                    break;
+                case '|':
+                    log.WriteSnapshot(end, now, VoterSetState.Static, []);
+                    log.RestartAfter(log.ReadSnapshot(end));
+                    break;
+                case '/':
+                    WriteWithoutLineage(log.Directory, end, now - ms);
+                    log.RestartAfter(log.ReadSnapshot(end));
+                    break;
+                default:
+                    now = ms;
+                    Append(log, word[0] - 'a' + 1, now);
+                    break;
+            }
         }
 
-        foreach (string word in words[(bar + 1)..])
-        {
-            int epoch = word.EndsWith('\'') ? 2 : 1;
-            using var batch = new RecordBatchBuilder(new RecordBatchOptions { BaseOffset = log.EndOffset, PartitionLeaderEpoch = epoch });
-            batch.Append(word[^1], default(ReadOnlyMemory<byte>?), Encode(word));
-            log.Append(batch.ToArray());
-        }
-
+        log.UpdateHighWatermark(committed ?? log.EndOffset);
         return log;
     }
 
-    /// <summary>All brokers have one incarnation id, and differ only in their epochs.</summary>
-    private static ReadOnlyMemory<byte> Encode(string name)
+    private static void WriteWithoutLineage(string directory, OffsetAndEpoch id, long timestamp)
     {
-        var id = new Guid(name[^1], 0, 0, new byte[8]);
-        return MetadataRecordCodec.Encode(name[..^1] switch
-        {
-            "topic" => new VersionedRecord(new TopicRecord { Name = "orders", TopicId = id }, 0),
-            "broker" => new VersionedRecord(new RegisterBrokerRecord { BrokerEpoch = name[^1] }, 0),
-            "controller" => new VersionedRecord(new RegisterControllerRecord { IncarnationId = id }, 0),
-            "removal" => new VersionedRecord(new RemoveTopicRecord { TopicId = id }, 0),
-            "acl" => new VersionedRecord(new AccessControlEntryRecord { Id = id }, 0),
-            _ => new VersionedRecord(new NoOpRecord(), 0),
-        });
+        using var writer = new SnapshotWriter(FileDisk.Instance, directory, SnapshotFileName.Of(id), id, timestamp, VoterSetState.Static, 0);
+        writer.Freeze();
+    }
+
+    private static void Append(MetadataLog log, int epoch, long now)
+    {
+        using var batch = new RecordBatchBuilder(new RecordBatchOptions { BaseOffset = log.EndOffset, PartitionLeaderEpoch = epoch });
+        batch.Append(now, default(ReadOnlyMemory<byte>?), (ReadOnlyMemory<byte>)new byte[1]);
+        var election = new AppendLeaderChange(log.EndOffset, epoch, [1], null);
+        log.Append(epoch > log.LastEpoch ? ControlBatches.LeaderChange(1, [1], election, now) : batch.ToArray());
     }
 }

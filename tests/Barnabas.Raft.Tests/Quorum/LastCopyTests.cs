@@ -103,8 +103,11 @@ public sealed class LastCopyTests
         Assert.Contains("recover-quorum", stop.ToString(), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Node_that_has_only_a_snapshot_notices_a_leader_from_an_older_copy_of_its_disk()
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public async Task Node_notices_a_leader_from_an_older_copy_of_its_disk(bool hasOnlySnapshot, bool leaderTrims)
     {
         using var home = new TemporaryDirectory();
         var network = new PeerNetwork();
@@ -118,11 +121,15 @@ public sealed class LastCopyTests
             WriteSnapshot(follower);
         }
 
-        DeleteSegments(home.Combine("copy"));
+        if (hasOnlySnapshot)
+        {
+            DeleteSegments(home.Combine("copy"));
+        }
+
         Array.ForEach(Files(home.Combine("leader"), "*"), File.Delete);
         await Task.WhenAll(backup.Select(static file => File.WriteAllBytesAsync(file.Key, file.Value)));
-        await using ControllerNode restored = ControllerNode.Start(1, [1], home.Combine("leader"), network, seed: 6);
-        await GrowAsync(restored, () => restored.Image.Topics.ById.Count > 5);
+        await using ControllerNode restored = ControllerNode.Start(1, [1], home.Combine("leader"), network, seed: 6, leaderTrims ? 1 : long.MaxValue);
+        await GrowAsync(restored, () => leaderTrims ? HasOnlySnapshotsBeyond(home.Combine("leader"), 50) : restored.Image.Topics.ById.Count > 5);
 
         await using ControllerNode survivor = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 3);
         Exception stop = await Assert.ThrowsAnyAsync<Exception>(() => survivor.Started.WaitAsync(Bound));
@@ -149,12 +156,11 @@ public sealed class LastCopyTests
     }
 
     [Fact]
-    public async Task Snapshots_of_the_same_history_pass_its_origin_on_across_restarts()
+    public async Task Snapshots_of_the_same_history_pass_its_lineage_on_across_restarts()
     {
         using var home = new TemporaryDirectory();
-        var network = new PeerNetwork();
+        var network = new PeerNetwork { MaxFetchBytes = 150 };
         long end = 0;
-        List<long?> origins = [];
         for (int round = 0; round < 3; round++)
         {
             await using (ControllerNode leader = ControllerNode.Start(1, [1], home.Combine("leader"), network, round, maxBytesBetweenSnapshots: 1))
@@ -166,18 +172,18 @@ public sealed class LastCopyTests
             }
 
             string latest = Files(home.Combine("copy"), "*.checkpoint").Order().Last();
-            origins.Add(Snapshot.Read(FileDisk.Instance, latest, default).Origin);
+            Assert.Equal(round + 1, Snapshot.Read(FileDisk.Instance, latest, default).Lineage.Spans.Count);
         }
 
-        Assert.NotNull(Assert.Single(origins.Distinct()));
+        Assert.Empty(Directory.GetDirectories(home.Combine("copy"), "*-stray"));
     }
 
     /// <summary>Apache Kafka, and releases up to 0.5.0, write such snapshots.</summary>
     [Theory]
-    [InlineData("old", 1, null)]
-    [InlineData("old", 1, "is damaged")]
-    [InlineData("new", 4, "recover-quorum")]
-    public async Task Snapshot_without_an_origin_replaces_the_log_only_if_they_share_an_id(string leaderName, int seed, string? refusal)
+    [InlineData("old", 1, false)]
+    [InlineData("old", 1, true)]
+    [InlineData("new", 4, false)]
+    public async Task Snapshot_without_a_lineage_replaces_the_log_only_after_a_copy(string leaderName, int seed, bool isDamaged)
     {
         using var home = new TemporaryDirectory();
         var network = new PeerNetwork { MaxFetchBytes = 70 };
@@ -187,32 +193,34 @@ public sealed class LastCopyTests
             await Poll.UntilAsync("the follower has the topics", Bound, () => follower.Image.Topics.ById.Count == 2);
         }
 
+        byte[] before = await File.ReadAllBytesAsync(Files(home.Combine("copy"), "*.log").Single());
         string directory = home.Combine(leaderName);
         await using (ControllerNode growing = ControllerNode.Start(1, [1], directory, network, 10 + seed, maxBytesBetweenSnapshots: 1))
         {
             await GrowAsync(growing, () => HasOnlySnapshotsBeyond(directory, 50));
         }
 
-        KeepOnlySnapshotWithoutOrigin(directory);
+        KeepOnlySnapshotWithoutLineage(directory);
         await using ControllerNode leader = ControllerNode.Start(1, [1], directory, network, 20 + seed);
         await leader.Started.WaitAsync(Bound);
-        if (refusal == "is damaged")
+        if (isDamaged)
         {
             using IDiskFile file = FileDisk.Instance.Open(Files(directory, "*.checkpoint").Single(), create: false);
-            file.Write("damage"u8, file.Length / 2);
+            file.Write("damage"u8, 30);
         }
 
         await using ControllerNode survivor = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 3);
 
-        if (refusal is null)
+        if (!isDamaged)
         {
             await Poll.UntilAsync("the follower has the topics", Bound, () => survivor.Image.Topics.ById.Count == leader.Image.Topics.ById.Count);
-            Assert.EndsWith(".checkpoint", Assert.Single(Files(home.Combine("copy"), "*.checkpoint*")), StringComparison.Ordinal);
+            string stray = Assert.Single(Directory.GetDirectories(home.Combine("copy"), "*-stray"));
+            Assert.Equal(before, await File.ReadAllBytesAsync(Directory.GetFiles(stray, "*.log").Single()));
         }
         else
         {
             Exception stop = await Assert.ThrowsAnyAsync<Exception>(() => survivor.Started.WaitAsync(Bound));
-            Assert.Contains(refusal, stop.ToString(), StringComparison.Ordinal);
+            Assert.Contains("is damaged", stop.ToString(), StringComparison.Ordinal);
             Assert.Empty(Files(home.Combine("copy"), "*.checkpoint*"));
         }
     }
@@ -227,7 +235,7 @@ public sealed class LastCopyTests
 
     private static void DeleteSegments(string node) => Array.ForEach([.. Files(node, "0*").Except(Files(node, "*.checkpoint"))], File.Delete);
 
-    private static void KeepOnlySnapshotWithoutOrigin(string node)
+    private static void KeepOnlySnapshotWithoutLineage(string node)
     {
         string name = Path.GetFileName(Files(node, "*.checkpoint").Order().Last());
         Assert.True(SnapshotFileName.TryParse(name, out OffsetAndEpoch id));

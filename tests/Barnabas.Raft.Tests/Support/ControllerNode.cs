@@ -101,7 +101,6 @@ internal sealed class ControllerNode : IMetadataPublisher, IAsyncDisposable
                 Random = new Random(random.Next()),
                 Times = Times,
                 MaxFetchBytes = network.MaxFetchBytes,
-                TraitsOf = MetadataTraits.Of,
             },
             MetadataLog.Open(logOptions),
             logOptions,

@@ -85,7 +85,6 @@ internal sealed partial class QuorumMember : IAsyncDisposable
                 Random = new Random(random.Next()),
                 Times = configuration.QuorumTimes,
                 SavesMembership = true,
-                TraitsOf = MetadataTraits.Of,
                 OnSeveralVoters = configuration is { IsBroker: true, QuorumVoters.Count: 0 } && !options.HasManagedQuorum
                     ? () => _threads.Post(() => WarnIfAlone(configuration, logger))
                     : null,

@@ -61,7 +61,8 @@ internal sealed partial class PartitionPublisher(
 
         if (change.Delta.Topics is { } topics)
         {
-            Apply(topics.LocalChanges(context.BrokerId), change.Image);
+            bool keepsLogs = change.Delta.Image.UnprovenSnapshots != change.Image.UnprovenSnapshots;
+            Apply(topics.LocalChanges(context.BrokerId), change.Image, keepsLogs);
             retained?.ForgetOutdatedOrders(change.Image.Topics);
         }
 
@@ -80,7 +81,7 @@ internal sealed partial class PartitionPublisher(
     }
 
     /// <summary>Applies the changes grouped by topic, because the table copies a topic, which may have ten thousand partitions, on each change.</summary>
-    private void Apply(LocalReplicaChanges changes, MetadataImage image)
+    private void Apply(LocalReplicaChanges changes, MetadataImage image, bool keepsLogs = false)
     {
         if (changes.Removed.Any() || changes.Leaders.Any() || changes.Followers.Any())
         {
@@ -104,7 +105,14 @@ internal sealed partial class PartitionPublisher(
                 // If a change is applied a second time, the log may belong to a new topic of the same name by now.
                 if (retained?.TakeOrder(id, image) != false && !IsOfAnotherTopic(logs.Get(id), replica.TopicId))
                 {
-                    stalled.Delete(id);
+                    if (!keepsLogs)
+                    {
+                        stalled.Delete(id);
+                    }
+                    else if (logs.Get(id) is { } log)
+                    {
+                        _strays.TrySetAside(log);
+                    }
                 }
             }
         }

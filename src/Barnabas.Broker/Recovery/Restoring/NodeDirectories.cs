@@ -151,9 +151,10 @@ internal sealed class NodeDirectories(BrokerConfiguration node, StorageContext s
         VoterSetState voters = quorum.Voters is null ? VoterSetState.Static : Snapshot.Read(Disk, formatted, default).Voters;
         OffsetAndEpoch id = RestoredMetadata.SnapshotId;
 
-        // Each node is restored at another time, and all need the same origin.
-        long origin = BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(plan.Cluster.ClusterId))) & long.MaxValue;
-        using var writer = new SnapshotWriter(Disk, directory, SnapshotFileName.Of(id), id, storage.Now, voters, storage.Now, origin);
+        // Each node is restored at another time, and all need the same lineage.
+        long hash = BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(plan.Cluster.ClusterId)));
+        var lineage = new Lineage([new EpochSpan(id.Epoch, 0, id.Offset, hash | long.MinValue)]);
+        using var writer = new SnapshotWriter(Disk, directory, SnapshotFileName.Of(id), id, storage.Now, voters, storage.Now, lineage);
         foreach (VersionedRecord record in RestoredMetadata.Of(plan.Cluster).Concat(quorum.Credentials))
         {
             writer.Append(Encode(record));
