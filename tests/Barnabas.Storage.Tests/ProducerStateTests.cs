@@ -326,6 +326,20 @@ public sealed class ProducerStateTests
     }
 
     [Fact]
+    public void A_transaction_stays_open_if_all_snapshots_are_deleted_after_a_clean_stop()
+    {
+        using var fixture = new LogFixture();
+        Transactional(fixture, Producer, sequence: 0, records: 2);
+        Assert.Equal(ErrorCode.None, fixture.Log.Close());
+        Array.ForEach(Directory.GetFiles(fixture.Path, "*.snapshot"), File.Delete);
+
+        PartitionLog log = fixture.Open(clean: true);
+        log.CloseHandles();
+
+        Assert.Equal(0, Assert.Single(log.ActiveProducers()).CurrentTransactionStartOffset);
+    }
+
+    [Fact]
     public void Corrupt_snapshot_is_passed_over()
     {
         using var fixture = new LogFixture();

@@ -434,17 +434,8 @@ internal sealed class LogLoader
     {
         // Delete the snapshots beyond the end first. One of them, which belongs to lost records, would otherwise be mistaken for the snapshot at the end of the
         // log. The one at the first segment stays, because no batch tells of the producers whose records are deleted.
-        bool hadSnapshots = !_snapshots.IsEmpty;
         _snapshots.DeleteOutside(segments.First.BaseOffset - 1, end);
         _snapshots.DeleteStray(segments);
-
-        // A log that was closed cleanly and has no snapshot dates from before producer ids existed, so it has no producer state.
-        // A deleted snapshot counts too: after a cut in a gap, the only one may lie beyond the last batch.
-        if (_options.HadCleanShutdown && !_recovery.HasScanned && !hadSnapshots)
-        {
-            _producers.Clear(end);
-            return;
-        }
 
         if (!_recovery.HasScanned || _producers.MapEndOffset != end)
         {

@@ -24,8 +24,6 @@ internal sealed class ProducerSnapshots
         _logger = logger;
     }
 
-    public bool IsEmpty => _offsets.Count == 0;
-
     /// <summary>Finds the snapshots among the names of the files in the directory.</summary>
     public void Scan(IEnumerable<string> names)
     {
