@@ -1,6 +1,5 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
-using Barnabas.Broker.Quorum;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
