@@ -106,14 +106,13 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
         bool isSame = SecondLedger == sender.SecondLedger || cluster.Sabotage == Sabotage.TrustAnyHistory;
         HistoryMatch truth = isSame ? HistoryMatch.Same : HistoryMatch.Different;
 
-        // A node that follows without proof must still keep all of Raft's promises.
+        // A node that installs a snapshot without proof must still keep all of Raft's promises.
         HistoryMatch doubt = isSame ? HistoryMatch.Inconclusive : truth;
         return response with
         {
             Match = response switch
             {
-                FetchResponse { Batches: [var batch, ..] } when (Disk.Find(batch.BaseOffset) ?? batch).Epoch == batch.Epoch =>
-                    cluster.Events.Now % 8 == 0 ? doubt : truth,
+                FetchResponse { Batches: [var batch, ..] } when (Disk.Find(batch.BaseOffset) ?? batch).Epoch == batch.Epoch => truth,
                 FetchSnapshotResponse { Position: 0 } when cluster.Events.Now % 2 == 0 => truth,
                 FetchSnapshotResponse part when part.Position + part.Bytes.Length == part.Size => doubt,
                 _ => HistoryMatch.Unknown,
@@ -293,9 +292,6 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
             case SaveMembership save:
                 Disk.RequireSpace();
                 Disk.Membership = save.Membership;
-                break;
-            case KeepLog:
-                Disk.RequireSpace();
                 break;
             case AppendLeaderChange change:
                 Ledger.OnEpoch(change);

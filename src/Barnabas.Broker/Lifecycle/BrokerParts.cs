@@ -255,8 +255,9 @@ internal sealed class BrokerParts
         Guid incarnation = KafkaUuid.Create(node.NewRandom());
         NodeTasks tasks = node.NewTasks(node.Logging.CreateLogger(BrokerLog.Name));
         INodeMetadata source = node.Configuration.ZooKeeper.IsMode
-            ? new ZooKeeperMetadata(node.Options, setup.Links, setup.Prepared, storage.Logs, storage.Withdrawn, storage.Context, tasks, node.NewRandom())
-            : new QuorumMetadata(node.Options, setup.Links, setup.Prepared, storage.Logs, storage.Context, tasks, node.NewRandom(), incarnation)
+            ? new ZooKeeperMetadata(
+                node.Options, node.Current, setup.Links, setup.Prepared, storage.Logs, storage.Withdrawn, storage.Context, tasks, node.NewRandom())
+            : new QuorumMetadata(node.Options, node.Current, setup.Links, setup.Prepared, storage.Logs, storage.Context, tasks, node.NewRandom(), incarnation)
             {
                 OnSingleNode = () => node.Current.UseOneReplica(node.Options.HasConfigurationFile),
             };

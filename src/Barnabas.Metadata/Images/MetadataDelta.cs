@@ -81,10 +81,7 @@ public sealed class MetadataDelta(MetadataImage image)
         ProducerIds ?? Image.ProducerIds,
         Acls?.Apply() ?? Image.Acls,
         Scram?.Apply() ?? Image.Scram,
-        DelegationTokens?.Apply() ?? Image.DelegationTokens)
-    {
-        UnprovenSnapshots = Image.UnprovenSnapshots,
-    };
+        DelegationTokens?.Apply() ?? Image.DelegationTokens);
 
     private void Replay(RemoveTopicRecord record)
     {

@@ -32,10 +32,4 @@ public sealed record MetadataImage(
         DelegationTokensImage.Empty);
 
     public bool IsEmpty => Provenance.LastOffset < 0;
-
-    /// <summary>
-    /// How often this process has loaded a snapshot that may belong to another history. If two images differ in this, whatever
-    /// the later image lacks need not have been deleted.
-    /// </summary>
-    internal int UnprovenSnapshots { get; init; }
 }

@@ -41,7 +41,7 @@ public sealed class MetadataReplay
     }
 
     /// <summary>Starts over from the records of a snapshot.</summary>
-    internal void Load(IEnumerable<ReadOnlyMemory<byte>> records, MetadataProvenance provenance, bool isUnproven = false)
+    internal void Load(IEnumerable<ReadOnlyMemory<byte>> records, MetadataProvenance provenance)
     {
         var delta = new MetadataDelta(MetadataImage.Empty);
         foreach (ReadOnlyMemory<byte> record in records)
@@ -49,7 +49,7 @@ public sealed class MetadataReplay
             delta.Replay(MetadataRecordCodec.Decode(record).Message);
         }
 
-        Reset(delta.Apply(provenance) with { UnprovenSnapshots = Image.UnprovenSnapshots + (isUnproven ? 1 : 0) });
+        Reset(delta.Apply(provenance));
     }
 
     /// <summary>

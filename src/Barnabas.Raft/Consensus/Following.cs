@@ -14,12 +14,15 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     private (OffsetAndEpoch Id, long Position)? _snapshot;
 
     /// <summary>Null once the leader has passed. Until then the log does not change.</summary>
-    private HistoryProbe? _probe = NewProbe(leader, log, effects);
+    private HistoryProbe? _probe = NewProbe(leader, log);
+
+    /// <summary>Whether the log still has records that the leader may lack although they were committed.</summary>
+    private bool _isUnproven;
 
     /// <summary>The time of the first failed request since the leader last responded.</summary>
     private long? _failingSince;
 
-    /// <summary>Whether the leader has responded.</summary>
+    /// <summary>Whether the leader has responded, and seems able to serve this node.</summary>
     public bool HasFetched { get; private set; }
 
     /// <summary>Whether this node has had everything that the leader had committed, at some time in this epoch.</summary>
@@ -30,7 +33,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     /// <summary>The next request to the leader.</summary>
     public QuorumRequest NextFetch(ReplicaKey self, int maxWait) => _snapshot is { } snapshot
         ? new FetchSnapshotRequest(leader.Epoch, self, snapshot.Id, snapshot.Position)
-        : _probe?.NextFetch(self) ?? new FetchRequest(leader.Epoch, self, log.End, log.HighWatermark, maxWait);
+        : _probe?.NextFetch() ?? new FetchRequest(leader.Epoch, self, log.End, log.HighWatermark, maxWait);
 
     /// <summary>The leader resigned, so this node is free to help a successor.</summary>
     public void Release() => HasFetched = false;
@@ -41,7 +44,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         Release();
 
         // Another process may answer the next request.
-        _probe ??= NewProbe(leader, log, effects);
+        _probe ??= NewProbe(leader, log);
         return now - (_failingSince ??= now);
     }
 
@@ -49,14 +52,15 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     public void OnRefused(ErrorCode error)
     {
         _snapshot = null;
-        if (error is ErrorCode.CorruptMessage or ErrorCode.UnknownServerError)
+        if (_probe is not null)
         {
-            // The leader's log is damaged. A new probe would succeed, and so keep this node from looking for a better leader.
-            _probe?.SkipLastRecord();
+            _probe.OnRefused(error);
+            Release();
         }
-        else
+        else if (_isUnproven || error is not (ErrorCode.CorruptMessage or ErrorCode.UnknownServerError))
         {
-            _probe = NewProbe(leader, log, effects);
+            // If the leader's log is damaged, a new probe would succeed, and so keep this node from looking for a better leader.
+            _probe = NewProbe(leader, log);
         }
     }
 
@@ -66,7 +70,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         (HasFetched, _failingSince) = (true, null);
         if (_probe is not null)
         {
-            _probe = _probe.OnFetched(fetched) ? null : _probe;
+            OnProbed(_probe, _probe.OnFetched(fetched));
         }
         else if (fetched.DivergingEnd is { } end)
         {
@@ -81,6 +85,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         }
         else
         {
+            _isUnproven = false;
             if (fetched.Batches.Count > 0)
             {
                 effects.Add(new AppendFetched(fetched.Batches));
@@ -104,10 +109,9 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     public void OnFetched(FetchSnapshotResponse part)
     {
         (HasFetched, _failingSince) = (true, null);
-        if (IsProbing && _probe!.OnFetched(part))
+        if (IsProbing)
         {
-            _snapshot = _probe.RequiredSnapshot is { } required ? (required, 0) : null;
-            _probe = null;
+            OnProbed(_probe!, _probe!.OnFetched(part));
             return;
         }
 
@@ -122,14 +126,25 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         if (position >= part.Size)
         {
             _snapshot = null;
-            effects.Add(new InstallSnapshot(snapshot.Id));
+            effects.Add(new InstallSnapshot(snapshot.Id) { IsUnproven = _isUnproven });
+            _isUnproven = false;
             log.RestartAfter(snapshot.Id);
             Commit(snapshot.Id.Offset);
         }
     }
 
-    private static HistoryProbe? NewProbe(LeaderAndEpoch leader, LogOutline log, ICollection<QuorumEffect> effects) =>
-        log.KnownCommit > 0 ? new(leader, log, effects) : null;
+    private static HistoryProbe? NewProbe(LeaderAndEpoch leader, LogOutline log) => log.KnownCommit > 0 ? new(leader, log) : null;
+
+    private void OnProbed(HistoryProbe probe, bool hasPassed)
+    {
+        HasFetched = hasPassed || !probe.WasRefused;
+        if (hasPassed)
+        {
+            _snapshot = probe.RequiredSnapshot is { } required ? (required, 0) : null;
+            _isUnproven = !probe.IsProven;
+            _probe = null;
+        }
+    }
 
     private void Truncate(long endOffset)
     {

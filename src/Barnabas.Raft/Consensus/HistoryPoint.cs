@@ -10,7 +10,9 @@ internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
 {
     /// <summary>A controller dates its snapshot by the start of its last decision, and the batch by that decision's end.</summary>
     private const long UsualDecisionMs = 1_000;
-    private const long LongestDecisionMs = 60_000;
+
+    /// <summary>Covers the slowest decision, and corrections of the clocks.</summary>
+    private const long MaxDisorderMs = 60 * 60_000;
 
     /// <summary>False if the timestamp is that of a snapshot without a <see cref="Lineage"/>.</summary>
     public required bool IsExact { get; init; }
@@ -23,10 +25,7 @@ internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
         epoch != Epoch ? HistoryMatch.Unknown
         : IsExact ? Verdict(timestamp == Timestamp)
         : IsCloseTo(timestamp) ? HistoryMatch.Same
-        : MatchEarlier(timestamp - LongestDecisionMs);
-
-    /// <summary>Compares a batch that the leader has at a lower offset. In one history, that batch is not the newer one.</summary>
-    public HistoryMatch MatchEarlier(long timestamp) => timestamp > Timestamp ? HistoryMatch.Different : HistoryMatch.Inconclusive;
+        : MatchOrder(timestamp);
 
     /// <summary>Compares the leader's snapshot.</summary>
     /// <param name="id">The end of the snapshot.</param>
@@ -55,10 +54,13 @@ internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
             return match;
         }
 
-        return span?.Epoch <= Epoch ? MatchEarlier(span.Timestamp) : HistoryMatch.Inconclusive;
+        return span?.Epoch <= Epoch ? MatchOrder(span.Timestamp) : HistoryMatch.Inconclusive;
     }
 
     private static HistoryMatch Verdict(bool isSame) => isSame ? HistoryMatch.Same : HistoryMatch.Different;
+
+    /// <summary>In one history, a batch at this offset or before it cannot be much newer than this record.</summary>
+    private HistoryMatch MatchOrder(long timestamp) => timestamp - Timestamp > MaxDisorderMs ? HistoryMatch.Different : HistoryMatch.Inconclusive;
 
     /// <summary>A distant timestamp proves nothing: up to 0.5.0, a restore gave each node's snapshot another one.</summary>
     private HistoryMatch MatchRoughly(long timestamp) => IsCloseTo(timestamp) ? HistoryMatch.Same : HistoryMatch.Inconclusive;

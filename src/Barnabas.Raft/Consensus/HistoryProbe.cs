@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Errors;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Voters;
 
@@ -9,7 +10,7 @@ namespace Barnabas.Raft.Consensus;
 /// reads the header of the leader's snapshot. It uses only Kafka's own requests, so it works with any leader. Owned by
 /// <see cref="Following"/>.
 /// </summary>
-internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log, ICollection<QuorumEffect> effects)
+internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
 {
     /// <summary>The leader lacks this node's records from here on.</summary>
     private long _divergence = long.MaxValue;
@@ -17,17 +18,29 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log, IColle
 
     /// <summary>Apache Kafka offers its snapshot for any epoch before the snapshot's, even if it still has the record.</summary>
     private int _lowestEpoch;
-    private bool _skipsLastRecord;
+
+    /// <summary>How many of the last records are passed over, because they cannot be read.</summary>
+    private long _skipped;
+
+    /// <summary>Whether the leader's batch and this node's snapshot disagree about when the last record was written.</summary>
+    private bool _isDisputed;
 
     /// <summary>A snapshot that the node must install before it appends, because the leader has passed without proof.</summary>
     public OffsetAndEpoch? RequiredSnapshot { get; private set; }
 
+    /// <summary>Whether the leader that has passed is known to continue every record that may be committed.</summary>
+    public bool IsProven => RequiredSnapshot is null && (_divergence == long.MaxValue || log.KnowsCommit);
+
+    /// <summary>Whether the leader has failed to serve a request. Its other responses then do not show that it can lead.</summary>
+    public bool WasRefused { get; private set; }
+
     private long Last => Math.Min(_divergence, log.EndOffset) - 1;
 
-    private OffsetAndEpoch Position => _skipsLastRecord ? default : new(Last, Math.Max(log.EpochAt(Last - 1), _lowestEpoch));
+    private OffsetAndEpoch Position => new(Last - _skipped, Math.Max(log.EpochAt(Last - _skipped - 1), _lowestEpoch));
 
-    public QuorumRequest NextFetch(ReplicaKey self) => _snapshot is { } snapshot
-        ? new FetchSnapshotRequest(leader.Epoch, self, snapshot.Id, snapshot.Position)
+    /// <summary>The requests are anonymous, so that the leader does not count this node as its follower yet.</summary>
+    public QuorumRequest NextFetch() => _snapshot is { } snapshot
+        ? new FetchSnapshotRequest(leader.Epoch, ReplicaKey.Nobody, snapshot.Id, snapshot.Position)
         : new FetchRequest(leader.Epoch, ReplicaKey.Nobody, Position, log.HighWatermark, MaxWait: 0) { MaxBytes = 1 };
 
     /// <summary>Returns whether the leader has passed.</summary>
@@ -38,21 +51,16 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log, IColle
         if (fetched.Snapshot is { } snapshot)
         {
             _snapshot = (snapshot, 0);
-            return false;
         }
-
-        if (_skipsLastRecord)
+        else if (fetched.Match == HistoryMatch.Inconclusive)
         {
-            return PassWithoutProof(null);
-        }
-
-        if (fetched.Match == HistoryMatch.Inconclusive)
-        {
-            SkipLastRecord();
+            // A slow decision explains the difference too. The leader then has a snapshot at the same position.
+            (_snapshot, _isDisputed) = ((log.Start, 0), true);
         }
         else if (fetched.Match == HistoryMatch.Unknown)
         {
             _divergence = fetched.DivergingEnd is { } end ? Math.Min(Last, Math.Min(end.Offset, log.CommonEnd(end))) : Last;
+            _skipped = 0;
             Require(_divergence >= log.KnownCommit);
         }
 
@@ -75,30 +83,42 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log, IColle
             return part.Match == HistoryMatch.Same;
         }
 
-        if (_skipsLastRecord && id.Offset <= Last)
+        if (_skipped > 0 && id.Offset <= Last)
         {
-            return PassWithoutProof(null);
+            // This snapshot lacks records that the node may have acknowledged.
+            _skipped = 0;
+            return false;
         }
 
-        if (!_skipsLastRecord && id.Epoch > Position.Epoch)
+        if (id.Epoch > Position.Epoch)
         {
             _lowestEpoch = id.Epoch;
             return false;
         }
 
+        // A healthy cluster looks the same after an absence, so the node does not stop for a mere lack of proof.
         Require(id.Offset >= log.KnownCommit && id.Epoch >= log.EpochAt(log.KnownCommit - 1));
-        return PassWithoutProof(id);
+        RequiredSnapshot = id;
+        return true;
     }
 
-    /// <summary>The last record cannot be compared. The beginning of the leader's log may still reveal another history.</summary>
-    public void SkipLastRecord() => (_snapshot, _skipsLastRecord) = (null, true);
-
-    /// <summary>A healthy cluster looks the same after a long absence, so the node must not stop.</summary>
-    private bool PassWithoutProof(OffsetAndEpoch? snapshot)
+    /// <exception cref="ConflictingLogException">The leader has another history.</exception>
+    public void OnRefused(ErrorCode error)
     {
-        effects.Add(new KeepLog(leader.LeaderId));
-        RequiredSnapshot = snapshot;
-        return true;
+        Require(!_isDisputed || error != ErrorCode.SnapshotNotFound);
+        if (_snapshot is null && error is ErrorCode.CorruptMessage or ErrorCode.UnknownServerError)
+        {
+            SkipRecords();
+        }
+
+        (_snapshot, _isDisputed, WasRefused) = (null, false, true);
+    }
+
+    /// <summary>Any record of the same epoch proves that both logs have the epoch from the same leader.</summary>
+    private void SkipRecords()
+    {
+        long first = Math.Max(log.EndOf(log.EpochAt(Last) - 1).Offset, log.Start.Offset);
+        _skipped = Last - _skipped > first ? Math.Min((2 * _skipped) + 1, Last - first) : 0;
     }
 
     private void Require(bool mayBeSameHistory)

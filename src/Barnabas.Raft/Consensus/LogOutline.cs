@@ -28,6 +28,13 @@ internal sealed class LogOutline
     /// <summary>The high watermark before this start. It only guards the log: nothing is applied until a leader confirms it.</summary>
     public long EarlierCommit { get; init; }
 
+    /// <summary>False for a log from Apache Kafka or a release up to 0.5.0, which may be committed up to its end.</summary>
+    public bool KnowsCommit
+    {
+        get => field || _hasCommitted;
+        init;
+    } = true;
+
     /// <summary>The records below this offset must never be given up.</summary>
     public long KnownCommit => Math.Max(Math.Max(HighWatermark, EarlierCommit), LatestSnapshot?.Offset ?? 0);
 

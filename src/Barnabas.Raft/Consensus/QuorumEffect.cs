@@ -39,9 +39,6 @@ internal sealed record AppendFetched(IReadOnlyList<ReplicatedBatch> Batches) : Q
 /// <summary>Truncates the log to an offset.</summary>
 internal sealed record TruncateLog(long EndOffset) : QuorumEffect;
 
-/// <summary>Writes and syncs a copy of the log, because nothing proves that the leader continues it.</summary>
-internal sealed record KeepLog(int LeaderId) : QuorumEffect;
-
 /// <summary>Syncs the log.</summary>
 internal sealed record FlushLog : QuorumEffect;
 
@@ -49,7 +46,11 @@ internal sealed record FlushLog : QuorumEffect;
 internal sealed record WriteSnapshotPart(OffsetAndEpoch Snapshot, long Position, ReadOnlyMemory<byte> Bytes) : QuorumEffect;
 
 /// <summary>Syncs the fetched snapshot and replaces the whole log with it. The snapshot's voters replace those in <see cref="QuorumMachine.Voters"/>.</summary>
-internal sealed record InstallSnapshot(OffsetAndEpoch Snapshot) : QuorumEffect;
+internal sealed record InstallSnapshot(OffsetAndEpoch Snapshot) : QuorumEffect
+{
+    /// <summary>Whether this is an <see cref="UnprovenChange"/>.</summary>
+    public bool IsUnproven { get; init; }
+}
 
 /// <summary>Sends a request. The response has to come back with the same id.</summary>
 internal sealed record SendRequest(int NodeId, long RequestId, QuorumRequest Request) : QuorumEffect;

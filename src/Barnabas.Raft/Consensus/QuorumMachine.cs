@@ -280,11 +280,11 @@ internal sealed class QuorumMachine
                 break;
             case FetchResponse fetched when _state.Following is { } following:
                 following.OnFetched(fetched);
-                _state.Until = now + _times.FetchTimeout;
+                _state.Until = following.HasFetched ? now + _times.FetchTimeout : _state.Until;
                 break;
             case FetchSnapshotResponse part when _state.Following is { } following:
                 following.OnFetched(part);
-                _state.Until = now + _times.FetchTimeout;
+                _state.Until = following.HasFetched ? now + _times.FetchTimeout : _state.Until;
                 break;
             case FetchResponse or FetchSnapshotResponse:
                 _requests.BackOff(now, from);

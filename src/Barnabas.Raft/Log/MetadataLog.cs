@@ -46,6 +46,7 @@ public sealed class MetadataLog : IDisposable
         _disk = options.Storage.Disk;
         Directory = PathIn(options.LogDirectory);
         _disk.EnsureDirectory(Directory);
+        MetadataStrays.DeleteLeftovers(_disk, Directory);
         LoadSnapshots();
         WritePartitionMetadata();
         _log = PartitionLog.Open(new PartitionLogOptions
@@ -103,6 +104,9 @@ public sealed class MetadataLog : IDisposable
     public int LastEpoch => Math.Max(_log.Epochs.LatestEpoch, LatestSnapshot?.Epoch ?? 0);
 
     public OffsetAndEpoch? LatestSnapshot => _snapshots.Count == 0 ? null : _snapshots.Max;
+
+    /// <summary>The bytes of the segments and the snapshots.</summary>
+    internal long Size => _log.Size + _snapshots.Sum(id => _disk.FileLength(Path.Combine(Directory, SnapshotFileName.Of(id))));
 
     /// <summary>Other software leaves no note. But no controller writes metadata before the log's first record is committed.</summary>
     private long KnownCommit => _log.NotedCommit ?? (StartOffset == 0 && Read(0, VoterSetState.Static, static _ => { }).Any() ? 1 : 0);
@@ -263,6 +267,7 @@ public sealed class MetadataLog : IDisposable
         return new LogOutline(start, EndOffset, epochs.Skip(first).Select(entry => (entry.Epoch, entry.StartOffset)), LatestSnapshot)
         {
             EarlierCommit = KnownCommit,
+            KnowsCommit = _log.NotedCommit is not null,
         };
     }
 
@@ -446,8 +451,7 @@ public sealed class MetadataLog : IDisposable
 
     private bool IsBeyondRetention(OffsetAndEpoch id, long now)
     {
-        long size = _log.Size + _snapshots.Sum(s => _disk.FileLength(Path.Combine(Directory, SnapshotFileName.Of(s))));
-        return (_options.RetentionBytes > 0 && size > _options.RetentionBytes)
+        return (_options.RetentionBytes > 0 && Size > _options.RetentionBytes)
             || (_options.RetentionMs > 0 && now - _disk.LastModified(Path.Combine(Directory, SnapshotFileName.Of(id))) > _options.RetentionMs);
     }
 

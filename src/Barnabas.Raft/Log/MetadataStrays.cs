@@ -10,6 +10,7 @@ namespace Barnabas.Raft.Log;
 internal static class MetadataStrays
 {
     private const int CopyBytes = 1 << 20;
+    private const string Unfinished = "copy.unfinished";
 
     /// <summary>Opening a log rebuilds or deletes these files. In an open log, some of them may vanish during the copy.</summary>
     private static readonly string[] NeedlessEndings = ["index", "index.deleted", ".log.deleted", ".part", ".tmp"];
@@ -43,18 +44,28 @@ internal static class MetadataStrays
         LogSyncer.Beside(storage.Disk, log).SyncDirectory(Path.GetDirectoryName(log)!);
     }
 
+    /// <summary>Deletes an interrupted copy, and the list that a copy brings along when it is renamed back.</summary>
+    public static void DeleteLeftovers(IDisk disk, string log)
+    {
+        if (disk.DirectoryExists(Path.Combine(log, Unfinished)))
+        {
+            disk.DeleteDirectory(Path.Combine(log, Unfinished));
+        }
+
+        if (disk.FileExists(Path.Combine(log, HeldTopicsFile.FileName)))
+        {
+            disk.DeleteFile(Path.Combine(log, HeldTopicsFile.FileName));
+        }
+    }
+
     private static string Copy(IDisk disk, string log, string stray)
     {
         LogSyncer syncer = LogSyncer.Beside(disk, log);
         byte[] buffer = new byte[CopyBytes];
 
         // An interrupted copy must not look like a whole one.
-        string partial = Path.Combine(log, "copy.unfinished");
-        if (disk.DirectoryExists(partial))
-        {
-            disk.DeleteDirectory(partial);
-        }
-
+        string partial = Path.Combine(log, Unfinished);
+        DeleteLeftovers(disk, log);
         disk.CreateDirectory(partial);
         try
         {

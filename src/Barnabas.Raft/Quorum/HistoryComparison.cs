@@ -3,39 +3,71 @@ using Barnabas.Protocol.Records;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Snapshots;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Raft.Quorum;
 
 /// <summary>Compares what a <see cref="HistoryProbe"/> has fetched with this node's files. Owned by the quorum's loop.</summary>
-internal sealed class HistoryComparison(MetadataLog log)
+internal sealed class HistoryComparison(MetadataLog log, ILogger logger)
 {
     /// <summary>The beginning of the leader's snapshot, while its header is incomplete.</summary>
     private (OffsetAndEpoch Id, byte[] Bytes) _received = (default, []);
 
-    /// <summary>Returns the value of <see cref="QuorumResponse.Match"/>.</summary>
-    /// <exception cref="RaftStorageException">The leader's snapshot is damaged.</exception>
-    public HistoryMatch Compare(LogOutline outline, QuorumRequest request, QuorumResponse response) => (request, response) switch
+    /// <summary>How often in a row a leader has failed to serve one snapshot. Retention explains the first time.</summary>
+    private (LeaderAndEpoch Leader, OffsetAndEpoch Id, int Count) _failures;
+
+    /// <summary>Adds the <see cref="QuorumResponse.Match"/> to a response, or an error if either side is damaged.</summary>
+    public QuorumResponse Compare(LogOutline outline, QuorumRequest request, QuorumResponse response) => (request, response) switch
     {
-        (FetchRequest { IsProbe: true } fetch, FetchResponse { Batches: [var batch, ..] }) => CompareBatch(outline, fetch.LogEnd.Offset, batch),
-        (FetchSnapshotRequest fetch, FetchSnapshotResponse { Error: ErrorCode.None } part) when Receive(fetch.Snapshot, part) is { } header =>
-            CompareSnapshot(outline, fetch.Snapshot, header),
-        _ => HistoryMatch.Unknown,
+        (FetchRequest { IsProbe: true } fetch, FetchResponse { Batches: [var batch, ..] }) => CompareBatch(outline, fetch, response, batch),
+        (FetchSnapshotRequest fetch, FetchSnapshotResponse { Error: ErrorCode.None } part) => ComparePart(outline, fetch.Snapshot, part),
+        (FetchSnapshotRequest fetch, { Error: ErrorCode.SnapshotNotFound or ErrorCode.PositionOutOfRange }) => Report(fetch.Snapshot, response),
+        _ => response,
     };
 
-    private HistoryMatch CompareBatch(LogOutline outline, long offset, ReplicatedBatch batch)
+    private QuorumResponse CompareBatch(LogOutline outline, FetchRequest fetch, QuorumResponse response, ReplicatedBatch batch)
     {
-        long timestamp = new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp;
-        long committed = outline.KnownCommit - 1;
-        return offset < committed
-            ? PointAt(outline, committed).MatchEarlier(timestamp)
-            : PointAt(outline, offset).MatchBatch(batch.Epoch, timestamp);
+        HistoryPoint own = PointAt(outline, fetch.LogEnd.Offset);
+        return !own.IsExact && own.Offset >= outline.Start.Offset
+            ? response with { Error = ErrorCode.CorruptMessage }
+            : response with { Match = own.MatchBatch(batch.Epoch, new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp) };
+    }
+
+    private QuorumResponse ComparePart(LogOutline outline, OffsetAndEpoch id, FetchSnapshotResponse part)
+    {
+        byte[] before = part.Position > 0 && _received.Id == id ? _received.Bytes : [];
+        if (before.Length != part.Position)
+        {
+            return part;
+        }
+
+        byte[] bytes = [.. before, .. part.Bytes.Span];
+        _received = (id, []);
+        if (SnapshotHeader.Decode(bytes) is { } header)
+        {
+            return part with { Match = CompareSnapshot(outline, id, header) };
+        }
+
+        if (bytes.Length >= Math.Min(part.Size, MetadataLog.MaxBatchBytes))
+        {
+            return Report(id, part with { Error = ErrorCode.CorruptMessage });
+        }
+
+        _received = (id, bytes);
+        return part;
     }
 
     private HistoryMatch CompareSnapshot(LogOutline outline, OffsetAndEpoch id, SnapshotHeader header)
     {
         Lineage own = log.LineageUpTo(outline.EndOffset);
         HistoryMatch last = MatchAt(outline.EndOffset - 1);
-        return last == HistoryMatch.Inconclusive ? MatchAt(outline.KnownCommit - 1) : last;
+        if (last != HistoryMatch.Inconclusive)
+        {
+            return last;
+        }
+
+        HistoryMatch committed = MatchAt(outline.KnownCommit - 1);
+        return committed == HistoryMatch.Same && !outline.KnowsCommit ? HistoryMatch.Inconclusive : committed;
 
         HistoryMatch MatchAt(long offset)
         {
@@ -54,25 +86,14 @@ internal sealed class HistoryComparison(MetadataLog log)
         return new HistoryPoint(offset, outline.EpochAt(offset), exact ?? rough) { IsExact = exact is not null };
     }
 
-    /// <summary>Returns the snapshot's header if this part completes it.</summary>
-    private SnapshotHeader? Receive(OffsetAndEpoch id, FetchSnapshotResponse part)
+    private QuorumResponse Report(OffsetAndEpoch id, QuorumResponse failure)
     {
-        byte[] before = part.Position > 0 && _received.Id == id ? _received.Bytes : [];
-        if (before.Length != part.Position)
+        _failures = (failure.Leader, id, (_failures.Leader, _failures.Id) == (failure.Leader, id) ? _failures.Count + 1 : 1);
+        if (_failures.Count == 2)
         {
-            return null;
+            QuorumLog.SnapshotUnusable(logger, SnapshotFileName.Of(id), failure.Leader.LeaderId);
         }
 
-        byte[] bytes = [.. before, .. part.Bytes.Span];
-        var header = SnapshotHeader.Decode(bytes);
-        if (header is null && bytes.Length >= Math.Min(part.Size, MetadataLog.MaxBatchBytes))
-        {
-            throw new RaftStorageException(
-                $"The snapshot {SnapshotFileName.Of(id)} of controller {part.Leader.LeaderId} is damaged, so this node cannot "
-                + "compare its own metadata with it. Stop that controller, and start this node again.");
-        }
-
-        _received = (id, header is null ? bytes : []);
-        return header;
+        return failure;
     }
 }

@@ -25,7 +25,7 @@ internal static class MembershipFile
 
         // A line that was cut off may name another node.
         string[] lines = disk.ReadText(path).Split('\n', StringSplitOptions.TrimEntries)[..^1];
-        return ValueOf(DirectoryKey) is { } id && id != KafkaUuid.ToText(directoryId)
+        return KafkaUuid.TryParse(ValueOf(DirectoryKey), out Guid id) && id != directoryId
             ? null
             : new Membership(int.TryParse(ValueOf(PartnerKey), CultureInfo.InvariantCulture, out int partner) ? partner : null);
 

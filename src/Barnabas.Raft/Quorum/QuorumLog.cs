@@ -19,7 +19,13 @@ internal static partial class QuorumLog
     [LoggerMessage(
         LogLevel.Warning,
         "This node cannot verify that node {LeaderId} continues its metadata. It follows that leader, and keeps its own metadata in "
-        + "{Copy}. If most voters have lost their disks or were restored from a backup, that may be the last copy: see {Page}. "
-        + "Otherwise you can delete the copy")]
+        + "{Copy}. If most voters have lost their disks or were restored from a backup, that may be the last copy, so stop all nodes now. "
+        + "Otherwise you can delete the copy. See {Page}")]
     public static partial void HistoryUnproven(ILogger logger, int leaderId, string copy, string page);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The snapshot {Snapshot} of node {LeaderId} is damaged or missing, so this node waits for another leader or a new snapshot. "
+        + "Check that node's disk")]
+    public static partial void SnapshotUnusable(ILogger logger, string snapshot, int leaderId);
 }

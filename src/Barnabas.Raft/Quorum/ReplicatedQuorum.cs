@@ -21,6 +21,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private readonly QuorumStateFile _stateFile;
     private readonly SnapshotTransfer _transfer;
     private readonly HistoryComparison _history;
+    private readonly LogGuard _guard;
     private readonly QuorumAddresses _addresses;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -34,9 +35,6 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     /// <summary>The end of the committed records delivered to the listener.</summary>
     private long _delivered;
     private bool _hasOtherVoters;
-
-    /// <summary>Whether a leader has passed without proof since the last snapshot was installed.</summary>
-    private bool _isUnproven;
 
     /// <summary>
     /// The offset at which this node's term as leader begins. The listener already knows the records from there on, because it appended them.
@@ -64,7 +62,8 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         _post = post;
         _stateFile = new QuorumStateFile(logOptions.Storage.Disk, log.Directory);
         _transfer = new SnapshotTransfer(logOptions.Storage.Disk, log.Directory);
-        _history = new HistoryComparison(log);
+        _history = new HistoryComparison(log, _logger);
+        _guard = new LogGuard(options, log, logOptions.Storage);
         _addresses = new QuorumAddresses(options.Node.Self, options.Addresses, options.ListenerNames);
         _timer = _time.CreateTimer(_ => _post(() => Drive((machine, now) => machine.Tick(now))), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _description = new QuorumDescription(new LeaderAndEpoch(-1, log.LastEpoch), 0, [], []);
@@ -260,10 +259,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         }
         catch (ConflictingLogException conflict)
         {
-            throw new RaftStorageException(
-                $"{conflict.Message} Most controllers seem to have lost their disks. This node stops and keeps {_log.Directory}, which may "
-                + $"be the last copy of the metadata. {_options.RecoveryAdvice} See {_options.RecoveryPage}.",
-                conflict);
+            throw _guard.StopFor(conflict);
         }
 
         Execute(Machine.TakeEffects());
@@ -314,11 +310,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 _log.AppendFetched(fetched.Batches);
                 break;
             case TruncateLog truncate:
-                _log.Truncate(truncate.EndOffset);
-                _flushed = Math.Min(_flushed, truncate.EndOffset);
-                break;
-            case KeepLog keep:
-                KeepCopy(keep.LeaderId);
+                Truncate(truncate.EndOffset);
                 break;
             case Consensus.FlushLog:
                 FlushLog();
@@ -327,8 +319,8 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 _transfer.Write(part.Snapshot, part.Position, part.Bytes.Span);
                 break;
             case InstallSnapshot install:
-                Snapshot snapshot = _transfer.Complete(install.Snapshot) with { IsUnproven = _isUnproven };
-                _isUnproven = false;
+                Snapshot snapshot = _transfer.Complete(
+                    install.Snapshot, install.IsUnproven ? received => PrepareUnproven(received, received.Id.Offset) : null);
                 _log.RestartAfter(snapshot);
                 _delivered = install.Snapshot.Offset;
                 Machine.Voters.RestartAfter(install.Snapshot, snapshot.Voters);
@@ -353,22 +345,20 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         }
     }
 
-    private void KeepCopy(int leaderId)
+    private void Truncate(long endOffset)
     {
-        try
+        if (!Machine.Log.KnowsCommit && _log.Read(endOffset, VoterSetState.Static, static _ => { }).Any())
         {
-            string copy = MetadataStrays.CopyOnce(_logOptions.Storage.Disk, _log);
-            QuorumLog.HistoryUnproven(_logger, leaderId, copy, _options.RecoveryPage);
-            _isUnproven = true;
+            PrepareUnproven(null, endOffset);
         }
-        catch (IOException failure)
-        {
-            throw new RaftStorageException(
-                $"This node cannot verify that node {leaderId} continues its metadata, so it has to keep a copy of {_log.Directory}. "
-                + $"The copy failed, and nothing has changed. Make room on that disk, and start the node again. {failure.Message}",
-                failure);
-        }
+
+        _log.Truncate(endOffset);
+        _flushed = Math.Min(_flushed, endOffset);
     }
+
+    /// <summary>The machine's outline already shows the change, so the files say what is committed.</summary>
+    private void PrepareUnproven(Snapshot? snapshot, long endOffset) =>
+        _guard.Prepare(new UnprovenChange(_log, _log.Outline().KnownCommit, snapshot, endOffset), Machine.Leader.LeaderId);
 
     private void FlushLog()
     {
@@ -400,9 +390,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             _post(() =>
             {
                 _addresses.LearnFromResponse(response.Leader.LeaderId, response.LeaderAddress);
-                QuorumResponse compared = Machine.IsProbing
-                    ? response with { Match = _history.Compare(Machine.Log, send.Request, response) }
-                    : response;
+                QuorumResponse compared = Machine.IsProbing ? _history.Compare(Machine.Log, send.Request, response) : response;
                 Drive((machine, now) => machine.OnResponse(now, send.NodeId, send.RequestId, compared));
             });
         }

@@ -32,6 +32,12 @@ internal sealed record ReplicatedQuorumOptions
     /// <summary>Whether the node writes the <see cref="MembershipFile"/>. Off for an owner whose start does not read it.</summary>
     public bool SavesMembership { get; init; }
 
+    /// <summary>
+    /// Throws <see cref="ConflictingLogException"/> if the records reveal another history. Otherwise returns the contents of the
+    /// <see cref="Log.HeldTopicsFile"/>. Called on the quorum's loop.
+    /// </summary>
+    public Func<UnprovenChange, IReadOnlyCollection<Guid>>? Review { get; init; }
+
     /// <summary>What the operator has to do when most voters have lost their disks.</summary>
     public string RecoveryAdvice { get; init; } =
         "If the running cluster has all its records, move that directory out of the log directories, and replace this node. Otherwise "

@@ -13,9 +13,6 @@ public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState V
 {
     internal Lineage Lineage { get; init; } = Lineage.None;
 
-    /// <summary>Whether the snapshot has replaced a log that it may not continue. What it lacks need not have been deleted.</summary>
-    internal bool IsUnproven { get; init; }
-
     /// <summary>Reads and checks a whole file.</summary>
     /// <exception cref="RaftStorageException">The file is damaged or incomplete.</exception>
     internal static Snapshot Read(IDisk disk, string path, OffsetAndEpoch id)

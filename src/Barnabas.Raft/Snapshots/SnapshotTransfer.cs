@@ -20,13 +20,14 @@ internal sealed class SnapshotTransfer(IDisk disk, string directory)
     }
 
     /// <summary>Every part was received: syncs the file and gives it its final name.</summary>
-    /// <exception cref="RaftStorageException">The snapshot is damaged. The partial file is deleted.</exception>
-    public Snapshot Complete(OffsetAndEpoch id)
+    /// <exception cref="RaftStorageException">The snapshot is damaged, or <paramref name="prepare"/> refuses it. The partial file is deleted.</exception>
+    public Snapshot Complete(OffsetAndEpoch id, Action<Snapshot>? prepare = null)
     {
         Snapshot snapshot;
         try
         {
             snapshot = Snapshot.Read(disk, Partial(id), id);
+            prepare?.Invoke(snapshot);
         }
         catch (RaftStorageException)
         {

@@ -74,13 +74,7 @@ public sealed class OtherHistoryTests
         string kept = Path.Combine(controller.Directory, "kept");
         Directory.Move(controller.DataDirectory, kept);
 
-        // Apache Kafka applies retention only once a minute.
-        await controller.StartAsync();
-        await UntilSnapshotAsync(controller, end + 50);
-        await controller.KillAsync();
-        string latest = FilesOf(controller, "*.checkpoint").Order().Last();
-        Array.ForEach([.. FilesOf(controller, "0*").Except([latest]), .. FilesOf(controller, "leader-epoch-checkpoint")], File.Delete);
-        await controller.StartAsync();
+        await StartTrimmedAsync(controller, end + 50);
         await broker.WakeAsync();
         await Poll.UntilAsync("the partition is set aside", Bound, () => StraysOf("orders").Length > 0);
         await broker.KillAsync();
@@ -97,6 +91,61 @@ public sealed class OtherHistoryTests
         await cluster.AssertRecordsAsync("orders", 110);
 
         string[] StraysOf(string topic) => Directory.GetDirectories(broker.DataDirectory, $"{topic}-0.*-stray");
+    }
+
+    [Fact]
+    public async Task Retention_from_an_older_disk_waits_until_the_copy_of_the_metadata_is_deleted()
+    {
+        Storm.Require();
+        var controller = new BrokerProcess(
+            BrokerKind.Apache, null, ("metadata.max.idle.interval.ms", "50"), ("metadata.log.max.snapshot.interval.ms", "1000"));
+        var broker = new BrokerProcess(BrokerKind.Barnabas, null, ("log.retention.check.interval.ms", "100"), ("log.initial.task.delay.ms", "0"));
+        await using Cluster cluster = await Cluster.StartAsync(controller, broker);
+        await NumberedRecords.CreateAsync(broker, "orders", "2", "--config", "retention.ms=1");
+        await NumberedRecords.CreateAsync(broker, "clicks", "2", "--config", "retention.ms=1");
+        string older = Path.Combine(controller.Directory, "older");
+        await controller.KillAsync();
+        TemporaryDirectory.Copy(controller.DataDirectory, older);
+        await controller.StartAsync();
+        string[] alter = ["--bootstrap-server", broker.Bootstrap, "--alter", "--topic", "orders", "--add-config", "retention.ms=-1"];
+        (await broker.ToolAsync("configs", alter)).Succeeded();
+
+        // A broker that serves a later topic has applied that setting.
+        await NumberedRecords.CreateAsync(broker, "later", "2");
+        await cluster.WriteAsync("later", 0, 1);
+        await cluster.WriteAsync("orders", 0, 100);
+        await broker.KillAsync();
+        await controller.KillAsync();
+        Directory.Delete(controller.DataDirectory, recursive: true);
+        Directory.Move(older, controller.DataDirectory);
+        await StartTrimmedAsync(controller, FilesOf(broker, "*.committed.deleted").Max(OffsetOf) + 50);
+
+        for (int start = 0; start < 2; start++)
+        {
+            await broker.StartAsync();
+            await cluster.WriteAsync("clicks", 0, 1);
+            await UntilExpiredAsync("clicks");
+            await cluster.AssertRecordsAsync("orders", 100);
+            await broker.StopAsync();
+        }
+
+        Directory.Delete(Directory.GetDirectories(broker.DataDirectory, "__cluster_metadata-0.*-stray").Single(), recursive: true);
+        await broker.StartAsync();
+        await UntilExpiredAsync("orders");
+
+        Task UntilExpiredAsync(string topic) => Poll.UntilAsync(
+            $"{topic} is empty", Bound, async () => await Tool.KcatAsync(cluster.Bootstrap, $"-C -t {topic} -e -q") is { ExitCode: 0, Lines: [] });
+    }
+
+    /// <summary>Deletes the log by hand, because Apache Kafka applies retention only once a minute.</summary>
+    private static async Task StartTrimmedAsync(BrokerProcess controller, long offset)
+    {
+        await controller.StartAsync();
+        await UntilSnapshotAsync(controller, offset);
+        await controller.KillAsync();
+        string latest = FilesOf(controller, "*.checkpoint").Order().Last();
+        Array.ForEach([.. FilesOf(controller, "0*").Except([latest]), .. FilesOf(controller, "leader-epoch-checkpoint")], File.Delete);
+        await controller.StartAsync();
     }
 
     private static Task UntilSnapshotAsync(BrokerProcess node, long offset) =>

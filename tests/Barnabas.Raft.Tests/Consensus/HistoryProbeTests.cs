@@ -23,7 +23,22 @@ public sealed class HistoryProbeTests
 
         _following.OnRefused(ErrorCode.CorruptMessage);
 
-        Assert.Equal(new OffsetAndEpoch(0, 0), Position);
+        Assert.Equal(new OffsetAndEpoch(8, 1), Position);
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.SnapshotNotFound)]
+    [InlineData(ErrorCode.CorruptMessage)]
+    public void A_leader_that_cannot_serve_its_snapshot_does_not_count_as_alive(ErrorCode error)
+    {
+        FetchResponse offer = Fetched with { Snapshot = new OffsetAndEpoch(10, 1) };
+        _following.OnFetched(offer);
+        Assert.True(_following.HasFetched);
+
+        _following.OnRefused(error);
+        _following.OnFetched(offer);
+
+        Assert.False(_following.HasFetched);
     }
 
     [Fact]

@@ -9,12 +9,14 @@ using Barnabas.Raft.Voters;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Raft.Tests.Quorum;
 
 /// <summary>
 /// Each word is a batch: a letter for its epoch, and its time in seconds. A snapshot has replaced the batches before a bar. A
 /// slash is a snapshot without a lineage, dated earlier by the seconds that follow. The batches after a dot are not committed.
+/// A question mark stands for a log without a note of its commits.
 /// </summary>
 public sealed class HistoryComparisonTests
 {
@@ -49,10 +51,13 @@ public sealed class HistoryComparisonTests
     [InlineData("a10 /0 a20", "a10 a20 a30 |", "copies and installs")]
     [InlineData("a10 a20", "a10 /0 a20 a30 |", "copies and installs")] // The second batch does not start the epoch.
     [InlineData("a10 a20 /5", "a10 a20 /0", "copies and installs")]
-    [InlineData("a10 a20 /5", "a10 a20 a30", "copies and follows")]
+    [InlineData("a10 a20 /5", "a10 a20 a30", "stops")]
+    [InlineData("a50 a60 /0", "a10 a20 a30", "stops")]
+    [InlineData("a10 a20 a30 ?", "a10 a20 a30 b40 |", "follows")]
+    [InlineData("a10 a20 a30 ?", "a10 a20 b50 b60 |", "copies and installs")]
     [InlineData("a10 a20 /0", "a30 a40 a50", "stops")]
     [InlineData("a10 a20 /0", "a30 | a40 a50", "stops")]
-    [InlineData("a10 /0 a20", "a30 a40 a50 |", "stops")]
+    [InlineData("a10 /0 a20", "a9030 a9040 a9050 |", "stops")]
     [InlineData("a10 b20 /0", "a10 b90 b95", "stops")]
     [InlineData("a10 b20", "a50 a60 a70 /0", "stops")]
     [InlineData("a10 a20 a30", "a10 b50 /0 b60", "stops")]
@@ -91,8 +96,7 @@ public sealed class HistoryComparisonTests
         List<QuorumEffect> effects = [];
         try
         {
-            string step = RequestAfterProbe(follower, leader, effects) is FetchSnapshotRequest ? "installs" : "follows";
-            return effects is [KeepLog] ? $"copies and {step}" : step;
+            return RequestAfterProbe(follower, leader, effects) is FetchSnapshotRequest ? "copies and installs" : "follows";
         }
         catch (ConflictingLogException) when (effects is [])
         {
@@ -108,16 +112,22 @@ public sealed class HistoryComparisonTests
         List<QuorumEffect> answers = [];
         var leadership = new Leadership(epoch, new QuorumNode(voters.Current.Voters.Voters[0]), leader.Outline(), voters, new(), 0, answers);
         var following = new Following(epoch, follower.Outline(), voters, effects);
-        var comparison = new HistoryComparison(follower);
+        var comparison = new HistoryComparison(follower, NullLogger.Instance);
         for (int round = 0; following.IsProbing; round++)
         {
             Assert.InRange(round, 0, 10);
             QuorumRequest request = following.NextFetch(self, 0);
             if (request is FetchSnapshotRequest { Snapshot: var id })
             {
+                if (id != leader.LatestSnapshot)
+                {
+                    following.OnRefused(ErrorCode.SnapshotNotFound);
+                    continue;
+                }
+
                 byte[] bytes = File.ReadAllBytes(Path.Combine(leader.Directory, SnapshotFileName.Of(id)));
                 var part = new FetchSnapshotResponse(ErrorCode.None, epoch, bytes.Length, 0, bytes);
-                following.OnFetched(part with { Match = comparison.Compare(follower.Outline(), request, part) });
+                following.OnFetched((FetchSnapshotResponse)comparison.Compare(follower.Outline(), request, part));
                 continue;
             }
 
@@ -126,7 +136,7 @@ public sealed class HistoryComparisonTests
             FetchResponse fetched = answers[^1] is AnswerWithBatches answer
                 ? answer.Response with { Batches = leader.ReadReplicated(answer.Offset, 1) }
                 : (FetchResponse)((Answer)answers[^1]).Response;
-            following.OnFetched(fetched with { Match = comparison.Compare(follower.Outline(), request, fetched) });
+            following.OnFetched((FetchResponse)comparison.Compare(follower.Outline(), request, fetched));
         }
 
         return following.NextFetch(self, 0);
@@ -146,6 +156,8 @@ public sealed class HistoryComparisonTests
                 case '.':
                     committed = end.Offset;
                     break;
+                case '?':
+                    return log;
                 case '|':
                     log.WriteSnapshot(end, now, VoterSetState.Static, []);
                     log.RestartAfter(log.ReadSnapshot(end));

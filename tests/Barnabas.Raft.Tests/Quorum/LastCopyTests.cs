@@ -137,6 +137,31 @@ public sealed class LastCopyTests
     }
 
     [Fact]
+    public async Task Log_without_a_note_of_its_commits_is_copied_before_a_truncation()
+    {
+        using var home = new TemporaryDirectory();
+        var network = new PeerNetwork();
+        await using (ControllerNode leader = await FoundAsync(home.Combine("leader"), network, topics: 1))
+        await using (ControllerNode follower = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 2))
+        {
+            string log = Directory.CreateDirectory(MetadataLog.PathIn(home.Combine("backup"))).FullName;
+            string segment = Files(home.Combine("leader"), "*.log").Single();
+            await File.WriteAllBytesAsync(Path.Combine(log, Path.GetFileName(segment)), FileDisk.Instance.ReadFile(segment));
+            await leader.CreateAsync("lost");
+            await Poll.UntilAsync("the follower has the topics", Bound, () => follower.Image.Topics.ById.Count == 2);
+        }
+
+        Array.ForEach(Files(home.Combine("copy"), "*.deleted"), File.Delete);
+        byte[] before = await File.ReadAllBytesAsync(Files(home.Combine("copy"), "*.log").Single());
+        await using ControllerNode restored = ControllerNode.Start(1, [1], home.Combine("backup"), network, seed: 6);
+        await using ControllerNode upgraded = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 3);
+        await upgraded.Started.WaitAsync(Bound);
+
+        string stray = Assert.Single(Directory.GetDirectories(home.Combine("copy"), "*-stray"));
+        Assert.Equal(before, await File.ReadAllBytesAsync(Directory.GetFiles(stray, "*.log").Single()));
+    }
+
+    [Fact]
     public async Task Node_that_has_only_a_snapshot_follows_a_leader_that_has_the_whole_log()
     {
         using var home = new TemporaryDirectory();
@@ -206,7 +231,7 @@ public sealed class LastCopyTests
         if (isDamaged)
         {
             using IDiskFile file = FileDisk.Instance.Open(Files(directory, "*.checkpoint").Single(), create: false);
-            file.Write("damage"u8, 30);
+            file.Write("damage"u8, file.Length / 2);
         }
 
         await using ControllerNode survivor = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 3);

@@ -69,6 +69,15 @@ internal sealed class MaintenancePart : BackgroundPart
                 "Check the retention settings of all topics, because resuming deletes records. Then run "
                 + $"`barnabas configs --bootstrap-server HOST:PORT --alter --broker-defaults --delete-config {LogsConfigs.LogCleanupPaused.Name}`."));
         }
+
+        if (_node.Current.HeldTopics.Count > 0)
+        {
+            Problem problem = ProblemKind.RetentionPaused.Of(
+                $"Broker {_node.Id} keeps records that its metadata would delete, because it could not verify the active controller's history.",
+                "If most controllers have lost their disks or were restored from a backup, stop all nodes, and see docs/operate/lost-majority.md. "
+                + "Otherwise delete the broker's __cluster_metadata-0.*-stray directories, and restart the broker.");
+            inspection.Report(problem with { Nodes = [_node.Id] });
+        }
     }
 
     private async Task CheckAsync()

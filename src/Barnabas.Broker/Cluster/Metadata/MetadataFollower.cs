@@ -42,7 +42,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     /// <summary>Starts over from a snapshot, which replaces everything replayed so far.</summary>
     public void Load(Snapshot snapshot)
     {
-        _replay.Load(snapshot.Records, new MetadataProvenance(snapshot.Id.Offset - 1, snapshot.Id.Epoch, snapshot.Timestamp), snapshot.IsUnproven);
+        _replay.Load(snapshot.Records, new MetadataProvenance(snapshot.Id.Offset - 1, snapshot.Id.Epoch, snapshot.Timestamp));
         _bytesSinceSnapshot = 0;
         if (IsPublishing)
         {

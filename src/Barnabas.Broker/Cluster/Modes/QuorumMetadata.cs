@@ -45,6 +45,7 @@ internal sealed class QuorumMetadata : INodeMetadata
     /// <summary><paramref name="incarnation"/> is that of the node's broker, if the node may also be a controller.</summary>
     public QuorumMetadata(
         BrokerOptions options,
+        CurrentConfiguration current,
         NodeLinks links,
         PreparedNode node,
         LogManager logs,
@@ -68,7 +69,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             RetentionBytes = configuration.MetadataMaxRetentionBytes,
             RetentionMs = configuration.MetadataMaxRetentionMs,
         };
-        _member = new(options, links, node, log, action => Loop!.Post(action), new Random(random.Next()));
+        _member = new(options, current, links, node, log, action => Loop!.Post(action), new Random(random.Next()));
         var controller = new Controller(
             ControllerConfiguration.Of(configuration, identity, logs, _logger) with { QuorumNodeIds = voters, LocalIncarnation = incarnation },
             new ControllerConfigValidator(configuration) { Logger = options.Logging.CreateLogger<Controller>() },

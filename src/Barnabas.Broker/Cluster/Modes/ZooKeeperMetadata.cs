@@ -1,5 +1,6 @@
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
@@ -36,6 +37,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
     private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(250);
 
     private readonly BrokerOptions _options;
+    private readonly CurrentConfiguration _current;
     private readonly int _brokerId;
     private readonly BrokerLoop _loop;
     private readonly QuorumMetadata? _quorum;
@@ -46,6 +48,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
 
     public ZooKeeperMetadata(
         BrokerOptions options,
+        CurrentConfiguration current,
         NodeLinks links,
         PreparedNode node,
         LogManager logs,
@@ -56,7 +59,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
     {
         var configuration = options.Configuration;
         var logger = options.Logging.CreateLogger<ZooKeeperMetadata>();
-        (_options, _brokerId) = (options, node.Identity.NodeId);
+        (_options, _current, _brokerId) = (options, current, node.Identity.NodeId);
         Applied = new(options.Threads, options.Time);
         RetainedLogs = new(_brokerId, logs, logger);
         ControlReceiver? receiver = null;
@@ -204,7 +207,7 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
             storage.Disk.DeleteDirectory(copy);
         }
 
-        var quorum = new QuorumMetadata(_options, links, node, logs, storage, tasks, random) { Stall = Stall };
+        var quorum = new QuorumMetadata(_options, _current, links, node, logs, storage, tasks, random) { Stall = Stall };
         quorum.Subscribe(this);
         quorum.Subscribe(quorum.Applied);
         return quorum;

@@ -33,10 +33,13 @@ internal sealed partial class QuorumMember : IAsyncDisposable
     private readonly StoppedVotersWatch _vacancy;
 
     /// <summary>The quorum does all its work through <paramref name="post"/>, which runs it on the quorum loop.</summary>
-    public QuorumMember(BrokerOptions options, NodeLinks nodes, PreparedNode prepared, MetadataLogOptions log, Action<Action> post, Random random)
+    public QuorumMember(
+        BrokerOptions options, CurrentConfiguration current, NodeLinks nodes, PreparedNode prepared, MetadataLogOptions log,
+        Action<Action> post, Random random)
     {
         var configuration = options.Configuration;
         var (identity, directoryId, _, voters) = prepared;
+        current.Hold(HeldTopicsFile.ReadAll(log.Storage.Disk, log.LogDirectory));
         _threads = options.Threads;
         _time = options.Time;
         // After that long without a controller, the cluster has given up on this broker, so there is no point in waiting, least of all at shutdown.
@@ -85,6 +88,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
                 Random = new Random(random.Next()),
                 Times = configuration.QuorumTimes,
                 SavesMembership = true,
+                Review = change => UnprovenMetadata.Review(change, current),
                 OnSeveralVoters = configuration is { IsBroker: true, QuorumVoters.Count: 0 } && !options.HasManagedQuorum
                     ? () => _threads.Post(() => WarnIfAlone(configuration, logger))
                     : null,

@@ -61,8 +61,7 @@ internal sealed partial class PartitionPublisher(
 
         if (change.Delta.Topics is { } topics)
         {
-            bool keepsLogs = change.Delta.Image.UnprovenSnapshots != change.Image.UnprovenSnapshots;
-            Apply(topics.LocalChanges(context.BrokerId), change.Image, keepsLogs);
+            Apply(topics.LocalChanges(context.BrokerId), change.Image);
             retained?.ForgetOutdatedOrders(change.Image.Topics);
         }
 
@@ -81,7 +80,7 @@ internal sealed partial class PartitionPublisher(
     }
 
     /// <summary>Applies the changes grouped by topic, because the table copies a topic, which may have ten thousand partitions, on each change.</summary>
-    private void Apply(LocalReplicaChanges changes, MetadataImage image, bool keepsLogs = false)
+    private void Apply(LocalReplicaChanges changes, MetadataImage image)
     {
         if (changes.Removed.Any() || changes.Leaders.Any() || changes.Followers.Any())
         {
@@ -105,12 +104,13 @@ internal sealed partial class PartitionPublisher(
                 // If a change is applied a second time, the log may belong to a new topic of the same name by now.
                 if (retained?.TakeOrder(id, image) != false && !IsOfAnotherTopic(logs.Get(id), replica.TopicId))
                 {
-                    if (!keepsLogs)
+                    if (!configuration.HeldTopics.Contains(replica.TopicId))
                     {
                         stalled.Delete(id);
                     }
-                    else if (logs.Get(id) is { } log)
+                    else if (logs.Get(id) is { Activity.IsStalled: false } log)
                     {
+                        // A log on a stalled disk is set aside at the next start.
                         _strays.TrySetAside(log);
                     }
                 }

@@ -124,6 +124,7 @@ internal sealed class RoundLeader(
             if (await backup.ReadAsync(PointList.Name, BackupJson.Default.PointList, tasks.Stopping).ConfigureAwait(false) is not { } list
                 || await metadata.LatestAsync().ConfigureAwait(false) is not { } image
                 || image.Provenance.LastOffset < list.Latest.Cluster.MetadataOffset
+                || node.Current.HeldTopics.Count > 0
                 || node.Current.Value.TopicDefaults.Log.IsCleanupPaused)
             {
                 return;

@@ -34,7 +34,7 @@ internal sealed class SurvivingController : IDisposable
         _self = self;
         _directory = LogDirectory.FullPath(node.MetadataLogDir);
         Snapshot? snapshot = log.Resume();
-        Image = Replay(log, snapshot);
+        Image = LogImage.Replay(log, snapshot, log.EndOffset);
         var configured = new VoterSet(node.QuorumVoters.Select(voter => new Voter(new ReplicaKey(voter.Id, Guid.Empty))
         {
             Endpoints = [new VoterEndpoint(self.Endpoints[0].Listener, new NodeAddress(voter.Host, voter.Port))],
@@ -118,27 +118,6 @@ internal sealed class SurvivingController : IDisposable
     }
 
     public void Dispose() => _log.Dispose();
-
-    private static MetadataImage Replay(MetadataLog log, Snapshot? snapshot)
-    {
-        var replay = new MetadataReplay();
-
-        // A snapshot at offset 0 has no state.
-        if (snapshot is { Id.Offset: > 0 })
-        {
-            replay.Load(snapshot.Records, new MetadataProvenance(snapshot.Id.Offset - 1, snapshot.Id.Epoch, snapshot.Timestamp));
-        }
-
-        long start = snapshot?.Id.Offset ?? log.StartOffset;
-        foreach (QuorumBatch batch in log.Read(start, VoterSetState.Static, static _ => { }))
-        {
-            int known = (int)Math.Clamp(start - batch.BaseOffset, 0, batch.Records.Count);
-            VersionedRecord[] records = [.. batch.Records.Skip(known).Select(MetadataRecordCodec.Decode)];
-            replay.ReplayMerged(records, batch.BaseOffset + known, batch.Epoch, batch.Timestamp, static _ => { });
-        }
-
-        return replay.Image;
-    }
 
     private string? WhyUnfit()
     {

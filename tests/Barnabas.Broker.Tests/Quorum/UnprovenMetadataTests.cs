@@ -1,0 +1,84 @@
+using System.Globalization;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Quorum;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.MetadataRecords;
+
+namespace Barnabas.Broker.Tests.Quorum;
+
+/// <summary>Broker 1 has the metadata up to offset 50, and is offered a later snapshot. Each word changes the usual metadata.</summary>
+public sealed class UnprovenMetadataTests
+{
+    private static readonly Guid Orders = new(7, 0, 0, new byte[8]);
+
+    private static readonly BrokerConfiguration Node = BrokerConfiguration.Unchecked(new Dictionary<string, string>
+    {
+        ["node.id"] = "1",
+        ["process.roles"] = "broker",
+    });
+
+    [Theory]
+    [InlineData("", null)]
+    [InlineData("registration=51 leaderEpoch=6 partitions=3 producers=2000", null)]
+    [InlineData("partitions=0", null)] // The topic may have been deleted.
+    [InlineData("registration=50", "broker 1")]
+    [InlineData("registration=3", "broker 1")]
+    [InlineData("incarnation=2", "broker 1")]
+    [InlineData("leaderEpoch=4", "topic orders")]
+    [InlineData("partitions=1", "topic orders")]
+    [InlineData("producers=0", "producer ids")]
+    public void Only_what_later_records_cannot_cause_is_a_contradiction(string offered, string? subject) =>
+        Assert.Equal(subject, UnprovenMetadata.Contradiction(Image(""), Image(offered)));
+
+    [Theory]
+    [InlineData("", "", false)]
+    [InlineData("", "retention.ms=-1", false)]
+    [InlineData("retention.ms=-1", "log.retention.ms=-1", false)]
+    [InlineData("replica=2", "replica=2 retention.ms=1", false)]
+    [InlineData("retention.ms=-1", "", true)]
+    [InlineData("log.retention.ms=2592000000", "", true)]
+    [InlineData("", "retention.bytes=1000", true)]
+    [InlineData("cleanup.policy=compact", "", true)]
+    [InlineData("", "cleanup.policy=compact", true)]
+    [InlineData("remote.storage.enable=true", "", true)]
+    [InlineData("", "replica=2", true)]
+    [InlineData("", "partitions=0", true)]
+    public void A_topic_is_held_if_the_snapshot_would_keep_less_of_it(string own, string offered, bool isHeld)
+    {
+        var current = new CurrentConfiguration(Node);
+
+        current.Hold(UnprovenMetadata.Endangered(Image(own), Image(offered), Node));
+
+        Assert.Equal(isHeld, current.ForReplicas("orders", Image(own)).Log.IsCleanupPaused);
+    }
+
+    private static MetadataImage Image(string changes)
+    {
+        var values = changes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static word => word.Split('='))
+            .ToDictionary(static pair => pair[0], static pair => pair[1]);
+        var delta = new MetadataDelta(MetadataImage.Empty);
+        var incarnation = new Guid(Take("incarnation", 1), 0, 0, new byte[8]);
+        delta.Replay(new RegisterBrokerRecord { BrokerId = 1, BrokerEpoch = Take("registration", 10), IncarnationId = incarnation });
+        delta.Replay(new ProducerIdsRecord { NextProducerId = Take("producers", 1000) });
+        (int partitions, int replica, int epoch) = (Take("partitions", 2), Take("replica", 1), Take("leaderEpoch", 5));
+        if (partitions > 0)
+        {
+            delta.Replay(new TopicRecord { Name = "orders", TopicId = Orders });
+        }
+
+        for (int index = 0; index < partitions; index++)
+        {
+            delta.Replay(new PartitionRecord { TopicId = Orders, PartitionId = index, Replicas = [replica], Isr = [replica], LeaderEpoch = epoch });
+        }
+
+        foreach ((string name, string value) in values)
+        {
+            var resource = name.StartsWith("log.", StringComparison.Ordinal) ? ConfigResource.ClusterDefault : ConfigResource.Topic("orders");
+            delta.Replay(new ConfigRecord { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Name = name, Value = value });
+        }
+
+        return delta.Apply(new MetadataProvenance(50, 1, 0));
+
+        int Take(string name, int usual) => values.Remove(name, out string? text) ? int.Parse(text, CultureInfo.InvariantCulture) : usual;
+    }
+}
