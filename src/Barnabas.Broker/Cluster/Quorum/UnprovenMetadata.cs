@@ -4,7 +4,6 @@ using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
 using Barnabas.Storage;
-using Barnabas.Storage.Configuration;
 
 namespace Barnabas.Broker.Quorum;
 
