@@ -25,7 +25,17 @@ internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
         epoch != Epoch ? HistoryMatch.Unknown
         : IsExact ? Verdict(timestamp == Timestamp)
         : IsCloseTo(timestamp) ? HistoryMatch.Same
+        : timestamp < Timestamp ? HistoryMatch.Different
         : MatchOrder(timestamp);
+
+    /// <summary>
+    /// Compares an earlier batch, after <see cref="MatchBatch"/> has found the leader's batch too new. A slow decision explains
+    /// that if the leader's epoch had begun before. Another history begins that epoch later.
+    /// </summary>
+    public HistoryMatch MatchEarlierBatch(int epoch, long timestamp) =>
+        epoch != Epoch ? HistoryMatch.Different
+        : timestamp <= Timestamp ? HistoryMatch.Same
+        : HistoryMatch.Inconclusive;
 
     /// <summary>Compares the leader's snapshot.</summary>
     /// <param name="id">The end of the snapshot.</param>

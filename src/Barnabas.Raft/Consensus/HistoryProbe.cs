@@ -19,11 +19,8 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
     /// <summary>Apache Kafka offers its snapshot for any epoch before the snapshot's, even if it still has the record.</summary>
     private int _lowestEpoch;
 
-    /// <summary>How many of the last records are passed over, because they cannot be read.</summary>
+    /// <summary>How many of the last records are passed over, because they are damaged or inconclusive.</summary>
     private long _skipped;
-
-    /// <summary>Whether the leader's batch and this node's snapshot disagree about when the last record was written.</summary>
-    private bool _isDisputed;
 
     /// <summary>A snapshot that the node must install before it appends, because the leader has passed without proof.</summary>
     public OffsetAndEpoch? RequiredSnapshot { get; private set; }
@@ -54,8 +51,8 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
         }
         else if (fetched.Match == HistoryMatch.Inconclusive)
         {
-            // A slow decision explains the difference too. The leader then has a snapshot at the same position.
-            (_snapshot, _isDisputed) = ((log.Start, 0), true);
+            Require(fetched.Batches[0].BaseOffset > 0);
+            _skipped = Last - (fetched.Batches[0].BaseOffset - 1);
         }
         else if (fetched.Match == HistoryMatch.Unknown)
         {
@@ -85,7 +82,8 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
 
         if (_skipped > 0 && id.Offset <= Last)
         {
-            // This snapshot lacks records that the node may have acknowledged.
+            // This snapshot lacks records that the node may have acknowledged. Only damage is worth another try.
+            Require(Last >= log.Start.Offset);
             _skipped = 0;
             return false;
         }
@@ -102,16 +100,14 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
         return true;
     }
 
-    /// <exception cref="ConflictingLogException">The leader has another history.</exception>
     public void OnRefused(ErrorCode error)
     {
-        Require(!_isDisputed || error != ErrorCode.SnapshotNotFound);
         if (_snapshot is null && error is ErrorCode.CorruptMessage or ErrorCode.UnknownServerError)
         {
             SkipRecords();
         }
 
-        (_snapshot, _isDisputed, WasRefused) = (null, false, true);
+        (_snapshot, WasRefused) = (null, true);
     }
 
     /// <summary>Any record of the same epoch proves that both logs have the epoch from the same leader.</summary>

@@ -65,6 +65,7 @@ internal sealed class RoleState
     /// records that the others need to continue without it.
     /// </summary>
     public bool MayLead => MayVote
+        && !HasMissedRecovery
         && (Voters.Contains(_node.Key)
             || (_voters.LastChange >= _log.HighWatermark && _voters.At(_voters.LastChange).Voters.Contains(_node.Key)));
 
@@ -72,6 +73,9 @@ internal sealed class RoleState
     public bool MayVote => _voters.Current.Admits(_replacement);
 
     public bool IsOnlyVoter => Voters.Ids.Count == 1 && Voters.Contains(_node.Key) && MayLead;
+
+    /// <summary>An empty log is not outdated, so the node does not stop. But the voters that it knows are outdated.</summary>
+    private bool HasMissedRecovery => _log.EndOffset == 0 && QuorumRecovery.Separates(0, Leader.Epoch);
 
     private VoterSet Voters => _voters.Current.Voters;
 

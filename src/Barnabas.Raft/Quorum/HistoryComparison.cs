@@ -27,10 +27,15 @@ internal sealed class HistoryComparison(MetadataLog log, ILogger logger)
 
     private QuorumResponse CompareBatch(LogOutline outline, FetchRequest fetch, QuorumResponse response, ReplicatedBatch batch)
     {
-        HistoryPoint own = PointAt(outline, fetch.LogEnd.Offset);
-        return !own.IsExact && own.Offset >= outline.Start.Offset
-            ? response with { Error = ErrorCode.CorruptMessage }
-            : response with { Match = own.MatchBatch(batch.Epoch, new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp) };
+        HistoryPoint own = PointAt(outline, Math.Max(fetch.LogEnd.Offset, outline.Start.Offset - 1));
+        if (!own.IsExact && own.Offset >= outline.Start.Offset)
+        {
+            return response with { Error = ErrorCode.CorruptMessage };
+        }
+
+        long timestamp = new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp;
+        bool isEarlier = fetch.LogEnd.Offset < own.Offset;
+        return response with { Match = isEarlier ? own.MatchEarlierBatch(batch.Epoch, timestamp) : own.MatchBatch(batch.Epoch, timestamp) };
     }
 
     private QuorumResponse ComparePart(LogOutline outline, OffsetAndEpoch id, FetchSnapshotResponse part)

@@ -30,8 +30,13 @@ public sealed class UnprovenMetadataTests
     public void Only_what_later_records_cannot_cause_is_a_contradiction(string offered, string? subject) =>
         Assert.Equal(subject, UnprovenMetadata.Contradiction(Image(""), Image(offered)));
 
+    [Fact]
+    public void A_commit_between_the_batches_of_a_registration_is_no_contradiction() =>
+        Assert.Null(UnprovenMetadata.Contradiction(Image("end=34088"), Image("registration=24088 end=40000")));
+
     [Theory]
     [InlineData("", "", false)]
+    [InlineData("replica=2", "partitions=0", false)]
     [InlineData("", "retention.ms=-1", false)]
     [InlineData("retention.ms=-1", "log.retention.ms=-1", false)]
     [InlineData("replica=2", "replica=2 retention.ms=1", false)]
@@ -61,6 +66,7 @@ public sealed class UnprovenMetadataTests
         delta.Replay(new RegisterBrokerRecord { BrokerId = 1, BrokerEpoch = Take("registration", 10), IncarnationId = incarnation });
         delta.Replay(new ProducerIdsRecord { NextProducerId = Take("producers", 1000) });
         (int partitions, int replica, int epoch) = (Take("partitions", 2), Take("replica", 1), Take("leaderEpoch", 5));
+        int end = Take("end", 51);
         if (partitions > 0)
         {
             delta.Replay(new TopicRecord { Name = "orders", TopicId = Orders });
@@ -77,7 +83,7 @@ public sealed class UnprovenMetadataTests
             delta.Replay(new ConfigRecord { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Name = name, Value = value });
         }
 
-        return delta.Apply(new MetadataProvenance(50, 1, 0));
+        return delta.Apply(new MetadataProvenance(end - 1, 1, 0));
 
         int Take(string name, int usual) => values.Remove(name, out string? text) ? int.Parse(text, CultureInfo.InvariantCulture) : usual;
     }

@@ -26,6 +26,7 @@ public sealed class SalvageTests : IDisposable
     private readonly List<PartitionEvent> _events = [];
     private LogManager _logs;
     private Partition _replica;
+    private bool _isHeld;
 
     public SalvageTests()
     {
@@ -62,6 +63,20 @@ public sealed class SalvageTests : IDisposable
         Assert.Contains(Strays[0], warning.Text, StringComparison.Ordinal);
         Assert.Equal(1, _logs.Salvages.Of(Enum.Parse<SalvageReason>(reason)));
         Assert.Equal((ErrorCode.None, shared), (Diverge(shared, leaderStart), _replica.Log.LogEndOffset));
+    }
+
+    [Fact]
+    public void Held_topic_keeps_the_records_that_its_leader_has_deleted()
+    {
+        _isHeld = true;
+
+        Assert.Equal(ErrorCode.None, _replica.AsFollower.Append(default, leaderEpoch: 1, highWatermark: 10, logStart: 10));
+        Assert.Equal(0, _replica.Log.LogStartOffset);
+
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, _replica.AsFollower.StartOver(20, leaderEpoch: 1));
+        RunBackground();
+        Assert.Equal(ErrorCode.None, _replica.AsFollower.StartOver(20, leaderEpoch: 1));
+        Assert.Equal(Batches(0, 10), Kept());
     }
 
     [Fact]
@@ -460,7 +475,8 @@ public sealed class SalvageTests : IDisposable
     private Partition Host(long highWatermark)
     {
         var log = _logs.GetOrCreate(Id, Guid.AllBitsSet, new LogConfig { SegmentBytes = 4 * BatchBytes, RetentionMs = -1 });
-        return new(Id, log.TopicId, log, highWatermark, StandaloneReplication.Of(2, TimeProvider.System, Threads.System));
+        var context = StandaloneReplication.Of(2, TimeProvider.System, Threads.System) with { IsHeld = _ => _isHeld };
+        return new(Id, log.TopicId, log, highWatermark, context);
     }
 
     private void Assign(PartitionRegistration state)

@@ -141,6 +141,21 @@ public sealed class QuorumMachineTests
         Assert.Equal(new OffsetAndEpoch(7, 3), machine.Log.End);
     }
 
+    [Theory]
+    [InlineData(5, true)]
+    [InlineData(10_000_005, false)]
+    public void An_empty_voter_does_not_stand_after_a_recovery(int epoch, bool stands)
+    {
+        var voters = VoterSet.Of([1, 2, 3]);
+        var machine = new QuorumMachine(
+            new QuorumNode(voters.Voters[0]), Times, new Random(1), new LogOutline(default, 0, [], null), new VoterHistory(voters));
+        machine.Start(0, new QuorumState(-1, epoch, -1, Guid.Empty, voters.Ids));
+
+        machine.Tick(2 * Times.ElectionTimeout);
+
+        Assert.Equal(stands, machine.Role == QuorumRole.Prospective);
+    }
+
     [Fact]
     public void Committed_records_are_never_dropped()
     {

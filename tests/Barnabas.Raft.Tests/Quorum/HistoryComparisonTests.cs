@@ -51,7 +51,8 @@ public sealed class HistoryComparisonTests
     [InlineData("a10 /0 a20", "a10 a20 a30 |", "copies and installs")]
     [InlineData("a10 a20", "a10 /0 a20 a30 |", "copies and installs")] // The second batch does not start the epoch.
     [InlineData("a10 a20 /5", "a10 a20 /0", "copies and installs")]
-    [InlineData("a10 a20 /5", "a10 a20 a30", "stops")]
+    [InlineData("a10 a20 /5", "a10 a20 a30", "follows")] // A slow decision.
+    [InlineData("a10 a18 a20 /5", "a10 a18 a20 b30", "follows")]
     [InlineData("a50 a60 /0", "a10 a20 a30", "stops")]
     [InlineData("a10 a20 a30 ?", "a10 a20 a30 b40 |", "follows")]
     [InlineData("a10 a20 a30 ?", "a10 a20 b50 b60 |", "copies and installs")]
@@ -119,12 +120,6 @@ public sealed class HistoryComparisonTests
             QuorumRequest request = following.NextFetch(self, 0);
             if (request is FetchSnapshotRequest { Snapshot: var id })
             {
-                if (id != leader.LatestSnapshot)
-                {
-                    following.OnRefused(ErrorCode.SnapshotNotFound);
-                    continue;
-                }
-
                 byte[] bytes = File.ReadAllBytes(Path.Combine(leader.Directory, SnapshotFileName.Of(id)));
                 var part = new FetchSnapshotResponse(ErrorCode.None, epoch, bytes.Length, 0, bytes);
                 following.OnFetched((FetchSnapshotResponse)comparison.Compare(follower.Outline(), request, part));

@@ -113,12 +113,12 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
 
     /// <summary>Drops all records, because the log of the epoch's leader starts after them.</summary>
     public ErrorCode StartOver(long offset, int leaderEpoch) =>
-        Truncated(Log.TruncateFullyAndStartAt(offset, leaderEpoch));
+        KeepIfHeld(leaderEpoch) ?? Truncated(Log.TruncateFullyAndStartAt(offset, leaderEpoch));
 
     /// <summary>Drops all records, and continues after a remote segment of the epoch's leader.</summary>
     /// <exception cref="InvalidDataException">The end state is damaged.</exception>
     public ErrorCode Restart(RemoteSegment segment, SegmentEndState endState, long logStart, int leaderEpoch) =>
-        Truncated(Log.Tiering.RestartAfter(segment, endState, logStart, leaderEpoch));
+        KeepIfHeld(leaderEpoch) ?? Truncated(Log.Tiering.RestartAfter(segment, endState, logStart, leaderEpoch));
 
     /// <summary>Whether this leader is directly succeeded by a member of its ISR, which has all that it has committed.</summary>
     private bool IsHandover(PartitionRegistration elected) =>
@@ -126,11 +126,17 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
         && elected.LeaderRecoveryState != PartitionRegistration.Recovering
         && leadership.IsInSync(elected.Leader);
 
+    /// <summary>The leader may have deleted a held topic's records by outdated settings. Returns an error until they are set aside.</summary>
+    private ErrorCode? KeepIfHeld(int leaderEpoch) =>
+        context.IsHeld(partition.TopicId) && Log.Salvage.Keep(0, leaderEpoch, SalvageReason.Committed) is not ErrorCode.None and var error
+            ? error
+            : null;
+
     /// <summary>The log notes its new start before the next fetch confirms it.</summary>
     private void FollowLogStart(long logStart)
     {
         long offset = Math.Min(logStart, leadership.HighWatermark);
-        if (offset > Log.DeletedBelow && Log.DeleteRecords(offset) == ErrorCode.None)
+        if (offset > Log.DeletedBelow && !context.IsHeld(partition.TopicId) && Log.DeleteRecords(offset) == ErrorCode.None)
         {
             Log.Retention.PostSyncStart();
         }

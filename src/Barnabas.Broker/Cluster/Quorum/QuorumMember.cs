@@ -39,7 +39,6 @@ internal sealed partial class QuorumMember : IAsyncDisposable
     {
         var configuration = options.Configuration;
         var (identity, directoryId, _, voters) = prepared;
-        current.Hold(HeldTopicsFile.ReadAll(log.Storage.Disk, log.LogDirectory));
         _threads = options.Threads;
         _time = options.Time;
         // After that long without a controller, the cluster has given up on this broker, so there is no point in waiting, least of all at shutdown.
@@ -75,6 +74,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
             LogReplacing(logger, ReplacementMark.PathOf(log.LogDirectory, node.Replacement));
         }
 
+        Hold([.. HeldTopicsFile.ReadAll(log.Storage.Disk, log.LogDirectory)], current, logger);
         _network = new QuorumNetwork(_quorumLinks, self, _reachability);
         Quorum = new ReplicatedQuorum(
             new()
@@ -88,7 +88,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
                 Random = new Random(random.Next()),
                 Times = configuration.QuorumTimes,
                 SavesMembership = true,
-                Review = change => UnprovenMetadata.Review(change, current),
+                Review = change => Hold(UnprovenMetadata.Review(change, configuration), current, logger),
                 OnSeveralVoters = configuration is { IsBroker: true, QuorumVoters.Count: 0 } && !options.HasManagedQuorum
                     ? () => _threads.Post(() => WarnIfAlone(configuration, logger))
                     : null,
@@ -181,6 +181,24 @@ internal sealed partial class QuorumMember : IAsyncDisposable
         int leader = Quorum.Leader.LeaderId;
         return (leader, Quorum.AddressOf(leader));
     }
+
+    private static Guid[] Hold(Guid[] topicIds, CurrentConfiguration current, ILogger logger)
+    {
+        if (topicIds.Length > 0)
+        {
+            current.Hold(topicIds);
+            LogHeld(logger, current.HeldTopics.Count, Path.Combine(current.Value.MetadataLogDir, "__cluster_metadata-0.*-stray"));
+        }
+
+        return topicIds;
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "This broker deletes no records of {Count} of its topics, because it could not verify the active controller's history. "
+            + "The disk may fill up. If the controllers have kept their disks, delete {Copies}, and restart the broker. The file "
+            + "held-topics there lists the topic ids. See docs/operate/lost-majority.md")]
+    private static partial void LogHeld(ILogger logger, int count, string copies);
 
     [LoggerMessage(
         Level = LogLevel.Information,

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Quorum;
@@ -10,9 +11,11 @@ namespace Barnabas.Broker.Quorum;
 /// <summary>Compares this node's metadata with what an <see cref="UnprovenChange"/> would make of it. Stateless.</summary>
 internal static class UnprovenMetadata
 {
-    /// <summary>Holds the topics that the change endangers, and returns their ids.</summary>
+    private const int ApacheBatchRecords = 10_000;
+
+    /// <summary>Returns the ids of the topics that the change endangers.</summary>
     /// <exception cref="ConflictingLogException">The leader has another history.</exception>
-    public static IReadOnlyCollection<Guid> Review(UnprovenChange change, CurrentConfiguration current)
+    public static Guid[] Review(UnprovenChange change, BrokerConfiguration node)
     {
         Snapshot? own = change.Log.LatestSnapshot is { } latest ? change.Log.ReadSnapshot(latest) : null;
         MetadataImage offered = LogImage.Replay(change.Log, change.Snapshot ?? own, change.EndOffset);
@@ -21,9 +24,7 @@ internal static class UnprovenMetadata
             throw new ConflictingLogException($"The active controller's snapshot contradicts this node's committed metadata about {subject}.");
         }
 
-        Guid[] held = current.Value.IsBroker ? Endangered(LogImage.Replay(change.Log, own, change.Log.EndOffset), offered, current.Value) : [];
-        current.Hold(held);
-        return held;
+        return node.IsBroker ? Endangered(LogImage.Replay(change.Log, own, change.Log.EndOffset), offered, node) : [];
     }
 
     /// <summary>Names something in <paramref name="offered"/> that no records after <paramref name="committed"/> can cause.</summary>
@@ -35,10 +36,12 @@ internal static class UnprovenMetadata
             return null;
         }
 
-        // A broker's epoch is the offset of its registration.
+        // A broker's epoch is the offset of its registration. Apache Kafka uses the start of that decision, whose last batch
+        // has the registration, so the commit may lie between the two.
         IEnumerable<string> brokers =
             from broker in offered.Cluster.Brokers.Values
-            where broker.Epoch <= committed.Provenance.LastOffset
+            let records = committed.Provenance.LastOffset + 1 - broker.Epoch
+            where records > 0 && records % ApacheBatchRecords != 0
             where committed.Cluster.Broker(broker.Id) is not { } known || (known.Epoch, known.IncarnationId) != (broker.Epoch, broker.IncarnationId)
             select $"broker {broker.Id}";
         IEnumerable<string> topics =
@@ -54,11 +57,12 @@ internal static class UnprovenMetadata
     {
         Func<string, LogConfig> before = SettingsIn(own, node);
         Func<string, LogConfig> after = SettingsIn(offered, node);
+        bool hasStore = node.Get(TieredStorageConfigs.RemoteStorageUrl).Length > 0;
         return [.. own.Topics.ById.Values.Where(IsEndangered).Select(static topic => topic.Id).Order()];
 
-        bool IsEndangered(TopicImage topic) => offered.Topics.Find(topic.Id) is not { } later
-            || Hosted(topic).Except(Hosted(later)).Any()
-            || (Hosted(later).Any() && KeepsLess(after(topic.Name), before(topic.Name)));
+        bool IsEndangered(TopicImage topic) => offered.Topics.Find(topic.Id) is { } later
+            ? Hosted(topic).Except(Hosted(later)).Any() || (Hosted(later).Any() && KeepsLess(after(topic.Name), before(topic.Name)))
+            : hasStore || Hosted(topic).Any();
 
         IEnumerable<int> Hosted(TopicImage topic) =>
             Enumerable.Range(0, topic.Partitions.Length).Where(index => topic.Partitions[index].Replicas.Contains(node.NodeId));
