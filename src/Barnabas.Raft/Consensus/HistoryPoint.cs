@@ -64,6 +64,11 @@ internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
             return match;
         }
 
+        if (!IsExact && id.Offset <= Offset && header.Timestamp > 0 && MatchEarlierBatch(id.Epoch, header.Timestamp) == HistoryMatch.Same)
+        {
+            return HistoryMatch.Same;
+        }
+
         return span?.Epoch <= Epoch ? MatchOrder(span.Timestamp) : HistoryMatch.Inconclusive;
     }
 

@@ -51,7 +51,8 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
         }
         else if (fetched.Match == HistoryMatch.Inconclusive)
         {
-            Require(fetched.Batches[0].BaseOffset > 0);
+            // The batch before this one is next. A leader would answer offset 0 with its snapshot instead.
+            Require(fetched.Batches[0].BaseOffset > 1);
             _skipped = Last - (fetched.Batches[0].BaseOffset - 1);
         }
         else if (fetched.Match == HistoryMatch.Unknown)

@@ -16,7 +16,7 @@ namespace Barnabas.Raft.Tests.Quorum;
 /// <summary>
 /// Each word is a batch: a letter for its epoch, and its time in seconds. A snapshot has replaced the batches before a bar. A
 /// slash is a snapshot without a lineage, dated earlier by the seconds that follow. The batches after a dot are not committed.
-/// A question mark stands for a log without a note of its commits.
+/// A question mark stands for a log without a note of its commits, and a plus for a snapshot that has deleted nothing.
 /// </summary>
 public sealed class HistoryComparisonTests
 {
@@ -51,8 +51,11 @@ public sealed class HistoryComparisonTests
     [InlineData("a10 /0 a20", "a10 a20 a30 |", "copies and installs")]
     [InlineData("a10 a20", "a10 /0 a20 a30 |", "copies and installs")] // The second batch does not start the epoch.
     [InlineData("a10 a20 /5", "a10 a20 /0", "copies and installs")]
-    [InlineData("a10 a20 /5", "a10 a20 a30", "follows")] // A slow decision.
-    [InlineData("a10 a18 a20 /5", "a10 a18 a20 b30", "follows")]
+    [InlineData("a10 a11 a20 /5", "a10 a11 a20 a30", "follows")] // A slow decision.
+    [InlineData("a10 a11 a18 a20 /5", "a10 a11 a18 a20 b30", "follows")]
+    [InlineData("a10 a11 a20 /5", "a10 a11 /0 a20 b30", "follows")]
+    [InlineData("a10 a11 a20 /0", "a30 a31 /0 a40 b50", "stops")]
+    [InlineData("a10 a11 a20 /0", "a30 a31 a40 b50 +", "stops")]
     [InlineData("a50 a60 /0", "a10 a20 a30", "stops")]
     [InlineData("a10 a20 a30 ?", "a10 a20 a30 b40 |", "follows")]
     [InlineData("a10 a20 a30 ?", "a10 a20 b50 b60 |", "copies and installs")]
@@ -153,6 +156,10 @@ public sealed class HistoryComparisonTests
                     break;
                 case '?':
                     return log;
+                case '+':
+                    WriteWithoutLineage(log.Directory, end, now);
+                    log.AddSnapshot(end);
+                    break;
                 case '|':
                     log.WriteSnapshot(end, now, VoterSetState.Static, []);
                     log.RestartAfter(log.ReadSnapshot(end));

@@ -195,7 +195,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "This broker deletes no records of {Count} of its topics, because it could not verify the active controller's history. "
+        Message = "This broker pauses the cleanup of {Count} of its topics, because it could not verify the active controller's history. "
             + "The disk may fill up. If the controllers have kept their disks, delete {Copies}, and restart the broker. The file "
             + "held-topics there lists the topic ids. See docs/operate/lost-majority.md")]
     private static partial void LogHeld(ILogger logger, int count, string copies);
