@@ -16,8 +16,11 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
     private long _divergence = long.MaxValue;
     private (OffsetAndEpoch Id, long Position)? _snapshot;
 
-    /// <summary>Apache Kafka offers its snapshot for any epoch before the snapshot's, even if it still has the record.</summary>
-    private int _lowestEpoch;
+    /// <summary>
+    /// The last inconclusive snapshot. A leader may offer it although it still has the record: for any earlier epoch, and for any
+    /// other epoch at the snapshot's own offset.
+    /// </summary>
+    private OffsetAndEpoch _offered;
 
     /// <summary>How many of the last records are passed over, because they are damaged or inconclusive.</summary>
     private long _skipped;
@@ -33,7 +36,9 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
 
     private long Last => Math.Min(_divergence, log.EndOffset) - 1;
 
-    private OffsetAndEpoch Position => new(Last - _skipped, Math.Max(log.EpochAt(Last - _skipped - 1), _lowestEpoch));
+    private OffsetAndEpoch Position => Last - _skipped is var offset && offset != _offered.Offset
+        ? new(offset, Math.Max(log.EpochAt(offset - 1), _offered.Epoch))
+        : _offered;
 
     /// <summary>The requests are anonymous, so that the leader does not count this node as its follower yet.</summary>
     public QuorumRequest NextFetch() => _snapshot is { } snapshot
@@ -89,9 +94,10 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
             return false;
         }
 
-        if (id.Epoch > Position.Epoch)
+        OffsetAndEpoch asked = Position;
+        _offered = id;
+        if (Position != asked)
         {
-            _lowestEpoch = id.Epoch;
             return false;
         }
 

@@ -28,6 +28,7 @@ public sealed class HistoryComparisonTests
     [InlineData("a10 a20", "a10 a20 a30 b40 |", "follows")]
     [InlineData("a10 | a20 |", "a10 | a20 a30 | b40 |", "follows")]
     [InlineData("a10 a20 |", "a10 a20 b30", "follows")]
+    [InlineData("a10 a20 b30 |", "a10 a20 | b30 c40", "follows")] // The follower has forgotten the epoch before its last record.
     [InlineData("a10 a20", "a50 a60 a70", "stops")] // Founded again.
     [InlineData("a10 a20", "a50 a60 a70 |", "stops")]
     [InlineData("a10 a20 |", "a50 a60 a70", "stops")]
@@ -67,6 +68,26 @@ public sealed class HistoryComparisonTests
     [InlineData("a10 a20 a30", "a10 b50 /0 b60", "stops")]
     public void Without_a_lineage_the_log_changes_only_after_other_proof_or_a_copy(string own, string offered, string outcome) =>
         Assert.Equal(outcome, Meet(own, offered));
+
+    [Theory]
+    [InlineData("|", "|")]
+    [InlineData("|", "/0")]
+    [InlineData("/0", "|")]
+    [InlineData("/0", "/0")]
+    public void One_history_never_stops_a_follower_wherever_the_logs_are_trimmed(string ownSnapshot, string offeredSnapshot)
+    {
+        string[] history = ["a10", "a20", "b30", "c40", "c50"];
+        var pairs =
+            from end in Enumerable.Range(1, history.Length)
+            from start in Enumerable.Range(0, end + 1)
+            from leaderStart in Enumerable.Range(0, history.Length + 1)
+            select (Own: Trim(start, end, ownSnapshot), Offered: Trim(leaderStart, history.Length, offeredSnapshot));
+        string[] allowed = (ownSnapshot, offeredSnapshot) == ("|", "|") ? ["follows"] : ["follows", "copies and installs"];
+
+        Assert.All(pairs, pair => Assert.Contains(Meet(pair.Own, pair.Offered), allowed));
+
+        string Trim(int start, int end, string mark) => string.Join(' ', start == 0 ? history[..end] : [.. history[..start], mark, .. history[start..end]]);
+    }
 
     [Fact]
     public void A_lineage_keeps_the_latest_epochs()
