@@ -56,8 +56,8 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
         }
         else if (fetched.Match == HistoryMatch.Inconclusive)
         {
-            // The batch before this one is next. A leader would answer offset 0 with its snapshot instead.
-            Require(fetched.Batches[0].BaseOffset > 1);
+            // The batch before this one is next.
+            Require(fetched.Batches[0].BaseOffset > 0);
             _skipped = Last - (fetched.Batches[0].BaseOffset - 1);
         }
         else if (fetched.Match == HistoryMatch.Unknown)
@@ -86,18 +86,21 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
             return part.Match == HistoryMatch.Same;
         }
 
-        if (_skipped > 0 && id.Offset <= Last)
-        {
-            // This snapshot lacks records that the node may have acknowledged. Only damage is worth another try.
-            Require(Last >= log.Start.Offset);
-            _skipped = 0;
-            return false;
-        }
-
+        // The search for an earlier batch has failed if it reaches offset 0, which a leader answers with its snapshot.
         OffsetAndEpoch asked = Position;
+        bool isSearching = _skipped > 0 && Last < log.Start.Offset;
+        Require(!isSearching || asked.Offset > 0);
         _offered = id;
         if (Position != asked)
         {
+            return false;
+        }
+
+        if (_skipped > 0 && id.Offset <= Last)
+        {
+            // This snapshot lacks records that the node may have acknowledged. Only damage is worth another try.
+            Require(!isSearching);
+            _skipped = 0;
             return false;
         }
 

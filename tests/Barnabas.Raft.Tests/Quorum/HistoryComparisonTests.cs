@@ -52,8 +52,9 @@ public sealed class HistoryComparisonTests
     [InlineData("a10 /0 a20", "a10 a20 a30 |", "copies and installs")]
     [InlineData("a10 a20", "a10 /0 a20 a30 |", "copies and installs")] // The second batch does not start the epoch.
     [InlineData("a10 a20 /5", "a10 a20 /0", "copies and installs")]
-    [InlineData("a10 a11 a20 /5", "a10 a11 a20 a30", "follows")] // A slow decision.
-    [InlineData("a10 a11 a18 a20 /5", "a10 a11 a18 a20 b30", "follows")]
+    [InlineData("a10 a20 /5", "a10 a20 a30", "follows")] // A slow decision.
+    [InlineData("a10 a18 a20 /5", "a10 a18 a20 b30", "follows")]
+    [InlineData("a10 b11 b20 /5", "a10 /0 b11 b20", "follows")]
     [InlineData("a10 a11 a20 /5", "a10 a11 /0 a20 b30", "follows")]
     [InlineData("a10 a11 a20 /0", "a30 a31 /0 a40 b50", "stops")]
     [InlineData("a10 a11 a20 /0", "a30 a31 a40 b50 +", "stops")]
