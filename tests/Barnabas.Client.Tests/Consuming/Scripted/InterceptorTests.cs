@@ -82,7 +82,8 @@ public sealed class InterceptorTests : ScriptedConsumers
     public async Task Automatic_commit_at_the_end_is_seen()
     {
         Write(Partition, "a", "b");
-        var consumer = Consumer("g", options => options with { Interceptors = [new Marking("1", _seen)], EnableAutoCommit = true });
+        var consumer = Consumer(
+            "g", options => options with { Interceptors = [new Marking("1", _seen)], EnableAutoCommit = true, AutoCommitIntervalMs = int.MaxValue });
         consumer.Assign([T0]);
         await ReadAsync(consumer, 2);
         _seen.Clear();
