@@ -14,4 +14,10 @@ public interface ITopicCatalog
     CatalogTopic? Find(string name);
 
     CatalogTopic? Find(Guid id);
+
+    /// <summary>
+    /// Whether a missing topic may have been lost in a rollback of the metadata, so that its offsets must stay. The name counts only
+    /// if the id is empty. The answer changes without a new catalog when the operator confirms the deletion.
+    /// </summary>
+    internal bool MayReturn(Guid id, string name = "") => false;
 }

@@ -30,8 +30,8 @@ public sealed class MetadataLog : IDisposable
 
     private readonly MetadataLogOptions _options;
     private readonly IDisk _disk;
-    private readonly PartitionLog _log;
     private readonly SortedSet<OffsetAndEpoch> _snapshots = [];
+    private volatile PartitionLog _log;
 
     /// <summary>The snapshot that last failed its check, so that it is read and reported only once.</summary>
     private OffsetAndEpoch? _damaged;
@@ -47,25 +47,10 @@ public sealed class MetadataLog : IDisposable
         Directory = PathIn(options.LogDirectory);
         _disk.EnsureDirectory(Directory);
         MetadataStrays.DeleteLeftovers(_disk, Directory);
+        ReplacedLog.Settle(_disk, Directory);
         LoadSnapshots();
         WritePartitionMetadata();
-        _log = PartitionLog.Open(new PartitionLogOptions
-        {
-            TopicPartition = new TopicPartition("__cluster_metadata", 0),
-            Directory = Directory,
-            Context = options.Storage,
-            LogStartOffset = 0,
-            IsWithoutGaps = true,
-            RefusesDamage = options.MayVote,
-            Config = new LogConfig
-            {
-                SegmentBytes = options.SegmentBytes,
-                SegmentMs = options.SegmentMs,
-                MaxMessageBytes = MaxBatchBytes,
-                RetentionBytes = -1,
-                RetentionMs = -1,
-            },
-        });
+        _log = OpenSegments();
         // The log may also be longer than the snapshot and yet end in an older epoch: then it belongs to a history that the snapshot has replaced.
         if (LatestSnapshot is { } latest && new OffsetAndEpoch(_log.LogEndOffset, _log.Epochs.LatestEpoch).CompareTo(latest) < 0)
         {
@@ -253,6 +238,14 @@ public sealed class MetadataLog : IDisposable
     /// <summary>Replaces the whole log with a snapshot fetched from another node.</summary>
     internal void RestartAfter(Snapshot snapshot)
     {
+        if (ReplacedLog.IsPlanned(_disk, Directory))
+        {
+            Check(_log.Close());
+            ReplacedLog.Settle(_disk, Directory);
+            _snapshots.Clear();
+            _log = OpenSegments();
+        }
+
         _lineage = snapshot.Lineage;
         _snapshots.Add(snapshot.Id);
         Check(_log.TruncateFullyAndStartAt(snapshot.Id.Offset));
@@ -312,6 +305,12 @@ public sealed class MetadataLog : IDisposable
 
     public void AddSnapshot(OffsetAndEpoch id)
     {
+        if (id.Offset < StartOffset && !_disk.FileExists(Path.Combine(Directory, SnapshotFileName.Of(id))))
+        {
+            // The file has moved with the log that a leader's snapshot replaced.
+            return;
+        }
+
         _lineage = LineageUpTo(id.Offset);
         _snapshots.Add(id);
     }
@@ -454,6 +453,24 @@ public sealed class MetadataLog : IDisposable
         return (_options.RetentionBytes > 0 && Size > _options.RetentionBytes)
             || (_options.RetentionMs > 0 && now - _disk.LastModified(Path.Combine(Directory, SnapshotFileName.Of(id))) > _options.RetentionMs);
     }
+
+    private PartitionLog OpenSegments() => PartitionLog.Open(new PartitionLogOptions
+    {
+        TopicPartition = new TopicPartition("__cluster_metadata", 0),
+        Directory = Directory,
+        Context = _options.Storage,
+        LogStartOffset = 0,
+        IsWithoutGaps = true,
+        RefusesDamage = _options.MayVote,
+        Config = new LogConfig
+        {
+            SegmentBytes = _options.SegmentBytes,
+            SegmentMs = _options.SegmentMs,
+            MaxMessageBytes = MaxBatchBytes,
+            RetentionBytes = -1,
+            RetentionMs = -1,
+        },
+    });
 
     private void LoadSnapshots()
     {

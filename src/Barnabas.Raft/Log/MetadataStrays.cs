@@ -9,6 +9,9 @@ namespace Barnabas.Raft.Log;
 /// <summary>Keeps a whole metadata log in a <c>-stray</c> directory beside it, which no node opens or deletes. Stateless.</summary>
 internal static class MetadataStrays
 {
+    /// <summary>The file in a stray that has the result of <see cref="Quorum.ReplicatedQuorumOptions.Review"/>.</summary>
+    public const string Findings = "unverified-changes.json";
+
     private const int CopyBytes = 1 << 20;
     private const string Unfinished = "copy.unfinished";
 
@@ -36,6 +39,20 @@ internal static class MetadataStrays
         return stray;
     }
 
+    /// <summary>The paths of the metadata log's strays in a log directory.</summary>
+    public static IEnumerable<string> In(IDisk disk, string logDirectory) =>
+        from name in disk.Directories(logDirectory)
+        where PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out var id) && id.Topic == DirectoryNames.MetadataTopic
+        select Path.Combine(logDirectory, name);
+
+    public static void WriteFindings(IDisk disk, string copy, byte[] findings)
+    {
+        if (findings.Length > 0)
+        {
+            LogSyncer.Beside(disk, copy).Replace(Path.Combine(copy, Findings), findings);
+        }
+    }
+
     /// <summary>Renames a closed log, so that the next start has none.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public static void SetAside(StorageContext storage, string log)
@@ -44,7 +61,7 @@ internal static class MetadataStrays
         LogSyncer.Beside(storage.Disk, log).SyncDirectory(Path.GetDirectoryName(log)!);
     }
 
-    /// <summary>Deletes an interrupted copy, and the list that a copy brings along when it is renamed back.</summary>
+    /// <summary>Deletes an interrupted copy, and the findings that a copy brings along when it is renamed back.</summary>
     public static void DeleteLeftovers(IDisk disk, string log)
     {
         if (disk.DirectoryExists(Path.Combine(log, Unfinished)))
@@ -52,9 +69,9 @@ internal static class MetadataStrays
             disk.DeleteDirectory(Path.Combine(log, Unfinished));
         }
 
-        if (disk.FileExists(Path.Combine(log, HeldTopicsFile.FileName)))
+        if (disk.FileExists(Path.Combine(log, Findings)))
         {
-            disk.DeleteFile(Path.Combine(log, HeldTopicsFile.FileName));
+            disk.DeleteFile(Path.Combine(log, Findings));
         }
     }
 
@@ -92,7 +109,7 @@ internal static class MetadataStrays
 
     private static bool IsNeeded(string name) => !NeedlessEndings.Any(ending => name.EndsWith(ending, StringComparison.Ordinal));
 
-    private static string PathOf(string log, Guid id) => Path.Combine(
+    public static string PathOf(string log, Guid id) => Path.Combine(
         Path.GetDirectoryName(log)!,
         PartitionDirectoryName.Of(new TopicPartition(DirectoryNames.MetadataTopic, 0), id, PartitionDirectoryName.Stray));
 }

@@ -13,28 +13,47 @@ internal sealed class LogGuard(ReplicatedQuorumOptions options, MetadataLog log,
         + $"be the last copy of the metadata. {options.RecoveryAdvice} See {options.RecoveryPage}.",
         conflict);
 
-    /// <summary>Lets the quorum's owner review a change, and then copies the log.</summary>
+    /// <summary>Lets the quorum's owner review a change, and arranges that the log is kept if the change may lose anything.</summary>
     /// <exception cref="RaftStorageException">The log must not change.</exception>
     public void Prepare(UnprovenChange change, int leaderId)
     {
+        if (Review(change) is not { } findings)
+        {
+            return;
+        }
+
         try
         {
-            IReadOnlyCollection<Guid> held = options.Review?.Invoke(change) ?? [];
-            string copy = MetadataStrays.CopyOnce(storage.Disk, log);
-            HeldTopicsFile.Write(storage.Disk, copy, held);
+            string copy = change.Snapshot is { } snapshot ? ReplacedLog.Plan(storage, log.Directory, snapshot.Id, findings) : Copy(findings);
             QuorumLog.HistoryUnproven(storage.Logger, leaderId, copy, options.RecoveryPage);
+        }
+        catch (IOException failure)
+        {
+            long bytes = change.Snapshot is null ? log.Size : findings.Length;
+            throw new RaftStorageException(
+                $"This node cannot verify that node {leaderId} continues its metadata, so it has to keep a copy of {log.Directory}. "
+                + $"The copy failed, and nothing has changed. Make room for about {(bytes >> 20) + 1} MiB on that disk, and start the "
+                + $"node again. {failure.Message}",
+                failure);
+        }
+    }
+
+    private byte[]? Review(UnprovenChange change)
+    {
+        try
+        {
+            return options.Review is { } review ? review(change) : [];
         }
         catch (ConflictingLogException conflict)
         {
             throw StopFor(conflict);
         }
-        catch (IOException failure)
-        {
-            throw new RaftStorageException(
-                $"This node cannot verify that node {leaderId} continues its metadata, so it has to keep a copy of {log.Directory}. "
-                + $"The copy failed, and nothing has changed. Make room for about {(log.Size >> 20) + 1} MiB and a new snapshot on that "
-                + $"disk, and start the node again. {failure.Message}",
-                failure);
-        }
+    }
+
+    private string Copy(byte[] findings)
+    {
+        string copy = MetadataStrays.CopyOnce(storage.Disk, log);
+        MetadataStrays.WriteFindings(storage.Disk, copy, findings);
+        return copy;
     }
 }

@@ -319,12 +319,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 _transfer.Write(part.Snapshot, part.Position, part.Bytes.Span);
                 break;
             case InstallSnapshot install:
-                Snapshot snapshot = _transfer.Complete(
-                    install.Snapshot, install.IsUnproven ? received => PrepareUnproven(received, received.Id.Offset) : null);
-                _log.RestartAfter(snapshot);
-                _delivered = install.Snapshot.Offset;
-                Machine.Voters.RestartAfter(install.Snapshot, snapshot.Voters);
-                _listener!.OnSnapshot(snapshot);
+                Install(install);
                 break;
             case SendRequest send:
                 Task sending = SendAsync(send);
@@ -345,11 +340,27 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         }
     }
 
+    private void Install(InstallSnapshot install)
+    {
+        Snapshot snapshot = _transfer.Complete(
+            install.Snapshot, install.IsUnproven ? received => PrepareUnproven(received, received.Id.Offset) : null);
+        _log.RestartAfter(snapshot);
+        if (install.IsUnproven)
+        {
+            _options.AfterReview?.Invoke();
+        }
+
+        _delivered = install.Snapshot.Offset;
+        Machine.Voters.RestartAfter(install.Snapshot, snapshot.Voters);
+        _listener!.OnSnapshot(snapshot);
+    }
+
     private void Truncate(long endOffset)
     {
         if (!Machine.Log.KnowsCommit && _log.Read(endOffset, VoterSetState.Static, static _ => { }).Any())
         {
             PrepareUnproven(null, endOffset);
+            _options.AfterReview?.Invoke();
         }
 
         _log.Truncate(endOffset);

@@ -34,9 +34,12 @@ internal sealed record ReplicatedQuorumOptions
 
     /// <summary>
     /// Throws <see cref="ConflictingLogException"/> if the records reveal another history. Otherwise returns the contents of the
-    /// <see cref="Log.HeldTopicsFile"/>. Called on the quorum's loop.
+    /// <see cref="Log.MetadataStrays.Findings"/>, or null if the change loses nothing. Called on the quorum's loop.
     /// </summary>
-    public Func<UnprovenChange, IReadOnlyCollection<Guid>>? Review { get; init; }
+    public Func<UnprovenChange, byte[]?>? Review { get; init; }
+
+    /// <summary>Called on the quorum's loop when the copy for a reviewed change is complete, before the listener sees that change.</summary>
+    public Action? AfterReview { get; init; }
 
     /// <summary>What the operator has to do when most voters have lost their disks.</summary>
     public string RecoveryAdvice { get; init; } =

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Quorum;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.MetadataRecords;
@@ -35,26 +36,46 @@ public sealed class UnprovenMetadataTests
         Assert.Null(UnprovenMetadata.Contradiction(Image("end=34088"), Image("registration=24088 end=40000")));
 
     [Theory]
-    [InlineData("", "", false)]
-    [InlineData("replica=2", "partitions=0", false)]
-    [InlineData("", "retention.ms=-1", false)]
-    [InlineData("retention.ms=-1", "log.retention.ms=-1", false)]
-    [InlineData("replica=2", "replica=2 retention.ms=1", false)]
-    [InlineData("retention.ms=-1", "", true)]
-    [InlineData("log.retention.ms=2592000000", "", true)]
-    [InlineData("", "retention.bytes=1000", true)]
-    [InlineData("cleanup.policy=compact", "", true)]
-    [InlineData("", "cleanup.policy=compact", true)]
-    [InlineData("remote.storage.enable=true", "", true)]
-    [InlineData("", "replica=2", true)]
-    [InlineData("", "partitions=0", true)]
-    public void A_topic_is_held_if_the_snapshot_would_keep_less_of_it(string own, string offered, bool isHeld)
+    [InlineData("", "registration=51 leaderEpoch=6 partitions=3 producers=2000", null)]
+    [InlineData("partitions=0", "retention.ms=5", null)]
+    [InlineData("acl=1 password=1 quota=1 retention.ms=5", "acl=1 password=1 quota=1 retention.ms=5", null)]
+    [InlineData("retention.ms=5", "partitions=0", "topic orders is missing")]
+    [InlineData("", "replica=2", "topic orders has other replicas")]
+    [InlineData("", "leaderEpoch=4", "the state of topic orders is older")]
+    [InlineData("min.insync.replicas=2", "", "the settings of topic orders differ")]
+    [InlineData("", "log.retention.ms=-1", "the settings of the brokers differ")]
+    [InlineData("acl=1", "", "the ACLs differ")]
+    [InlineData("", "acl=1", "the ACLs differ")]
+    [InlineData("password=1", "password=2", "the users differ")]
+    [InlineData("quota=1", "quota=2", "the quotas differ")]
+    public void The_log_is_kept_only_if_the_snapshot_may_undo_a_decision(string own, string offered, string? difference) =>
+        Assert.Equal(difference, UnprovenMetadata.Compare(Image(own), Image(offered), Node)?.Differences.Single());
+
+    [Theory]
+    [InlineData("", "", "free", "604800000 -1")]
+    [InlineData("", "retention.ms=-1", "free", "-1 -1")]
+    [InlineData("retention.ms=-1", "log.retention.ms=-1", "free", "-1 -1")]
+    [InlineData("replica=2", "replica=2 retention.ms=1", "free", "1 -1")]
+    [InlineData("", "delete.retention.ms=1", "free", "604800000 -1")]
+    [InlineData("retention.ms=-1", "", "ShorterRetention", "-1 -1")]
+    [InlineData("log.retention.ms=2592000000", "", "ShorterRetention", "2592000000 -1")]
+    [InlineData("retention.ms=5 retention.bytes=2000", "retention.ms=9 retention.bytes=1000", "ShorterRetention", "9 2000")]
+    [InlineData("cleanup.policy=compact", "", "OtherCleanup", "paused")]
+    [InlineData("", "cleanup.policy=compact", "OtherCleanup", "paused")]
+    [InlineData("cleanup.policy=compact", "cleanup.policy=compact delete.retention.ms=1", "OtherCleanup", "paused")]
+    [InlineData("remote.storage.enable=true", "", "OtherCleanup", "paused")]
+    [InlineData("", "replica=2", "Moved", "604800000 -1")]
+    [InlineData("replica=2", "partitions=0", "Missing", "604800000 -1")]
+    public void A_topic_is_held_if_the_snapshot_would_keep_less_of_it(string own, string offered, string reason, string retention)
     {
-        var current = new CurrentConfiguration(Node);
+        HeldTopic[] held = UnprovenMetadata.Compare(Image(own), Image(offered), Node)?.HeldTopics ?? [];
+        var current = new CurrentConfiguration(Node) { HeldTopics = new HeldTopics(held) };
+        current.OnMetadataChange(WholeImage.AsChange(Image(offered)));
 
-        current.Hold(UnprovenMetadata.Endangered(Image(own), Image(offered), Node));
+        var log = current.ForReplicas("orders", Image(offered)).Log;
 
-        Assert.Equal(isHeld, current.ForReplicas("orders", Image(own)).Log.IsCleanupPaused);
+        Assert.Equal(reason, held.SingleOrDefault()?.Reason.ToString() ?? "free");
+        Assert.Equal(retention, log.IsCleanupPaused ? "paused" : FormattableString.Invariant($"{log.RetentionMs} {log.RetentionBytes}"));
     }
 
     private static MetadataImage Image(string changes)
@@ -77,6 +98,23 @@ public sealed class UnprovenMetadataTests
             delta.Replay(new PartitionRecord { TopicId = Orders, PartitionId = index, Replicas = [replica], Isr = [replica], LeaderEpoch = epoch });
         }
 
+        if (Take("acl", 0) > 0)
+        {
+            delta.Replay(new AccessControlEntryRecord
+            {
+                Id = Orders,
+                ResourceType = 2,
+                ResourceName = "orders",
+                PatternType = 3,
+                Principal = "User:app",
+                Host = "*",
+                Operation = 3,
+                PermissionType = 3,
+            });
+        }
+
+        delta.Replay(new UserScramCredentialRecord { Name = "app", Mechanism = 1, StoredKey = new[] { (byte)Take("password", 0) } });
+        delta.Replay(new ClientQuotaRecord { Entity = [new() { EntityType = "user" }], Key = "producer_byte_rate", Value = Take("quota", 9) });
         foreach ((string name, string value) in values)
         {
             var resource = name.StartsWith("log.", StringComparison.Ordinal) ? ConfigResource.ClusterDefault : ConfigResource.Topic("orders");

@@ -7,6 +7,7 @@ namespace Barnabas.Coordination.Tests.Support;
 public sealed class FakeTopicCatalog : ITopicCatalog
 {
     private readonly ImmutableSortedDictionary<string, CatalogTopic> _topics;
+    private CatalogTopic? _held;
 
     private FakeTopicCatalog(long offset, ImmutableSortedDictionary<string, CatalogTopic> topics)
     {
@@ -31,6 +32,11 @@ public sealed class FakeTopicCatalog : ITopicCatalog
     public FakeTopicCatalog With(CatalogTopic topic) => new(Offset + 1, _topics.SetItem(topic.Name, topic));
 
     public FakeTopicCatalog Without(string name) => new(Offset + 1, _topics.Remove(name));
+
+    /// <summary>Without a topic that may return, until the next change.</summary>
+    public FakeTopicCatalog Holding(string name) => new(Offset + 1, _topics.Remove(name)) { _held = Find(name) };
+
+    bool ITopicCatalog.MayReturn(Guid id, string name) => id == Guid.Empty ? name == _held?.Name : id == _held?.Id;
 
     /// <summary>What led from another catalog to this one.</summary>
     public CatalogChange Since(FakeTopicCatalog before) => new(

@@ -129,8 +129,8 @@ public sealed class OtherHistoryTests
             await broker.StopAsync();
         }
 
-        Directory.Delete(Directory.GetDirectories(broker.DataDirectory, "__cluster_metadata-0.*-stray").Single(), recursive: true);
         await broker.StartAsync();
+        Directory.Delete(Directory.GetDirectories(broker.DataDirectory, "__cluster_metadata-0.*-stray").Single(), recursive: true);
         await UntilExpiredAsync("orders");
 
         Task UntilExpiredAsync(string topic) => Poll.UntilAsync(

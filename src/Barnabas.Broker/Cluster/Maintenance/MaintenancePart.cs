@@ -45,7 +45,7 @@ internal sealed class MaintenancePart : BackgroundPart
         instruments.Gauge(
             LogsConfigs.LogCleanupPaused.Name,
             "1 while retention and compaction are paused, as after a recovery of the quorum.",
-            () => _node.Current.Value.TopicDefaults.Log.IsCleanupPaused || _node.Current.HeldTopics.Count > 0 ? 1 : 0);
+            () => _node.Current.Value.TopicDefaults.Log.IsCleanupPaused || _node.Current.HeldTopics.PausesCleanup ? 1 : 0);
     }
 
     public override Task StartAsync(CancellationToken cancellation)
@@ -69,26 +69,18 @@ internal sealed class MaintenancePart : BackgroundPart
                 "Check the retention settings of all topics, because resuming deletes records. Then run "
                 + $"`barnabas configs --bootstrap-server HOST:PORT --alter --broker-defaults --delete-config {LogsConfigs.LogCleanupPaused.Name}`."));
         }
-
-        if (_node.Current.HeldTopics.Count > 0)
-        {
-            Problem problem = ProblemKind.RetentionPaused.Of(
-                $"Broker {_node.Id} keeps records that its metadata would delete, because it could not verify the active controller's history.",
-                "If most controllers have lost their disks or were restored from a backup, stop all nodes, and see docs/operate/lost-majority.md. "
-                + "Otherwise delete the broker's __cluster_metadata-0.*-stray directories, and restart the broker.");
-            inspection.Report(problem with { Nodes = [_node.Id] });
-        }
     }
 
     private async Task CheckAsync()
     {
         _mode.ReserveSpace();
+        _mode.ReleaseHolds();
         _contact.Check();
         _holds.Check();
         _replication.Handover.Check(_metadata.Source.Committed.Topics, _replication.Publisher.Waiting);
         _replication.Directories.ReportAll();
         await _offline.CheckAsync(_replication.Publisher.Waiting).ConfigureAwait(false);
-        if (_metadata.IsSubscriberBehind || _replication.Publisher.HasDueDeletions)
+        if (_metadata.IsSubscriberBehind || _replication.Publisher.HasDueWork)
         {
             await _metadata.Source.PublishAgainAsync([]).ConfigureAwait(false);
         }

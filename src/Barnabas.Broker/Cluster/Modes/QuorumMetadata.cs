@@ -178,6 +178,8 @@ internal sealed class QuorumMetadata : INodeMetadata
     /// <summary>The connections to the active controller.</summary>
     public IControllerChannel Controllers => _member.Controllers;
 
+    public UnverifiedCopies Copies => _member.Copies;
+
     /// <summary>A migrating broker sets that of ZooKeeper mode, whose thread applies the metadata.</summary>
     public MetadataStall Stall { get; set; }
 

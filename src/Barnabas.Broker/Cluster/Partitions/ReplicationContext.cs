@@ -71,7 +71,7 @@ internal sealed record ReplicationContext
     /// <summary>Whether a replica is among the <see cref="WithdrawnReplicas"/>.</summary>
     public required Func<TopicPartition, bool> IsWithdrawn { get; init; }
 
-    /// <summary>Whether a topic is among the <see cref="Configuration.CurrentConfiguration.HeldTopics"/>.</summary>
+    /// <inheritdoc cref="Configuration.HeldTopics.KeepsLonger"/>
     public Func<Guid, bool> IsHeld { get; init; } = static _ => false;
 
     /// <summary>Asks the controller to change an ISR. Never waits.</summary>

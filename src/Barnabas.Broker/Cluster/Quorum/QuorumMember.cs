@@ -74,7 +74,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
             LogReplacing(logger, ReplacementMark.PathOf(log.LogDirectory, node.Replacement));
         }
 
-        Hold([.. HeldTopicsFile.ReadAll(log.Storage.Disk, log.LogDirectory)], current, logger);
+        Copies = new UnverifiedCopies(log.Storage.Disk, log.LogDirectory, current, logger);
         _network = new QuorumNetwork(_quorumLinks, self, _reachability);
         Quorum = new ReplicatedQuorum(
             new()
@@ -88,12 +88,13 @@ internal sealed partial class QuorumMember : IAsyncDisposable
                 Random = new Random(random.Next()),
                 Times = configuration.QuorumTimes,
                 SavesMembership = true,
-                Review = change => Hold(UnprovenMetadata.Review(change, configuration), current, logger),
+                Review = change => UnprovenMetadata.Review(change, configuration)?.ToJson(),
+                AfterReview = Copies.Load,
                 OnSeveralVoters = configuration is { IsBroker: true, QuorumVoters.Count: 0 } && !options.HasManagedQuorum
                     ? () => _threads.Post(() => WarnIfAlone(configuration, logger))
                     : null,
             },
-            MetadataLog.Open(log),
+            OpenLog(log),
             log,
             post);
         IQuorumPeer peer = _reachability.Observe(Quorum);
@@ -112,6 +113,8 @@ internal sealed partial class QuorumMember : IAsyncDisposable
     }
 
     public ReplicatedQuorum Quorum { get; }
+
+    public UnverifiedCopies Copies { get; }
 
     /// <summary>Whether this node leads the quorum and is its only voter.</summary>
     public bool IsOnlyVoter => Quorum.Describe() is { Voters: [var only], Leader: var leader } && leader.IsLeader(only.NodeId) && Quorum.AddressesOfOthers().Count == 0;
@@ -182,23 +185,21 @@ internal sealed partial class QuorumMember : IAsyncDisposable
         return (leader, Quorum.AddressOf(leader));
     }
 
-    private static Guid[] Hold(Guid[] topicIds, CurrentConfiguration current, ILogger logger)
+    /// <summary>Opening the log may complete a copy that a crash has interrupted.</summary>
+    private MetadataLog OpenLog(MetadataLogOptions options)
     {
-        if (topicIds.Length > 0)
+        var log = MetadataLog.Open(options);
+        try
         {
-            current.Hold(topicIds);
-            LogHeld(logger, current.HeldTopics.Count, Path.Combine(current.Value.MetadataLogDir, "__cluster_metadata-0.*-stray"));
+            Copies.Load();
+            return log;
         }
-
-        return topicIds;
+        catch
+        {
+            log.Dispose();
+            throw;
+        }
     }
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "This broker pauses the cleanup of {Count} of its topics, because it could not verify the active controller's history. "
-            + "The disk may fill up. If the controllers have kept their disks, delete {Copies}, and restart the broker. The file "
-            + "held-topics there lists the topic ids. See docs/operate/lost-majority.md")]
-    private static partial void LogHeld(ILogger logger, int count, string copies);
 
     [LoggerMessage(
         Level = LogLevel.Information,

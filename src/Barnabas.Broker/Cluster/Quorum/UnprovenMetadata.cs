@@ -1,5 +1,4 @@
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Quorum;
@@ -13,9 +12,9 @@ internal static class UnprovenMetadata
 {
     private const int ApacheBatchRecords = 10_000;
 
-    /// <summary>Returns the ids of the topics that the change endangers.</summary>
+    /// <summary>Returns null if the change loses nothing.</summary>
     /// <exception cref="ConflictingLogException">The leader has another history.</exception>
-    public static Guid[] Review(UnprovenChange change, BrokerConfiguration node)
+    public static UnverifiedChanges? Review(UnprovenChange change, BrokerConfiguration node)
     {
         Snapshot? own = change.Log.LatestSnapshot is { } latest ? change.Log.ReadSnapshot(latest) : null;
         MetadataImage offered = LogImage.Replay(change.Log, change.Snapshot ?? own, change.EndOffset);
@@ -24,7 +23,19 @@ internal static class UnprovenMetadata
             throw new ConflictingLogException($"The active controller's snapshot contradicts this node's committed metadata about {subject}.");
         }
 
-        return node.IsBroker ? Endangered(LogImage.Replay(change.Log, own, change.Log.EndOffset), offered, node) : [];
+        return Compare(LogImage.Replay(change.Log, own, change.Log.EndOffset), offered, node);
+    }
+
+    /// <summary>Returns null if <paramref name="offered"/> has everything that matters of <paramref name="own"/>.</summary>
+    public static UnverifiedChanges? Compare(MetadataImage own, MetadataImage offered, BrokerConfiguration node)
+    {
+        List<string> differences = [.. MetadataDifferences.Between(own, offered)];
+        if (Contradiction(own, offered) is { } subject)
+        {
+            differences.Add($"the state of {subject} is older");
+        }
+
+        return differences is [] ? null : new UnverifiedChanges([.. differences], node.IsBroker ? Endangered(own, offered, node) : []);
     }
 
     /// <summary>Names something in <paramref name="offered"/> that no records after <paramref name="committed"/> can cause.</summary>
@@ -53,16 +64,27 @@ internal static class UnprovenMetadata
     }
 
     /// <summary>The topics of which a broker would delete more under <paramref name="offered"/> than under its own metadata.</summary>
-    public static Guid[] Endangered(MetadataImage own, MetadataImage offered, BrokerConfiguration node)
+    private static HeldTopic[] Endangered(MetadataImage own, MetadataImage offered, BrokerConfiguration node)
     {
         Func<string, LogConfig> before = SettingsIn(own, node);
         Func<string, LogConfig> after = SettingsIn(offered, node);
-        bool hasStore = node.Get(TieredStorageConfigs.RemoteStorageUrl).Length > 0;
-        return [.. own.Topics.ById.Values.Where(IsEndangered).Select(static topic => topic.Id).Order()];
+        return
+        [
+            .. from topic in own.Topics.ById.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal)
+               let earlier = before(topic.Name)
+               let reason = ReasonFor(topic, earlier)
+               where reason is not null
+               select new HeldTopic(topic.Id, topic.Name, reason.Value, earlier.RetentionMs, earlier.RetentionBytes),
+        ];
 
-        bool IsEndangered(TopicImage topic) => offered.Topics.Find(topic.Id) is { } later
-            ? Hosted(topic).Except(Hosted(later)).Any() || (Hosted(later).Any() && KeepsLess(after(topic.Name), before(topic.Name)))
-            : hasStore || Hosted(topic).Any();
+        HoldReason? ReasonFor(TopicImage topic, LogConfig earlier) => offered.Topics.Find(topic.Id) switch
+        {
+            // Any broker may coordinate a group that reads the topic.
+            null => HoldReason.Missing,
+            var later when Hosted(later).Any() && KeepsLess(after(topic.Name), earlier) is { } reason => reason,
+            var later when Hosted(topic).Except(Hosted(later)).Any() => HoldReason.Moved,
+            _ => null,
+        };
 
         IEnumerable<int> Hosted(TopicImage topic) =>
             Enumerable.Range(0, topic.Partitions.Length).Where(index => topic.Partitions[index].Replicas.Contains(node.NodeId));
@@ -78,12 +100,20 @@ internal static class UnprovenMetadata
         return topic => broker.ForTopic(all.OfTopic(topic)).Log;
     }
 
-    private static bool KeepsLess(LogConfig after, LogConfig before) =>
+    private static HoldReason? KeepsLess(LogConfig after, LogConfig before)
+    {
+        if (CleansMore(after, before))
+        {
+            return HoldReason.OtherCleanup;
+        }
+
+        bool isShorter = IsLower(after.RetentionMs, before.RetentionMs) || IsLower(after.RetentionBytes, before.RetentionBytes);
+        return isShorter && after.CleanupPolicy.HasFlag(CleanupPolicy.Delete) ? HoldReason.ShorterRetention : null;
+    }
+
+    private static bool CleansMore(LogConfig after, LogConfig before) =>
         (after.CleanupPolicy & ~before.CleanupPolicy) != CleanupPolicy.None
-        || IsLower(after.RetentionMs, before.RetentionMs)
-        || IsLower(after.RetentionBytes, before.RetentionBytes)
-        || after.DeleteRetentionMs < before.DeleteRetentionMs
-        || after.MinCompactionLagMs < before.MinCompactionLagMs
+        || (after.IsCompacted && (after.DeleteRetentionMs < before.DeleteRetentionMs || after.MinCompactionLagMs < before.MinCompactionLagMs))
         || (before.Tiering is not null && after.Tiering is null)
         || (before.IsCleanupPaused && !after.IsCleanupPaused);
 

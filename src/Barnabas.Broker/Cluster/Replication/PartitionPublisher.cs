@@ -36,6 +36,7 @@ internal sealed partial class PartitionPublisher(
 
     private readonly StrayLogs _strays = new(context, logs, disk, retained);
     private volatile ImmutableSortedSet<(Guid TopicId, int Partition)> _waiting = [];
+    private volatile HeldTopics _appliedHolds = HeldTopics.None;
     private bool _hasMetadata;
 
     /// <summary>
@@ -44,8 +45,8 @@ internal sealed partial class PartitionPublisher(
     /// </summary>
     public IReadOnlyCollection<(Guid TopicId, int Partition)> Waiting => _waiting;
 
-    /// <summary>Whether a log waits to be deleted at the next change of the metadata. Readable from any thread.</summary>
-    public bool HasDueDeletions => stalled.HasDueDeletions;
+    /// <summary>Whether a log waits to be deleted or reconfigured at the next change of the metadata. Readable from any thread.</summary>
+    public bool HasDueWork => stalled.HasDueDeletions || _appliedHolds != configuration.HeldTopics;
 
     public void OnMetadataChange(MetadataChange change)
     {
@@ -65,9 +66,15 @@ internal sealed partial class PartitionPublisher(
             retained?.ForgetOutdatedOrders(change.Image.Topics);
         }
 
-        if (change.Delta.Configurations is { } configurations)
+        if (configuration.HeldTopics is var holds && holds != _appliedHolds)
         {
-            Reconfigure(configurations, change.Image);
+            Reconfigure(static _ => true, change.Image);
+            _appliedHolds = holds;
+        }
+
+        if (change.Delta.Configurations is { } changed)
+        {
+            Reconfigure(topic => changed.ReconfiguresBrokers || changed.ChangedResources.Contains(ConfigResource.Topic(topic)), change.Image);
             fetchers.Resize(configuration.Value.NumReplicaFetchers, change.Image.Cluster);
         }
 
@@ -440,11 +447,11 @@ internal sealed partial class PartitionPublisher(
         return !isNew && logs.Directories.Any(static directory => !directory.IsOnline);
     }
 
-    private void Reconfigure(ConfigurationsDelta changes, MetadataImage image)
+    private void Reconfigure(Func<string, bool> isChanged, MetadataImage image)
     {
         foreach (var topic in table.Topics)
         {
-            if (!changes.ReconfiguresBrokers && !changes.ChangedResources.Contains(ConfigResource.Topic(topic.Name)))
+            if (!isChanged(topic.Name))
             {
                 continue;
             }

@@ -17,6 +17,7 @@ namespace Barnabas.Broker.ShareState;
 internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateShard>
 {
     private readonly PartitionTable _partitions;
+    private readonly CurrentConfiguration _current;
     private readonly ShareStateMetrics _metrics;
     private readonly Action<Action> _offload;
     private readonly NodeTasks _tasks;
@@ -26,6 +27,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
         int brokerId,
         PartitionTable partitions,
         BrokerConfiguration configuration,
+        CurrentConfiguration current,
         ShareStateMetrics metrics,
         Threads threads,
         NodeTasks tasks,
@@ -33,6 +35,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
         : base(brokerId, TopicName.ShareGroupState, partitions, () => configuration.Get(ShareCoordinatorStateTopicNumPartitions))
     {
         _partitions = partitions;
+        _current = current;
         _metrics = metrics;
         _tasks = tasks;
         _logger = logger;
@@ -100,7 +103,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
         ];
         if (grown.Count > 0 || delta.DeletedTopics.Count > 0)
         {
-            ImageTopicCatalog catalog = new(change.Image.Provenance.LastOffset, topics);
+            CatalogWithHolds catalog = new(new ImageTopicCatalog(change.Image.Provenance.LastOffset, topics), _current);
             Runtime.ChangeTopics(new(catalog, grown, [.. delta.DeletedTopics.Values.Select(ImageTopicCatalog.Of)]));
         }
     }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.ComponentModel;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
@@ -14,7 +13,7 @@ namespace Barnabas.Broker.Configuration;
 public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadataPublisher
 {
     private volatile BrokerConfiguration _value = initial;
-    private volatile ImmutableHashSet<Guid> _heldTopics = [];
+    private volatile HeldTopics _heldTopics = HeldTopics.None;
 
     /// <summary>Raised on the metadata loop after each dynamic change, for components that cannot read <see cref="Value"/> each time they need it.</summary>
     public event Action<BrokerConfiguration>? Changed;
@@ -26,11 +25,12 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
 
     internal Func<string, MetadataImage, bool>? PausesCleanup { get; init; }
 
-    /// <summary>The topics that this broker does not clean up, because their metadata may have been rolled back.</summary>
-    internal IReadOnlySet<Guid> HeldTopics => _heldTopics;
-
-    /// <summary>Adds to <see cref="HeldTopics"/>. Called at the start, and on the quorum's loop before it publishes such metadata.</summary>
-    internal void Hold(IEnumerable<Guid> topicIds) => _heldTopics = _heldTopics.Union(topicIds);
+    /// <summary>The topics whose metadata may have been rolled back. A hold begins before such metadata is published.</summary>
+    internal HeldTopics HeldTopics
+    {
+        get => _heldTopics;
+        set => _heldTopics = value;
+    }
 
     public void OnMetadataChange(MetadataChange change)
     {
@@ -49,8 +49,9 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
     internal TopicConfiguration ForReplicas(string topic, MetadataImage image)
     {
         IReadOnlyDictionary<string, string> overrides = image.Configurations.OfTopic(topic);
-        bool isHeld = image.Topics.Find(topic) is { } known && _heldTopics.Contains(known.Id);
-        return isHeld || PausesCleanup?.Invoke(topic, image) == true ? _value.ForPausedTopic(overrides) : _value.ForTopic(overrides);
+        return PausesCleanup?.Invoke(topic, image) == true
+            ? _value.ForPausedTopic(overrides)
+            : _heldTopics.SettingsOf(image.Topics.Find(topic)?.Id ?? Guid.Empty, overrides, _value);
     }
 
     /// <summary>Applies the defaults of a single node, once the quorum has shown that this is one. Called on the metadata loop.</summary>

@@ -45,7 +45,20 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
     {
         foreach (var topic in change.Deleted)
         {
-            Add(topic.Name, new(topic.Id, LastRecordOffset, decision.ElapsedMs));
+            if (!change.Catalog.MayReturn(topic.Id))
+            {
+                Add(topic.Name, new(topic.Id, LastRecordOffset, decision.ElapsedMs));
+            }
+            else if (change.Catalog.Find(topic.Name) is not null)
+            {
+                // Offsets without an id would count for the new topic of that name.
+                Add(topic.Name, new(Guid.Empty, LastRecordOffset, decision.ElapsedMs));
+            }
+            else
+            {
+                // The same holds for a topic that gets the name later.
+                _unknownSinceMs[(topic.Name, Guid.Empty)] = decision.ElapsedMs - GraceMs;
+            }
         }
 
         foreach (string name in change.Changed)
@@ -78,8 +91,13 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
         }
 
         _unknownSinceMs = unknown;
-        foreach (var ((name, id), _) in unknown.Where(entry => decision.ElapsedMs - entry.Value >= GraceMs))
+        foreach (var ((name, id), sinceMs) in unknown)
         {
+            if (decision.ElapsedMs - sinceMs < GraceMs || decision.Topics.MayReturn(id, name))
+            {
+                continue;
+            }
+
             // While the name is in use, an offset without an id may be of the new topic.
             Add(name, new(id, id == Guid.Empty ? LastRecordOffset : -1, decision.ElapsedMs));
             stale.Add(name);

@@ -46,6 +46,31 @@ public sealed class RecreatedTopicTests
     }
 
     [Fact]
+    public void Offsets_of_a_held_topic_stay_until_the_hold_ends()
+    {
+        _bench.ReplayFromLog(OffsetBench.Record("g", "t", 1, new() { Offset = 50, CommitTimestamp = _bench.NowMs }, version: 3));
+        _bench.ChangeTopics(topics => topics.Holding("t"));
+        _bench.Advance(2 * CheckMs);
+        _bench.Restart();
+        _bench.Advance(2 * CheckMs);
+        Assert.Equal([("t", 0, 100L), ("t", 1, 50L), ("u", 0, 7L)], _bench.FetchAll("g").Order());
+
+        _bench.ChangeTopicsUnnoticed(topics => topics.Without("t"));
+        _bench.Advance(CheckMs);
+        Assert.Equal([("u", 0, 7L)], _bench.FetchAll("g"));
+    }
+
+    [Fact]
+    public void A_new_topic_does_not_inherit_the_offsets_of_a_held_one()
+    {
+        _bench.ReplayFromLog(OffsetBench.Record("g", "t", 1, new() { Offset = 50, CommitTimestamp = _bench.NowMs }, version: 3));
+        _bench.ChangeTopics(topics => topics.Holding("t"));
+        _bench.ChangeTopics(topics => topics.With("t", 2, New));
+
+        Assert.Equal([("u", 0, 7L)], _bench.FetchAll("g"));
+    }
+
+    [Fact]
     public void Lag_is_not_measured_from_offsets_of_the_old_topic()
     {
         RecreateWhileDown();
