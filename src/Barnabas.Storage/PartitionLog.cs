@@ -105,6 +105,9 @@ public sealed class PartitionLog
     /// <summary>The high watermark that <see cref="UpdateHighWatermark"/> last set; before the first call, the local start.</summary>
     public long HighWatermark => _state.HighWatermark;
 
+    /// <summary>The high watermark of the last run, until <see cref="RestoreHighWatermark"/> has used it.</summary>
+    internal long CheckpointedHighWatermark { private get; set; }
+
     /// <summary>
     /// Consumers with read_committed read up to here (exclusive): the high watermark, or the first offset of an undecided transaction.
     /// </summary>
@@ -302,6 +305,17 @@ public sealed class PartitionLog
         SegmentBoundaries.Before(_state.Context, _state.Segments, timestamp, LogStartOffset, highWatermark, max);
 
     public EpochEndOffset OffsetForLeaderEpoch(int epoch) => Epochs.EndOffsetOf(epoch, LogEndOffset);
+
+    /// <summary>
+    /// Gives a log that is not in use the high watermark of the last run. That happens only once, because other records may have
+    /// those offsets later.
+    /// </summary>
+    internal void RestoreHighWatermark()
+    {
+        long checkpointed = Math.Min(CheckpointedHighWatermark, LogEndOffset);
+        CheckpointedHighWatermark = 0;
+        UpdateHighWatermark(Math.Max(HighWatermark, checkpointed));
+    }
 
     /// <summary>
     /// Sets the high watermark, which limits retention and DeleteRecords and determines which transactions are decided. Never above the log end offset.

@@ -247,6 +247,31 @@ public sealed class OutdatedCheckpointsTests : IDisposable
         Assert.Equal(2, again.HighWatermarks[Partition]);
     }
 
+    /// <summary>A replica is opened again after its disk has stalled.</summary>
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 2)]
+    public void High_watermark_of_the_last_run_does_not_commit_later_records(bool isRecreated, long committed)
+    {
+        using (LogManager manager = Open())
+        {
+            Fill(manager, 5).UpdateHighWatermark(5);
+            manager.Shutdown(1);
+        }
+
+        using LogManager again = Open();
+        PartitionLog loaded = again.Get(Partition)!;
+        loaded.RestoreHighWatermark();
+        Assert.Equal(5, loaded.HighWatermark);
+        Assert.Equal(ErrorCode.None, isRecreated ? again.Delete(Partition) : loaded.TruncateTo(2));
+        PartitionLog log = Fill(again, 6);
+        log.UpdateHighWatermark(committed);
+
+        log.RestoreHighWatermark();
+
+        Assert.Equal(committed, log.HighWatermark);
+    }
+
     private static PartitionLog FillAndDeleteMost(LogManager manager)
     {
         PartitionLog log = Fill(manager, 10);

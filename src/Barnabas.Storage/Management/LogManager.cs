@@ -99,6 +99,11 @@ public sealed class LogManager : IDisposable
         try
         {
             manager.HighWatermarks = new StartupLoad(manager, manager._logs, manager._deleted, options, manager._context).Run();
+            foreach (PartitionLog log in manager.CurrentLogs)
+            {
+                log.CheckpointedHighWatermark = manager.HighWatermarks.GetValueOrDefault(log.TopicPartition);
+            }
+
             manager.Absent.Load();
             manager.Ends.Check();
             return manager;
@@ -169,10 +174,6 @@ public sealed class LogManager : IDisposable
             }
         }
     }
-
-    /// <summary>Gives a log that is not in use the high watermark of the last run, so that the next checkpoint does not lose it.</summary>
-    internal void RestoreHighWatermark(PartitionLog log) =>
-        log.UpdateHighWatermark(Math.Max(log.HighWatermark, Math.Min(HighWatermarks.GetValueOrDefault(log.TopicPartition), log.LogEndOffset)));
 
     /// <summary>Whether a log ends below the high watermark of the last run. Meaningful until it gets its first role.</summary>
     internal bool LacksCommitted(PartitionLog log) => log.LogEndOffset < HighWatermarks.GetValueOrDefault(log.TopicPartition);

@@ -107,7 +107,7 @@ internal sealed class StorageProcess
         return Log.Tiering.RestartAfter(segment, new SegmentEndState(producers.Snapshot(), CheckpointFile.FormatEpochs(epochs)), remote[0].First, leaderEpoch);
     }
 
-    public void RestoreHighWatermark() => Manager.RestoreHighWatermark(Log!);
+    public void RestoreHighWatermark() => Log!.RestoreHighWatermark();
 
     /// <summary>A log that is being cut refuses, and a failure of the disk shows in <see cref="IsHealthy"/>.</summary>
     public void SavePoint() => Log!.ResumePoints.Advance();

@@ -79,7 +79,7 @@ internal sealed class StoragePart : NodePart
     {
         foreach (var log in Logs.Logs)
         {
-            Logs.RestoreHighWatermark(log);
+            log.RestoreHighWatermark();
         }
 
         Logs.Shutdown(BrokerEpoch);

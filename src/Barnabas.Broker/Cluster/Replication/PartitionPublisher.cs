@@ -235,7 +235,7 @@ internal sealed partial class PartitionPublisher(
             if (logs.Get(id) is { } log)
             {
                 RetainedLogs.Freeze(log);
-                logs.RestoreHighWatermark(log);
+                log.RestoreHighWatermark();
             }
         }
 
@@ -325,14 +325,14 @@ internal sealed partial class PartitionPublisher(
         }
 
         directory = stalled.DirectoryFor(id, directory);
-        long highWatermark = logs.Get(id) is { } log ? Math.Max(log.HighWatermark, logs.HighWatermarks.GetValueOrDefault(id)) : 0;
         var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory);
         if (isNew && topic.IsTiered && replica.New is { LeaderEpoch: > 0, PartitionEpoch: > 0 })
         {
             opened.NoteLost(true);
         }
 
-        var partition = new Partition(id, replica.TopicId, opened, highWatermark, context) { SchemaRules = topic.SchemaRules };
+        opened.RestoreHighWatermark();
+        var partition = new Partition(id, replica.TopicId, opened, opened.HighWatermark, context) { SchemaRules = topic.SchemaRules };
         partition.Configure(topic.Log, topic.MinInSyncReplicas);
         if (!_hasMetadata)
         {
