@@ -241,9 +241,7 @@ internal sealed class BrokerParts
         NodeContext node = setup.Node;
         var elections = new BlockedElections(node.Options, replication.Partitions, storage.Withdrawn, metadata.Source, node.Fail);
         return new ModeChecks(
-            () => storage.Context.Try("Reserving space for the metadata log", setup.Disk.Replenish),
-            elections.Check,
-            () => storage.Context.Try("Looking for copies of the metadata log", ((QuorumMetadata)metadata.Source).Copies.ReleaseDeleted));
+            () => storage.Context.Try("Reserving space for the metadata log", setup.Disk.Replenish), elections.Check);
     }
 
     private static MetadataPart OpenMetadata(NodeSetup setup, StoragePart storage)

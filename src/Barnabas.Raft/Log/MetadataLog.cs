@@ -303,9 +303,11 @@ public sealed class MetadataLog : IDisposable
         writer.Freeze();
     }
 
+    internal bool HasSnapshotFile(OffsetAndEpoch id) => _disk.FileExists(Path.Combine(Directory, SnapshotFileName.Of(id)));
+
     public void AddSnapshot(OffsetAndEpoch id)
     {
-        if (id.Offset < StartOffset && !_disk.FileExists(Path.Combine(Directory, SnapshotFileName.Of(id))))
+        if (id.Offset <= StartOffset && !HasSnapshotFile(id))
         {
             // The file has moved with the log that a leader's snapshot replaced.
             return;

@@ -22,14 +22,16 @@ internal sealed class LogGuard(ReplicatedQuorumOptions options, MetadataLog log,
             return;
         }
 
+        // A truncation leaves files in use, and a snapshot with the id of the node's own would overwrite that file before the move.
+        OffsetAndEpoch? replacement = change.Snapshot is { Id: var id } && !log.HasSnapshotFile(id) ? id : null;
         try
         {
-            string copy = change.Snapshot is { } snapshot ? ReplacedLog.Plan(storage, log.Directory, snapshot.Id, findings) : Copy(findings);
+            string copy = replacement is { } snapshot ? ReplacedLog.Plan(storage, log.Directory, snapshot, findings) : Copy(findings);
             QuorumLog.HistoryUnproven(storage.Logger, leaderId, copy, options.RecoveryPage);
         }
         catch (IOException failure)
         {
-            long bytes = change.Snapshot is null ? log.Size : findings.Length;
+            long bytes = replacement is null ? log.Size : findings.Length;
             throw new RaftStorageException(
                 $"This node cannot verify that node {leaderId} continues its metadata, so it has to keep a copy of {log.Directory}. "
                 + $"The copy failed, and nothing has changed. Make room for about {(bytes >> 20) + 1} MiB on that disk, and start the "

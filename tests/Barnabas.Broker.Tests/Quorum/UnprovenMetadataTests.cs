@@ -36,11 +36,12 @@ public sealed class UnprovenMetadataTests
         Assert.Null(UnprovenMetadata.Contradiction(Image("end=34088"), Image("registration=24088 end=40000")));
 
     [Theory]
-    [InlineData("", "registration=51 leaderEpoch=6 partitions=3 producers=2000", null)]
+    [InlineData("", "registration=51 leaderEpoch=6 partitionEpoch=1 partitions=3 producers=2000", null)]
     [InlineData("partitions=0", "retention.ms=5", null)]
     [InlineData("acl=1 password=1 quota=1 retention.ms=5", "acl=1 password=1 quota=1 retention.ms=5", null)]
     [InlineData("retention.ms=5", "partitions=0", "topic orders is missing")]
-    [InlineData("", "replica=2", "topic orders has other replicas")]
+    [InlineData("", "replica=2 partitionEpoch=1", "topic orders has other replicas")]
+    [InlineData("partitionEpoch=7", "partitionEpoch=5", "the state of topic orders is older")]
     [InlineData("", "leaderEpoch=4", "the state of topic orders is older")]
     [InlineData("min.insync.replicas=2", "", "the settings of topic orders differ")]
     [InlineData("", "log.retention.ms=-1", "the settings of the brokers differ")]
@@ -87,6 +88,7 @@ public sealed class UnprovenMetadataTests
         delta.Replay(new RegisterBrokerRecord { BrokerId = 1, BrokerEpoch = Take("registration", 10), IncarnationId = incarnation });
         delta.Replay(new ProducerIdsRecord { NextProducerId = Take("producers", 1000) });
         (int partitions, int replica, int epoch) = (Take("partitions", 2), Take("replica", 1), Take("leaderEpoch", 5));
+        int partitionEpoch = Take("partitionEpoch", 0);
         int end = Take("end", 51);
         if (partitions > 0)
         {
@@ -95,7 +97,15 @@ public sealed class UnprovenMetadataTests
 
         for (int index = 0; index < partitions; index++)
         {
-            delta.Replay(new PartitionRecord { TopicId = Orders, PartitionId = index, Replicas = [replica], Isr = [replica], LeaderEpoch = epoch });
+            delta.Replay(new PartitionRecord
+            {
+                TopicId = Orders,
+                PartitionId = index,
+                Replicas = [replica],
+                Isr = [replica],
+                LeaderEpoch = epoch,
+                PartitionEpoch = partitionEpoch,
+            });
         }
 
         if (Take("acl", 0) > 0)

@@ -1,6 +1,6 @@
 using Barnabas.Broker.Checks;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Quorum;
+using Barnabas.Broker.Metadata;
 using Barnabas.Raft;
 using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -2,8 +2,10 @@ using Barnabas.Protocol.Records;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
+using Barnabas.Raft.Voters;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk;
+using Barnabas.Threading;
 
 namespace Barnabas.Raft.Tests.Quorum;
 
@@ -90,8 +92,35 @@ public sealed class ReplacedLogTests
         Assert.Equal(Offered.Offset + 1, EndAfterRestart(home));
     }
 
-    private static Snapshot Receive(MetadataLog log, IDisk disk) => new SnapshotTransfer(disk, log.Directory)
-        .Complete(Offered, _ => ReplacedLog.Plan(StorageOf(disk), log.Directory, Offered, "findings"u8.ToArray()));
+    [Fact]
+    public void A_snapshot_with_the_id_of_the_own_one_does_not_overwrite_the_last_copy()
+    {
+        using var home = new TemporaryDirectory();
+        var disk = new FaultyDisk { KeepsPower = true };
+        using (MetadataLog log = Create(home, disk))
+        {
+            File.Move(Directory.GetFiles(log.Directory, "*.part").Single(), Path.Combine(log.Directory, SnapshotFileName.OfPartial(Own)));
+            log.RestartAfter(Receive(log, disk, Own));
+        }
+
+        GoBack(home);
+        AssertWhole(home);
+    }
+
+    private static Snapshot Receive(MetadataLog log, IDisk disk, OffsetAndEpoch? id = null)
+    {
+        var options = new ReplicatedQuorumOptions
+        {
+            Node = new(VoterSet.Of([1]).Voters[0]),
+            Network = null,
+            Threads = Threads.System,
+            Random = new Random(1),
+            Review = static _ => "findings"u8.ToArray(),
+        };
+        var guard = new LogGuard(options, log, StorageOf(disk));
+        return new SnapshotTransfer(disk, log.Directory)
+            .Complete(id ?? Offered, snapshot => guard.Prepare(new UnprovenChange(log, Records, snapshot, snapshot.Id.Offset), leaderId: 1));
+    }
 
     private static long EndAfterRestart(TemporaryDirectory home)
     {

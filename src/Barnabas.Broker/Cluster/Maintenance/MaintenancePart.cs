@@ -62,6 +62,7 @@ internal sealed class MaintenancePart : BackgroundPart
     private void Report(Inspection inspection)
     {
         inspection.Figures.LastHeartbeatMs = inspection.NowMs - (long?)_contact.Age?.TotalMilliseconds ?? -1;
+        _metadata.Source.Copies?.Report(inspection);
         if (_node.Current.Value.TopicDefaults.Log.IsCleanupPaused)
         {
             inspection.Report(ProblemKind.RetentionPaused.Of(
@@ -74,7 +75,7 @@ internal sealed class MaintenancePart : BackgroundPart
     private async Task CheckAsync()
     {
         _mode.ReserveSpace();
-        _mode.ReleaseHolds();
+        Tasks.Try("looking for copies of the metadata", () => _metadata.Source.Copies?.ReleaseDeleted());
         _contact.Check();
         _holds.Check();
         _replication.Handover.Check(_metadata.Source.Committed.Topics, _replication.Publisher.Waiting);

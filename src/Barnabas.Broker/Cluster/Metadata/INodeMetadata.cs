@@ -21,6 +21,9 @@ internal interface INodeMetadata : IAsyncDisposable
     /// <summary>The latest known metadata. It is ahead of <see cref="Image"/> while applying a change waits for a disk.</summary>
     MetadataImage Committed { get; }
 
+    /// <summary>Null if the node has no metadata log.</summary>
+    UnverifiedCopies? Copies { get; }
+
     MetadataStall Stall { get; }
 
     /// <summary>What this broker has applied. Subscribe it last.</summary>

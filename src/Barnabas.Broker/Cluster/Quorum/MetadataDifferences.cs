@@ -4,8 +4,8 @@ using Barnabas.Metadata.Images;
 namespace Barnabas.Broker.Quorum;
 
 /// <summary>
-/// Lists the changes that would undo an operator's decision if the metadata had been rolled back. New topics and elections are left
-/// out. A new ACL or user counts, because a rollback brings a revoked one back. Stateless.
+/// Lists the changes that would undo an operator's decision if the metadata had been rolled back. New topics and later elections are
+/// left out. A new ACL or user counts, because a rollback brings a revoked one back. Stateless.
 /// </summary>
 internal static class MetadataDifferences
 {
@@ -22,7 +22,11 @@ internal static class MetadataDifferences
             from topic in topics
             where offered.Topics.Find(topic.Id) is { } later && LosesReplicas(topic, later)
             select $"topic {topic.Name} has other replicas";
-        return missing.Concat(OfCluster(own, offered)).Concat(settings.Distinct()).Concat(moved);
+        IEnumerable<string> older =
+            from topic in topics
+            where offered.Topics.Find(topic.Id) is { } later && !topic.Partitions.Zip(later.Partitions, CanBecome).All(static can => can)
+            select $"the state of topic {topic.Name} is older";
+        return [.. missing, .. OfCluster(own, offered), .. settings.Distinct(), .. moved, .. older];
 
         bool IsInBoth(string name) => own.Topics.Find(name) is { } topic && offered.Topics.Find(topic.Id) is not null;
     }
@@ -37,6 +41,7 @@ internal static class MetadataDifferences
             ("delegation tokens", AreSame(
                 own.DelegationTokens.Tokens, offered.DelegationTokens.Tokens, static (a, b) => a.ExpirationTimestamp == b.ExpirationTimestamp)),
             ("features", own.Features.Levels.All(feature => offered.Features.LevelOf(feature.Key) >= feature.Value)),
+            ("migration states", own.Features.UsesZooKeeper || !offered.Features.UsesZooKeeper),
         ];
         return from part in parts where !part.AreSame select $"the {part.Subject} differ";
     }
@@ -45,6 +50,10 @@ internal static class MetadataDifferences
         ImmutableDictionary<TKey, TValue> own, ImmutableDictionary<TKey, TValue> offered, Func<TValue, TValue, bool> areSame)
         where TKey : notnull =>
         own.Count == offered.Count && own.All(entry => offered.TryGetValue(entry.Key, out TValue? other) && areSame(entry.Value, other));
+
+    /// <summary>An older ISR would let a replica that lacks records win a clean election.</summary>
+    private static bool CanBecome(PartitionRegistration own, PartitionRegistration later) => ImageDifference.HaveSameState(own, later)
+        || (later.PartitionEpoch > own.PartitionEpoch && (later.LeaderEpoch > own.LeaderEpoch || later.Leader == own.Leader));
 
     private static bool LosesReplicas(TopicImage topic, TopicImage later) => later.Partitions.Length < topic.Partitions.Length
         || topic.Partitions.Zip(later.Partitions).Any(static pair => pair.First.Replicas.Except(pair.Second.Replicas).Any());

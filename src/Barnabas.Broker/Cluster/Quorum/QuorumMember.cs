@@ -2,6 +2,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
 using Barnabas.Raft.Consensus;

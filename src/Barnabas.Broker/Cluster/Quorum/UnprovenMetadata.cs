@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Quorum;
@@ -35,7 +36,7 @@ internal static class UnprovenMetadata
             differences.Add($"the state of {subject} is older");
         }
 
-        return differences is [] ? null : new UnverifiedChanges([.. differences], node.IsBroker ? Endangered(own, offered, node) : []);
+        return differences is [] ? null : new UnverifiedChanges([.. differences.Distinct()], node.IsBroker ? Endangered(own, offered, node) : []);
     }
 
     /// <summary>Names something in <paramref name="offered"/> that no records after <paramref name="committed"/> can cause.</summary>

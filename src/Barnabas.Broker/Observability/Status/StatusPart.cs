@@ -34,7 +34,6 @@ internal sealed class StatusPart : BackgroundPart
         if (metadata is QuorumMetadata quorum)
         {
             node.Checks.AddInstant("the quorum", new QuorumCheck(node.Options, quorum).Run);
-            node.Checks.AddInstant("its copies of the metadata", quorum.Copies.Report);
             _controllers = new ControllerReports(node, links, quorum);
         }
         else if (node.Configuration.ZooKeeper.IsMigrating)

@@ -41,23 +41,19 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
         return false;
     }
 
-    public void OnCatalog(CatalogChange change, Decision decision)
+    /// <summary>Returns the names under which there may now be offsets of deleted topics.</summary>
+    public List<string> OnCatalog(CatalogChange change, Decision decision)
     {
+        List<string> stale = [.. change.Deleted.Select(static topic => topic.Name)];
         foreach (var topic in change.Deleted)
         {
-            if (!change.Catalog.MayReturn(topic.Id))
+            if (change.Catalog.MayReturn(topic.Id))
             {
-                Add(topic.Name, new(topic.Id, LastRecordOffset, decision.ElapsedMs));
-            }
-            else if (change.Catalog.Find(topic.Name) is not null)
-            {
-                // Offsets without an id would count for the new topic of that name.
-                Add(topic.Name, new(Guid.Empty, LastRecordOffset, decision.ElapsedMs));
+                _unknownSinceMs[(topic.Name, Guid.Empty)] = decision.ElapsedMs - GraceMs;
             }
             else
             {
-                // The same holds for a topic that gets the name later.
-                _unknownSinceMs[(topic.Name, Guid.Empty)] = decision.ElapsedMs - GraceMs;
+                Add(topic.Name, new(topic.Id, LastRecordOffset, decision.ElapsedMs));
             }
         }
 
@@ -69,8 +65,11 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
             {
                 // The name was missing for too long for this to be the topic of the offsets that have no id.
                 Add(name, new(Guid.Empty, LastRecordOffset, decision.ElapsedMs));
+                stale.Add(name);
             }
         }
+
+        return [.. stale.Distinct()];
     }
 
     /// <summary>Compares all offsets with the catalog, and returns the names under which there are offsets of deleted topics.</summary>
@@ -86,7 +85,9 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
             }
             else if (decision.Topics.Offset >= 0 && (offset.TopicId == Guid.Empty ? decision.Topics.Find(topic) : decision.Topics.Find(offset.TopicId)) is null)
             {
-                unknown[(topic, offset.TopicId)] = _unknownSinceMs.GetValueOrDefault((topic, offset.TopicId), decision.ElapsedMs);
+                // A held topic is known to be missing, so any topic that gets its name is another one.
+                long sinceMs = decision.ElapsedMs - (decision.Topics.MayReturn(offset.TopicId, topic) ? GraceMs : 0);
+                unknown[(topic, offset.TopicId)] = _unknownSinceMs.GetValueOrDefault((topic, offset.TopicId), sinceMs);
             }
         }
 

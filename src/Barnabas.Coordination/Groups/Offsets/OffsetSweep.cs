@@ -36,12 +36,7 @@ internal sealed partial class OffsetSweep(
 
     public void OnCatalog(CatalogChange change, Decision decision)
     {
-        deleted.OnCatalog(change, decision);
-        foreach (var topic in change.Deleted)
-        {
-            _deletedTopics.Enqueue(topic.Name);
-        }
-
+        deleted.OnCatalog(change, decision).ForEach(_deletedTopics.Enqueue);
         SweepDeletedTopics(decision);
     }
 

@@ -60,12 +60,20 @@ public sealed class RecreatedTopicTests
         Assert.Equal([("u", 0, 7L)], _bench.FetchAll("g"));
     }
 
-    [Fact]
-    public void A_new_topic_does_not_inherit_the_offsets_of_a_held_one()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_new_topic_does_not_inherit_the_offsets_of_a_held_one(bool restartsFirst)
     {
         _bench.ReplayFromLog(OffsetBench.Record("g", "t", 1, new() { Offset = 50, CommitTimestamp = _bench.NowMs }, version: 3));
         _bench.ChangeTopics(topics => topics.Holding("t"));
+        if (restartsFirst)
+        {
+            _bench.Restart();
+        }
+
         _bench.ChangeTopics(topics => topics.With("t", 2, New));
+        _bench.Restart();
 
         Assert.Equal([("u", 0, 7L)], _bench.FetchAll("g"));
     }

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Barnabas.Broker.Configuration;
 
-namespace Barnabas.Broker.Quorum;
+namespace Barnabas.Broker.Metadata;
 
 /// <summary>How an unverified leader's metadata differs from the copy in which this record is stored.</summary>
 /// <param name="Differences">For the operator, who knows whether these changes were intended.</param>

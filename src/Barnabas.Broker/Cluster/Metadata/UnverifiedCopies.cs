@@ -8,7 +8,7 @@ using Barnabas.Raft.Log;
 using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging;
 
-namespace Barnabas.Broker.Quorum;
+namespace Barnabas.Broker.Metadata;
 
 /// <summary>
 /// The copies of the metadata that this node kept when it followed an unverified leader. Each copy is a problem of the node, and
@@ -74,7 +74,7 @@ internal sealed partial class UnverifiedCopies(IDisk disk, string logDirectory, 
             Problem problem = ProblemKind.MetadataUnverified.Of(
                 $"Node {inspection.NodeId} cannot verify that some changes of the metadata were intended. Its earlier metadata is in {copy}.",
                 "If most controllers have lost their disks or were restored from older copies, stop all nodes, and follow "
-                + "docs/operate/lost-majority.md. Otherwise delete that directory. The node then deletes whatever the changes do not keep.");
+                + "docs/operate/lost-majority.md. Otherwise delete that directory. The node then applies any shorter retention.");
             inspection.Report(problem with
             {
                 Nodes = [inspection.NodeId],
@@ -114,7 +114,7 @@ internal sealed partial class UnverifiedCopies(IDisk disk, string logDirectory, 
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "While {Copy} exists, this node deletes nothing because of these unverified changes: {Changes}. "
+        Message = "While {Copy} exists, this node keeps its records in spite of these unverified changes: {Changes}. "
             + "See docs/operate/lost-majority.md")]
     private static partial void LogKept(ILogger logger, string copy, string changes);
 
