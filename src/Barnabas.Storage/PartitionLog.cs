@@ -314,7 +314,10 @@ public sealed class PartitionLog
     {
         long checkpointed = Math.Min(CheckpointedHighWatermark, LogEndOffset);
         CheckpointedHighWatermark = 0;
-        UpdateHighWatermark(Math.Max(HighWatermark, checkpointed));
+        if (checkpointed > HighWatermark)
+        {
+            UpdateHighWatermark(checkpointed);
+        }
     }
 
     /// <summary>

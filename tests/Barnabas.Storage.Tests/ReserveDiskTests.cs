@@ -31,6 +31,7 @@ public sealed class ReserveDiskTests : IDisposable
     [Theory]
     [InlineData("metadata/00000000000000000000.log", 0)]
     [InlineData("metadata/00000000000000000007-0000000001.checkpoint.part", Reserve)]
+    [InlineData("metadata/00000000000000000007-0000000001-fetched.checkpoint.part", 0)]
     [InlineData("companion.tmp", 0)]
     [InlineData("records.log", Reserve)]
     public void Only_the_metadata_log_uses_the_reserve(string name, long left)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Storage.Disk;
 
 namespace Barnabas.Raft.Snapshots;
 
@@ -19,7 +20,7 @@ internal static class SnapshotFileName
 
     public static string Of(OffsetAndEpoch id) => Base(id) + Suffix;
 
-    public static string OfPartial(OffsetAndEpoch id) => Base(id) + PartialSuffix;
+    public static string OfDownload(OffsetAndEpoch id) => Base(id) + ReserveDisk.DownloadSuffix;
 
     public static bool TryParse(string name, out OffsetAndEpoch id)
     {

@@ -62,5 +62,5 @@ internal sealed class SnapshotTransfer(IDisk disk, string directory)
 
     private string Final(OffsetAndEpoch id) => Path.Combine(directory, SnapshotFileName.Of(id));
 
-    private string Partial(OffsetAndEpoch id) => Path.Combine(directory, SnapshotFileName.OfPartial(id));
+    private string Partial(OffsetAndEpoch id) => Path.Combine(directory, SnapshotFileName.OfDownload(id));
 }

@@ -14,6 +14,9 @@ internal sealed class ReserveDisk(IDisk disk, string favoured, params string[] c
 {
     public const string FileName = ".metadata-reserve";
 
+    /// <summary>Marks a snapshot from the leader. Without that snapshot, the node cannot learn of anything that frees its disk.</summary>
+    public const string DownloadSuffix = "-fetched" + PartialSnapshot;
+
     private const string PartialSnapshot = ".checkpoint.part";
     private const long MaxReserve = 16 << 20;
 
@@ -42,27 +45,8 @@ internal sealed class ReserveDisk(IDisk disk, string favoured, params string[] c
         }
     }
 
-    public IDiskFile Open(string path, bool create)
-    {
-        // A snapshot can wait, and a large one would take the whole reserve.
-        if (!Array.Exists(_prefixes, prefix => path.StartsWith(prefix, StringComparison.Ordinal))
-            || path.EndsWith(PartialSnapshot, StringComparison.Ordinal))
-        {
-            return disk.Open(path, create);
-        }
-
-        while (true)
-        {
-            try
-            {
-                return new FavouredFile(this, disk.Open(path, create));
-            }
-            catch (IOException full) when (full.IsDiskFull())
-            {
-                ReleaseOrThrow(0, full);
-            }
-        }
-    }
+    public IDiskFile Open(string path, bool create) =>
+        IsFavoured(path) ? new FavouredFile(this, WithReserve(() => disk.Open(path, create))) : disk.Open(path, create);
 
     public bool FileExists(string path) => disk.FileExists(path);
 
@@ -78,7 +62,20 @@ internal sealed class ReserveDisk(IDisk disk, string favoured, params string[] c
 
     public bool DirectoryExists(string path) => disk.DirectoryExists(path);
 
-    public void CreateDirectory(string path) => disk.CreateDirectory(path);
+    public void CreateDirectory(string path)
+    {
+        if (!IsFavoured(path))
+        {
+            disk.CreateDirectory(path);
+            return;
+        }
+
+        WithReserve(() =>
+        {
+            disk.CreateDirectory(path);
+            return path;
+        });
+    }
 
     public void MoveDirectory(string from, string to) => disk.MoveDirectory(from, to);
 
@@ -95,6 +92,25 @@ internal sealed class ReserveDisk(IDisk disk, string favoured, params string[] c
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
     public void SyncDirectory(string path) => disk.SyncDirectory(path);
 #pragma warning restore RS0030
+
+    /// <summary>The node's own snapshot can wait, and a large one would take the whole reserve.</summary>
+    private bool IsFavoured(string path) => Array.Exists(_prefixes, prefix => path.StartsWith(prefix, StringComparison.Ordinal))
+        && (!path.EndsWith(PartialSnapshot, StringComparison.Ordinal) || path.EndsWith(DownloadSuffix, StringComparison.Ordinal));
+
+    private T WithReserve<T>(Func<T> create)
+    {
+        while (true)
+        {
+            try
+            {
+                return create();
+            }
+            catch (IOException full) when (full.IsDiskFull())
+            {
+                ReleaseOrThrow(0, full);
+            }
+        }
+    }
 
     /// <summary>Releases only what one write needs, because appends to partitions take whatever is left over.</summary>
     private void ReleaseOrThrow(int bytes, IOException full)

@@ -46,6 +46,13 @@ internal sealed class LogDamage(LogState state)
         set => Volatile.Write(ref _owed, value ?? -1);
     }
 
+    /// <summary>Whether the start found records missing, and the ISR has listed this replica beside another ever since.</summary>
+    public bool IsWronglyInSync
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Called when a check of <see cref="UncheckedRecords"/> has found damage, in any role.</summary>
     public Action? OnFound { get; set; }
 

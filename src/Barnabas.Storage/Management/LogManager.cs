@@ -175,6 +175,15 @@ public sealed class LogManager : IDisposable
         }
     }
 
+    /// <summary>Also covers the logs that will stay unused, so that the next checkpoint does not lose their high watermarks.</summary>
+    internal void RestoreHighWatermarks()
+    {
+        foreach (PartitionLog log in CurrentLogs)
+        {
+            log.RestoreHighWatermark();
+        }
+    }
+
     /// <summary>Whether a log ends below the high watermark of the last run. Meaningful until it gets its first role.</summary>
     internal bool LacksCommitted(PartitionLog log) => log.LogEndOffset < HighWatermarks.GetValueOrDefault(log.TopicPartition);
 

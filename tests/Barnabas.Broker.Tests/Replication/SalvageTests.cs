@@ -443,6 +443,9 @@ public sealed class SalvageTests : IDisposable
     {
         _replica.Repair.OnLoss();
 
+        // A stalled disk makes the broker open the replica again.
+        _replica = Host(highWatermark: 6);
+
         _replica.Repair.OnAssigned(State(leader: 2, Epoch, isr: [1, 2]));
         Assert.Equal((true, true), (_replica.Repair.MustNotLead, _replica.Repair.MustWithdraw));
         _replica.Repair.OnAssigned(State(leader: 2, Epoch, isr: [2]));

@@ -99,7 +99,7 @@ public sealed class ReplacedLogTests
         var disk = new FaultyDisk { KeepsPower = true };
         using (MetadataLog log = Create(home, disk))
         {
-            File.Move(Directory.GetFiles(log.Directory, "*.part").Single(), Path.Combine(log.Directory, SnapshotFileName.OfPartial(Own)));
+            File.Move(Directory.GetFiles(log.Directory, "*.part").Single(), Path.Combine(log.Directory, SnapshotFileName.OfDownload(Own)));
             log.RestartAfter(Receive(log, disk, Own));
         }
 
@@ -165,7 +165,7 @@ public sealed class ReplacedLogTests
         log.WriteSnapshot(Own, 0, VoterSetState.Static, []);
         log.AddSnapshot(Own);
         log.WriteSnapshot(Offered, 0, VoterSetState.Static, []);
-        disk.MoveFile(Path.Combine(log.Directory, SnapshotFileName.Of(Offered)), Path.Combine(log.Directory, SnapshotFileName.OfPartial(Offered)));
+        disk.MoveFile(Path.Combine(log.Directory, SnapshotFileName.Of(Offered)), Path.Combine(log.Directory, SnapshotFileName.OfDownload(Offered)));
         disk.ReplaceFile(Path.Combine(log.Directory, "quorum-state"), "vote");
         return log;
     }

@@ -77,11 +77,7 @@ internal sealed class StoragePart : NodePart
     /// <summary>This counts as a clean shutdown, so that the next start need not recover the logs again, and the controller does not take their records for lost.</summary>
     private void CloseAfterFailedStart()
     {
-        foreach (var log in Logs.Logs)
-        {
-            log.RestoreHighWatermark();
-        }
-
+        Logs.RestoreHighWatermarks();
         Logs.Shutdown(BrokerEpoch);
     }
 

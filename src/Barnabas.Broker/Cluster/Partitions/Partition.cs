@@ -217,7 +217,7 @@ public sealed partial class Partition
     internal (ErrorCode Error, bool IsDone) TryReplaceLog(PartitionLog copy, MovingLogs moving)
     {
         var original = Log;
-        if (original.Damage.Owed is not null)
+        if (Repair.MustNotLead)
         {
             // The copy would not know that it lacks records.
             return (ErrorCode.ReplicaNotAvailable, false);

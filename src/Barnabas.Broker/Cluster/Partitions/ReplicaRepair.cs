@@ -23,15 +23,12 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
     private volatile bool _lacksSource;
     private volatile bool _followsFromDamage;
 
-    /// <summary>Whether the start found records missing, and the ISR has listed this replica beside another ever since.</summary>
-    private volatile bool _isWronglyInSync;
-
     /// <summary>Whether the replica must not lead even if it is elected, because its followers would cut their logs.</summary>
-    public bool MustNotLead => _isWronglyInSync || IsRefilling;
+    public bool MustNotLead => IsWronglyInSync || IsRefilling;
 
     public bool IsOutOfSync => _state?.Isr.Contains(context.BrokerId) == false;
 
-    public bool IsNeeded => partition.Log.Damage.From is not null || IsRefilling || _isWronglyInSync;
+    public bool IsNeeded => partition.Log.Damage.From is not null || IsRefilling || IsWronglyInSync;
 
     public bool MustWithdraw
     {
@@ -39,7 +36,7 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
         {
             lock (_gate)
             {
-                return IsRefilling || _isWronglyInSync || (MayRepair && HasSourceInSync);
+                return IsRefilling || IsWronglyInSync || (MayRepair && HasSourceInSync);
             }
         }
     }
@@ -67,13 +64,15 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
     private bool HasSourceInSync =>
         _source is { } source && source.From <= partition.Log.Damage.From && _state!.Isr.Contains(source.Broker);
 
+    private bool IsWronglyInSync => partition.Log.Damage.IsWronglyInSync;
+
     private bool IsRefilling => partition.Log.Damage.Owed is not null;
 
     /// <summary>Called before the first role if the start has found records missing.</summary>
     public void OnLoss()
     {
         partition.Log.NoteLost(true);
-        _isWronglyInSync = true;
+        partition.Log.Damage.IsWronglyInSync = true;
     }
 
     /// <summary>Called by the metadata publisher before each change of the role or the ISR.</summary>
@@ -88,12 +87,12 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
             }
 
             _state = state;
-            _isWronglyInSync &= state.Isr.Contains(context.BrokerId) && state.Isr.Length > 1;
+            partition.Log.Damage.IsWronglyInSync &= state.Isr.Contains(context.BrokerId) && state.Isr.Length > 1;
             if (isNewEpoch)
             {
                 _lacksSource = false;
                 _followsFromDamage = partition.Log.Damage.From is not null && state.Leader >= 0 && state.Leader != context.BrokerId
-                    && (HasSourceInSync || _isWronglyInSync || !state.Isr.Contains(context.BrokerId));
+                    && (HasSourceInSync || IsWronglyInSync || !state.Isr.Contains(context.BrokerId));
             }
 
             if (!IsElectable(state))

@@ -34,6 +34,9 @@ internal sealed partial class PartitionPublisher(
     /// <summary>The ids of the tiered topics whose replicas are offline, because this broker has no store.</summary>
     private readonly HashSet<Guid> _tiered = [];
 
+    /// <summary>The replicas of the first metadata that have not been opened yet, and so have not been checked for lost records.</summary>
+    private readonly HashSet<(Guid TopicId, int Partition)> _unchecked = [];
+
     private readonly StrayLogs _strays = new(context, logs, disk, retained);
     private volatile ImmutableSortedSet<(Guid TopicId, int Partition)> _waiting = [];
     private volatile HeldTopics _appliedHolds = HeldTopics.None;
@@ -53,6 +56,7 @@ internal sealed partial class PartitionPublisher(
         if (!_hasMetadata)
         {
             _strays.SetAsideAll(change.Image.Topics);
+            logs.RestoreHighWatermarks();
         }
 
         if (stalled.HasDueDeletions)
@@ -106,6 +110,7 @@ internal sealed partial class PartitionPublisher(
             {
                 var id = new TopicPartition(replica.Topic, replica.Partition);
                 _waiting = _waiting.Remove((replica.TopicId, replica.Partition));
+                _unchecked.Remove((replica.TopicId, replica.Partition));
                 withdrawn.RemoveTiered(id);
 
                 // If a change is applied a second time, the log may belong to a new topic of the same name by now.
@@ -149,6 +154,11 @@ internal sealed partial class PartitionPublisher(
     {
         var (name, topicId) = (replicas[0].Topic, replicas[0].TopicId);
         var topic = configuration.ForReplicas(name, image);
+        if (!_hasMetadata)
+        {
+            _unchecked.UnionWith(replicas.Select(static replica => (replica.TopicId, replica.Partition)));
+        }
+
         if (LacksStoreFor(topic))
         {
             Refuse(name, topicId, replicas);
@@ -235,7 +245,6 @@ internal sealed partial class PartitionPublisher(
             if (logs.Get(id) is { } log)
             {
                 RetainedLogs.Freeze(log);
-                log.RestoreHighWatermark();
             }
         }
 
@@ -331,10 +340,9 @@ internal sealed partial class PartitionPublisher(
             opened.NoteLost(true);
         }
 
-        opened.RestoreHighWatermark();
         var partition = new Partition(id, replica.TopicId, opened, opened.HighWatermark, context) { SchemaRules = topic.SchemaRules };
         partition.Configure(topic.Log, topic.MinInSyncReplicas);
-        if (!_hasMetadata)
+        if (_unchecked.Remove((replica.TopicId, replica.Partition)))
         {
             CheckForLoss(partition);
         }

@@ -95,7 +95,7 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
             Problem problem = ProblemKind.RecordsSetAside.Of(
                 "Committed records were set aside, because a new leader lacked them. Consumers can no longer read these records.",
                 "Read the segments with `barnabas dump-log --print-data-log --files FILE`, and produce again the records that "
-                + "you need. Then delete the -stray directory, or move it out of log.dirs.");
+                + "you need. For group offsets, see docs/operate/salvage.md. Then delete the -stray directory, or move it out of log.dirs.");
             inspection.Report(problem with
             {
                 Nodes = [inspection.NodeId],

@@ -16,6 +16,7 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
     private const int GraceMs = 60_000;
 
     private readonly Dictionary<string, List<Deletion>> _deletions = new(StringComparer.Ordinal);
+    private readonly HashSet<(string Name, Guid Id)> _held = [];
     private Dictionary<(string Name, Guid Id), long> _unknownSinceMs = [];
 
     /// <summary>The position in the log of the last offset that was replayed.</summary>
@@ -41,6 +42,9 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
         return false;
     }
 
+    /// <summary>Also covers the offsets that are kept in case their topic returns, because clients fail on an unknown topic.</summary>
+    public bool Hides(string topic, in CommittedOffset offset) => Owns(topic, offset) || _held.Contains((topic, offset.TopicId));
+
     /// <summary>Returns the names under which there may now be offsets of deleted topics.</summary>
     public List<string> OnCatalog(CatalogChange change, Decision decision)
     {
@@ -49,7 +53,8 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
         {
             if (change.Catalog.MayReturn(topic.Id))
             {
-                _unknownSinceMs[(topic.Name, Guid.Empty)] = decision.ElapsedMs - GraceMs;
+                Hold((topic.Name, topic.Id), decision);
+                Hold((topic.Name, Guid.Empty), decision);
             }
             else
             {
@@ -59,6 +64,9 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
 
         foreach (string name in change.Changed)
         {
+            _held.Remove((name, Guid.Empty));
+            _held.Remove((name, change.Catalog.Find(name)?.Id ?? Guid.Empty));
+
             // A catalog that was behind for longer than the grace period has caught up.
             _deletions.GetValueOrDefault(name)?.RemoveAll(deletion => deletion.Id == change.Catalog.Find(name)?.Id);
             if (_unknownSinceMs.Remove((name, Guid.Empty), out long sinceMs) && decision.ElapsedMs - sinceMs >= GraceMs)
@@ -85,23 +93,24 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
             }
             else if (decision.Topics.Offset >= 0 && (offset.TopicId == Guid.Empty ? decision.Topics.Find(topic) : decision.Topics.Find(offset.TopicId)) is null)
             {
-                // A held topic is known to be missing, so any topic that gets its name is another one.
-                long sinceMs = decision.ElapsedMs - (decision.Topics.MayReturn(offset.TopicId, topic) ? GraceMs : 0);
-                unknown[(topic, offset.TopicId)] = _unknownSinceMs.GetValueOrDefault((topic, offset.TopicId), sinceMs);
+                unknown[(topic, offset.TopicId)] = _unknownSinceMs.GetValueOrDefault((topic, offset.TopicId), decision.ElapsedMs);
             }
         }
 
         _unknownSinceMs = unknown;
-        foreach (var ((name, id), sinceMs) in unknown)
+        _held.Clear();
+        foreach (var ((name, id), sinceMs) in unknown.ToList())
         {
-            if (decision.ElapsedMs - sinceMs < GraceMs || decision.Topics.MayReturn(id, name))
+            if (decision.Topics.MayReturn(id, name))
             {
-                continue;
+                Hold((name, id), decision);
             }
-
-            // While the name is in use, an offset without an id may be of the new topic.
-            Add(name, new(id, id == Guid.Empty ? LastRecordOffset : -1, decision.ElapsedMs));
-            stale.Add(name);
+            else if (decision.ElapsedMs - sinceMs >= GraceMs)
+            {
+                // While the name is in use, an offset without an id may be of the new topic.
+                Add(name, new(id, id == Guid.Empty ? LastRecordOffset : -1, decision.ElapsedMs));
+                stale.Add(name);
+            }
         }
 
         foreach (var (name, deletions) in _deletions.Where(entry => !stale.Contains(entry.Key)).ToList())
@@ -114,6 +123,13 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
         }
 
         return stale;
+    }
+
+    /// <summary>A held topic is known to be missing, so it gets no grace when its hold ends or its name is reused.</summary>
+    private void Hold((string Name, Guid Id) topic, Decision decision)
+    {
+        _held.Add(topic);
+        _unknownSinceMs[topic] = decision.ElapsedMs - GraceMs;
     }
 
     private void Add(string name, Deletion deletion)

@@ -259,7 +259,7 @@ public sealed class GroupOffsets
     private bool IsDeleted(OffsetCommitRequest.OffsetCommitRequestTopic topic) => _deleted.Contains(topic.Name, topic.TopicId);
 
     /// <summary>Whether an offset counts for the topic that has this name and id now.</summary>
-    internal bool IsCurrent(string topic, Guid topicId, in CommittedOffset offset) => offset.IsOf(topicId) && !_deleted.Owns(topic, offset);
+    internal bool IsCurrent(string topic, Guid topicId, in CommittedOffset offset) => offset.IsOf(topicId) && !_deleted.Hides(topic, offset);
 
     private static Guid TopicId(OffsetCommitRequest.OffsetCommitRequestTopic topic, ITopicCatalog topics) =>
         topic.TopicId != Guid.Empty ? topic.TopicId : topics.Find(topic.Name)?.Id ?? Guid.Empty;

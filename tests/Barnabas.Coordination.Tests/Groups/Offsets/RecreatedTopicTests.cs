@@ -50,14 +50,22 @@ public sealed class RecreatedTopicTests
     {
         _bench.ReplayFromLog(OffsetBench.Record("g", "t", 1, new() { Offset = 50, CommitTimestamp = _bench.NowMs }, version: 3));
         _bench.ChangeTopics(topics => topics.Holding("t"));
+        AssertHidden(areKept: true);
         _bench.Advance(2 * CheckMs);
         _bench.Restart();
+        AssertHidden(areKept: true);
         _bench.Advance(2 * CheckMs);
-        Assert.Equal([("t", 0, 100L), ("t", 1, 50L), ("u", 0, 7L)], _bench.FetchAll("g").Order());
 
         _bench.ChangeTopicsUnnoticed(topics => topics.Without("t"));
+        AssertHidden(areKept: true);
         _bench.Advance(CheckMs);
-        Assert.Equal([("u", 0, 7L)], _bench.FetchAll("g"));
+        AssertHidden(areKept: false);
+
+        void AssertHidden(bool areKept)
+        {
+            Assert.Equal([("u", 0, 7L)], _bench.FetchAll("g"));
+            Assert.Equal((areKept, areKept), (_bench.HasOffset("g", "t", 0), _bench.HasOffset("g", "t", 1)));
+        }
     }
 
     [Theory]
