@@ -272,6 +272,19 @@ public sealed class OutdatedCheckpointsTests : IDisposable
         Assert.Equal(committed, log.HighWatermark);
     }
 
+    [Fact]
+    public void High_watermark_does_not_let_the_brokers_defaults_compact_an_unassigned_log()
+    {
+        using LogManager manager = Open();
+        PartitionLog log = Fill(manager, 7);
+        log.Roll();
+
+        log.UpdateConfig(KeyedLog.Config with { IsProvisional = true });
+        Assert.False(manager.CompactNext(CompactionOptions.Default));
+        log.UpdateConfig(KeyedLog.Config);
+        Assert.True(manager.CompactNext(CompactionOptions.Default));
+    }
+
     private static PartitionLog FillAndDeleteMost(LogManager manager)
     {
         PartitionLog log = Fill(manager, 10);

@@ -10,13 +10,26 @@ internal sealed class SnapshotTransfer(IDisk disk, string directory)
     /// <summary>Writes a part that was received. A part at position 0 starts over.</summary>
     public void Write(OffsetAndEpoch id, long position, ReadOnlySpan<byte> bytes)
     {
-        using IDiskFile file = disk.Open(Partial(id), create: true);
         if (position == 0)
         {
-            file.SetLength(0);
+            // An abandoned download may hold the reserve of a full disk.
+            foreach (string name in disk.Files(directory).Where(IsDownload))
+            {
+                disk.DeleteFile(Path.Combine(directory, name));
+            }
         }
 
-        file.Write(bytes, position);
+        try
+        {
+            using IDiskFile file = disk.Open(Partial(id), create: true);
+            file.Write(bytes, position);
+        }
+        catch (IOException full) when (full.IsDiskFull())
+        {
+            throw new IOException(
+                $"The disk of {directory} has no room for the leader's snapshot. Free some space, and start the node again. {full.Message}",
+                full.HResult);
+        }
     }
 
     /// <summary>Every part was received: syncs the file and gives it its final name.</summary>
@@ -59,6 +72,8 @@ internal sealed class SnapshotTransfer(IDisk disk, string directory)
         byte[] bytes = new byte[position < 0 ? 0 : Math.Clamp(size - position, 0, maxBytes)];
         return bytes.Length == 0 ? bytes : bytes[..file.Read(bytes, position)];
     }
+
+    private static bool IsDownload(string name) => name.EndsWith(ReserveDisk.DownloadSuffix, StringComparison.Ordinal);
 
     private string Final(OffsetAndEpoch id) => Path.Combine(directory, SnapshotFileName.Of(id));
 

@@ -24,7 +24,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher, RemoteHi
     public DirtyRange? Dirty(long now)
     {
         LogConfig config = state.Config;
-        if (!config.IsCompacted || config.IsCleanupPaused || _damagedAt == state.Truncations
+        if (!config.IsCompacted || config.IsCleanupPaused || config.IsProvisional || _damagedAt == state.Truncations
             || Volatile.Read(ref _paused).IsCancellationRequested)
         {
             return null;

@@ -107,6 +107,18 @@ public sealed class ReplacedLogTests
         AssertWhole(home);
     }
 
+    [Fact]
+    public void A_new_download_frees_the_space_of_an_abandoned_one()
+    {
+        using var home = new TemporaryDirectory();
+        var transfer = new SnapshotTransfer(FileDisk.Instance, home.Path);
+
+        transfer.Write(Own, 0, "abandoned"u8);
+        transfer.Write(Offered, 0, "new"u8);
+
+        Assert.Equal("new", File.ReadAllText(Assert.Single(Directory.GetFiles(home.Path))));
+    }
+
     private static Snapshot Receive(MetadataLog log, IDisk disk, OffsetAndEpoch? id = null)
     {
         var options = new ReplicatedQuorumOptions
