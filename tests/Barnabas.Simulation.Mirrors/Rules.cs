@@ -63,9 +63,20 @@ internal sealed class Rules(World world, List<Entry> entries, ModelCluster sourc
         return [.. copied];
     }
 
-    public void OnConfigure(string name, ModelTopic topic, IReadOnlyDictionary<string, string> settings) => world.Require(
-        settings.GetValueOrDefault("retention.ms") != Workload.ShortRetention || settings.ContainsKey(MirrorSetting.Key) || topic.Mirror?.SourceTopic == source.Topics[name].Id,
-        $"{name} gets the retention of another topic");
+    public void OnConfigure(string name, ModelTopic topic, IReadOnlyDictionary<string, string> settings)
+    {
+        MirrorSetting? mark = settings.TryGetValue(MirrorSetting.Key, out string? text) ? MirrorSetting.Parse(text) : null;
+        world.Require(
+            settings.GetValueOrDefault("retention.ms") != Workload.ShortRetention || text is not null
+                || topic.Mirror?.SourceTopic == source.Topics[name].Id,
+            $"{name} gets the retention of another topic");
+
+        // A run that starts before rejoin adopts a topic that was never written. Such a topic has no history to keep.
+        if (topic.Mirror is null && mark is { IsOriginal: false } && topic.Logs.All(static log => log.End == 0))
+        {
+            Originals.ExceptWith(topic.Logs);
+        }
+    }
 
     public void OnDeleteRecords(TopicPartition partition, ModelLog log, long before)
     {
