@@ -45,6 +45,11 @@ public sealed class ReplicationSimulationTests
         Assert.Null(SimulatedCluster.Run(21455247, hasMoves: true, situations: Takeovers | Situations.Transactions).Failure);
 
     [Fact]
+    public void Seed_819515572_a_flush_that_succeeds_late_wakes_the_followers() =>
+        Assert.Null(SimulatedCluster.Run(
+            819515572, situations: Takeovers | Situations.FullDisks | Situations.FetchMinimums | Situations.ExpiringTombstones).Failure);
+
+    [Fact]
     public void Seed_21455864_a_new_epoch_does_not_commit_a_record_whose_flush_failed() =>
         Assert.Null(SimulatedCluster.Run(21455864, hasMoves: true, situations: Takeovers | Situations.FullDisks).Failure);
 

@@ -120,10 +120,13 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     public void OnAppended(long end, int bytes, int leaderEpoch)
     {
         Effects effects = default;
+        long readable = bytes;
         lock (_gate)
         {
             if (_leading is { } leading && leaderEpoch >= _leadsSince)
             {
+                // The size of records whose first flush failed is not known any more.
+                readable = bytes == 0 && end > leading.End ? PartitionWatchers.Plenty : bytes;
                 leading.OnAppended(end);
                 _uncommitted.Add(end, bytes);
                 RequestCheckIfUnsettled(leading);
@@ -132,7 +135,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             }
         }
 
-        partition.OnReadableByFollowers(bytes);
+        partition.OnReadableByFollowers(readable);
         CarryOut(effects);
     }
 

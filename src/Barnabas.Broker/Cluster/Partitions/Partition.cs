@@ -313,7 +313,7 @@ public sealed partial class Partition
     internal PartitionWatchers WatchersOf(bool isFollower) => isFollower ? _followers : _consumers;
 
     /// <summary>Ends the long polls of followers that now have enough. Called by the <see cref="Leadership"/>, with no lock held.</summary>
-    internal void OnReadableByFollowers(int bytes) => _followers.OnReadable(bytes);
+    internal void OnReadableByFollowers(long bytes) => _followers.OnReadable(bytes);
 
     /// <summary>Ends the long polls of consumers that now have enough. Called by the <see cref="Leadership"/>, with no lock held.</summary>
     internal void OnCommitted(long bytes)
