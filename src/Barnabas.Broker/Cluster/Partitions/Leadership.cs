@@ -128,7 +128,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
                 // The size of records whose first flush failed is not known any more.
                 readable = bytes == 0 && end > leading.End ? PartitionWatchers.Plenty : bytes;
                 leading.OnAppended(end);
-                _uncommitted.Add(end, bytes);
+                _uncommitted.Add(end, readable);
                 RequestCheckIfUnsettled(leading);
                 Commit(leading, context.Time.MonotonicMs, ref effects);
                 CheckInvariants();

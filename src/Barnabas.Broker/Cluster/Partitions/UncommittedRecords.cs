@@ -6,13 +6,13 @@ namespace Barnabas.Broker.Partitions;
 /// </summary>
 internal sealed class UncommittedRecords
 {
-    private readonly Queue<(long End, int Bytes)> _appended = new();
+    private readonly Queue<(long End, long Bytes)> _appended = new();
     private readonly PriorityQueue<ReplicationWait, long> _waits = new();
 
     /// <summary>The lowest offset that a producer waits for; null if none waits.</summary>
     public long? FirstAwaited => _waits.TryPeek(out _, out long offset) ? offset : null;
 
-    public void Add(long end, int bytes) => _appended.Enqueue((end, bytes));
+    public void Add(long end, long bytes) => _appended.Enqueue((end, bytes));
 
     public void Add(ReplicationWait wait) => _waits.Enqueue(wait, wait.Offset);
 
