@@ -3,6 +3,7 @@ using Barnabas.Client;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Records;
 using Barnabas.Tools.Mirroring.Clusters;
+using Barnabas.Tools.Mirroring.Copying;
 
 namespace Barnabas.Simulation.Mirrors;
 
@@ -72,7 +73,8 @@ internal sealed class Rules(World world, List<Entry> entries, ModelCluster sourc
             $"{name} gets the retention of another topic");
 
         // A run that starts before rejoin adopts a topic that was never written. Such a topic has no history to keep.
-        if (topic.Mirror is null && mark is { IsOriginal: false } && topic.Logs.All(static log => log.End == 0))
+        if (topic.Mirror is null && mark is { IsOriginal: false, SourceCluster: not TopicPlan.Rejoining }
+            && topic.Logs.All(static log => log.End == 0))
         {
             Originals.ExceptWith(topic.Logs);
         }
