@@ -102,7 +102,10 @@ public sealed record LogConfig
     /// <summary>Null unless <c>remote.storage.enable</c> is set. Retention then counts both tiers.</summary>
     internal TieringConfig? Tiering { get; init; }
 
-    /// <summary>Whether these settings only stand in for the topic's, which are not known for certain. Retention then removes nothing above the log start.</summary>
+    /// <summary>
+    /// Whether these settings only stand in for the topic's, which are not known for certain. Retention then removes
+    /// nothing above the log start, and the log is not compacted.
+    /// </summary>
     internal bool IsProvisional { get; init; }
 
     /// <summary><c>barnabas.log.cleanup.paused</c>: retention and compaction remove nothing above the log start.</summary>

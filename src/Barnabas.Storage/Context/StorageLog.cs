@@ -96,7 +96,7 @@ internal static partial class StorageLog
     [LoggerMessage(
         17,
         LogLevel.Warning,
-        "{Directory} holds records that were set aside, in {Count} directories such as {Example}. "
+        "{Directory} holds records or metadata that were set aside, for example in {Example} (stray directories: {Count}). "
         + "They may be the only copies, so read docs/operate/salvage.md before you delete any")]
     public static partial void StrayDirectories(ILogger logger, string directory, int count, string example);
 
