@@ -11,6 +11,17 @@ namespace Barnabas.Storage.Management;
 /// <param name="guarded">Runs an action on a directory and handles disk failures.</param>
 internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerable<PartitionLog>> logs, Action<LogDirectory, Action> guarded)
 {
+    private volatile IReadOnlyList<TopicPartition> _pendingLosses = [];
+
+    /// <summary>
+    /// The missing logs that the broker has not dealt with yet. Their entries stay, so that the next start misses them too.
+    /// </summary>
+    public IReadOnlyList<TopicPartition> PendingLosses
+    {
+        get => _pendingLosses;
+        set => _pendingLosses = value;
+    }
+
     public void Write(string name) => Array.ForEach(directories, directory => Write(directory, name));
 
     public void Write(LogDirectory directory, string name) => IfOnline(directory, () =>
@@ -71,14 +82,22 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
 
     private IEnumerable<KeyValuePair<TopicPartition, long>> OffsetsIn(LogDirectory directory, string name)
     {
-        foreach (PartitionLog log in LogsIn(directory))
+        bool showsLosses = name is LogDirectory.RecoveryPointFile or LogDirectory.HighWatermarkFile;
+        HashSet<TopicPartition> missing = showsLosses ? [.. _pendingLosses] : [];
+        foreach (PartitionLog log in logs())
         {
-            if (OffsetOf(log, name) is { } offset)
+            missing.Remove(log.TopicPartition);
+            if (log.Home == directory && OffsetOf(log, name) is { } offset)
             {
                 // Until a cut or a reset is durable, a crash can bring back the earlier log, and a higher entry would be wrong for that.
                 bool mayRise = log.VoidAbove is null;
                 yield return new(log.TopicPartition, mayRise ? offset : Math.Min(offset, directory.Checkpoints.EntryOf(name, log.TopicPartition)));
             }
+        }
+
+        foreach (TopicPartition partition in missing.Where(one => directory.Checkpoints.HasEntryAbove(one, 0)))
+        {
+            yield return new(partition, directory.Checkpoints.EntryOf(name, partition));
         }
     }
 }

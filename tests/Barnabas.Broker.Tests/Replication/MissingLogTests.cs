@@ -9,8 +9,10 @@ public sealed class MissingLogTests
 {
     private const string Topic = "orders";
 
-    [Fact]
-    public async Task Replica_that_opens_only_after_the_first_metadata_is_checked_for_loss()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Replica_that_opens_only_after_the_first_metadata_is_checked_for_loss(bool restarts)
     {
         await using var site = await QuorumSite.StartAsync();
         var disk = new FaultyDisk(new MemoryDisk(TimeProvider.System));
@@ -31,9 +33,18 @@ public sealed class MissingLogTests
         broker = await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk, Logging = log });
         await log.LineAsync($"The log of {Topic}-0 cannot be opened");
 
+        if (restarts)
+        {
+            await broker.StopAsync();
+            broker = await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk, Logging = log });
+        }
+
         disk.CreatingDirectory = null;
         await QuorumSite.UntilAsync(() => broker.Partitions.FindReplica(Topic, 0, out _) == ErrorCode.None);
 
+        // Once the loss has been reported, the next start does not repeat the report.
+        await broker.StopAsync();
+        await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk, Logging = log });
         Assert.Single(log.Texts, static text => text.Contains("had reached offset 1, but its files are gone"));
     }
 }

@@ -113,6 +113,7 @@ internal sealed class StoragePart : NodePart
                 }
             },
         });
+        logs.Checkpoints.PendingLosses = [.. logs.Missing.Keys];
         return logs;
     }
 }

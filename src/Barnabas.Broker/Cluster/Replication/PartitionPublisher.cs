@@ -87,8 +87,16 @@ internal sealed partial class PartitionPublisher(
             fetchers.UpdateConnections(change.Image.Cluster);
         }
 
+        if (logs.Checkpoints.PendingLosses is [_, ..] losses)
+        {
+            logs.Checkpoints.PendingLosses = [.. losses.Where(id => IsUnchecked(id, change.Image))];
+        }
+
         _hasMetadata = true;
     }
+
+    private bool IsUnchecked(TopicPartition id, MetadataImage image) =>
+        image.Topics.Find(id.Topic) is { } topic && _unchecked.Contains((topic.Id, id.Partition));
 
     /// <summary>Applies the changes grouped by topic, because the table copies a topic, which may have ten thousand partitions, on each change.</summary>
     private void Apply(LocalReplicaChanges changes, MetadataImage image)
