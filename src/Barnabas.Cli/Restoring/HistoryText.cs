@@ -21,8 +21,7 @@ internal static class HistoryText
         var topics = new Listing("Deleted and excluded topics", "Topic", "State", "Last Saved", "Point");
         foreach (var (topic, point) in await history.ReadEndedTopicsAsync(run.Context.Error.WriteLine).ConfigureAwait(false))
         {
-            bool exists = point.Round < history.List.Latest.Round && history.List.Latest.Cluster.Topics.Any(one => one.Id == topic.Id);
-            topics.Add(topic.Name, exists ? "excluded" : "deleted", At(point.TimeMs), point.Round);
+            topics.Add(topic.Name, StateOf(topic.Id, point, history.List.Latest), At(point.TimeMs), point.Round);
         }
 
         if (run.Results.Form == OutputForm.Json)
@@ -44,6 +43,16 @@ internal static class HistoryText
         {
             run.Results.Tell($"The backup keeps no history. To keep one, set {TieredStorageConfigs.RemoteStorageBackupHistoryMs.Name}.");
         }
+    }
+
+    private static string StateOf(Guid topicId, KeptPoint last, RestorePoint latest)
+    {
+        if (last.Round >= latest.Round || latest.Cluster.Topics.All(topic => topic.Id != topicId))
+        {
+            return "deleted";
+        }
+
+        return latest.Excluded.Contains(topicId) ? "excluded" : "saved again";
     }
 
     private static string StateOf(KeptPoint point)

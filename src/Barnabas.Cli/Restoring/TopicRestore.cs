@@ -155,6 +155,14 @@ internal sealed class TopicRestore
                 : $"The cluster has a topic {name}, and a restore never overwrites a topic. Choose another name with --as.";
             throw new ToolException(message, failure);
         }
+        catch (KafkaException failure) when (failure.Code == ErrorCode.InvalidConfig
+            && failure.Message.Contains("Unknown topic config name: barnabas.", StringComparison.Ordinal))
+        {
+            throw new ToolException(
+                $"{name} was not created, because the active controller does not know Barnabas's settings ({failure.Message}). "
+                + "Run this version of Barnabas on the controllers, or restore the topic into another Barnabas cluster.",
+                failure);
+        }
 
         if (replicas < wanted)
         {

@@ -120,6 +120,23 @@ public sealed class HistoryTests
     }
 
     [Fact]
+    public async Task A_topic_whose_exclusion_has_ended_is_not_listed_as_excluded()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("orders", 1);
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, "a0");
+        await site.NextPointAsync();
+        await ConfigureAsync(site, $"--entity-type brokers --entity-default --add-config {Backup}exclude.topics=orders");
+        await site.NextPointAsync(count: 3);
+
+        await ConfigureAsync(site, $"--entity-type brokers --entity-default --delete-config {Backup}exclude.topics");
+        await site.NextPointAsync(count: 3);
+
+        Assert.Matches("orders +saved again", (await site.RestoreAsync(1, "--list")).Succeeded().Out);
+    }
+
+    [Fact]
     public async Task A_clean_shutdown_saves_the_last_records()
     {
         await using var site = await LostCluster.StartAsync(1, (Backup + "interval.ms", "3600000"), (Backup + "shutdown.timeout.ms", "60000"));
