@@ -14,7 +14,8 @@ internal sealed class LogCheckpoints(LogDirectory[] directories, Func<IEnumerabl
     private volatile IReadOnlyList<TopicPartition> _pendingLosses = [];
 
     /// <summary>
-    /// The missing logs that the broker has not dealt with yet. Their entries stay, so that the next start misses them too.
+    /// The missing logs, until the broker has joined its cluster. Their entries stay, so that a start that fails before
+    /// then does not hide the loss from the next start.
     /// </summary>
     public IReadOnlyList<TopicPartition> PendingLosses
     {

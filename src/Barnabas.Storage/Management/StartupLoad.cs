@@ -87,8 +87,8 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
     }
 
     /// <summary>
-    /// Finds the logs that had records, and whose directory is gone or empty. A clean stop lists exactly the logs that it
-    /// has closed among the recovery points, so one that was deleted on purpose does not make it unclean.
+    /// Finds the logs that had records, and whose directory is gone or empty. After a clean stop, the recovery points list
+    /// only the closed logs and the pending losses, so a log that was deleted on purpose does not make the start unclean.
     /// </summary>
     private void FindMissing()
     {
@@ -105,6 +105,12 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
                 {
                     manager.Missing[partition] = promised;
                     directory.OnDamageFound();
+                    if (log is not null)
+                    {
+                        // The next checkpoint has the offsets of the empty log, even if this start fails.
+                        StorageLog.LogEmptied(context.Logger, partition, promised);
+                        log.NoteLost(true);
+                    }
                 }
             }
         }

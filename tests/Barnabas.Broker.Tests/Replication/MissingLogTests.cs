@@ -1,5 +1,7 @@
+using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.Replication;
@@ -8,43 +10,89 @@ namespace Barnabas.Broker.Tests.Replication;
 public sealed class MissingLogTests
 {
     private const string Topic = "orders";
+    private const string LogPath = $"{QuorumSite.DataDirectory}/{Topic}-0";
+
+    private readonly FaultyDisk _disk = new(new MemoryDisk(TimeProvider.System));
+    private readonly LogLines _log = new();
+
+    [Fact]
+    public async Task Loss_of_a_replica_that_opens_late_is_reported_once()
+    {
+        await using var site = await WriteAndStopAsync();
+        var broker = await StartWithoutRoomForTheLogAsync(site);
+
+        _disk.CreatingDirectory = null;
+        await QuorumSite.UntilAsync(() => broker.Partitions.FindReplica(Topic, 0, out _) == ErrorCode.None);
+
+        AssertReportedOnce();
+    }
+
+    [Fact]
+    public async Task Loss_of_a_replica_that_stays_offline_is_reported_and_leaves_the_next_start_clean()
+    {
+        await using var site = await WriteAndStopAsync();
+        var broker = await StartWithoutRoomForTheLogAsync(site);
+
+        await broker.StopAsync();
+
+        AssertReportedOnce();
+        using var logs = LogManager.Open(new LogManagerOptions
+        {
+            LogDirectories = [QuorumSite.DataDirectory],
+            Context = new(TimeProvider.System, new Random(1)) { Disk = _disk },
+        });
+        Assert.True(logs.HadCleanShutdown);
+    }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Replica_that_opens_only_after_the_first_metadata_is_checked_for_loss(bool restarts)
+    public async Task Failed_start_does_not_hide_a_loss(bool keepsDirectory)
     {
-        await using var site = await QuorumSite.StartAsync();
-        var disk = new FaultyDisk(new MemoryDisk(TimeProvider.System));
-        var broker = await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk });
+        await using var site = await WriteAndStopAsync();
+        _disk.DeleteDirectory(LogPath);
+        if (keepsDirectory)
+        {
+            _disk.CreateDirectory(LogPath);
+        }
+
+        await Assert.ThrowsAsync<BrokerStartException>(
+            () => StartAsync(site, "controller.quorum.voters=9@controller:9999", "initial.broker.registration.timeout.ms=200"));
+        var broker = await StartAsync(site);
+        await broker.StopAsync();
+        await StartAsync(site);
+
+        AssertReportedOnce();
+    }
+
+    private void AssertReportedOnce() =>
+        Assert.Single(_log.Texts, static text => text.Contains($"{Topic}-0 had reached offset 1, but its files are gone"));
+
+    private Task<KafkaBroker> StartAsync(QuorumSite site, params string[] settings) =>
+        site.StartBrokerAsync(1, adjust: options => options with { Disk = _disk, Logging = _log }, settings: settings);
+
+    private async Task<QuorumSite> WriteAndStopAsync()
+    {
+        var site = await QuorumSite.StartAsync();
+        var broker = await StartAsync(site);
         await QuorumSite.CreateTopicAsync(broker, Topic, 1);
         await QuorumSite.UntilWrittenAsync(broker, Topic);
         await broker.StopAsync();
+        return site;
+    }
 
-        disk.DeleteDirectory($"{QuorumSite.DataDirectory}/{Topic}-0");
-        disk.CreatingDirectory = static path =>
+    private async Task<KafkaBroker> StartWithoutRoomForTheLogAsync(QuorumSite site)
+    {
+        _disk.DeleteDirectory(LogPath);
+        _disk.CreatingDirectory = static path =>
         {
             if (path.Contains(Topic, StringComparison.Ordinal))
             {
                 throw FaultyDisk.Full();
             }
         };
-        var log = new LogLines();
-        broker = await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk, Logging = log });
-        await log.LineAsync($"The log of {Topic}-0 cannot be opened");
-
-        if (restarts)
-        {
-            await broker.StopAsync();
-            broker = await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk, Logging = log });
-        }
-
-        disk.CreatingDirectory = null;
-        await QuorumSite.UntilAsync(() => broker.Partitions.FindReplica(Topic, 0, out _) == ErrorCode.None);
-
-        // Once the loss has been reported, the next start does not repeat the report.
-        await broker.StopAsync();
-        await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk, Logging = log });
-        Assert.Single(log.Texts, static text => text.Contains("had reached offset 1, but its files are gone"));
+        var broker = await StartAsync(site);
+        await _log.LineAsync($"The log of {Topic}-0 cannot be opened");
+        return broker;
     }
 }

@@ -37,6 +37,7 @@ internal sealed partial class PartitionPublisher(
     /// <summary>The replicas of the first metadata that have not been opened yet, and so have not been checked for lost records.</summary>
     private readonly HashSet<(Guid TopicId, int Partition)> _unchecked = [];
 
+    private readonly HashSet<TopicPartition> _reportedMissing = [];
     private readonly StrayLogs _strays = new(context, logs, disk, retained);
     private volatile ImmutableSortedSet<(Guid TopicId, int Partition)> _waiting = [];
     private volatile HeldTopics _appliedHolds = HeldTopics.None;
@@ -87,16 +88,10 @@ internal sealed partial class PartitionPublisher(
             fetchers.UpdateConnections(change.Image.Cluster);
         }
 
-        if (logs.Checkpoints.PendingLosses is [_, ..] losses)
-        {
-            logs.Checkpoints.PendingLosses = [.. losses.Where(id => IsUnchecked(id, change.Image))];
-        }
-
+        // The controller knows of the losses now. Finding them again would make every later restart unclean.
+        logs.Checkpoints.PendingLosses = [];
         _hasMetadata = true;
     }
-
-    private bool IsUnchecked(TopicPartition id, MetadataImage image) =>
-        image.Topics.Find(id.Topic) is { } topic && _unchecked.Contains((topic.Id, id.Partition));
 
     /// <summary>Applies the changes grouped by topic, because the table copies a topic, which may have ten thousand partitions, on each change.</summary>
     private void Apply(LocalReplicaChanges changes, MetadataImage image)
@@ -334,6 +329,7 @@ internal sealed partial class PartitionPublisher(
         if (isNew)
         {
             _strays.RequireNone(replica);
+            ReportIfMissing(id, replica.TopicId);
         }
 
         if (topic.Log.IsCompacted && logs.Get(id) is { LogEndOffset: > 0 } && TombstoneHolds.MayBeOutdated(context.BrokerId, replica.New))
@@ -358,15 +354,18 @@ internal sealed partial class PartitionPublisher(
         return partition;
     }
 
+    /// <summary>Called before the log is created, because a full disk may prevent that until the broker restarts.</summary>
+    private void ReportIfMissing(TopicPartition id, Guid topicId)
+    {
+        if (_unchecked.Contains((topicId, id.Partition)) && logs.Missing.TryGetValue(id, out long reached) && _reportedMissing.Add(id))
+        {
+            context.Report(new ReplicationEvent.LogMissing(id, reached));
+        }
+    }
+
     private void CheckForLoss(Partition partition)
     {
-        bool isMissing = logs.Missing.TryGetValue(partition.Id, out long reached);
-        if (isMissing)
-        {
-            context.Report(new ReplicationEvent.LogMissing(partition.Id, reached));
-        }
-
-        if (isMissing || partition.Log.WasDamaged)
+        if (logs.Missing.ContainsKey(partition.Id) || partition.Log.WasDamaged)
         {
             partition.Repair.OnLoss();
         }
