@@ -10,6 +10,12 @@ internal static class LogEvent
         protected override string Predicate => $"ends at offset {LogEndOffset}, before its log start offset {LogStartOffset}: all its segments are deleted";
     }
 
+    public sealed record Missing(TopicPartition Partition, long Reached) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"had reached offset {Reached}, but its files are gone. It starts empty, and copies the records again if another replica has them";
+    }
+
     public sealed record StartsLater(TopicPartition Partition, long Expected, long Start) : ReplicaEvent(Partition, LogLevel.Warning)
     {
         protected override string Predicate =>

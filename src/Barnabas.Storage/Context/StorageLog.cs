@@ -100,12 +100,6 @@ internal static partial class StorageLog
         + "They may be the only copies, so read docs/operate/salvage.md before you delete any")]
     public static partial void StrayDirectories(ILogger logger, string directory, int count, string example);
 
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "{Partition} had reached offset {Reached}, but its files are gone. "
-            + "It starts empty, and copies the records again if another replica has them")]
-    public static partial void LogEmptied(ILogger logger, TopicPartition partition, long reached);
-
     [LoggerMessage(Level = LogLevel.Information, Message = "The last process was killed, but the logs have all that it wrote")]
     public static partial void EndsReached(ILogger logger);
 

@@ -31,10 +31,12 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
             }
         }
 
+        // Taken before the load, because one damaged log makes its whole directory count as unclean.
+        LogDirectory[] stoppedCleanly = [.. Online.Where(static directory => directory.HadCleanShutdown)];
         manager.Moving.FinishInterrupted();
         context.Threads.ForEach(Online, manager.Directories.Count, Load);
         Register();
-        FindMissing();
+        FindMissing(stoppedCleanly);
         ChooseHighWatermarks();
         LoadUnreportedMoves();
         ResumeDeletions();
@@ -90,25 +92,26 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
     /// Finds the logs that had records, and whose directory is gone or empty. After a clean stop, the recovery points list
     /// only the closed logs and the pending losses, so a log that was deleted on purpose does not make the start unclean.
     /// </summary>
-    private void FindMissing()
+    private void FindMissing(LogDirectory[] stoppedCleanly)
     {
         foreach (var (directory, recoveryPoints) in _recoveryPoints)
         {
             var committed = _checkpoints[directory];
-            bool wasClean = directory.HadCleanShutdown;
+            bool wasClean = stoppedCleanly.Contains(directory);
             foreach (TopicPartition partition in wasClean ? recoveryPoints.Keys : recoveryPoints.Keys.Union(committed.Keys))
             {
                 // After a crash, a log may be empty because it was cut, or because nothing had been flushed.
                 long promised = Math.Max(recoveryPoints.GetValueOrDefault(partition), committed.GetValueOrDefault(partition));
                 PartitionLog? log = logs.GetValueOrDefault(partition) ?? manager.Moving.Find(partition);
-                if (promised > 0 && (log is null || (wasClean && log.Home == directory && log.LogEndOffset == 0)))
+                bool isEmptied = wasClean && log is { LogEndOffset: 0, WasDamaged: false } && log.Home == directory;
+                if (promised > 0 && (log is null || isEmptied))
                 {
                     manager.Missing[partition] = promised;
                     directory.OnDamageFound();
                     if (log is not null)
                     {
                         // The next checkpoint has the offsets of the empty log, even if this start fails.
-                        StorageLog.LogEmptied(context.Logger, partition, promised);
+                        context.Report(new LogEvent.Missing(partition, promised));
                         log.NoteLost(true);
                     }
                 }

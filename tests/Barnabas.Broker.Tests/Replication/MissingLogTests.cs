@@ -65,6 +65,24 @@ public sealed class MissingLogTests
         AssertReportedOnce();
     }
 
+    [Fact]
+    public async Task Damaged_log_does_not_hide_an_emptied_one()
+    {
+        await using var site = await WriteAndStopAsync();
+        var broker = await StartAsync(site);
+        await QuorumSite.CreateTopicAsync(broker, "other", 1);
+        await QuorumSite.UntilWrittenAsync(broker, "other");
+        await broker.StopAsync();
+        _disk.DeleteFile($"{QuorumSite.DataDirectory}/other-0/00000000000000000000.log");
+        _disk.DeleteDirectory(LogPath);
+        _disk.CreateDirectory(LogPath);
+
+        await StartAsync(site);
+
+        AssertReportedOnce();
+        Assert.Contains("other-0 has lost flushed records", _log.ToString());
+    }
+
     private void AssertReportedOnce() =>
         Assert.Single(_log.Texts, static text => text.Contains($"{Topic}-0 had reached offset 1, but its files are gone"));
 

@@ -359,7 +359,7 @@ internal sealed partial class PartitionPublisher(
     {
         if (_unchecked.Contains((topicId, id.Partition)) && logs.Missing.TryGetValue(id, out long reached) && _reportedMissing.Add(id))
         {
-            context.Report(new ReplicationEvent.LogMissing(id, reached));
+            context.Report(new LogEvent.Missing(id, reached));
         }
     }
 

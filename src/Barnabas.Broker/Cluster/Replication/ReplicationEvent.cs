@@ -29,12 +29,6 @@ internal static class ReplicationEvent
             + "log.dirs to copy the partition from another replica";
     }
 
-    public sealed record LogMissing(TopicPartition Partition, long Reached) : ReplicaEvent(Partition, LogLevel.Warning)
-    {
-        protected override string Predicate =>
-            $"had reached offset {Reached}, but its files are gone. It starts empty, and copies the records again if another replica has them";
-    }
-
     public sealed record RepairSource(TopicPartition Partition, long From, int Broker) : ReplicaEvent(Partition, LogLevel.Warning)
     {
         protected override string Predicate =>
