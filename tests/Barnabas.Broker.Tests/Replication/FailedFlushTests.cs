@@ -74,6 +74,23 @@ public sealed class FailedFlushTests : IDisposable
         Assert.True(consumer.Ended.IsCompleted, "The consumer still waits.");
     }
 
+    [Fact]
+    public async Task Records_that_a_later_append_has_flushed_count_for_waiting_fetches()
+    {
+        int size = Batch(0).Length;
+        using var follower = WaitFor(2 * size, isFollower: true);
+        using var consumer = WaitFor(2 * size, isFollower: false);
+        _disk.Room = size;
+        Assert.Equal(ErrorCode.KafkaStorageError, (await _partition.AppendAsync(Batch(0))).ErrorCode);
+        _disk.MakeRoom();
+
+        Assert.Equal(ErrorCode.None, (await _partition.AppendAsync(Batch(1))).ErrorCode);
+        Assert.True(follower.Ended.IsCompleted, "The follower still waits.");
+        _partition.OnFollowerFetch(new FollowerFetch(BrokerId: 2, BrokerEpoch: 1, Offset: 2, LogStart: 0), logEnd: 2);
+
+        Assert.True(consumer.Ended.IsCompleted, "The consumer still waits.");
+    }
+
     private static byte[] Batch(int sequence)
     {
         var options = new RecordBatchOptions { ProducerId = 7, ProducerEpoch = 0, BaseSequence = sequence };

@@ -116,8 +116,12 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Applies <c>min.insync.replicas</c>.</summary>
     public void RequireInSync(int replicas) => Change(_ => _minInSync = replicas);
 
+    /// <summary>Called when the records below an offset have become durable, and their size is not known.</summary>
+    public void OnFlushed(long end, int leaderEpoch) => OnAppended(end, end, bytes: 0, leaderEpoch);
+
     /// <summary>Called when records of this leader are as durable as configured. Without followers they are committed.</summary>
-    public void OnAppended(long end, int bytes, int leaderEpoch)
+    /// <remarks>The bytes are those of the records from <paramref name="start"/> to <paramref name="end"/>.</remarks>
+    public void OnAppended(long start, long end, int bytes, int leaderEpoch)
     {
         Effects effects = default;
         long readable = bytes;
@@ -125,8 +129,8 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         {
             if (_leading is { } leading && leaderEpoch >= _leadsSince)
             {
-                // The size of records whose first flush failed is not known any more.
-                readable = bytes == 0 && end > leading.End ? PartitionWatchers.Plenty : bytes;
+                // Earlier records were never counted if their flush failed. A fetch that wakes too soon waits again.
+                readable = start > leading.End ? PartitionWatchers.Plenty : bytes;
                 leading.OnAppended(end);
                 _uncommitted.Add(end, readable);
                 RequestCheckIfUnsettled(leading);

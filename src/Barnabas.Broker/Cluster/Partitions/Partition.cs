@@ -431,7 +431,7 @@ public sealed partial class Partition
             if (result.SizeInBytes > 0)
             {
                 _context.Traffic.OnAppended(TopicId, result.SizeInBytes, result.LastOffset - result.BaseOffset + 1);
-                _leadership.OnAppended(result.LastOffset + 1, result.SizeInBytes, result.LeaderEpoch);
+                _leadership.OnAppended(result.BaseOffset, result.LastOffset + 1, result.SizeInBytes, result.LeaderEpoch);
             }
         }
         else
@@ -444,7 +444,7 @@ public sealed partial class Partition
             else if (result.IsDuplicate)
             {
                 // The flush of the first attempt may have failed.
-                _leadership.OnAppended(result.LastOffset + 1, bytes: 0, result.LeaderEpoch);
+                _leadership.OnFlushed(result.LastOffset + 1, result.LeaderEpoch);
             }
         }
 
@@ -455,7 +455,7 @@ public sealed partial class Partition
     private void CommitFlushed()
     {
         int leaderEpoch = LeaderEpoch;
-        _leadership.OnAppended(Log.RecoveryPoint, bytes: 0, leaderEpoch);
+        _leadership.OnFlushed(Log.RecoveryPoint, leaderEpoch);
     }
 
     private void EndPolls()
