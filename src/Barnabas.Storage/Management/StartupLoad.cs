@@ -98,7 +98,10 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         {
             var committed = _checkpoints[directory];
             bool wasClean = stoppedCleanly.Contains(directory);
-            foreach (TopicPartition partition in wasClean ? recoveryPoints.Keys : recoveryPoints.Keys.Union(committed.Keys))
+
+            // Damage to a log may have hit the recovery points too.
+            var listed = directory.HadCleanShutdown ? recoveryPoints.Keys : recoveryPoints.Keys.Union(committed.Keys);
+            foreach (TopicPartition partition in listed)
             {
                 // After a crash, a log may be empty because it was cut, or because nothing had been flushed.
                 long promised = Math.Max(recoveryPoints.GetValueOrDefault(partition), committed.GetValueOrDefault(partition));
