@@ -225,6 +225,27 @@ public sealed class NodeProblemTests
         await person.SeesNoProblemAsync();
     }
 
+    [Fact]
+    public async Task Unverified_metadata_is_reported_until_its_copy_is_deleted()
+    {
+        await using var cluster = await StartAsync();
+        var person = new OnCall(cluster.BootstrapServers);
+        var node = cluster.Node(1);
+        string copy = Path.Combine(node.DataDirectory, $"__cluster_metadata-0.{Guid.NewGuid():N}-stray");
+        node.Disk.CreateDirectory(copy);
+        using (var file = node.Disk.Open(Path.Combine(copy, "unverified-changes.json"), create: true))
+        {
+            file.Write("""{ "differences": ["topic orders is missing"], "heldTopics": [] }"""u8, 0);
+        }
+
+        await node.RestartAsync();
+
+        var problem = await person.SeesAmongOthersAsync("metadata-unverified", "topic orders is missing");
+        Assert.Contains(Path.GetFileName(copy), $"{problem}");
+        node.Disk.DeleteDirectory(copy);
+        await person.SeesNoProblemAsync();
+    }
+
     private static Task<KafkaCluster> StartAsync(params (string Key, string Value)[] settings) =>
         KafkaCluster.StartAsync(new KafkaClusterOptions { InMemoryDisk = true, Configuration = settings.ToDictionary() });
 
