@@ -44,7 +44,7 @@ public sealed class UnverifiedCopiesTests : IDisposable
         Directory.Delete(copies[0], recursive: true);
         _copies.ReleaseDeleted();
 
-        Assert.True(_current.HeldTopics.IsMissing(Orders, ""));
+        Assert.True(_current.HeldTopics.IsMissing(Orders));
         var problem = Assert.Single(Inspect().Problems);
         Assert.Contains(copies[1], problem.Text, StringComparison.Ordinal);
         Assert.Equal(["orders"], problem.Topics);

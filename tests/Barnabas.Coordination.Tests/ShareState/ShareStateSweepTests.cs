@@ -113,7 +113,7 @@ public sealed class ShareStateSweepTests
         _bench.Advance(4 * IntervalMs);
         Assert.DoesNotContain(_bench.Log, static record => record.IsTombstone);
 
-        _bench.ChangeTopicsUnnoticed(static topics => topics.Without("jobs"));
+        _bench.ChangeTopicsUnnoticed(static topics => topics.Released());
         _bench.Advance(4 * IntervalMs);
         Assert.True(_bench.Log[^1].IsTombstone);
     }

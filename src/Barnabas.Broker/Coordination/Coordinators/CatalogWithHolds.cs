@@ -14,5 +14,7 @@ internal sealed class CatalogWithHolds(ITopicCatalog topics, CurrentConfiguratio
 
     public CatalogTopic? Find(Guid id) => topics.Find(id);
 
-    bool ITopicCatalog.MayReturn(Guid id, string name) => current.HeldTopics.IsMissing(id, name);
+    bool ITopicCatalog.MayReturn(Guid id) => current.HeldTopics.IsMissing(id);
+
+    Guid ITopicCatalog.HeldIdOf(string name) => current.HeldTopics.MissingIdOf(name);
 }

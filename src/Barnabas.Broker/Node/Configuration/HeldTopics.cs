@@ -25,9 +25,11 @@ internal sealed class HeldTopics(IReadOnlyCollection<HeldTopic> holds)
     /// <summary>Whether this broker keeps records that the topic's other replicas may delete.</summary>
     public bool KeepsLonger(Guid topicId) => _extended.Contains(topicId);
 
-    /// <summary>Whether a topic has vanished, although nobody may have deleted it. The name counts only if the id is empty.</summary>
-    public bool IsMissing(Guid topicId, string name) =>
-        topicId == Guid.Empty ? _missing.Contains(name) : _byId[topicId].Any(static hold => hold.Reason == HoldReason.Missing);
+    /// <summary>Whether a topic has vanished, although nobody may have deleted it.</summary>
+    public bool IsMissing(Guid topicId) => _byId[topicId].Any(static hold => hold.Reason == HoldReason.Missing);
+
+    /// <summary>Returns an empty id if no topic of this name is missing. Each commit asks, so the usual case hashes nothing.</summary>
+    public Guid MissingIdOf(string name) => _missing.Count == 0 ? Guid.Empty : _missing[name].FirstOrDefault();
 
     /// <summary>Returns settings that keep whatever the earlier or the present settings keep.</summary>
     public TopicConfiguration SettingsOf(Guid topicId, IReadOnlyDictionary<string, string> overrides, BrokerConfiguration broker)

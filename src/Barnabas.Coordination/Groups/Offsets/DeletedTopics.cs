@@ -101,7 +101,7 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
         _held.Clear();
         foreach (var ((name, id), sinceMs) in unknown.ToList())
         {
-            if (decision.Topics.MayReturn(id, name))
+            if (decision.Topics.MayReturn(id == Guid.Empty ? decision.Topics.HeldIdOf(name) : id))
             {
                 Hold((name, id), decision);
             }
@@ -126,7 +126,7 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
     }
 
     /// <summary>A held topic is known to be missing, so it gets no grace when its hold ends or its name is reused.</summary>
-    private void Hold((string Name, Guid Id) topic, Decision decision)
+    public void Hold((string Name, Guid Id) topic, Decision decision)
     {
         _held.Add(topic);
         _unknownSinceMs[topic] = decision.ElapsedMs - GraceMs;

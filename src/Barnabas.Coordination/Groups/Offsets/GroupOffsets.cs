@@ -39,6 +39,7 @@ public sealed class GroupOffsets
         _configuration = configuration;
         _newSimpleGroup = newSimpleGroup;
         _deleted = new(_committed, _pending);
+        Held = new(_committed, _deleted);
         _sweep = new(groups, _committed, _pending, _deleted, configuration, logger);
     }
 
@@ -50,6 +51,8 @@ public sealed class GroupOffsets
     internal PendingOffsets Pending => _pending;
 
     internal DeletedTopics Deleted => _deleted;
+
+    internal HeldOffsets Held { get; }
 
     /// <summary>
     /// <c>OffsetCommit</c>. Topics are given by name and must exist; an empty topic id is filled in from the catalog. An error of the group or the
@@ -80,7 +83,7 @@ public sealed class GroupOffsets
             var topicId = TopicId(topic, decision.Topics);
             foreach (var partition in topic.Partitions.Where(partition => !IsTooLarge(partition.CommittedMetadata)))
             {
-                decision.Append(OffsetRecords.Commit(new(request.GroupId, topic.Name, partition.PartitionIndex), new()
+                CommittedOffset offset = new()
                 {
                     Offset = partition.CommittedOffset,
                     LeaderEpoch = partition.CommittedLeaderEpoch,
@@ -89,7 +92,8 @@ public sealed class GroupOffsets
                     ExpireTimestampMs = expireTimestampMs,
                     TopicId = topicId,
                     RecordOffset = -1,
-                }));
+                };
+                decision.Append(Held.Commit(new OffsetKey(request.GroupId, topic.Name, partition.PartitionIndex), offset, decision.Topics));
             }
         }
 
@@ -163,8 +167,9 @@ public sealed class GroupOffsets
         from topic in _committed.Of(id)
         let topicId = topics.Find(topic.Key)?.Id ?? Guid.Empty
         let offsets = Enumerable.Range(0, topic.Value.Count)
-            .Where(i => IsCurrent(topic.Key, topicId, topic.Value.Offsets[i]))
-            .Select(i => (topic.Value.Partitions[i], topic.Value.Offsets[i].Offset))
+            .Select(i => (Partition: topic.Value.Partitions[i], CurrentIn(topic.Key, topicId, topic.Value.Offsets[i])?.Offset))
+            .Where(static found => found.Offset is not null)
+            .Select(static found => (found.Partition, found.Offset!.Value))
             .ToArray()
         where offsets.Length > 0
         select (id, topic.Key, offsets);
@@ -258,8 +263,9 @@ public sealed class GroupOffsets
 
     private bool IsDeleted(OffsetCommitRequest.OffsetCommitRequestTopic topic) => _deleted.Contains(topic.Name, topic.TopicId);
 
-    /// <summary>Whether an offset counts for the topic that has this name and id now.</summary>
-    internal bool IsCurrent(string topic, Guid topicId, in CommittedOffset offset) => offset.IsOf(topicId) && !_deleted.Hides(topic, offset);
+    /// <summary>Returns the offset that counts for the topic that has this name and id now, if the record has one.</summary>
+    internal CommittedOffset? CurrentIn(string topic, Guid topicId, in CommittedOffset stored) =>
+        stored.For(topicId) is { } offset && !_deleted.Hides(topic, offset) ? offset : null;
 
     private static Guid TopicId(OffsetCommitRequest.OffsetCommitRequestTopic topic, ITopicCatalog topics) =>
         topic.TopicId != Guid.Empty ? topic.TopicId : topics.Find(topic.Name)?.Id ?? Guid.Empty;
@@ -297,7 +303,7 @@ public sealed class GroupOffsets
             OffsetKey key = new(group, topic.Name, partition);
             response.Partitions.Add(
                 requireStable && _pending.Contains(key) ? Unstable(partition)
-                : _committed.TryGet(key, out var offset) && IsCurrent(topic.Name, topicId, offset) ? Found(partition, offset)
+                : _committed.TryGet(key, out var stored) && CurrentIn(topic.Name, topicId, stored) is { } offset ? Found(partition, offset)
                 : Missing(partition));
         }
 
@@ -314,9 +320,9 @@ public sealed class GroupOffsets
             {
                 response.Partitions.Add(Unstable(partition));
             }
-            else if (IsCurrent(topic, topicId, partitions.Offsets[i]))
+            else if (CurrentIn(topic, topicId, partitions.Offsets[i]) is { } offset)
             {
-                response.Partitions.Add(Found(partition, partitions.Offsets[i]));
+                response.Partitions.Add(Found(partition, offset));
             }
         }
 

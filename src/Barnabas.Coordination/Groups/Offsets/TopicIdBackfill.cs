@@ -1,4 +1,3 @@
-using System.Text;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
@@ -7,13 +6,11 @@ namespace Barnabas.Coordination.Groups.Offsets;
 
 /// <summary>
 /// Rewrites offsets that were recorded without a topic id, adding the current id of their topic, so that a later topic of the same name cannot inherit them.
+/// Also rewrites the displaced offsets of topics that are back, because other software does not read those.
 /// Offsets that cannot be written wait for the next retention check. Owned by the shard's loop; the remaining work is not recorded.
 /// </summary>
 internal sealed partial class TopicIdBackfill(OffsetTable committed, PendingOffsets pending, DeletedTopics deleted, ILogger logger)
 {
-    /// <summary>An upper bound for an offset record's bytes apart from its strings.</summary>
-    private const int RecordOverheadBytes = 80;
-
     private readonly Queue<string> _groups = new();
 
     public static TimerKey Timer { get; } = new(GroupTimer.Expiry, Member: "topic ids");
@@ -61,7 +58,7 @@ internal sealed partial class TopicIdBackfill(OffsetTable committed, PendingOffs
     {
         foreach (var (key, offset) in WithIds(group, decision))
         {
-            if (!budget.TryTake(Encoding.UTF8.GetByteCount(key.Group) + Encoding.UTF8.GetByteCount(key.Topic) + Encoding.UTF8.GetByteCount(offset.Metadata) + RecordOverheadBytes))
+            if (!budget.TryTake(OffsetRecords.MaxBytes(key, offset)))
             {
                 return false;
             }
@@ -83,6 +80,13 @@ internal sealed partial class TopicIdBackfill(OffsetTable committed, PendingOffs
                 if (CanGetId(key, offset) && decision.Topics.Find(topic) is { } known)
                 {
                     yield return (key, offset with { TopicId = known.Id });
+                }
+                else if (offset.Displaced is not null
+                    && !pending.Contains(key)
+                    && decision.Topics.Find(topic) is { } present
+                    && HeldOffsets.Returned(offset, present.Id, decision.Topics) is { } returned)
+                {
+                    yield return (key, returned);
                 }
             }
         }

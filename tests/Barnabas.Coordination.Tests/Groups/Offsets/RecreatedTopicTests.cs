@@ -56,7 +56,7 @@ public sealed class RecreatedTopicTests
         AssertHidden(areKept: true);
         _bench.Advance(2 * CheckMs);
 
-        _bench.ChangeTopicsUnnoticed(topics => topics.Without("t"));
+        _bench.ChangeTopicsUnnoticed(topics => topics.Released());
         AssertHidden(areKept: true);
         _bench.Advance(CheckMs);
         AssertHidden(areKept: false);
