@@ -23,6 +23,7 @@ public sealed record PartitionRegistration
     public const sbyte Recovering = 1;
 
     private const sbyte NoRecoveryStateChange = -1;
+    private const int NoEpoch = -1;
 
     public required ImmutableArray<int> Replicas { get; init; }
 
@@ -51,6 +52,12 @@ public sealed record PartitionRegistration
     internal RecordDeletion? MissedDeletion { get; init; }
 
     /// <summary>
+    /// The leader epoch of the last election that may have passed over a replica with committed records, or -1 if none is known.
+    /// Unlike <see cref="Recovering"/>, it lasts until that replica returns. Znodes and other software's snapshots do not keep it.
+    /// </summary>
+    internal int LastUncleanEpoch { get; init; } = NoEpoch;
+
+    /// <summary>
     /// Whether the last in-sync replica may have lost records. Without eligible replicas the ISR cannot be empty, so the
     /// controller marks this as <see cref="Recovering"/> without a leader.
     /// </summary>
@@ -77,6 +84,8 @@ public sealed record PartitionRegistration
         LeaderEpoch = record.LeaderEpoch,
         PartitionEpoch = record.PartitionEpoch,
         MissedDeletion = RecordDeletion.In(record.UnknownTaggedFields),
+        LastUncleanEpoch = UncleanEpochField.In(record.UnknownTaggedFields)
+            ?? ImpliedUncleanEpoch(record.Leader, record.LeaderRecoveryState, record.LeaderEpoch),
     };
 
     /// <summary>
@@ -85,6 +94,8 @@ public sealed record PartitionRegistration
     public PartitionRegistration Merge(PartitionChangeRecord change)
     {
         ImmutableArray<int> replicas = change.Replicas is { } r ? [.. r] : Replicas;
+        sbyte recovery = change.LeaderRecoveryState == NoRecoveryStateChange ? LeaderRecoveryState : change.LeaderRecoveryState;
+        int implied = change.Leader == Leader ? NoEpoch : ImpliedUncleanEpoch(change.Leader, recovery, LeaderEpoch + 1);
         return this with
         {
             Replicas = replicas,
@@ -98,7 +109,8 @@ public sealed record PartitionRegistration
             LastKnownElr = change.LastKnownElr is { } lastKnown ? [.. lastKnown] : LastKnownElr,
             Leader = change.Leader == NoLeaderChange ? Leader : change.Leader,
             LeaderEpoch = change.Leader == NoLeaderChange ? LeaderEpoch : LeaderEpoch + 1,
-            LeaderRecoveryState = change.LeaderRecoveryState == NoRecoveryStateChange ? LeaderRecoveryState : change.LeaderRecoveryState,
+            LeaderRecoveryState = recovery,
+            LastUncleanEpoch = UncleanEpochField.In(change.UnknownTaggedFields) ?? Math.Max(LastUncleanEpoch, implied),
             PartitionEpoch = PartitionEpoch + 1,
             MissedDeletion = change.Leader == NoLeaderChange || change.Leader == Leader
                 ? MissedDeletion
@@ -122,8 +134,12 @@ public sealed record PartitionRegistration
         // Kafka writes these fields as absent rather than empty.
         EligibleLeaderReplicas = version.SupportsEligibleLeaderReplicas && !EligibleLeaderReplicas.IsEmpty ? [.. EligibleLeaderReplicas] : null,
         LastKnownElr = version.SupportsEligibleLeaderReplicas && !LastKnownElr.IsEmpty ? [.. LastKnownElr] : null,
-        UnknownTaggedFields = MissedDeletion?.ToFields(),
+        UnknownTaggedFields = LastUncleanEpoch == ImpliedUncleanEpoch(Leader, LeaderRecoveryState, LeaderEpoch)
+            ? MissedDeletion?.ToFields()
+            : UncleanEpochField.After(MissedDeletion?.ToFields(), LastUncleanEpoch),
     };
+
+    private static int ImpliedUncleanEpoch(int leader, sbyte recovery, int epoch) => leader >= 0 && recovery == Recovering ? epoch : NoEpoch;
 
     private static ImmutableArray<Guid> DirectoriesOrMigrating(List<Guid> directories, int replicaCount) => directories.Count == 0 && replicaCount > 0
         ? [.. Enumerable.Repeat(KafkaUuid.MigratingDirectory, replicaCount)]

@@ -132,6 +132,7 @@ internal static class LogEvent
         private string Explanation => Reason switch
         {
             SalvageReason.Committed => "which its leader lacks, although they include committed records",
+            SalvageReason.Unclean => "which its leader lacks after an unclean election. They may have been committed",
             SalvageReason.Unconfirmed => "which its leader lacks. They were not committed, unless an election was unclean",
             _ => "which include damaged records, and fetches them again",
         };

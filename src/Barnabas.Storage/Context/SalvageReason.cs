@@ -11,4 +11,7 @@ internal enum SalvageReason
 
     /// <summary>Some of them have changed on the disk.</summary>
     Damaged,
+
+    /// <summary>The replica cannot tell whether they were committed, and an unclean election has passed over them.</summary>
+    Unclean,
 }

@@ -22,6 +22,9 @@ internal sealed class DirectoryCheckpoints(string directory, LogSyncer syncer, S
     /// <summary>Reused, because a list of thousands would be garbage that only a full collection frees.</summary>
     private readonly List<KeyValuePair<TopicPartition, long>> _offsets = [];
 
+    /// <summary>Whether a start has found the recovery points missing or damaged.</summary>
+    public bool LackedRecoveryPoints { get; private set; }
+
     /// <summary>Held during each write, so that the last one has the latest offsets. Only background work waits for it.</summary>
     public Lock Writing { get; } = new();
 
@@ -31,6 +34,7 @@ internal sealed class DirectoryCheckpoints(string directory, LogSyncer syncer, S
         try
         {
             Dictionary<TopicPartition, long> offsets = CheckpointFile.ReadOffsets(context.Disk, Path.Combine(directory, name));
+            LackedRecoveryPoints |= name == LogDirectory.RecoveryPointFile && offsets.Count == 0 && !HasContent(name);
             lock (_gate)
             {
                 _entries[name] = new(offsets);
@@ -41,6 +45,7 @@ internal sealed class DirectoryCheckpoints(string directory, LogSyncer syncer, S
         catch (InvalidDataException exception)
         {
             StorageLog.CorruptCheckpoint(context.Logger, name, exception.Message);
+            LackedRecoveryPoints |= name == LogDirectory.RecoveryPointFile;
             return [];
         }
     }
@@ -111,6 +116,12 @@ internal sealed class DirectoryCheckpoints(string directory, LogSyncer syncer, S
             // Compacting again costs only time, but a record that wrongly counts as compacted can outlive its tombstone.
             return name == LogDirectory.CleanerOffsetFile ? 0 : limit;
         }
+    }
+
+    private bool HasContent(string name)
+    {
+        string path = Path.Combine(directory, name);
+        return context.Disk.FileExists(path) && context.Disk.FileLength(path) > 0;
     }
 
     /// <summary>Returns whether the file has exactly these offsets.</summary>

@@ -1,3 +1,4 @@
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Segments;
@@ -13,6 +14,9 @@ internal sealed class Salvage(StorageContext context, TopicPartition partition, 
     /// <summary>An empty file in a stray with committed records, which the node reports as a problem.</summary>
     public const string CommittedMarker = "committed";
 
+    /// <summary>The same for records that may have been committed before an unclean election.</summary>
+    public const string UncleanMarker = "unclean";
+
     private const int BufferBytes = 64 * 1024;
 
     /// <summary>One sync of a whole segment could take so long that the disk would count as hanging.</summary>
@@ -22,6 +26,14 @@ internal sealed class Salvage(StorageContext context, TopicPartition partition, 
 
     /// <summary>The directory, or null while nothing has been kept.</summary>
     public string? Directory { get; private set; }
+
+    public static string? MarkerOf(SalvageReason reason) => reason switch
+    {
+        SalvageReason.Committed => CommittedMarker,
+        SalvageReason.Unclean => UncleanMarker,
+        SalvageReason.Unconfirmed => ExpiryMarker,
+        _ => null,
+    };
 
     /// <summary>Copies a segment from a position on.</summary>
     /// <exception cref="IOException">The disk failed or is full. No part of the copy is left.</exception>

@@ -150,9 +150,9 @@ internal sealed class LogSalvage(LogState state)
                 return;
             }
 
-            if (reason != SalvageReason.Damaged)
+            if (Salvage.MarkerOf(reason) is { } marker)
             {
-                salvage.Mark(reason == SalvageReason.Committed ? Salvage.CommittedMarker : Salvage.ExpiryMarker);
+                salvage.Mark(marker);
             }
 
             salvage.Sync();

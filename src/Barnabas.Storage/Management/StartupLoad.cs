@@ -100,7 +100,8 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
             bool wasClean = stoppedCleanly.Contains(directory);
 
             // Damage to a log may have hit the recovery points too.
-            var listed = directory.HadCleanShutdown ? recoveryPoints.Keys : recoveryPoints.Keys.Union(committed.Keys);
+            bool isComplete = directory.HadCleanShutdown && !directory.Checkpoints.LackedRecoveryPoints;
+            var listed = isComplete ? recoveryPoints.Keys : recoveryPoints.Keys.Union(committed.Keys);
             foreach (TopicPartition partition in listed)
             {
                 // After a crash, a log may be empty because it was cut, or because nothing had been flushed.

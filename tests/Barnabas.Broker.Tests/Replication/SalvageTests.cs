@@ -65,6 +65,57 @@ public sealed class SalvageTests : IDisposable
         Assert.Equal((ErrorCode.None, shared), (Diverge(shared, leaderStart), _replica.Log.LogEndOffset));
     }
 
+    [Theory]
+    [InlineData(1, "expires")] // The replica has records from that leader.
+    [InlineData(2, "unclean")]
+    [InlineData(Epoch, "unclean")]
+    public void Unconfirmed_records_from_before_an_unclean_election_are_kept_and_marked(int uncleanEpoch, string marker)
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]) with { LastUncleanEpoch = uncleanEpoch });
+
+        Diverge(6);
+        RunBackground();
+
+        Assert.Equal(Batches(6, 10), Kept());
+        Assert.Equal([marker], _disk.Files(Strays[0]).Where(static name => !Path.HasExtension(name)));
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 1)]
+    public void Outdated_compacted_log_is_kept_after_the_unclean_leader_has_recovered(int uncleanEpoch, int strays)
+    {
+        var context = StandaloneReplication.Of(2, TimeProvider.System, Threads.System);
+        var state = State(leader: 1, Epoch, isr: [1]) with { LastUncleanEpoch = uncleanEpoch };
+
+        new StrayLogs(context, _logs, _disk, retained: null).RemoveOutdated(_replica.Log, state);
+
+        Assert.Equal(strays, Strays.Length);
+        Assert.All(Strays, stray => Assert.Contains("unclean", _disk.Files(stray)));
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("")]
+    [InlineData("garbage")]
+    public void Lost_recovery_points_do_not_hide_a_removed_directory(string? content)
+    {
+        string path = Path.Combine(Home, "recovery-point-offset-checkpoint");
+        _logs.CheckpointHighWatermarks();
+        _logs.Shutdown(brokerEpoch: 9);
+        _disk.DeleteDirectory(_replica.Log.DirectoryPath);
+        _disk.DeleteFile(path);
+        if (content is not null)
+        {
+            using var file = _disk.Open(path, create: true);
+            file.Write(System.Text.Encoding.UTF8.GetBytes(content), 0);
+        }
+
+        _logs = Open();
+
+        Assert.Equal(-1, _logs.PreviousBrokerEpoch);
+    }
+
     [Fact]
     public void Held_topic_keeps_the_records_that_its_leader_has_deleted()
     {

@@ -3,6 +3,7 @@ using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Tests.Support;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Tests.Control;
@@ -42,6 +43,7 @@ public sealed class RecoveryTests
             Assert.Equal((leader, PartitionRegistration.Recovering), (Partition.Leader, Partition.LeaderRecoveryState));
             Assert.Equal(leader, Assert.Single(Partition.Isr));
             Assert.Empty(Partition.LastKnownElr);
+            Assert.Equal(-1, ThroughSnapshot(Partition).LastUncleanEpoch);
             Assert.Empty(_controller.Warnings);
         }
     }
@@ -80,6 +82,31 @@ public sealed class RecoveryTests
 
         _controller.Apply(_controller.Controller.ElectLeaders(new ElectLeadersRequest { ElectionType = 1, TopicPartitions = null }));
         Assert.Equal(2, Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_election_without_a_replica_is_remembered_after_later_elections(bool isUnregistered)
+    {
+        CrashAll();
+        Return(3, "700 0@0");
+        Return(2, "900 0@0");
+        if (isUnregistered)
+        {
+            _controller.Apply(_controller.Controller.UnregisterBroker(new UnregisterBrokerRequest { BrokerId = 1 }));
+            Tick(0);
+        }
+        else
+        {
+            _controller.Apply(_controller.Controller.ElectLeaders(new ElectLeadersRequest { ElectionType = 1, TopicPartitions = null }));
+        }
+
+        PartitionRegistration later = ThroughSnapshot(Partition)
+            .Merge(new PartitionChangeRecord { Isr = [2, 3], LeaderRecoveryState = PartitionRegistration.Recovered })
+            .Merge(new PartitionChangeRecord { Leader = 3 });
+
+        Assert.Equal(Partition.LeaderEpoch, ThroughSnapshot(later).LastUncleanEpoch);
     }
 
     [Theory]
@@ -298,6 +325,9 @@ public sealed class RecoveryTests
         RawTaggedField field = SurveyField.Of([new LogReport(default, Parse("10 0@0"))])[0];
         Assert.ThrowsAny<ProtocolException>(() => SurveyField.ReportsIn([new RawTaggedField(field.Tag, field.Data[..^1])]));
     }
+
+    private static PartitionRegistration ThroughSnapshot(PartitionRegistration partition) =>
+        PartitionRegistration.FromRecord(partition.ToRecord(Guid.Empty, 0, MetadataVersion.Latest));
 
     private static ReplicaLog Parse(string log)
     {

@@ -9,8 +9,8 @@ namespace Barnabas.Simulation.Nodes.Blackouts;
 /// <summary>
 /// All machines lose their power at once, with records that they have not flushed. Six seeds in a row have the six orders
 /// of return. Each acknowledged record that any disk has kept must be served in the end. Only if the operator has gone on
-/// without the last broker may it instead be in a stray that a warning has named. Records whose deletion was
-/// acknowledged must not return.
+/// without the last broker may it instead be in a stray that a warning has named and that the status reports. Records whose
+/// deletion was acknowledged must not return.
 /// </summary>
 internal sealed class BlackoutRun
 {
@@ -217,6 +217,7 @@ internal sealed class BlackoutRun
         from broker in _brokers
         from folder in broker.Disk.Directories(_settings.LogDirectories[0])
         where folder.EndsWith("-stray", StringComparison.Ordinal)
+            && broker.Disk.Files(Path.Combine(_settings.LogDirectories[0], folder)).Any(static name => name is "committed" or "unclean")
             && _warnings.Exists(warning => warning.Node == broker.Name && warning.Text.Contains(folder, StringComparison.Ordinal))
         from number in RecordsIn(broker, folder)
         select number;

@@ -39,8 +39,10 @@ public sealed class ClusterProblemTests
         await person.SeesNoProblemAsync();
     }
 
-    [Fact]
-    public async Task Blocked_writes_name_their_cause_and_an_unclean_election_leaves_records_aside()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Blocked_writes_name_their_cause_and_an_unclean_election_leaves_records_aside(bool keepsHighWatermark)
     {
         await using var cluster = await StartAsync(5);
         var person = new OnCall(cluster.Node(5).Address);
@@ -54,6 +56,11 @@ public sealed class ClusterProblemTests
         await person.SeesAsync("broker-down");
         await person.RunAsync("console-producer --topic orders", "lost\n");
         await cluster.Node(1).StopAsync();
+        if (!keepsHighWatermark)
+        {
+            cluster.Node(1).Disk.DeleteFile(Path.Combine(cluster.Node(1).DataDirectory, "replication-offset-checkpoint"));
+        }
+
         await cluster.Node(2).StartAgainAsync();
         await person.SeesAmongOthersAsync("partitions-offline", "The election waits for broker 1, which had every acknowledged record");
 
@@ -62,6 +69,7 @@ public sealed class ClusterProblemTests
         await person.SeesAsync("records-set-aside");
         await cluster.Node(1).RestartAsync();
         var aside = await person.SeesAsync("records-set-aside");
+        Assert.Contains(keepsHighWatermark ? "Committed records were" : "may include committed records", $"{aside}");
         cluster.Node(1).Disk.DeleteDirectory($"{aside["details"]![0]}".Split("keeps them in ")[1]);
         await person.SeesNoProblemAsync();
     }

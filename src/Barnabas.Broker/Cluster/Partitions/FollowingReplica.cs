@@ -17,6 +17,8 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// <summary>Whether the replica handed over to its leader, or was in sync at the election. Either proves it clean.</summary>
     private volatile bool _hasSeenCleanElection;
 
+    private volatile int _lastUncleanEpoch = -1;
+
     /// <summary>Whether the disk failed to take the latest records from the current leader.</summary>
     public bool HasRefusedRecords => _hasRefusedRecords;
 
@@ -27,6 +29,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     public void OnNewLeader(PartitionRegistration elected)
     {
         _hasRefusedRecords = false;
+        _lastUncleanEpoch = elected.LastUncleanEpoch;
         if (_hasReplicated && IsHandover(elected))
         {
             Log.HandoverEpoch = elected.LeaderEpoch;
@@ -101,8 +104,16 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
             return Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Committed);
         }
 
-        return _hasSeenCleanElection ? ErrorCode.None : Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Unconfirmed);
+        if (_hasSeenCleanElection)
+        {
+            return ErrorCode.None;
+        }
+
+        return Log.Salvage.Keep(offset, leaderEpoch, EndsBefore(Log, _lastUncleanEpoch) ? SalvageReason.Unclean : SalvageReason.Unconfirmed);
     }
+
+    /// <summary>Whether a log has no record that proves that it was aligned with the leader of an epoch, or with a later leader.</summary>
+    public static bool EndsBefore(PartitionLog log, int epoch) => log.Epochs.EpochOf(log.LogEndOffset - 1) < epoch;
 
     /// <summary>Drops records that the leader of an epoch does not have. Fails until <see cref="PrepareToDrop"/> succeeds.</summary>
     public ErrorCode Truncate(long offset, int leaderEpoch)

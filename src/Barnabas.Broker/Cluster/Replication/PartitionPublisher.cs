@@ -332,9 +332,9 @@ internal sealed partial class PartitionPublisher(
             ReportIfMissing(id, replica.TopicId);
         }
 
-        if (topic.Log.IsCompacted && logs.Get(id) is { LogEndOffset: > 0 } && TombstoneHolds.MayBeOutdated(context.BrokerId, replica.New))
+        if (topic.Log.IsCompacted && logs.Get(id) is { LogEndOffset: > 0 } old && TombstoneHolds.MayBeOutdated(context.BrokerId, replica.New))
         {
-            RemoveOutdated(id, replica.New);
+            _strays.RemoveOutdated(old, replica.New);
         }
 
         directory = stalled.DirectoryFor(id, directory);
@@ -380,24 +380,6 @@ internal sealed partial class PartitionPublisher(
         known.LeaderEpoch != state.LeaderEpoch
         && known.Log is { IsFailed: false, Config.IsCompacted: true, LogEndOffset: > 0 }
         && TombstoneHolds.MayBeOutdated(context.BrokerId, state);
-
-    /// <summary>After an unclean election, the log may have committed records that the leader lacks.</summary>
-    private void RemoveOutdated(TopicPartition id, PartitionRegistration state)
-    {
-        string? stray = null;
-        var error = state.LeaderRecoveryState == PartitionRegistration.Recovering ? logs.SetAside(id, out stray) : logs.Delete(id);
-        if (error != ErrorCode.None)
-        {
-            throw new IOException($"The log of {id} may have missed tombstones, and cannot be deleted: {error}.");
-        }
-
-        if (stray is not null)
-        {
-            logs.Salvages.Add(SalvageReason.Unconfirmed);
-        }
-
-        context.Report(new ReplicationEvent.CopiedAnew(id, stray));
-    }
 
     /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>
     private Guid DirectoryIdOf(LocalReplicaChanges.ChangedReplica replica) =>

@@ -14,6 +14,12 @@ namespace Barnabas.Broker.Replication;
 /// <param name="metadataDirectory">Null if the node has no metadata log.</param>
 internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unhealthy, string? metadataDirectory)
 {
+    private const string CommittedRecords =
+        "Committed records were set aside, because a new leader lacked them. Consumers can no longer read these records.";
+
+    private const string DoubtfulRecords =
+        "Records were set aside after an unclean election. They may include committed records that consumers can no longer read.";
+
     private IDisk Disk => storage.Context.Disk;
 
     public Task RunAsync(Inspection inspection) => storage.Context.Threads.Run(() =>
@@ -82,18 +88,19 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
         {
             if (PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out TopicPartition partition))
             {
-                CheckStray(inspection, Path.Combine(path, name), partition);
+                CheckStray(inspection, Path.Combine(path, name), partition, Salvage.CommittedMarker, CommittedRecords);
+                CheckStray(inspection, Path.Combine(path, name), partition, Salvage.UncleanMarker, DoubtfulRecords);
             }
         }
     }
 
-    private void CheckStray(Inspection inspection, string stray, TopicPartition partition)
+    private void CheckStray(Inspection inspection, string stray, TopicPartition partition, string markerName, string text)
     {
-        string marker = Path.Combine(stray, Salvage.CommittedMarker);
+        string marker = Path.Combine(stray, markerName);
         if (Disk.FileExists(marker))
         {
             Problem problem = ProblemKind.RecordsSetAside.Of(
-                "Committed records were set aside, because a new leader lacked them. Consumers can no longer read these records.",
+                text,
                 "Read the segments with `barnabas dump-log --print-data-log --files FILE`, and produce again the records that "
                 + "you need. For group offsets, see docs/operate/salvage.md. Then delete the -stray directory, or move it out of log.dirs.");
             inspection.Report(problem with

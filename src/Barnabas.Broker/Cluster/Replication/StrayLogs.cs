@@ -3,13 +3,15 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Loading;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Broker.Replication;
 
-/// <summary>Sets aside the logs that this broker must not use, and knows those of earlier runs. It never deletes one. Owned by the metadata loop.</summary>
+/// <summary>Sets aside the logs that this broker must not use, and knows those of earlier runs. It never deletes a stray. Owned by the metadata loop.</summary>
 internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDisk disk, RetainedLogs? retained)
 {
     /// <summary>The paths by the part of their name that tells the partition.</summary>
@@ -79,6 +81,36 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         }
 
         return isDone;
+    }
+
+    /// <summary>
+    /// Removes a log that may have missed tombstones. After an unclean election the log is set aside, because it may have committed
+    /// records that the leader lacks.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public void RemoveOutdated(PartitionLog log, PartitionRegistration state)
+    {
+        TopicPartition id = log.TopicPartition;
+        bool isPassedOver = FollowingReplica.EndsBefore(log, state.LastUncleanEpoch);
+        if (isPassedOver)
+        {
+            disk.Open(Path.Combine(log.DirectoryPath, Salvage.UncleanMarker), create: true).Dispose();
+        }
+
+        string? stray = null;
+        bool isKept = isPassedOver || state.LeaderRecoveryState == PartitionRegistration.Recovering;
+        var error = isKept ? logs.SetAside(id, out stray) : logs.Delete(id);
+        if (error != ErrorCode.None)
+        {
+            throw new IOException($"The log of {id} may have missed tombstones, and cannot be deleted: {error}.");
+        }
+
+        if (isKept)
+        {
+            logs.Salvages.Add(isPassedOver ? SalvageReason.Unclean : SalvageReason.Unconfirmed);
+        }
+
+        context.Report(new ReplicationEvent.CopiedAnew(id, stray));
     }
 
     /// <summary>Leaves each partition that is in several log directories its current log, or none if that is not certain.</summary>

@@ -41,9 +41,14 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
     /// The replicas that may hold records which no reported log has. One whose disk has failed or whose broker was
     /// unregistered is given up, except for a last leader that may have been the only one with committed records.
     /// </summary>
-    public IEnumerable<int> Missing => HasLog(LastLeader) && _partition.Replicas.All(replica => HasLog(replica) || IsCovered(replica))
+    public IEnumerable<int> Missing => AreAllLogsKnown
         ? []
         : _partition.Replicas.Where(replica => !HasLog(replica) && !(replica == LastLeader ? IsLastLeaderReplaced : IsGivenUp(replica)));
+
+    private bool AreAllLogsKnown => HasLog(LastLeader) && _partition.Replicas.All(replica => HasLog(replica) || IsCovered(replica));
+
+    /// <summary>Whether the reports prove that no replica has a committed record that this replica lacks.</summary>
+    public bool IsProvenBest(int replica) => AreAllLogsKnown && !MayHaveSuccessors && Best(_partition.Replicas).Contains(replica);
 
     /// <inheritdoc cref="BrokerRegistration.HasAdmittedLoss"/>
     public bool HasAdmittedLoss(int replica) => image.Cluster.Broker(replica)?.HasAdmittedLoss(topic.Name, index) == true;

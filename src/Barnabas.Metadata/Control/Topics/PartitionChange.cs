@@ -15,6 +15,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 {
     private ImmutableArray<int> _elr = partition.EligibleLeaderReplicas;
     private bool _doubtsIsr = partition.IsLastInSyncDoubted;
+    private bool _isIsrForced;
 
     /// <summary>Whether a broker may lead: it must be alive and not shutting down, and the directory of its replica online.</summary>
     public required Func<int, bool> IsAcceptableLeader { get; set; }
@@ -108,6 +109,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         if (running.Length == 1 || Candidates is null)
         {
             Isr = [running[0]];
+            _isIsrForced = true;
         }
         else if (ElrEnabled)
         {
@@ -179,7 +181,11 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 
         // A change record can only add one to the epoch. The jump must not come before the election, because the ends
         // that replicas have recorded count only in the epoch after their leader's.
-        Result = Result with { LeaderEpoch = MinEpochFromDisk };
+        Result = Result with
+        {
+            LeaderEpoch = MinEpochFromDisk,
+            LastUncleanEpoch = Result.LastUncleanEpoch == Result.LeaderEpoch ? MinEpochFromDisk : Result.LastUncleanEpoch,
+        };
         return new VersionedRecord(Result.ToRecord(topicId, partitionId, MetadataVersion), MetadataVersion.PartitionRecordVersion);
     }
 
@@ -250,10 +256,19 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             // Records that other replicas have beyond this leader's log no longer count.
             record.Isr = [leader];
             record.UnknownTaggedFields = UsesZooKeeper ? null : Candidates?.MissedBy(leader)?.ToFields();
+            if (!UsesZooKeeper && Candidates?.IsProvenBest(leader) == true)
+            {
+                record.UnknownTaggedFields = UncleanEpochField.After(record.UnknownTaggedFields, partition.LastUncleanEpoch);
+            }
+
             if (partition.LeaderRecoveryState != PartitionRegistration.Recovering)
             {
                 record.LeaderRecoveryState = PartitionRegistration.Recovering;
             }
+        }
+        else if (_isIsrForced)
+        {
+            record.UnknownTaggedFields = UncleanEpochField.After(null, partition.LeaderEpoch + 1);
         }
 
         return unclean;
