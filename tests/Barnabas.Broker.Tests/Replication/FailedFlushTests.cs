@@ -91,6 +91,21 @@ public sealed class FailedFlushTests : IDisposable
         Assert.True(consumer.Ended.IsCompleted, "The consumer still waits.");
     }
 
+    [Fact]
+    public async Task Such_records_count_even_if_the_later_append_is_not_committed()
+    {
+        int size = Batch(0).Length;
+        using var consumer = WaitFor(2 * size, isFollower: false);
+        Assert.Equal(ErrorCode.None, (await _partition.AppendAsync(Batch(0))).ErrorCode);
+
+        // As after a failed flush, the log has a record that the leader has not counted.
+        Assert.Equal(ErrorCode.None, _partition.Log.AppendAsLeader(Batch(1), leaderEpoch: 0).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await _partition.AppendAsync(Batch(2))).ErrorCode);
+        _partition.OnFollowerFetch(new FollowerFetch(BrokerId: 2, BrokerEpoch: 1, Offset: 2, LogStart: 0), logEnd: 3);
+
+        Assert.True(consumer.Ended.IsCompleted, "The consumer still waits.");
+    }
+
     private static byte[] Batch(int sequence)
     {
         var options = new RecordBatchOptions { ProducerId = 7, ProducerEpoch = 0, BaseSequence = sequence };

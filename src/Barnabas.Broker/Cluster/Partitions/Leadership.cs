@@ -130,9 +130,14 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             if (_leading is { } leading && leaderEpoch >= _leadsSince)
             {
                 // Earlier records were never counted if their flush failed. A fetch that wakes too soon waits again.
-                readable = start > leading.End ? PartitionWatchers.Plenty : bytes;
+                if (start > leading.End)
+                {
+                    readable = PartitionWatchers.Plenty;
+                    _uncommitted.Add(start, readable);
+                }
+
                 leading.OnAppended(end);
-                _uncommitted.Add(end, readable);
+                _uncommitted.Add(end, bytes);
                 RequestCheckIfUnsettled(leading);
                 Commit(leading, context.Time.MonotonicMs, ref effects);
                 CheckInvariants();

@@ -4,7 +4,6 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
-using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;

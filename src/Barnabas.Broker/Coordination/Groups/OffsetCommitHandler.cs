@@ -47,11 +47,11 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
             shard => GroupGrowth.By(request, shard),
             (shard, decision, reply) =>
             {
-                context.ResetsOffsets = OffsetResets.IsReset(context, request, shard);
+                context.ResetsOffsets = OffsetResets.IsReset(context, request, shard, decision.Topics);
                 if (context.ResetsOffsets)
                 {
                     var reset = from topic in request.Topics from one in topic.Partitions select (topic.Name, one.PartitionIndex);
-                    context.OldOffsets = OffsetResets.OffsetsOf(shard, request.GroupId, reset);
+                    context.OldOffsets = OffsetResets.OffsetsOf(shard, decision.Topics, request.GroupId, reset);
                 }
 
                 shard.Offsets.Commit(decision, origin, request, reply);

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Requests;
+using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Protocol.Messages;
@@ -11,28 +12,29 @@ namespace Barnabas.Broker.Groups;
 /// </summary>
 internal static class OffsetResets
 {
-    public static bool IsReset(RequestContext context, OffsetCommitRequest request, GroupShard shard) =>
-        request is { GenerationIdOrMemberEpoch: < 0, MemberId: "" } && (IsAdministrator(context) || Rewinds(request, shard));
+    public static bool IsReset(RequestContext context, OffsetCommitRequest request, GroupShard shard, ITopicCatalog topics) =>
+        request is { GenerationIdOrMemberEpoch: < 0, MemberId: "" } && (IsAdministrator(context) || Rewinds(request, shard, topics));
 
     /// <summary>The committed offsets, which an undo needs.</summary>
     public static Dictionary<(string Topic, int Partition), long?> OffsetsOf(
-        GroupShard shard, string group, IEnumerable<(string Topic, int Partition)> partitions) => partitions.Distinct().ToDictionary(
+        GroupShard shard, ITopicCatalog topics, string group, IEnumerable<(string Topic, int Partition)> partitions) => partitions.Distinct().ToDictionary(
         static id => id,
-        id => shard.Offsets.TryGet(new OffsetKey(group, id.Topic, id.Partition), out CommittedOffset old) ? old.Offset : (long?)null);
+        id => shard.Offsets.OffsetOf(new OffsetKey(group, id.Topic, id.Partition), topics.Find(id.Topic)?.Id ?? Guid.Empty));
 
     /// <summary>Tools first check that the group is empty. Java's admin client and the console also have telling ids.</summary>
     private static bool IsAdministrator(RequestContext context) => context.Connection.HasDescribedGroups
         || context.ClientId == "barnabas-console"
         || context.ClientId?.StartsWith("adminclient-", StringComparison.Ordinal) == true;
 
-    private static bool Rewinds(OffsetCommitRequest request, GroupShard shard)
+    private static bool Rewinds(OffsetCommitRequest request, GroupShard shard, ITopicCatalog topics)
     {
         foreach (var topic in request.Topics)
         {
+            Guid topicId = topics.Find(topic.Name)?.Id ?? Guid.Empty;
             foreach (var partition in topic.Partitions)
             {
                 var key = new OffsetKey(request.GroupId, topic.Name, partition.PartitionIndex);
-                if (shard.Offsets.TryGet(key, out CommittedOffset old) && partition.CommittedOffset < old.Offset)
+                if (partition.CommittedOffset < shard.Offsets.OffsetOf(key, topicId))
                 {
                     return true;
                 }

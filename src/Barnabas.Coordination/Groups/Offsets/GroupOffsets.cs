@@ -52,7 +52,7 @@ public sealed class GroupOffsets
 
     internal DeletedTopics Deleted => _deleted;
 
-    internal HeldOffsets Held { get; }
+    internal OffsetHolds Held { get; }
 
     /// <summary>
     /// <c>OffsetCommit</c>. Topics are given by name and must exist; an empty topic id is filled in from the catalog. An error of the group or the
@@ -141,7 +141,7 @@ public sealed class GroupOffsets
 
     /// <summary><c>OffsetDelete</c>. Offsets of topics that a member subscribes to are kept.</summary>
     public void Delete(Decision decision, OffsetDeleteRequest request, PendingReply<OffsetDeleteResponse> reply) =>
-        new OffsetDeletion(_groups, key => _committed.Contains(key) || _pending.Contains(key), request, reply).Continue(decision);
+        new OffsetDeletion(_groups, TryDelete, request, reply).Continue(decision);
 
     /// <summary>Appends tombstones for everything that a group has committed, including in open transactions.</summary>
     /// <returns>Whether that was everything. If not, the batch is full.</returns>
@@ -175,6 +175,9 @@ public sealed class GroupOffsets
         select (id, topic.Key, offsets);
 
     public bool TryGet(OffsetKey key, out CommittedOffset offset) => _committed.TryGet(key, out offset);
+
+    /// <summary>Returns the offset that a fetch would return for the topic of this id.</summary>
+    internal long? OffsetOf(OffsetKey key, Guid topicId) => TryGet(key, out var stored) ? CurrentIn(key.Topic, topicId, stored)?.Offset : null;
 
     public void OnLoaded(Decision decision) => _sweep.OnLoaded(decision);
 
@@ -225,6 +228,10 @@ public sealed class GroupOffsets
             }
         }
     }
+
+    private bool TryDelete(OffsetKey key, TombstoneBatch batch) =>
+        !(_committed.Contains(key) || _pending.Contains(key))
+        || Held.TryRemove(key, batch.Decision.Topics.Find(key.Topic)?.Id ?? Guid.Empty, batch);
 
     private static ErrorCode CheckCommit(Group? group, ClientOrigin origin, OffsetCommitRequest request)
     {

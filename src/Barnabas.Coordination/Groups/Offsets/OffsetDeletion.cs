@@ -11,16 +11,17 @@ namespace Barnabas.Coordination.Groups.Offsets;
 internal sealed class OffsetDeletion
 {
     private readonly GroupTable _groups;
-    private readonly Func<OffsetKey, bool> _exists;
+    private readonly Func<OffsetKey, TombstoneBatch, bool> _tryDelete;
     private readonly string _groupId;
     private readonly PendingReply<OffsetDeleteResponse> _reply;
     private readonly OffsetDeleteResponse _response = new();
     private readonly Queue<(string Topic, OffsetDeleteResponse.OffsetDeleteResponsePartition Result)> _left = new();
 
-    public OffsetDeletion(GroupTable groups, Func<OffsetKey, bool> exists, OffsetDeleteRequest request, PendingReply<OffsetDeleteResponse> reply)
+    public OffsetDeletion(
+        GroupTable groups, Func<OffsetKey, TombstoneBatch, bool> tryDelete, OffsetDeleteRequest request, PendingReply<OffsetDeleteResponse> reply)
     {
         _groups = groups;
-        _exists = exists;
+        _tryDelete = tryDelete;
         _groupId = request.GroupId;
         _reply = reply;
         foreach (var topic in request.Topics)
@@ -50,7 +51,7 @@ internal sealed class OffsetDeletion
             {
                 next.Result.ErrorCode = ErrorCode.GroupSubscribedToTopic;
             }
-            else if (_exists(key) && !batch.TryAppend(key))
+            else if (!_tryDelete(key, batch))
             {
                 decision.OnCommitted(Continue);
                 decision.OnFailed((then, failure) => then.Reply(_reply, new() { ErrorCode = failure }));

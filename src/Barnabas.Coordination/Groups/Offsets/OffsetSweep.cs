@@ -26,7 +26,7 @@ internal sealed partial class OffsetSweep(
     private readonly Queue<string> _deletedTopics = new();
 
     private readonly TopicIdBackfill _backfill = new(committed, pending, deleted, logger);
-    private readonly HeldOffsets _held = new(committed, deleted);
+    private readonly OffsetHolds _held = new(committed, deleted);
 
     public void OnLoaded(Decision decision)
     {
@@ -113,7 +113,8 @@ internal sealed partial class OffsetSweep(
             for (int i = partitions.Count - 1; i >= 0; i--)
             {
                 OffsetKey key = new(group, topic, partitions.Partitions[i]);
-                if (deleted.Owns(topic, partitions.Offsets[i]) && !IsPendingForNewTopic(key) && !TryRemove(key, partitions.Offsets[i], batch))
+                CommittedOffset offset = partitions.Offsets[i];
+                if (deleted.Owns(topic, offset) && !IsPendingForNewTopic(key) && !_held.TryRemove(key, offset.TopicId, batch))
                 {
                     return false;
                 }
@@ -121,22 +122,6 @@ internal sealed partial class OffsetSweep(
         }
 
         return pending.OfTopic(topic).All(key => committed.Contains(key) || IsPendingForNewTopic(key) || batch.TryAppend(key));
-    }
-
-    private bool TryRemove(in OffsetKey key, in CommittedOffset offset, TombstoneBatch batch)
-    {
-        ITopicCatalog topics = batch.Decision.Topics;
-        if (_held.SurvivorOf(key.Topic, offset, topics) is not { } survivor)
-        {
-            return batch.TryAppend(key);
-        }
-
-        if (topics.Find(survivor.TopicId) is null)
-        {
-            deleted.Hold((key.Topic, survivor.TopicId), batch.Decision);
-        }
-
-        return batch.TryReplace(key, survivor);
     }
 
     /// <summary>A tombstone also discards the offsets of open transactions, so such a partition waits for the next check.</summary>

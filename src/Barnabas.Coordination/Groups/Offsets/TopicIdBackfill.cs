@@ -12,6 +12,7 @@ namespace Barnabas.Coordination.Groups.Offsets;
 internal sealed partial class TopicIdBackfill(OffsetTable committed, PendingOffsets pending, DeletedTopics deleted, ILogger logger)
 {
     private readonly Queue<string> _groups = new();
+    private readonly OffsetHolds _held = new(committed, deleted);
 
     public static TimerKey Timer { get; } = new(GroupTimer.Expiry, Member: "topic ids");
 
@@ -79,12 +80,12 @@ internal sealed partial class TopicIdBackfill(OffsetTable committed, PendingOffs
                 var offset = partitions.Offsets[i];
                 if (CanGetId(key, offset) && decision.Topics.Find(topic) is { } known)
                 {
-                    yield return (key, offset with { TopicId = known.Id });
+                    yield return (key, _held.WithDisplaced(key, offset with { TopicId = known.Id }, decision.Topics));
                 }
                 else if (offset.Displaced is not null
                     && !pending.Contains(key)
                     && decision.Topics.Find(topic) is { } present
-                    && HeldOffsets.Returned(offset, present.Id, decision.Topics) is { } returned)
+                    && OffsetHolds.Returned(offset, present.Id, decision.Topics) is { } returned)
                 {
                     yield return (key, returned);
                 }

@@ -8,7 +8,7 @@ namespace Barnabas.Coordination.Groups.Offsets;
 /// Stores offsets as part of a producer's transaction (<c>TxnOffsetCommit</c>), and ends such transactions. The offsets count when the transaction has committed. Owned by
 /// the shard's loop.
 /// </summary>
-internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics deleted, HeldOffsets held, IGroupConfiguration configuration)
+internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics deleted, OffsetHolds held, IGroupConfiguration configuration)
 {
     /// <summary>Older clients know only ILLEGAL_GENERATION for a missing group or a stale epoch (KIP-1319).</summary>
     private const short FirstVersionWithExactErrors = 6;

@@ -78,6 +78,32 @@ public sealed class HeldOffsetTests
     }
 
     [Fact]
+    public void Deleting_the_new_offsets_keeps_the_old_ones()
+    {
+        _bench.Commit("g", "t", (0, 3));
+        _bench.Delete("g", "t", 0, 1);
+
+        Assert.Empty(_bench.FetchAll("g"));
+        Assert.Null(_bench.Shard.Offsets.OffsetOf(new OffsetKey("g", "t", 0), New));
+        AssertOldOffsetsReturn();
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void An_offset_without_an_id_is_kept_if_the_name_was_taken_before_the_load(short version)
+    {
+        long expiry = version == 1 ? _bench.NowMs + (9 * CheckMs) : CommittedOffset.NeverExpires;
+        OffsetCommitValue withoutId = new() { Offset = 50, CommitTimestamp = _bench.NowMs, ExpireTimestamp = expiry };
+        _bench.ReplayFromLog(OffsetBench.Record("g", "t", 1, withoutId, version));
+        _bench.Restart();
+        _bench.Advance(CheckMs);
+        _bench.Commit("g", "t", (1, 3));
+
+        AssertOldOffsetsReturn();
+    }
+
+    [Fact]
     public void A_second_rollback_keeps_the_old_offsets()
     {
         _bench.Commit("g", "t", (0, 3));
