@@ -23,7 +23,6 @@ public sealed record PartitionRegistration
     public const sbyte Recovering = 1;
 
     private const sbyte NoRecoveryStateChange = -1;
-    private const int NoEpoch = -1;
 
     public required ImmutableArray<int> Replicas { get; init; }
 
@@ -52,10 +51,9 @@ public sealed record PartitionRegistration
     internal RecordDeletion? MissedDeletion { get; init; }
 
     /// <summary>
-    /// The leader epoch of the last election that may have passed over a replica with committed records, or -1 if none is known.
-    /// Unlike <see cref="Recovering"/>, it lasts until that replica returns. Znodes and other software's snapshots do not keep it.
+    /// Unlike <see cref="Recovering"/>, this lasts until the other replicas are back. Znodes and other software's snapshots do not keep it.
     /// </summary>
-    internal int LastUncleanEpoch { get; init; } = NoEpoch;
+    internal UncleanElection Unclean { get; init; } = UncleanElection.None;
 
     /// <summary>
     /// Whether the last in-sync replica may have lost records. Without eligible replicas the ISR cannot be empty, so the
@@ -84,8 +82,7 @@ public sealed record PartitionRegistration
         LeaderEpoch = record.LeaderEpoch,
         PartitionEpoch = record.PartitionEpoch,
         MissedDeletion = RecordDeletion.In(record.UnknownTaggedFields),
-        LastUncleanEpoch = UncleanEpochField.In(record.UnknownTaggedFields)
-            ?? ImpliedUncleanEpoch(record.Leader, record.LeaderRecoveryState, record.LeaderEpoch),
+        Unclean = UncleanElection.In(record.UnknownTaggedFields) ?? ImpliedBy(record),
     };
 
     /// <summary>
@@ -95,7 +92,8 @@ public sealed record PartitionRegistration
     {
         ImmutableArray<int> replicas = change.Replicas is { } r ? [.. r] : Replicas;
         sbyte recovery = change.LeaderRecoveryState == NoRecoveryStateChange ? LeaderRecoveryState : change.LeaderRecoveryState;
-        int implied = change.Leader == Leader ? NoEpoch : ImpliedUncleanEpoch(change.Leader, recovery, LeaderEpoch + 1);
+        bool isUnclean = IsRecovering(change.Leader, recovery) && change.Leader != Leader && !EligibleLeaderReplicas.Contains(change.Leader);
+        UncleanElection unclean = UncleanElection.In(change.UnknownTaggedFields) ?? (isUnclean ? UncleanAfter(change.Leader) : Unclean);
         return this with
         {
             Replicas = replicas,
@@ -110,7 +108,7 @@ public sealed record PartitionRegistration
             Leader = change.Leader == NoLeaderChange ? Leader : change.Leader,
             LeaderEpoch = change.Leader == NoLeaderChange ? LeaderEpoch : LeaderEpoch + 1,
             LeaderRecoveryState = recovery,
-            LastUncleanEpoch = UncleanEpochField.In(change.UnknownTaggedFields) ?? Math.Max(LastUncleanEpoch, implied),
+            Unclean = unclean.Without(change.Isr),
             PartitionEpoch = PartitionEpoch + 1,
             MissedDeletion = change.Leader == NoLeaderChange || change.Leader == Leader
                 ? MissedDeletion
@@ -134,12 +132,19 @@ public sealed record PartitionRegistration
         // Kafka writes these fields as absent rather than empty.
         EligibleLeaderReplicas = version.SupportsEligibleLeaderReplicas && !EligibleLeaderReplicas.IsEmpty ? [.. EligibleLeaderReplicas] : null,
         LastKnownElr = version.SupportsEligibleLeaderReplicas && !LastKnownElr.IsEmpty ? [.. LastKnownElr] : null,
-        UnknownTaggedFields = LastUncleanEpoch == ImpliedUncleanEpoch(Leader, LeaderRecoveryState, LeaderEpoch)
-            ? MissedDeletion?.ToFields()
-            : UncleanEpochField.After(MissedDeletion?.ToFields(), LastUncleanEpoch),
+        UnknownTaggedFields = Unclean.IsOpen || (IsRecovering(Leader, LeaderRecoveryState) && Replicas.Length > 1)
+            ? Unclean.ToFields(MissedDeletion?.ToFields())
+            : MissedDeletion?.ToFields(),
     };
 
-    private static int ImpliedUncleanEpoch(int leader, sbyte recovery, int epoch) => leader >= 0 && recovery == Recovering ? epoch : NoEpoch;
+    /// <summary>Returns <see cref="Unclean"/> as it is after the unclean election of a leader.</summary>
+    internal UncleanElection UncleanAfter(int leader) => Unclean.FollowedBy(LeaderEpoch + 1, Replicas).Without([leader]);
+
+    private static bool IsRecovering(int leader, sbyte recovery) => leader >= 0 && recovery == Recovering;
+
+    private static UncleanElection ImpliedBy(PartitionRecord record) => IsRecovering(record.Leader, record.LeaderRecoveryState)
+        ? new UncleanElection(record.LeaderEpoch, [.. record.Replicas]).Without(record.Isr)
+        : UncleanElection.None;
 
     private static ImmutableArray<Guid> DirectoriesOrMigrating(List<Guid> directories, int replicaCount) => directories.Count == 0 && replicaCount > 0
         ? [.. Enumerable.Repeat(KafkaUuid.MigratingDirectory, replicaCount)]

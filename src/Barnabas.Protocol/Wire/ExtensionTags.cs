@@ -21,6 +21,6 @@ internal static class ExtensionTags
     public const int Registry = 0xBA53;
     public const int Takeover = 0xBA54;
     public const int SharePause = 0xBA57;
-    public const int UncleanEpoch = 0xBA58;
+    public const int UncleanElection = 0xBA58;
     public const int DisplacedOffset = 0xBA59;
 }

@@ -121,7 +121,7 @@ internal sealed class DirectoryCheckpoints(string directory, LogSyncer syncer, S
     private bool HasContent(string name)
     {
         string path = Path.Combine(directory, name);
-        return context.Disk.FileExists(path) && context.Disk.FileLength(path) > 0;
+        return context.Disk.FileExists(path) && !string.IsNullOrWhiteSpace(context.Disk.ReadText(path));
     }
 
     /// <summary>Returns whether the file has exactly these offsets.</summary>

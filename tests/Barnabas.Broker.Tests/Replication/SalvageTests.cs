@@ -71,7 +71,7 @@ public sealed class SalvageTests : IDisposable
     [InlineData(Epoch, "unclean")]
     public void Unconfirmed_records_from_before_an_unclean_election_are_kept_and_marked(int uncleanEpoch, string marker)
     {
-        Assign(State(leader: 1, Epoch, isr: [1]) with { LastUncleanEpoch = uncleanEpoch });
+        Assign(State(leader: 1, Epoch, isr: [1]) with { Unclean = new(uncleanEpoch, [2]) });
 
         Diverge(6);
         RunBackground();
@@ -81,12 +81,13 @@ public sealed class SalvageTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1, 0)]
-    [InlineData(2, 1)]
-    public void Outdated_compacted_log_is_kept_after_the_unclean_leader_has_recovered(int uncleanEpoch, int strays)
+    [InlineData(1, 2, 0)]
+    [InlineData(2, 2, 1)]
+    [InlineData(2, 3, 0)] // The replica was added after the election.
+    public void Outdated_compacted_log_is_kept_after_the_unclean_leader_has_recovered(int uncleanEpoch, int passedOver, int strays)
     {
         var context = StandaloneReplication.Of(2, TimeProvider.System, Threads.System);
-        var state = State(leader: 1, Epoch, isr: [1]) with { LastUncleanEpoch = uncleanEpoch };
+        var state = State(leader: 1, Epoch, isr: [1]) with { Unclean = new(uncleanEpoch, [passedOver]) };
 
         new StrayLogs(context, _logs, _disk, retained: null).RemoveOutdated(_replica.Log, state);
 
@@ -97,6 +98,7 @@ public sealed class SalvageTests : IDisposable
     [Theory]
     [InlineData(null)]
     [InlineData("")]
+    [InlineData("\n")]
     [InlineData("garbage")]
     public void Lost_recovery_points_do_not_hide_a_removed_directory(string? content)
     {

@@ -43,7 +43,7 @@ public sealed class RecoveryTests
             Assert.Equal((leader, PartitionRegistration.Recovering), (Partition.Leader, Partition.LeaderRecoveryState));
             Assert.Equal(leader, Assert.Single(Partition.Isr));
             Assert.Empty(Partition.LastKnownElr);
-            Assert.Equal(-1, ThroughSnapshot(Partition).LastUncleanEpoch);
+            Assert.Empty(ThroughSnapshot(Partition).Unclean.PassedOver);
             Assert.Empty(_controller.Warnings);
         }
     }
@@ -87,7 +87,7 @@ public sealed class RecoveryTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void An_election_without_a_replica_is_remembered_after_later_elections(bool isUnregistered)
+    public void An_election_without_a_replica_is_remembered_until_that_replica_is_in_sync(bool isUnregistered)
     {
         CrashAll();
         Return(3, "700 0@0");
@@ -106,7 +106,11 @@ public sealed class RecoveryTests
             .Merge(new PartitionChangeRecord { Isr = [2, 3], LeaderRecoveryState = PartitionRegistration.Recovered })
             .Merge(new PartitionChangeRecord { Leader = 3 });
 
-        Assert.Equal(Partition.LeaderEpoch, ThroughSnapshot(later).LastUncleanEpoch);
+        Assert.Equal(Partition.LeaderEpoch, ThroughSnapshot(later).Unclean.Epoch);
+        Assert.Equal(1, Assert.Single(ThroughSnapshot(later).Unclean.PassedOver));
+
+        PartitionRegistration healed = later.Merge(new PartitionChangeRecord { Isr = [1, 2, 3] });
+        Assert.Null(healed.ToRecord(Guid.Empty, 0, MetadataVersion.Latest).UnknownTaggedFields);
     }
 
     [Theory]

@@ -74,6 +74,36 @@ public sealed class ClusterProblemTests
         await person.SeesNoProblemAsync();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_replica_that_is_removed_after_an_unclean_election_keeps_its_records(bool restarts)
+    {
+        await using var cluster = await StartAsync(5);
+        var person = new OnCall(cluster.Node(5).Address);
+        await person.RunAsync("topics --create --topic orders --replica-assignment 1:2 --config min.insync.replicas=1");
+        await cluster.Node(2).StopAsync();
+        await person.RunAsync("console-producer --topic orders", "lost\n");
+        cluster.Node(1).CutOff();
+        await cluster.Node(2).StartAgainAsync();
+        await person.SeesAmongOthersAsync("partitions-offline", "The election waits for broker 1");
+        await person.RunAsync("leader-election --election-type unclean --topic orders --partition 0");
+        Dictionary<TopicPartition, ImmutableArray<int>?> move = new() { [new TopicPartition("orders", 0)] = [2, 3] };
+        (await cluster.Admin.AlterPartitionReassignmentsAsync(move)).EnsureSuccess();
+        await person.ReadsAsync("topics --describe --topic orders", "Replicas: 2,3\t");
+        if (restarts)
+        {
+            await cluster.Node(1).KillAsync();
+        }
+
+        cluster.Node(1).Heal();
+        await (restarts ? cluster.StartAgainAsync() : Task.CompletedTask);
+
+        var aside = await person.SeesAsync("records-set-aside");
+        string stray = $"{aside["details"]![0]}".Split("keeps them in ")[1];
+        Assert.NotEqual(0, cluster.Node(1).Disk.FileLength(Path.Combine(stray, "00000000000000000000.log")));
+    }
+
     [Fact]
     public async Task A_node_that_is_cut_off_falls_behind_as_a_voter_and_as_a_follower()
     {

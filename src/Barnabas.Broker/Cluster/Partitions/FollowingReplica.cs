@@ -17,7 +17,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// <summary>Whether the replica handed over to its leader, or was in sync at the election. Either proves it clean.</summary>
     private volatile bool _hasSeenCleanElection;
 
-    private volatile int _lastUncleanEpoch = -1;
+    private volatile UncleanElection _unclean = UncleanElection.None;
 
     /// <summary>Whether the disk failed to take the latest records from the current leader.</summary>
     public bool HasRefusedRecords => _hasRefusedRecords;
@@ -29,7 +29,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     public void OnNewLeader(PartitionRegistration elected)
     {
         _hasRefusedRecords = false;
-        _lastUncleanEpoch = elected.LastUncleanEpoch;
+        _unclean = elected.Unclean;
         if (_hasReplicated && IsHandover(elected))
         {
             Log.HandoverEpoch = elected.LeaderEpoch;
@@ -109,11 +109,9 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
             return ErrorCode.None;
         }
 
-        return Log.Salvage.Keep(offset, leaderEpoch, EndsBefore(Log, _lastUncleanEpoch) ? SalvageReason.Unclean : SalvageReason.Unconfirmed);
+        bool isPassedOver = _unclean.HasPassedOver(context.BrokerId, Log.Epochs.EpochOf(Log.LogEndOffset - 1));
+        return Log.Salvage.Keep(offset, leaderEpoch, isPassedOver ? SalvageReason.Unclean : SalvageReason.Unconfirmed);
     }
-
-    /// <summary>Whether a log has no record that proves that it was aligned with the leader of an epoch, or with a later leader.</summary>
-    public static bool EndsBefore(PartitionLog log, int epoch) => log.Epochs.EpochOf(log.LogEndOffset - 1) < epoch;
 
     /// <summary>Drops records that the leader of an epoch does not have. Fails until <see cref="PrepareToDrop"/> succeeds.</summary>
     public ErrorCode Truncate(long offset, int leaderEpoch)

@@ -118,14 +118,15 @@ internal sealed partial class PartitionPublisher(
                 // If a change is applied a second time, the log may belong to a new topic of the same name by now.
                 if (retained?.TakeOrder(id, image) != false && !IsOfAnotherTopic(logs.Get(id), replica.TopicId))
                 {
-                    if (!configuration.HeldTopics.Contains(replica.TopicId))
+                    PartitionRegistration? state = image.Topics.Partition(replica.TopicId, replica.Partition);
+                    if (!configuration.HeldTopics.Contains(replica.TopicId) && !_strays.IsPassedOver(logs.Get(id), state))
                     {
                         stalled.Delete(id);
                     }
                     else if (logs.Get(id) is { Activity.IsStalled: false } log)
                     {
                         // A log on a stalled disk is set aside at the next start.
-                        _strays.TrySetAside(log);
+                        _strays.SetAsideRemoved(log, state);
                     }
                 }
             }

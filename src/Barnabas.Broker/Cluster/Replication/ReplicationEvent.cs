@@ -82,7 +82,7 @@ internal static class ReplicationEvent
     {
         protected override string Predicate =>
             "is being added to this broker, and the compacted log that is here already may have missed tombstones: it is copied again from the leader"
-            + (KeptIn is null ? "" : $". An election was unclean, so the old log is kept in {KeptIn}");
+            + (KeptIn is null ? "" : $". That leader may lack some of its records, so the old log is kept in {KeptIn}");
     }
 
     public sealed record MoveStarted(TopicPartition Partition, string From, string To) : ReplicaEvent(Partition, LogLevel.Information)

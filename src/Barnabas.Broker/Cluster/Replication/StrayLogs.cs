@@ -63,13 +63,27 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
 
             if (retained is null)
             {
-                TrySetAside(log);
+                SetAsideRemoved(log, assigned);
             }
             else
             {
                 retained.Keep(log);
             }
         }
+    }
+
+    /// <summary>Whether a log may have committed records that an unclean election has left behind.</summary>
+    public bool IsPassedOver(PartitionLog? log, PartitionRegistration? state) =>
+        state is { Unclean.IsOpen: true }
+        && log is not null
+        && log.LogEndOffset > log.LogStartOffset
+        && state.Unclean.HasPassedOver(context.BrokerId, log.Epochs.EpochOf(log.LogEndOffset - 1));
+
+    /// <summary>Sets aside a log that is no longer assigned to this broker. The state is null if the partition is gone.</summary>
+    public void SetAsideRemoved(PartitionLog log, PartitionRegistration? state)
+    {
+        MarkIfPassedOver(log, state);
+        TrySetAside(log);
     }
 
     public bool TrySetAside(PartitionLog log, bool isDoubled = false)
@@ -91,12 +105,7 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
     public void RemoveOutdated(PartitionLog log, PartitionRegistration state)
     {
         TopicPartition id = log.TopicPartition;
-        bool isPassedOver = FollowingReplica.EndsBefore(log, state.LastUncleanEpoch);
-        if (isPassedOver)
-        {
-            disk.Open(Path.Combine(log.DirectoryPath, Salvage.UncleanMarker), create: true).Dispose();
-        }
-
+        bool isPassedOver = MarkIfPassedOver(log, state);
         string? stray = null;
         bool isKept = isPassedOver || state.LeaderRecoveryState == PartitionRegistration.Recovering;
         var error = isKept ? logs.SetAside(id, out stray) : logs.Delete(id);
@@ -105,12 +114,26 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
             throw new IOException($"The log of {id} may have missed tombstones, and cannot be deleted: {error}.");
         }
 
-        if (isKept)
+        if (isKept && !isPassedOver)
         {
-            logs.Salvages.Add(isPassedOver ? SalvageReason.Unclean : SalvageReason.Unconfirmed);
+            logs.Salvages.Add(SalvageReason.Unconfirmed);
         }
 
         context.Report(new ReplicationEvent.CopiedAnew(id, stray));
+    }
+
+    /// <summary>The marker comes before the rename, so that a crash in between cannot leave a stray that the status overlooks.</summary>
+    private bool MarkIfPassedOver(PartitionLog log, PartitionRegistration? state)
+    {
+        if (!IsPassedOver(log, state))
+        {
+            return false;
+        }
+
+        string marker = Path.Combine(log.DirectoryPath, Salvage.UncleanMarker);
+        logs.Guarded(logs.DirectoryOf(log), () => disk.Open(marker, create: true).Dispose());
+        logs.Salvages.Add(SalvageReason.Unclean);
+        return true;
     }
 
     /// <summary>Leaves each partition that is in several log directories its current log, or none if that is not certain.</summary>

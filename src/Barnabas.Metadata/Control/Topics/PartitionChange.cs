@@ -184,7 +184,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         Result = Result with
         {
             LeaderEpoch = MinEpochFromDisk,
-            LastUncleanEpoch = Result.LastUncleanEpoch == Result.LeaderEpoch ? MinEpochFromDisk : Result.LastUncleanEpoch,
+            Unclean = Result.Unclean.Epoch == Result.LeaderEpoch ? Result.Unclean with { Epoch = MinEpochFromDisk } : Result.Unclean,
         };
         return new VersionedRecord(Result.ToRecord(topicId, partitionId, MetadataVersion), MetadataVersion.PartitionRecordVersion);
     }
@@ -258,7 +258,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             record.UnknownTaggedFields = UsesZooKeeper ? null : Candidates?.MissedBy(leader)?.ToFields();
             if (!UsesZooKeeper && Candidates?.IsProvenBest(leader) == true)
             {
-                record.UnknownTaggedFields = UncleanEpochField.After(record.UnknownTaggedFields, partition.LastUncleanEpoch);
+                record.UnknownTaggedFields = partition.Unclean.ToFields(record.UnknownTaggedFields);
             }
 
             if (partition.LeaderRecoveryState != PartitionRegistration.Recovering)
@@ -268,7 +268,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         }
         else if (_isIsrForced)
         {
-            record.UnknownTaggedFields = UncleanEpochField.After(null, partition.LeaderEpoch + 1);
+            record.UnknownTaggedFields = partition.UncleanAfter(leader).ToFields(others: null);
         }
 
         return unclean;
