@@ -78,6 +78,9 @@ public sealed class PartitionLog
     /// <summary>See <see cref="NoteKind.Handover"/>. Saved by <see cref="Close"/>, so that no election waits for the disk.</summary>
     internal int? HandoverEpoch { get; set; }
 
+    /// <summary>The latest epoch whose leader is known to have had all records of this log, or -1.</summary>
+    internal int AlignedEpoch => Math.Max(Epochs.EpochOf(LogEndOffset - 1), (int?)_state.Notes.Of(NoteKind.Aligned)?.Offset ?? -1);
+
     /// <inheritdoc cref="NoteKind.Committed"/>
     internal long? NotedCommit => _state.Notes.Of(NoteKind.Committed)?.Offset;
 

@@ -41,8 +41,8 @@ internal sealed record UncleanElection(int Epoch, ImmutableArray<int> PassedOver
         return PassedOver.RemoveRange(inSync) is [_, ..] rest ? this with { PassedOver = rest } : None;
     }
 
-    /// <summary>Whether a broker's log may have such records. A record of this epoch or a later one proves that the log was aligned.</summary>
-    public bool HasPassedOver(int brokerId, int lastEpoch) => lastEpoch < Epoch && PassedOver.Contains(brokerId);
+    /// <summary>Whether a broker's log may have such records.</summary>
+    public bool HasPassedOver(int brokerId, int alignedEpoch) => alignedEpoch < Epoch && PassedOver.Contains(brokerId);
 
     /// <summary>Apache Kafka and earlier releases ignore this field. The other fields must have lower tags.</summary>
     public List<RawTaggedField> ToFields(List<RawTaggedField>? others)

@@ -36,6 +36,7 @@ internal readonly record struct LogNote(
         NoteKind.Committed => LogFileNames.Of(Offset, ".committed"),
         NoteKind.Dropped => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{DroppedPrefix}{From}-{Epoch}")),
         NoteKind.Handover => LogFileNames.Of(Offset, ".handover"),
+        NoteKind.Aligned => LogFileNames.Of(Offset, ".aligned"),
         NoteKind.Lost => LogFileNames.Of(Offset, ".lost"),
         _ => LogFileNames.Of(Offset, ".flushed"),
     } + LogFileNames.Deleted;
@@ -123,6 +124,7 @@ internal readonly record struct LogNote(
             "below" => new LogNote(NoteKind.Below, offset, Epoch: -1),
             "committed" => new LogNote(NoteKind.Committed, offset),
             "handover" => new LogNote(NoteKind.Handover, offset),
+            "aligned" => new LogNote(NoteKind.Aligned, offset),
             "lost" => new LogNote(NoteKind.Lost, offset),
             _ => null,
         };

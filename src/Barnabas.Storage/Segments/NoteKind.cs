@@ -62,4 +62,7 @@ internal enum NoteKind
 
     /// <summary><c>N.handover.deleted</c>: this replica led until a clean election began leader epoch N.</summary>
     Handover,
+
+    /// <summary><c>N.aligned.deleted</c>: the leader of epoch N has continued this log, so no earlier election left records behind here.</summary>
+    Aligned,
 }

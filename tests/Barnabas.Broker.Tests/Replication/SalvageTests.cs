@@ -118,6 +118,22 @@ public sealed class SalvageTests : IDisposable
         Assert.Equal(-1, _logs.PreviousBrokerEpoch);
     }
 
+    [Theory]
+    [InlineData(Epoch, false)]
+    [InlineData(Epoch + 1, true)]
+    public void Log_that_an_unclean_leader_has_continued_is_passed_over_only_by_a_later_election(int election, bool isPassedOver)
+    {
+        var context = StandaloneReplication.Of(2, TimeProvider.System, Threads.System);
+        var state = State(leader: 1, Epoch, isr: [1]) with { Unclean = new(Epoch, [2]) };
+        Assign(state);
+        Assert.Equal(ErrorCode.None, _replica.AsFollower.Append(Batches(10, 11), Epoch, highWatermark: 11, logStart: 0));
+
+        EpochAfterRestart(static () => { });
+
+        var strays = new StrayLogs(context, _logs, _disk, retained: null);
+        Assert.Equal(isPassedOver, strays.IsPassedOver(_logs.Get(Id), state with { Unclean = new(election, [2]) }));
+    }
+
     [Fact]
     public void Held_topic_keeps_the_records_that_its_leader_has_deleted()
     {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Client;
+using Barnabas.Client.Administration;
 using Barnabas.Testing;
 using Barnabas.Tools.Tests.Monitoring;
 
@@ -89,7 +90,10 @@ public sealed class ClusterProblemTests
         await person.SeesAmongOthersAsync("partitions-offline", "The election waits for broker 1");
         await person.RunAsync("leader-election --election-type unclean --topic orders --partition 0");
         Dictionary<TopicPartition, ImmutableArray<int>?> move = new() { [new TopicPartition("orders", 0)] = [2, 3] };
-        (await cluster.Admin.AlterPartitionReassignmentsAsync(move)).EnsureSuccess();
+
+        // The cluster's own client may ask the node that is cut off.
+        await using var admin = new AdminClient(new AdminOptions { BootstrapServers = cluster.Node(5).Address });
+        (await admin.AlterPartitionReassignmentsAsync(move)).EnsureSuccess();
         await person.ReadsAsync("topics --describe --topic orders", "Replicas: 2,3\t");
         if (restarts)
         {

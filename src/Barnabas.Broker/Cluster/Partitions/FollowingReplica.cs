@@ -2,6 +2,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Broker.Partitions;
@@ -23,6 +24,8 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     public bool HasRefusedRecords => _hasRefusedRecords;
 
     private PartitionLog Log => partition.Log;
+
+    private bool IsPassedOver => _unclean.IsOpen && _unclean.HasPassedOver(context.BrokerId, Log.AlignedEpoch);
 
     public void OnCommittedAsLeader() => _hasReplicated = true;
 
@@ -65,6 +68,12 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
             }
 
             context.Traffic.OnCopied(result.SizeInBytes);
+
+            // Until a copy has reached the election, its epochs look like those of a log that was left behind.
+            if (IsPassedOver && Log.Note(NoteKind.Aligned, leaderEpoch) is not ErrorCode.None and var error)
+            {
+                return error;
+            }
         }
 
         if (!leadership.TryTakeFromLeader(leaderEpoch, highWatermark, out bool moved))
@@ -109,8 +118,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
             return ErrorCode.None;
         }
 
-        bool isPassedOver = _unclean.HasPassedOver(context.BrokerId, Log.Epochs.EpochOf(Log.LogEndOffset - 1));
-        return Log.Salvage.Keep(offset, leaderEpoch, isPassedOver ? SalvageReason.Unclean : SalvageReason.Unconfirmed);
+        return Log.Salvage.Keep(offset, leaderEpoch, IsPassedOver ? SalvageReason.Unclean : SalvageReason.Unconfirmed);
     }
 
     /// <summary>Drops records that the leader of an epoch does not have. Fails until <see cref="PrepareToDrop"/> succeeds.</summary>

@@ -77,7 +77,7 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         state is { Unclean.IsOpen: true }
         && log is not null
         && log.LogEndOffset > log.LogStartOffset
-        && state.Unclean.HasPassedOver(context.BrokerId, log.Epochs.EpochOf(log.LogEndOffset - 1));
+        && state.Unclean.HasPassedOver(context.BrokerId, log.AlignedEpoch);
 
     /// <summary>Sets aside a log that is no longer assigned to this broker. The state is null if the partition is gone.</summary>
     public void SetAsideRemoved(PartitionLog log, PartitionRegistration? state)
