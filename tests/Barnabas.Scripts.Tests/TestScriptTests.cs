@@ -11,6 +11,7 @@ public sealed class TestScriptTests : IDisposable
 
     [Theory]
     [InlineData(RunnerOutput.Timeout)]
+    [InlineData("System.IO.IOException : A request timed out waiting for its response.\n      ---- System.TimeoutException : Timed out.")]
     [InlineData("System.Net.Sockets.SocketException : Address already in use")]
     [InlineData($"Class fixture type 'A.Broker' threw in InitializeAsync\n      ---- {RunnerOutput.Timeout}")]
     public void A_failure_of_the_machine_that_does_not_repeat_is_flaky_and_counts_as_passed(string message)

@@ -27,6 +27,7 @@ failures_of_the_machine() {
             sub(/^[ -]+/, "")
             if (/^(System\.|Barnabas\.Client\.Errors\.Kafka)TimeoutException : / ||
                 /^System\.(Operation|Threading\.Tasks\.Task)CanceledException : / ||
+                /^System\.IO\.IOException : A request timed out waiting for its response\.$/ ||
                 /^System\.Net\.Sockets\.SocketException : Address already in use/) print method
         }' "$1" | sort | uniq -c
 }
