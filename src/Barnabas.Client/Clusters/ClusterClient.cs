@@ -184,11 +184,14 @@ public sealed class ClusterClient : IAsyncDisposable
 
     /// <summary>Returns the id of the broker that <see cref="AskAnyAsync"/> would pick.</summary>
     /// <exception cref="KafkaException"><see cref="ErrorCode.NetworkException"/>: all brokers are in back-off.</exception>
-    public int LeastLoaded()
+    public int LeastLoaded() => LeastLoaded(suspect: null);
+
+    /// <summary>Like <see cref="LeastLoaded()"/>, but picks the suspect only if no other broker can be reached.</summary>
+    internal int LeastLoaded(int? suspect)
     {
         try
         {
-            return Idlest().Node.Id;
+            return Idlest(suspect).Node.Id;
         }
         catch (KafkaException)
         {
@@ -269,5 +272,6 @@ public sealed class ClusterClient : IAsyncDisposable
         return isCoordination && !isHeld && link.IsHeld ? _links.Get(broker, View) : link;
     }
 
-    private BrokerLink Idlest() => _links.LeastLoaded(View) ?? throw new KafkaException(ErrorCode.NetworkException, "No broker can be reached at the moment.");
+    private BrokerLink Idlest(int? suspect = null) =>
+        _links.LeastLoaded(View, suspect) ?? throw new KafkaException(ErrorCode.NetworkException, "No broker can be reached at the moment.");
 }

@@ -8,6 +8,8 @@ internal sealed class AnyPlacement<TKey>(ClusterClient cluster) : IPlacement<TKe
     where TKey : notnull
 {
     private readonly ControllerPlacement<TKey> _controller = new(cluster);
+    private volatile int _chosen = -1;
+    private volatile bool _hasRefused;
 
     public async Task LocateAsync(IReadOnlyList<TKey> keys, PlacementResult<TKey> result, CancellationToken cancellation)
     {
@@ -18,7 +20,8 @@ internal sealed class AnyPlacement<TKey>(ClusterClient cluster) : IPlacement<TKe
         }
 
         await cluster.RequireBrokersAsync(cancellation).ConfigureAwait(false);
-        int broker = cluster.LeastLoaded();
+        int broker = cluster.LeastLoaded(suspect: _hasRefused ? _chosen : null);
+        _chosen = broker;
         foreach (TKey key in keys)
         {
             result.Set(key, broker);
@@ -27,9 +30,10 @@ internal sealed class AnyPlacement<TKey>(ClusterClient cluster) : IPlacement<TKe
 
     public bool IsRetriable(ErrorCode code) => code == ErrorCode.NetworkException || (cluster.AsksControllers && _controller.IsRetriable(code));
 
-    /// <summary>There is nothing to forget about brokers: if this one does not respond, the next attempt goes to another.</summary>
+    /// <summary>If a broker does not respond, or cannot reach the controller, the next attempt goes to another broker.</summary>
     public void Forget(TKey key, ErrorCode code)
     {
+        _hasRefused = code == ErrorCode.NotController;
         if (cluster.AsksControllers)
         {
             _controller.Forget(key, code);

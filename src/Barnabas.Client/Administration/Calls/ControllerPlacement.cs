@@ -38,5 +38,14 @@ internal sealed class ControllerPlacement<TKey>(ClusterClient cluster) : IPlacem
     public bool IsRetriable(ErrorCode code) => code is ErrorCode.NotController or ErrorCode.NetworkException or ErrorCode.ThrottlingQuotaExceeded
         || (cluster.AsksControllers && code == ErrorCode.NotLeaderOrFollower);
 
-    public void Forget(TKey key, ErrorCode code) => _isOutOfDate |= code != ErrorCode.ThrottlingQuotaExceeded;
+    public void Forget(TKey key, ErrorCode code)
+    {
+        if (code == ErrorCode.NotController)
+        {
+            // A broker that is cut off from the controllers would go on naming itself.
+            cluster.Suspect(cluster.View.ControllerId);
+        }
+
+        _isOutOfDate |= code != ErrorCode.ThrottlingQuotaExceeded;
+    }
 }
