@@ -63,6 +63,13 @@ internal readonly record struct Alignment(Alignment.Steps Step, long Offset)
         return own.LastEpoch < 0 ? new(Steps.Compare, unconfirmed) : new(Steps.Keep, own.End);
     }
 
+    /// <summary>Whether the other log has deleted every offset at which it could have shown that it had the replica's records.</summary>
+    public static bool IsBeyondComparison(in Own own, in Other other)
+    {
+        long mayBeShared = Math.Min(other.Divergence ?? own.End, own.End);
+        return own.Start < mayBeShared && mayBeShared <= other.Start;
+    }
+
     /// <summary>Returns where a log and another diverge, given where an epoch that both know ends in the other.</summary>
     public static long DivergenceOf(PartitionLog log, int epoch, long otherEnd)
     {

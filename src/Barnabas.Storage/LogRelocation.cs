@@ -153,6 +153,11 @@ internal sealed class LogRelocation(LogState state, LogWriter writer, LogRetenti
             retention.AdvanceLogStart(original.LogStartOffset);
             state.DeletedBelow = original.DeletedBelow;
             retention.Notes.CopyFrom(original);
+            if (original.Notes.Of(NoteKind.Aligned) is { } aligned)
+            {
+                state.Notes.TryMove(NoteKind.Aligned, aligned.Offset);
+            }
+
             state.PublishFirstUnstableOffset();
         }
     }

@@ -344,6 +344,7 @@ public sealed class PartitionLog
     /// </summary>
     public ErrorCode BeginLeaderEpoch(int epoch)
     {
+        Damage.OnHolesOfLeader(null);
         lock (_state.AppendLock)
         {
             _state.Role = new LogRole(IsLeader: true, epoch);

@@ -51,9 +51,12 @@ public sealed record PartitionRegistration
     internal RecordDeletion? MissedDeletion { get; init; }
 
     /// <summary>
-    /// Unlike <see cref="Recovering"/>, this lasts until the other replicas are back. Znodes and other software's snapshots do not keep it.
+    /// Unlike <see cref="Recovering"/>, this lasts until the other replicas are back. Other software's snapshots and znodes do not keep it.
     /// </summary>
     internal UncleanElection Unclean { get; init; } = UncleanElection.None;
+
+    /// <summary>Whether <see cref="Unclean"/> has to be stored. Without it, a recovering leader implies an unclean election.</summary>
+    internal bool StoresUnclean => Unclean.IsOpen || (IsRecovering(Leader, LeaderRecoveryState) && Replicas.Length > 1);
 
     /// <summary>
     /// Whether the last in-sync replica may have lost records. Without eligible replicas the ISR cannot be empty, so the
@@ -68,7 +71,7 @@ public sealed record PartitionRegistration
         return index >= 0 ? Directories[index] : throw new ArgumentException($"Broker {brokerId} has no replica of this partition.", nameof(brokerId));
     }
 
-    public static PartitionRegistration FromRecord(PartitionRecord record) => new()
+    public static PartitionRegistration FromRecord(PartitionRecord record) => new PartitionRegistration
     {
         Replicas = [.. record.Replicas],
         Directories = DirectoriesOrMigrating(record.Directories, record.Replicas.Count),
@@ -82,8 +85,7 @@ public sealed record PartitionRegistration
         LeaderEpoch = record.LeaderEpoch,
         PartitionEpoch = record.PartitionEpoch,
         MissedDeletion = RecordDeletion.In(record.UnknownTaggedFields),
-        Unclean = UncleanElection.In(record.UnknownTaggedFields) ?? ImpliedBy(record),
-    };
+    }.WithStored(UncleanElection.In(record.UnknownTaggedFields));
 
     /// <summary>
     /// The partition after a change. Every change increments the partition epoch, and one that names a leader also the leader epoch.
@@ -132,19 +134,20 @@ public sealed record PartitionRegistration
         // Kafka writes these fields as absent rather than empty.
         EligibleLeaderReplicas = version.SupportsEligibleLeaderReplicas && !EligibleLeaderReplicas.IsEmpty ? [.. EligibleLeaderReplicas] : null,
         LastKnownElr = version.SupportsEligibleLeaderReplicas && !LastKnownElr.IsEmpty ? [.. LastKnownElr] : null,
-        UnknownTaggedFields = Unclean.IsOpen || (IsRecovering(Leader, LeaderRecoveryState) && Replicas.Length > 1)
-            ? Unclean.ToFields(MissedDeletion?.ToFields())
-            : MissedDeletion?.ToFields(),
+        UnknownTaggedFields = StoresUnclean ? Unclean.ToFields(MissedDeletion?.ToFields()) : MissedDeletion?.ToFields(),
     };
 
     /// <summary>Returns <see cref="Unclean"/> as it is after the unclean election of a leader.</summary>
     internal UncleanElection UncleanAfter(int leader) => Unclean.FollowedBy(LeaderEpoch + 1, Replicas).Without([leader]);
 
-    private static bool IsRecovering(int leader, sbyte recovery) => leader >= 0 && recovery == Recovering;
+    /// <summary>Sets <see cref="Unclean"/> of a partition that was just read. Null means that the writer has not stored it.</summary>
+    internal PartitionRegistration WithStored(UncleanElection? unclean)
+    {
+        unclean ??= IsRecovering(Leader, LeaderRecoveryState) ? new UncleanElection(LeaderEpoch, Replicas).Without(Isr) : null;
+        return unclean is null ? this : this with { Unclean = unclean };
+    }
 
-    private static UncleanElection ImpliedBy(PartitionRecord record) => IsRecovering(record.Leader, record.LeaderRecoveryState)
-        ? new UncleanElection(record.LeaderEpoch, [.. record.Replicas]).Without(record.Isr)
-        : UncleanElection.None;
+    private static bool IsRecovering(int leader, sbyte recovery) => leader >= 0 && recovery == Recovering;
 
     private static ImmutableArray<Guid> DirectoriesOrMigrating(List<Guid> directories, int replicaCount) => directories.Count == 0 && replicaCount > 0
         ? [.. Enumerable.Repeat(KafkaUuid.MigratingDirectory, replicaCount)]

@@ -11,35 +11,33 @@ internal sealed record UncleanElection(int Epoch, ImmutableArray<int> PassedOver
 {
     private const int Tag = ExtensionTags.UncleanElection;
 
+    /// <summary>The epoch and the number of replicas.</summary>
+    private const int HeadValues = 2;
+
     public static UncleanElection None { get; } = new(-1, []);
 
     public bool IsOpen => !PassedOver.IsEmpty;
 
-    /// <summary>Returns null if there is no such tagged field.</summary>
+    /// <summary>Returns null if there is no such tagged field, or if the field is cut short. Ignores what a later release appends.</summary>
     public static UncleanElection? In(List<RawTaggedField>? fields)
     {
-        if (fields?.Find(static field => field.Tag == Tag) is not { Tag: Tag, Data: { Length: >= sizeof(int) } data })
+        if (fields?.Find(static field => field.Tag == Tag) is not { Tag: Tag, Data: { Length: >= HeadValues * sizeof(int) } data })
         {
             return null;
         }
 
-        int[] values = [.. Enumerable.Range(0, data.Length / sizeof(int)).Select(ValueAt)];
-        return values.Length == 1 ? None : new(values[0], [.. values[1..]]);
+        int count = ValueAt(1);
+        bool isWhole = count >= 0 && count <= (data.Length / sizeof(int)) - HeadValues;
+        return isWhole ? Of(ValueAt(0), [.. Enumerable.Range(HeadValues, count).Select(ValueAt)]) : null;
 
         int ValueAt(int index) => BinaryPrimitives.ReadInt32BigEndian(data.Span[(index * sizeof(int))..]);
     }
 
+    public static UncleanElection Of(int epoch, ImmutableArray<int> passedOver) => passedOver.IsEmpty ? None : new(epoch, passedOver);
+
     public UncleanElection FollowedBy(int epoch, IEnumerable<int> replicas) => new(epoch, [.. PassedOver.Union(replicas)]);
 
-    public UncleanElection Without(IEnumerable<int>? inSync)
-    {
-        if (!IsOpen || inSync is null)
-        {
-            return this;
-        }
-
-        return PassedOver.RemoveRange(inSync) is [_, ..] rest ? this with { PassedOver = rest } : None;
-    }
+    public UncleanElection Without(IEnumerable<int>? inSync) => IsOpen && inSync is not null ? Of(Epoch, PassedOver.RemoveRange(inSync)) : this;
 
     /// <summary>Whether a broker's log may have such records.</summary>
     public bool HasPassedOver(int brokerId, int alignedEpoch) => alignedEpoch < Epoch && PassedOver.Contains(brokerId);
@@ -47,7 +45,7 @@ internal sealed record UncleanElection(int Epoch, ImmutableArray<int> PassedOver
     /// <summary>Apache Kafka and earlier releases ignore this field. The other fields must have lower tags.</summary>
     public List<RawTaggedField> ToFields(List<RawTaggedField>? others)
     {
-        int[] values = [Epoch, .. PassedOver];
+        int[] values = [Epoch, PassedOver.Length, .. PassedOver];
         byte[] data = new byte[values.Length * sizeof(int)];
         for (int i = 0; i < values.Length; i++)
         {

@@ -132,10 +132,20 @@ internal static class LogEvent
         private string Explanation => Reason switch
         {
             SalvageReason.Committed => "which its leader lacks, although they include committed records",
-            SalvageReason.Unclean => "which its leader lacks after an unclean election. They may have been committed",
+            SalvageReason.Unclean => "which its leader lacks or has deleted after an unclean election. They may have been committed",
             SalvageReason.Unconfirmed => "which its leader lacks. They were not committed, unless an election was unclean",
             _ => "which include damaged records, and fetches them again",
         };
+    }
+
+    public sealed record NotSalvaged(TopicPartition Partition, long From, bool HasExpired)
+        : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"gives up records from offset {From} on without a copy, because {Cause}. Some of those records may have been "
+            + "committed, and may never have reached the present leader or the consumers";
+
+        private string Cause => HasExpired ? "the records have expired" : "the leader has deleted those offsets and this disk has no room";
     }
 
     public sealed record NoSpaceToSalvage(TopicPartition Partition, long From, long Bytes)

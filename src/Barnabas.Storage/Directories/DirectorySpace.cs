@@ -44,6 +44,21 @@ internal sealed class DirectorySpace(IDisk disk, string directory)
         }
     }
 
+    /// <summary>Runs a small write. If the disk is full, releases the reserve and repeats the write.</summary>
+    /// <exception cref="IOException">The disk failed, or is full all the same.</exception>
+    public void WithReserve(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (IOException full) when (full.IsDiskFull())
+        {
+            OnRefused(bytes: 1);
+            write();
+        }
+    }
+
     /// <summary>Whether there is room for more than the next few writes.</summary>
     /// <exception cref="IOException">The disk has failed.</exception>
     public bool HasLastingRoom()

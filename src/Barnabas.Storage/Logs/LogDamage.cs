@@ -53,6 +53,13 @@ internal sealed class LogDamage(LogState state)
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>Whether this log had records in a hole of its leader's log at the last fetch, and so may have their only copy.</summary>
+    public bool FillsHoleOfLeader
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Called when a check of <see cref="UncheckedRecords"/> has found damage, in any role.</summary>
     public Action? OnFound { get; set; }
 
@@ -128,8 +135,15 @@ internal sealed class LogDamage(LogState state)
         return holes;
     }
 
+    /// <summary>Takes all holes of the leader's log, or null if that log has none or this replica leads.</summary>
+    public void OnHolesOfLeader(List<(long From, long End)>? holes) => FillsHoleOfLeader = holes?.Exists(HasRecordsIn) == true;
+
     /// <summary>Called before this log replaces the one from which it was copied.</summary>
-    public ErrorCode TakeHolesOf(LogDamage original) => original.HolesAfter(0) is { } holes ? Note(holes) : ErrorCode.None;
+    public ErrorCode TakeHolesOf(LogDamage original)
+    {
+        FillsHoleOfLeader = original.FillsHoleOfLeader;
+        return original.HolesAfter(0) is { } holes ? Note(holes) : ErrorCode.None;
+    }
 
     /// <summary>Runs the append of a leader's batches. The holes that they pass are noted first, in case of a crash.</summary>
     public ErrorCode AppendAcross(List<(long From, long End)> holes, ReadOnlySpan<byte> batches, Func<ErrorCode> append)
@@ -211,6 +225,13 @@ internal sealed class LogDamage(LogState state)
         {
             return _state.Change(change);
         }
+    }
+
+    private bool HasRecordsIn((long From, long End) range)
+    {
+        long from = Math.Max(range.From, _state.LocalStart);
+        long end = Math.Min(range.End, _state.LogEndOffset);
+        return from < end && !_state.Notes.All.Any(note => IsHole(note) && note.From <= from && end <= note.Offset);
     }
 
     private bool IsHole(LogNote note) =>

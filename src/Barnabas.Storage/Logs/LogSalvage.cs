@@ -14,15 +14,39 @@ internal sealed class LogSalvage(LogState state)
 {
     private volatile Tail? _kept;
     private volatile Tail? _waived;
+
+    /// <summary>The waiver of <see cref="KeepDeleted"/>, which excuses no other copy.</summary>
+    private volatile Tail? _waivedAsDeleted;
     private volatile Tail? _withoutSpace;
     private volatile bool _isCopying;
+
+    private enum Need
+    {
+        /// <summary>The copy waits for room, unless the records have expired.</summary>
+        Required,
+
+        /// <summary>Another replica has the records.</summary>
+        Redundant,
+
+        /// <summary>The leader has deleted these offsets, possibly to make room.</summary>
+        Deleted,
+    }
 
     /// <summary>
     /// Returns None if the records from an offset on have a copy. Otherwise it begins one, and returns
     /// ReplicaNotAvailable: the caller has to ask again. If the disk has no room, an optional copy is left out, as is one
     /// of expired records.
     /// </summary>
-    public ErrorCode Keep(long offset, int leaderEpoch, SalvageReason reason, bool isOptional = false)
+    public ErrorCode Keep(long offset, int leaderEpoch, SalvageReason reason, bool isOptional = false) =>
+        Keep(offset, leaderEpoch, reason, isOptional ? Need.Redundant : Need.Required);
+
+    /// <summary>
+    /// The same for a whole log, if an unclean leader has deleted its own records at these offsets. If the records have
+    /// expired, or the disk has no room, a warning takes the place of the copy.
+    /// </summary>
+    public ErrorCode KeepDeleted(int leaderEpoch) => Keep(offset: 0, leaderEpoch, SalvageReason.Unclean, Need.Deleted);
+
+    private ErrorCode Keep(long offset, int leaderEpoch, SalvageReason reason, Need need)
     {
         Tail tail;
         lock (state.AppendLock)
@@ -32,8 +56,8 @@ internal sealed class LogSalvage(LogState state)
                 return ErrorCode.NotLeaderOrFollower;
             }
 
-            tail = new Tail(Math.Max(offset, state.LocalStart), state.LogEndOffset, state.Truncations, leaderEpoch, isOptional);
-            if (tail.From >= tail.End || Covers(_kept, tail) || (_waived?.LeaderEpoch == leaderEpoch && Covers(_waived, tail)))
+            tail = new Tail(Math.Max(offset, state.LocalStart), state.LogEndOffset, state.Truncations, leaderEpoch, need);
+            if (tail.From >= tail.End || Covers(_kept, tail) || IsWaived(tail))
             {
                 return ErrorCode.None;
             }
@@ -49,6 +73,10 @@ internal sealed class LogSalvage(LogState state)
         state.InBackground("Setting records aside", () => Run(tail, reason));
         return _kept == tail ? ErrorCode.None : ErrorCode.ReplicaNotAvailable;
     }
+
+    private bool IsWaived(Tail tail) => (tail.Need == Need.Deleted ? _waivedAsDeleted : _waived) is { } waived
+        && waived.LeaderEpoch == tail.LeaderEpoch
+        && Covers(waived, tail);
 
     private bool Covers(Tail? done, Tail tail) => done is not null && done.From <= tail.From && IsCurrent(done);
 
@@ -80,26 +108,48 @@ internal sealed class LogSalvage(LogState state)
         }
 
         long bytes = parts.Sum(static part => (long)part.Segment.Size - part.Position);
-        if (state.Home is not { } home)
+        if (tail.Need == Need.Deleted && HasExpired(tail))
+        {
+            Waive(tail, reason, hasExpired: true);
+        }
+        else if (state.Home is not { } home)
         {
             Copy(tail, parts, reason);
         }
         else if (!home.Room.TryWrite(bytes, () => Copy(tail, parts, reason)))
         {
-            OnNoRoom(tail, bytes);
+            OnNoRoom(tail, reason, bytes);
         }
     }
 
-    private void OnNoRoom(Tail tail, long bytes)
+    private void OnNoRoom(Tail tail, SalvageReason reason, long bytes)
     {
-        if (tail.IsOptional || HasExpired(tail))
+        bool hasExpired = HasExpired(tail);
+        if (tail.Need != Need.Required || hasExpired)
         {
-            _waived = tail;
+            Waive(tail, reason, hasExpired);
         }
         else if (_withoutSpace != tail)
         {
             _withoutSpace = tail;
             state.Context.Report(new LogEvent.NoSpaceToSalvage(state.TopicPartition, tail.From, bytes));
+        }
+    }
+
+    private void Waive(Tail tail, SalvageReason reason, bool hasExpired)
+    {
+        if (reason is SalvageReason.Committed or SalvageReason.Unclean)
+        {
+            state.Context.Report(new LogEvent.NotSalvaged(state.TopicPartition, tail.From, hasExpired));
+        }
+
+        if (tail.Need == Need.Deleted)
+        {
+            _waivedAsDeleted = tail;
+        }
+        else
+        {
+            _waived = tail;
         }
     }
 
@@ -173,7 +223,7 @@ internal sealed class LogSalvage(LogState state)
     }
 
     /// <summary>The records from an offset to the end, in a log that has been truncated so many times.</summary>
-    private sealed record Tail(long From, long End, int Truncations, int LeaderEpoch, bool IsOptional);
+    private sealed record Tail(long From, long End, int Truncations, int LeaderEpoch, Need Need);
 
     private readonly record struct Part(LogSegment Segment, int Position);
 }

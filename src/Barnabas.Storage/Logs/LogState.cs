@@ -263,14 +263,13 @@ internal sealed class LogState
     /// <summary>Makes a small write that a full disk must not prevent. If the disk is full, releases the directory's reserve and tries once more.</summary>
     public void WithReserve(Action write)
     {
-        try
+        if (Home is null)
         {
             write();
         }
-        catch (IOException full) when (full.IsDiskFull() && Home is not null)
+        else
         {
-            Home.Room.OnRefused(bytes: 1);
-            write();
+            Home.Room.WithReserve(write);
         }
     }
 

@@ -68,6 +68,25 @@ public sealed class ReassignmentTests
         Assert.Equal(ErrorCode.InvalidReplicaAssignment, Move(null));
     }
 
+    [Fact]
+    public void Move_that_is_cancelled_uncleanly_remembers_the_replica_that_had_every_record()
+    {
+        Guid topic = _controller.Assign("risky", [1], ("unclean.leader.election.enable", "true"));
+        MoveRisky([3, 4]);
+        _controller.ReportIsr(topic, 1, 3);
+        _controller.Fence(1);
+        _controller.Heartbeat(1);
+
+        MoveRisky(null);
+
+        PartitionRegistration reverted = _controller.Image.Topics.Partition(topic, 0)!;
+        Assert.Equal((1, reverted.LeaderEpoch), (reverted.Leader, reverted.Unclean.Epoch));
+        Assert.Equal([3, 4], reverted.Unclean.PassedOver);
+
+        void MoveRisky(List<int>? replicas) => _controller.Apply(_controller.Controller.AlterPartitionReassignments(
+            new AlterPartitionReassignmentsRequest { Topics = [new() { Name = "risky", Partitions = [new() { Replicas = replicas }] }] }));
+    }
+
     [Theory]
     [InlineData(1, 2)]
     [InlineData(2, 4)]

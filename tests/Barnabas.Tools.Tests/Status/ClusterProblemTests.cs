@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
+using System.Text;
 using Barnabas.Client;
-using Barnabas.Client.Administration;
+using Barnabas.Storage.Disk;
 using Barnabas.Testing;
 using Barnabas.Tools.Tests.Monitoring;
 
@@ -90,10 +91,7 @@ public sealed class ClusterProblemTests
         await person.SeesAmongOthersAsync("partitions-offline", "The election waits for broker 1");
         await person.RunAsync("leader-election --election-type unclean --topic orders --partition 0");
         Dictionary<TopicPartition, ImmutableArray<int>?> move = new() { [new TopicPartition("orders", 0)] = [2, 3] };
-
-        // The cluster's own client may ask the node that is cut off.
-        await using var admin = new AdminClient(new AdminOptions { BootstrapServers = cluster.Node(5).Address });
-        (await admin.AlterPartitionReassignmentsAsync(move)).EnsureSuccess();
+        (await cluster.Admin.AlterPartitionReassignmentsAsync(move)).EnsureSuccess();
         await person.ReadsAsync("topics --describe --topic orders", "Replicas: 2,3\t");
         if (restarts)
         {
@@ -106,6 +104,29 @@ public sealed class ClusterProblemTests
         var aside = await person.SeesAsync("records-set-aside");
         string stray = $"{aside["details"]![0]}".Split("keeps them in ")[1];
         Assert.NotEqual(0, cluster.Node(1).Disk.FileLength(Path.Combine(stray, "00000000000000000000.log")));
+    }
+
+    [Fact]
+    public async Task A_deletion_by_an_unclean_leader_does_not_hide_the_records_that_the_election_left_behind()
+    {
+        await using var cluster = await StartAsync(5);
+        var person = new OnCall(cluster.Node(5).Address);
+        await person.RunAsync("topics --create --topic orders --replica-assignment 1:2 --config min.insync.replicas=1");
+        await cluster.Node(2).StopAsync();
+        await person.RunAsync("console-producer --topic orders", "lost\n");
+        await cluster.Node(1).StopAsync();
+        await cluster.Node(2).StartAgainAsync();
+        await person.SeesAmongOthersAsync("partitions-offline", "The election waits for broker 1");
+        await person.RunAsync("leader-election --election-type unclean --topic orders --partition 0");
+        await person.RunAsync("console-producer --topic orders", "first\nsecond\n");
+        (await cluster.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new TopicPartition("orders", 0)] = 2 })).EnsureSuccess();
+
+        await cluster.Node(1).StartAgainAsync();
+
+        var aside = await person.SeesAsync("records-set-aside");
+        string stray = $"{aside["details"]![0]}".Split("keeps them in ")[1];
+        byte[] segment = cluster.Node(1).Disk.ReadFile(Path.Combine(stray, "00000000000000000000.log"));
+        Assert.Contains("lost", Encoding.ASCII.GetString(segment));
     }
 
     [Fact]
@@ -122,6 +143,20 @@ public sealed class ClusterProblemTests
         await person.SeesAsync("voter-lagging", "partitions-under-replicated");
         cluster.Node(3).Heal();
         await person.SeesNoProblemAsync();
+    }
+
+    [Theory]
+    [InlineData("topics --create --topic payments --replica-assignment 1:2")]
+    [InlineData("configs --alter --topic orders --add-config retention.ms=1000")]
+    public async Task A_repair_that_reaches_a_node_without_a_controller_continues_on_another_node(string command)
+    {
+        await using var cluster = await StartAsync(4);
+        var person = new OnCall(cluster.Node(4).Address);
+        await person.RunAsync("topics --create --topic orders --replica-assignment 1:2");
+
+        cluster.Node(4).CutOff();
+
+        await person.RunAsync(command);
     }
 
     [Fact]

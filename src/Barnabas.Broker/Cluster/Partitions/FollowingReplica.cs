@@ -23,9 +23,10 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// <summary>Whether the disk failed to take the latest records from the current leader.</summary>
     public bool HasRefusedRecords => _hasRefusedRecords;
 
-    private PartitionLog Log => partition.Log;
+    /// <summary>Whether the log may have committed records that an unclean election has left behind.</summary>
+    public bool IsPassedOver => _unclean.IsOpen && _unclean.HasPassedOver(context.BrokerId, Log.AlignedEpoch);
 
-    private bool IsPassedOver => _unclean.IsOpen && _unclean.HasPassedOver(context.BrokerId, Log.AlignedEpoch);
+    private PartitionLog Log => partition.Log;
 
     public void OnCommittedAsLeader() => _hasReplicated = true;
 
@@ -41,6 +42,12 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
         _hasSeenCleanElection = elected.Leader != context.BrokerId
             && ((_hasReplicated && elected.Isr.Contains(context.BrokerId)) || Log.HandoverEpoch == elected.LeaderEpoch);
     }
+
+    /// <summary>
+    /// Called when the leader of an epoch is known to continue this log. Until the log has a record from after an unclean
+    /// election, its epochs look like those of a log that was left behind.
+    /// </summary>
+    public ErrorCode OnAligned(int leaderEpoch) => IsPassedOver ? Log.Note(NoteKind.Aligned, leaderEpoch) : ErrorCode.None;
 
     /// <summary>Appends the records from the leader of an epoch, and adopts its high watermark and log start offset.</summary>
     public ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch, long highWatermark, long logStart)
@@ -68,12 +75,6 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
             }
 
             context.Traffic.OnCopied(result.SizeInBytes);
-
-            // Until a copy has reached the election, its epochs look like those of a log that was left behind.
-            if (IsPassedOver && Log.Note(NoteKind.Aligned, leaderEpoch) is not ErrorCode.None and var error)
-            {
-                return error;
-            }
         }
 
         if (!leadership.TryTakeFromLeader(leaderEpoch, highWatermark, out bool moved))

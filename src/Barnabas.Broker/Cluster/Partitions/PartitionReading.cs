@@ -148,7 +148,7 @@ internal static class PartitionReading
         return new(ErrorCode.None, highWatermark, stable, logStart, read.Records is { } records ? new RecordData(records) : RecordData.Empty)
         {
             AbortedTransactions = aborted,
-            Holes = isFollower || limits.ReplicaId == DebuggingConsumer ? partition.Log.Damage.HolesAfter(asked.FetchOffset) : null,
+            Holes = isFollower || limits.ReplicaId == DebuggingConsumer ? partition.Log.Damage.HolesAfter(isFollower ? 0 : asked.FetchOffset) : null,
             IsThrottled = isThrottled,
             IsAtEnd = isAtEnd,
             CannotGrow = read.IsInClosedSegment,

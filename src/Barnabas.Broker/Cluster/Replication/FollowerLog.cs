@@ -146,12 +146,24 @@ internal static class FollowerLog
         return error != ErrorCode.None ? error : partition.Log.Retention.NoteIfEmptied(leader.Epoch);
     }
 
-    private static ErrorCode Align(Partition partition, in Alignment.Other leader) => Alignment.Decide(OwnOf(partition), leader) switch
+    private static ErrorCode Align(Partition partition, in Alignment.Other leader)
     {
-        (Alignment.Steps.Cut, long offset) => partition.AsFollower.Truncate(offset, leader.Epoch),
-        (Alignment.Steps.Reset, long offset) => StartOver(partition, offset, leader),
-        _ => ErrorCode.None,
-    };
+        var own = OwnOf(partition);
+        var (step, offset) = Alignment.Decide(own, leader);
+        if (partition.AsFollower.IsPassedOver && Alignment.IsBeyondComparison(own, leader))
+        {
+            // What an unclean leader has deleted at these offsets may have been other records.
+            var error = partition.Log.Salvage.KeepDeleted(leader.Epoch);
+            return error != ErrorCode.None ? error : StartOver(partition, offset, leader);
+        }
+
+        return step switch
+        {
+            Alignment.Steps.Cut => partition.AsFollower.Truncate(offset, leader.Epoch),
+            Alignment.Steps.Reset => StartOver(partition, offset, leader),
+            _ => ErrorCode.None,
+        };
+    }
 
     /// <summary>Records below the leader's log start offset need no copy, unless they are known to differ from what it has deleted.</summary>
     private static ErrorCode StartOver(Partition partition, long offset, in Alignment.Other leader)
@@ -166,12 +178,15 @@ internal static class FollowerLog
         bool areAllDeleted = Math.Max(partition.Log.LogStartOffset, data.LogStartOffset) >= partition.Log.LogEndOffset;
         var leader = new Alignment.Other(Math.Min(data.LogStartOffset, partition.Log.LogEndOffset), followed.LeaderEpoch);
         var error = areAllDeleted ? Align(partition, leader with { NextBatch = FetchedBatches.OffsetsOfFirst(records) }) : ErrorCode.None;
+        error = error != ErrorCode.None ? error : partition.AsFollower.OnAligned(followed.LeaderEpoch);
         if (error != ErrorCode.None)
         {
             return error;
         }
 
-        return HolesField.Read(data.UnknownTaggedFields) is { } holes
+        var holes = HolesField.Read(data.UnknownTaggedFields);
+        partition.Log.Damage.OnHolesOfLeader(holes);
+        return holes?.Max(static hole => (long?)hole.End) > partition.Log.LogEndOffset
             ? AppendAcross(holes, partition, followed.LeaderEpoch, records, data)
             : partition.AsFollower.Append(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
     }

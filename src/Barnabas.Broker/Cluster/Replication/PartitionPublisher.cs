@@ -115,11 +115,13 @@ internal sealed partial class PartitionPublisher(
                 _unchecked.Remove((replica.TopicId, replica.Partition));
                 withdrawn.RemoveTiered(id);
 
+                PartitionRegistration? state = image.Topics.Partition(replica.TopicId, replica.Partition);
+                bool mayBeLastCopy = _strays.MayBeLastCopy(logs.Get(id), state);
+
                 // If a change is applied a second time, the log may belong to a new topic of the same name by now.
-                if (retained?.TakeOrder(id, image) != false && !IsOfAnotherTopic(logs.Get(id), replica.TopicId))
+                if ((retained?.TakeOrder(id, image) != false || mayBeLastCopy) && !IsOfAnotherTopic(logs.Get(id), replica.TopicId))
                 {
-                    PartitionRegistration? state = image.Topics.Partition(replica.TopicId, replica.Partition);
-                    if (!configuration.HeldTopics.Contains(replica.TopicId) && !_strays.IsPassedOver(logs.Get(id), state))
+                    if (!configuration.HeldTopics.Contains(replica.TopicId) && !mayBeLastCopy)
                     {
                         stalled.Delete(id);
                     }

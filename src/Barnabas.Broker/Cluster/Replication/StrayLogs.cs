@@ -61,7 +61,7 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
                 continue;
             }
 
-            if (retained is null)
+            if (retained is null || MayBeLastCopy(log, assigned))
             {
                 SetAsideRemoved(log, assigned);
             }
@@ -72,17 +72,13 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         }
     }
 
-    /// <summary>Whether a log may have committed records that an unclean election has left behind.</summary>
-    public bool IsPassedOver(PartitionLog? log, PartitionRegistration? state) =>
-        state is { Unclean.IsOpen: true }
-        && log is not null
-        && log.LogEndOffset > log.LogStartOffset
-        && state.Unclean.HasPassedOver(context.BrokerId, log.AlignedEpoch);
+    /// <summary>Whether a log may have committed records that the partition's leader lacks. The state is null if the partition is gone.</summary>
+    public bool MayBeLastCopy(PartitionLog? log, PartitionRegistration? state) => ReasonToKeep(log, state) is not null;
 
     /// <summary>Sets aside a log that is no longer assigned to this broker. The state is null if the partition is gone.</summary>
     public void SetAsideRemoved(PartitionLog log, PartitionRegistration? state)
     {
-        MarkIfPassedOver(log, state);
+        MarkIfLastCopy(log, state);
         TrySetAside(log);
     }
 
@@ -97,42 +93,48 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         return isDone;
     }
 
-    /// <summary>
-    /// Removes a log that may have missed tombstones. After an unclean election the log is set aside, because it may have committed
-    /// records that the leader lacks.
-    /// </summary>
+    /// <summary>Removes a log that may have missed tombstones. The log is set aside if it may have committed records that the leader lacks.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public void RemoveOutdated(PartitionLog log, PartitionRegistration state)
     {
         TopicPartition id = log.TopicPartition;
-        bool isPassedOver = MarkIfPassedOver(log, state);
         string? stray = null;
-        bool isKept = isPassedOver || state.LeaderRecoveryState == PartitionRegistration.Recovering;
-        var error = isKept ? logs.SetAside(id, out stray) : logs.Delete(id);
+        var error = MarkIfLastCopy(log, state) ? logs.SetAside(id, out stray) : logs.Delete(id);
         if (error != ErrorCode.None)
         {
             throw new IOException($"The log of {id} may have missed tombstones, and cannot be deleted: {error}.");
         }
 
-        if (isKept && !isPassedOver)
-        {
-            logs.Salvages.Add(SalvageReason.Unconfirmed);
-        }
-
         context.Report(new ReplicationEvent.CopiedAnew(id, stray));
     }
 
-    /// <summary>The marker comes before the rename, so that a crash in between cannot leave a stray that the status overlooks.</summary>
-    private bool MarkIfPassedOver(PartitionLog log, PartitionRegistration? state)
+    private SalvageReason? ReasonToKeep(PartitionLog? log, PartitionRegistration? state)
     {
-        if (!IsPassedOver(log, state))
+        if (log is null || state is null || log.LogEndOffset <= log.LogStartOffset)
+        {
+            return null;
+        }
+
+        if (log.Damage.FillsHoleOfLeader)
+        {
+            return SalvageReason.Committed;
+        }
+
+        return state.Unclean.HasPassedOver(context.BrokerId, log.AlignedEpoch) ? SalvageReason.Unclean : null;
+    }
+
+    /// <summary>The marker comes before the rename, so that a crash in between cannot leave a stray that the status overlooks.</summary>
+    private bool MarkIfLastCopy(PartitionLog log, PartitionRegistration? state)
+    {
+        if (ReasonToKeep(log, state) is not { } reason)
         {
             return false;
         }
 
-        string marker = Path.Combine(log.DirectoryPath, Salvage.UncleanMarker);
-        logs.Guarded(logs.DirectoryOf(log), () => disk.Open(marker, create: true).Dispose());
-        logs.Salvages.Add(SalvageReason.Unclean);
+        LogDirectory home = logs.DirectoryOf(log);
+        string marker = Path.Combine(log.DirectoryPath, Salvage.MarkerOf(reason)!);
+        logs.Guarded(home, () => home.Room.WithReserve(() => disk.Open(marker, create: true).Dispose()));
+        logs.Salvages.Add(reason);
         return true;
     }
 

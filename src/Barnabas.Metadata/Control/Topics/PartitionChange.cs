@@ -256,7 +256,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             // Records that other replicas have beyond this leader's log no longer count.
             record.Isr = [leader];
             record.UnknownTaggedFields = UsesZooKeeper ? null : Candidates?.MissedBy(leader)?.ToFields();
-            if (!UsesZooKeeper && Candidates?.IsProvenBest(leader) == true)
+            if (Candidates?.IsProvenBest(leader) == true)
             {
                 record.UnknownTaggedFields = partition.Unclean.ToFields(record.UnknownTaggedFields);
             }

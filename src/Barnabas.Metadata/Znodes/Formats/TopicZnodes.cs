@@ -11,6 +11,9 @@ internal static class TopicZnodes
     /// <summary>The leader epoch and partition epoch of a partition that the controller has not given a state yet.</summary>
     public const int NoEpoch = -1;
 
+    /// <summary>Apache Kafka and earlier releases ignore this key of a state, and drop it with their next write.</summary>
+    private const string UncleanKey = "barnabas_unclean_election";
+
     public static byte[] WriteAssignment(TopicImage topic)
     {
         return ZnodeJson.ToBytes(new()
@@ -57,13 +60,22 @@ internal static class TopicZnodes
             json["leader_recovery_state"] = partition.LeaderRecoveryState;
         }
 
+        if (partition.StoresUnclean)
+        {
+            json[UncleanKey] = new JsonObject
+            {
+                ["leader_epoch"] = partition.Unclean.Epoch,
+                ["passed_over"] = ZnodeJson.ListOf(partition.Unclean.PassedOver, static id => id),
+            };
+        }
+
         return ZnodeJson.ToBytes(json);
     }
 
     public static PartitionRegistration ReadState(PartitionRegistration assigned, KnownZnode node)
     {
         JsonObject json = ZnodeJson.Parse(node.Data);
-        return assigned with
+        PartitionRegistration partition = assigned with
         {
             Leader = Math.Max(json.Int("leader"), PartitionRegistration.NoLeader),
             LeaderEpoch = json.Int("leader_epoch"),
@@ -71,6 +83,8 @@ internal static class TopicZnodes
             LeaderRecoveryState = json.ContainsKey("leader_recovery_state") ? (sbyte)json.Int("leader_recovery_state") : PartitionRegistration.Recovered,
             PartitionEpoch = node.Version,
         };
+        return partition.WithStored(
+            json[UncleanKey] is { } unclean ? UncleanElection.Of(unclean.Int("leader_epoch"), ZnodeJson.Ids(unclean["passed_over"])) : null);
     }
 
     private static PartitionRegistration ReadReplicas(JsonObject json, string index)

@@ -1,0 +1,82 @@
+using Barnabas.Broker.Replication;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker.Tests.Replication;
+
+/// <summary>Deletions that pass the high watermark or the end of a replica.</summary>
+public sealed class EmptiedReplicaTests : ReplicaBench
+{
+    [Theory]
+    [InlineData(true, false, 10)]
+    [InlineData(true, true, 4)]
+    [InlineData(false, false, 4)]
+    public void Retention_passes_the_high_watermark_only_if_the_disk_is_full_and_commits_have_stalled(bool isFull, bool hasEnoughInSync, long start)
+    {
+        Replica.Configure(new LogConfig { RetentionMs = 1 }, minInSyncReplicas: 2);
+        Assign(State(leader: 2, epoch: 2, isr: hasEnoughInSync ? [1, 2] : [2]));
+        if (isFull)
+        {
+            Logs.Directories[0].Room.OnRefused(bytes: 1);
+        }
+
+        Replica.Log.DeleteOldSegments(now: 1000);
+
+        Assert.Equal((start, Math.Max(start, 6)), (Replica.Log.LogStartOffset, Replica.HighWatermark));
+    }
+
+    [Fact]
+    public void Replica_that_has_deleted_uncommitted_records_fetches_what_a_later_leader_has_in_their_place()
+    {
+        Replica.Configure(Replica.Log.Config, minInSyncReplicas: 2);
+        Assign(State(leader: 2, epoch: 2, isr: [2]));
+        Logs.Directories[0].Room.OnRefused(bytes: 1);
+        Assert.Equal((ErrorCode.None, 10), Replica.DeleteRecordsBefore(-1));
+        Replica.Log.DeleteOldSegments(now: 1000);
+        Assert.Equal(0, Replica.Log.Size);
+
+        EpochAfterRestart(static () => { });
+        Replica = Host(highWatermark: 10);
+        Assign(State(leader: 1, Epoch, isr: [1]));
+
+        Assert.Equal(1, FollowerLog.Begin(Replica, Epoch).LastEpoch);
+        Assert.Equal(ErrorCode.None, Diverge(8));
+        Assert.Equal((6, 6), (Replica.Log.DeletedBelow, Replica.Log.LogEndOffset));
+    }
+
+    [Theory]
+    [InlineData(20, 2, 12, 12)]
+    [InlineData(20, 2, 25, 20)] // The later leader has written nothing below the start.
+    [InlineData(10, 1, 8, 8)] // The follower had the last deleted record, and knows its epoch.
+    public void Follower_that_a_leader_has_emptied_fetches_what_a_later_leader_has_written_below_its_start(
+        long start, int lastEpoch, long shared, long end)
+    {
+        Assign(State(leader: 3, epoch: 2, isr: [3]));
+        Assert.Equal(ErrorCode.None, start > 10
+            ? FollowerLog.AlignStart(Replica, FollowerLog.Begin(Replica, 2), start)
+            : Replica.AsFollower.Append(default, leaderEpoch: 2, highWatermark: start, logStart: start));
+        RunBackground();
+
+        EpochAfterRestart(static () => { });
+        Replica = Host(highWatermark: start);
+        Assign(State(leader: 1, Epoch, isr: [1]));
+
+        Assert.Equal(lastEpoch, FollowerLog.Begin(Replica, Epoch).LastEpoch);
+        Assert.Equal(ErrorCode.None, Diverge(shared));
+        var next = FollowerLog.Begin(Replica, Epoch);
+        Assert.Equal((end, end, -1), (Replica.Log.LogStartOffset, next.Offset, next.LastEpoch));
+    }
+
+    [Theory]
+    [InlineData(20)]
+    [InlineData(3)] // The leader's other segments were removed by hand.
+    public void Follower_that_starts_over_passes_on_only_what_its_leader_has_deleted_on_purpose(long deletedBelow)
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+
+        FollowerLog.AlignStart(Replica, FollowerLog.Begin(Replica, Epoch), leaderStart: 20);
+        Replica.AsFollower.Append(default, Epoch, highWatermark: 20, logStart: deletedBelow);
+
+        Assert.Equal((20, deletedBelow), (Replica.Log.LogStartOffset, Replica.Log.DeletedBelow));
+    }
+}

@@ -1,0 +1,187 @@
+using Barnabas.Broker.Replication;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Storage;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Directories;
+
+namespace Barnabas.Broker.Tests.Replication;
+
+/// <summary>A replica that an unclean election has passed over keeps what its new leader may never have had.</summary>
+public sealed class UncleanElectionTests : ReplicaBench
+{
+    private static PartitionRegistration PassedOver => State(leader: 1, Epoch, isr: [1]) with { Unclean = new(Epoch, [2]) };
+
+    [Theory]
+    [InlineData(1, "expires")] // The replica has records from that leader.
+    [InlineData(2, "unclean")]
+    [InlineData(Epoch, "unclean")]
+    public void Unconfirmed_records_from_before_an_unclean_election_are_kept_and_marked(int uncleanEpoch, string marker)
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]) with { Unclean = new(uncleanEpoch, [2]) });
+
+        Diverge(6);
+        RunBackground();
+
+        Assert.Equal(Batches(6, 10), Kept());
+        Assert.Equal([marker], Disk.Files(Strays[0]).Where(static name => !Path.HasExtension(name)));
+    }
+
+    [Theory]
+    [InlineData(1, 2, 0)]
+    [InlineData(2, 2, 1)]
+    [InlineData(2, 3, 0)] // The replica was added after the election.
+    public void Outdated_compacted_log_is_kept_after_the_unclean_leader_has_recovered(int uncleanEpoch, int passedOver, int strays)
+    {
+        var state = State(leader: 1, Epoch, isr: [1]) with { Unclean = new(uncleanEpoch, [passedOver]) };
+
+        NewStrayLogs().RemoveOutdated(Replica.Log, state);
+
+        Assert.Equal(strays, Strays.Length);
+        Assert.All(Strays, stray => Assert.Contains("unclean", Disk.Files(stray)));
+    }
+
+    [Theory]
+    [InlineData(Epoch, false)]
+    [InlineData(Epoch + 1, true)]
+    public void Log_that_an_unclean_leader_has_continued_is_passed_over_only_by_a_later_election(int election, bool isPassedOver)
+    {
+        var state = State(leader: 1, Epoch, isr: [1]) with { Unclean = new(Epoch, [2]) };
+        Assign(state);
+        Assert.Equal(ErrorCode.None, Respond(leaderStart: 0));
+
+        EpochAfterRestart(static () => { });
+
+        Assert.Equal(isPassedOver, NewStrayLogs().MayBeLastCopy(Logs.Get(Id), state with { Unclean = new(election, [2]) }));
+    }
+
+    /// <summary>A leader forgets the epochs below its start, so it reports that the replica's epoch ends there.</summary>
+    [Theory]
+    [InlineData(6)] // The replica's high watermark.
+    [InlineData(8)]
+    [InlineData(10)] // The replica's end.
+    [InlineData(20)]
+    public void Whole_log_is_kept_if_the_leader_has_deleted_every_record_that_could_be_compared(long leaderStart)
+    {
+        Assign(PassedOver);
+
+        CatchUp(leaderStart);
+
+        Assert.Equal(Batches(0, 10), Kept());
+        Assert.Contains("unclean", Disk.Files(Strays[0]));
+        Assert.Equal((leaderStart, leaderStart), (Replica.Log.LogStartOffset, Replica.Log.LogEndOffset));
+    }
+
+    [Fact]
+    public void Only_the_end_is_kept_if_the_leader_still_has_a_common_record()
+    {
+        Assign(PassedOver);
+
+        Diverge(shared: 8, leaderStart: 7);
+        RunBackground();
+
+        Assert.Equal(ErrorCode.None, Diverge(shared: 8, leaderStart: 7));
+        Assert.Equal(Batches(8, 10), Kept());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Deletion_after_the_logs_were_compared_needs_no_copy(bool movesToOtherDisk)
+    {
+        Assign(PassedOver);
+        Assert.Equal(ErrorCode.None, Respond(leaderStart: 0));
+        if (movesToOtherDisk)
+        {
+            MoveToOtherDisk();
+        }
+
+        Assert.Equal(ErrorCode.None, Respond(leaderStart: 10));
+        RunBackground();
+
+        Assert.Equal((10, 0), (Replica.Log.LogStartOffset, Strays.Length));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Expired_records_and_those_without_room_get_one_warning_instead_of_a_copy(bool hasExpired)
+    {
+        Assign(PassedOver);
+        if (hasExpired)
+        {
+            Logs.UpdateConfig(Id.Topic, new LogConfig { RetentionMs = 1 });
+        }
+        else
+        {
+            Disk.Room = 5 * BatchBytes;
+        }
+
+        CatchUp(leaderStart: 20);
+
+        Assert.Equal((20, 0), (Replica.Log.LogEndOffset, Strays.Length));
+        Assert.Equal(hasExpired, Assert.Single(Events.OfType<LogEvent.NotSalvaged>()).HasExpired);
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(20, true)]
+    public void Lack_of_room_excuses_no_record_above_the_start_of_the_leader_or_of_a_held_topic(long leaderStart, bool isHeld)
+    {
+        Assign(PassedOver);
+        IsHeld = isHeld;
+        Disk.Room = 5 * BatchBytes;
+
+        CatchUp(leaderStart);
+
+        Assert.Equal((0, 10), (Replica.Log.LogStartOffset, Replica.Log.LogEndOffset));
+        Assert.Single(Events.OfType<LogEvent.NoSpaceToSalvage>());
+    }
+
+    [Fact]
+    public void Removed_log_is_marked_on_a_disk_that_has_only_its_reserve_left()
+    {
+        string reserve = Path.Combine(Home, DirectorySpace.ReserveFile);
+        using (var file = Disk.Open(reserve, create: true))
+        {
+            file.Write(new byte[100], 0);
+        }
+
+        var disk = new FaultyDisk(Disk) { Using = _ => Disk.Room = Disk.FileExists(reserve) ? 0 : 100 };
+
+        NewStrayLogs(disk).SetAsideRemoved(Replica.Log, PassedOver);
+
+        Assert.Contains("unclean", Disk.Files(Assert.Single(Strays)));
+    }
+
+    /// <summary>Responds as a leader whose first epoch after the replica's begins at or before its start.</summary>
+    private void CatchUp(long leaderStart)
+    {
+        for (int round = 0; round < 5; round++)
+        {
+            long end = Replica.Log.LogEndOffset;
+            if (end < leaderStart)
+            {
+                FollowerLog.AlignStart(Replica, FollowerLog.Begin(Replica, Epoch), leaderStart);
+            }
+            else if (end > leaderStart)
+            {
+                Diverge(shared: leaderStart, leaderStart);
+            }
+            else
+            {
+                Respond(leaderStart);
+            }
+
+            RunBackground();
+        }
+    }
+
+    private void MoveToOtherDisk()
+    {
+        PartitionLog copy = Logs.Moving.Begin(Replica.Log, Logs.Directories[1]);
+        Assert.Equal((ErrorCode.None, true), Logs.Moving.TryFinish(Replica.Log, copy, static () => { }));
+        Replica = Host(highWatermark: 10);
+        Assign(PassedOver);
+    }
+}

@@ -1,0 +1,47 @@
+using Barnabas.Metadata.Images;
+
+namespace Barnabas.Broker.Tests.ZooKeeperMode;
+
+/// <summary>Broker 2 crashes with a record that only it has, and broker 1 is elected uncleanly.</summary>
+[Slow]
+public sealed class PassedOverReplicaTests
+{
+    private const string State = "/brokers/topics/orders/partitions/0/state";
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Replica_that_returns_after_the_leader_has_recovered_marks_its_records(bool isMovedAway)
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 3);
+        await site.CreateTopicAsync("orders", 2, 1, 3);
+        await site.ProduceAsync(2, "orders");
+        await site[1].StopAsync();
+        await site[3].StopAsync();
+        await ZooKeeperSite.UntilAsync(() => site[2].Image.Topics.Partition("orders", 0) is { Isr: [2] });
+        await site.ProduceAsync(2, "orders");
+        await site[2].KillAsync();
+        await site.ExpireAsync(2);
+        File.Delete(site.DirectoryOf("2/replication-offset-checkpoint"));
+        await site.StartBrokerAsync(1);
+        await site.SetAsync("/config/topics/orders", """{"version":1,"config":{"unclean.leader.election.enable":"true"}}""");
+        await ZooKeeperSite.UntilAsync(() => Orders() is { Leader: 1 });
+        await site.StartBrokerAsync(3);
+        await ZooKeeperSite.UntilAsync(() => Orders() is { LeaderRecoveryState: PartitionRegistration.Recovered });
+        if (isMovedAway)
+        {
+            await site.SetAsync("/admin/reassign_partitions", """{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,3]}]}""");
+            await ZooKeeperSite.UntilAsync(() => Orders() is { Replicas: [1, 3] });
+        }
+
+        await site.StartBrokerAsync(2);
+
+        await ZooKeeperSite.UntilAsync(() => isMovedAway ? Strays().Length > 0 : Orders() is { Isr.Length: 3 });
+        Assert.True(File.Exists(Path.Combine(Assert.Single(Strays()), "unclean")));
+        Assert.Equal(isMovedAway, (await site.GetAsync(State))!.Contains("barnabas_unclean_election", StringComparison.Ordinal));
+
+        PartitionRegistration? Orders() => site[1].Image.Topics.Partition("orders", 0);
+
+        string[] Strays() => Directory.GetDirectories(site.DirectoryOf("2"), "orders-0.*-stray");
+    }
+}
