@@ -58,17 +58,19 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
     private HashSet<string> Find(MetadataImage image, AppliedDeclarations applied)
     {
         string text = readRelease();
-        HashSet<string> inheriting =
+        var earlierKeys = applied.Settings.ToLookup(static setting => setting.Subject, static setting => setting.Key);
+        HashSet<string> differing =
         [
             .. from topic in Release.Parse(text).Topics
                where image.Topics.Find(topic.Name) is not null
-               from key in Release.AsText(topic.Config ?? []).Keys
-               where RolloutRetention.DecidesDeletion(key) && !image.Configurations.OfTopic(topic.Name).ContainsKey(key)
+               let declared = Release.AsText(topic.Config ?? [])
+               from key in declared.Keys.Concat(earlierKeys[topic.Name]).Where(RolloutRetention.DecidesDeletion)
+               where image.Configurations.OfTopic(topic.Name).GetValueOrDefault(key) != declared.GetValueOrDefault(key)
                select topic.Name,
         ];
 
-        // A setting that is missing after the cluster accepted it was deleted by hand.
-        return applied.Hash == Release.HashOf(text) ? [.. inheriting.Where(applied.HasRefused)] : inheriting;
+        // A setting that differs after the cluster accepted the release is a stand-in, or was changed by hand.
+        return applied.Hash == Release.HashOf(text) ? [.. differing.Where(applied.HasRefused)] : differing;
     }
 
     [LoggerMessage(

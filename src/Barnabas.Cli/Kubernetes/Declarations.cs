@@ -103,8 +103,7 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
 
         if (Postponed.Count == 0)
         {
-            bool isMixed = topicDefaults is not null
-                || unchanged.Any(subject => plan.Changes[subject].Keys.Any(RolloutRetention.DecidesDeletion));
+            bool isMixed = topicDefaults is not null || HasOldRetention(plan, unchanged);
             await RecordAsync(new AppliedDeclarations
             {
                 Hash = hash,
@@ -142,6 +141,9 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         let mistake = OddRules.Find(acl, matchesRanges: false)
         where mistake is not null
         select $"Correct the rule in acls for {acl.Principal} and '{acl.ResourceName}'. {mistake} No ACL or user was changed.").FirstOrDefault();
+
+    private static bool HasOldRetention(SettingsPlan plan, HashSet<string> unchanged) =>
+        unchanged.Any(subject => plan.Changes[subject].Keys.Any(RolloutRetention.DecidesDeletion));
 
     private static string SubjectOf(string topic) => topic == SettingsPlan.Cluster ? "the cluster" : topic;
 
@@ -226,17 +228,22 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     private async Task<HashSet<string>> ChangeSettingsAsync(SettingsPlan plan)
     {
         HashSet<string> unchanged = [];
-        foreach (var (topic, values) in plan.Changes)
+        foreach (var (topic, planned) in plan.Changes.OrderBy(static change => change.Key == SettingsPlan.Cluster))
         {
             bool isCluster = topic == SettingsPlan.Cluster;
+
+            // A terminating pod does not see the new release, and would apply a new default to a topic with its old settings.
+            var values = isCluster && HasOldRetention(plan, unchanged) ? planned.Where(pair => !IsNewDefault(pair.Key)).ToDictionary() : planned;
             var change = new SettingsChange(isCluster ? ConfigResource.AllBrokers : ConfigResource.Topic(topic), values);
-            if (!await TryAsync(isCluster ? "config" : $"The topic {topic}", () => change.ApplyAsync(admin, cancellation)).ConfigureAwait(false))
+            if (values.Count > 0 && !await TryAsync(isCluster ? "config" : $"The topic {topic}", () => change.ApplyAsync(admin, cancellation)).ConfigureAwait(false))
             {
                 unchanged.Add(topic);
             }
         }
 
         return unchanged;
+
+        bool IsNewDefault(string key) => RolloutRetention.DecidesDeletion(key) && plan.ValueOf(SettingsPlan.Cluster, key) is null;
     }
 
     private async Task CreateAndGrowTopicsAsync()

@@ -14,6 +14,8 @@ internal static class RolloutRetention
     private const string Policy = "cleanup.policy";
     private const string RetentionMs = "retention.ms";
     private const string RetentionBytes = "retention.bytes";
+    private const string MinCompactionLag = "min.compaction.lag.ms";
+    private const string MaxCompactionLag = "max.compaction.lag.ms";
     private const string Unlimited = "-1";
     private const long DefaultRetentionHours = 168;
 
@@ -24,7 +26,8 @@ internal static class RolloutRetention
         [RetentionMs] = "log.retention.ms",
         [RetentionBytes] = "log.retention.bytes",
         ["delete.retention.ms"] = "log.cleaner.delete.retention.ms",
-        ["min.compaction.lag.ms"] = "log.cleaner.min.compaction.lag.ms",
+        [MinCompactionLag] = "log.cleaner.min.compaction.lag.ms",
+        [MaxCompactionLag] = "log.cleaner.max.compaction.lag.ms",
     };
 
     public static bool DecidesDeletion(string key) => BrokerKeys.ContainsKey(key) || BrokerKeys.ContainsValue(key);
@@ -38,8 +41,8 @@ internal static class RolloutRetention
     /// The <see cref="AppliedDeclarations.DefaultPolicy"/> until a release has replaced all settings and pods. A value that
     /// has no effect under one release's policy could delete records under the other's.
     /// </summary>
-    public static string? PolicyDuring(Release release, string? before) =>
-        before is null || before == DefaultPolicyOf(release) ? before : MixedPolicies;
+    public static string PolicyDuring(Release release, string? before) =>
+        before is null || before == DefaultPolicyOf(release) ? DefaultPolicyOf(release) : MixedPolicies;
 
     /// <summary>
     /// Names a default whose change needs these rules, or returns null. That is the policy, or a raised limit for which a
@@ -83,11 +86,13 @@ internal static class RolloutRetention
             }
         }
 
-        // A retention that has no effect under one release's policy must not meet the other release's policy.
+        // A retention or compaction lag that has no effect under one release's policy must not meet the other release's policy.
         foreach (string topic in plan.Changes.Where(static change => change.Value.ContainsKey(Policy)).Select(static change => change.Key))
         {
             yield return (topic, RetentionMs, Unlimited);
             yield return (topic, RetentionBytes, Unlimited);
+            yield return (topic, MinCompactionLag, $"{long.MaxValue}");
+            yield return (topic, MaxCompactionLag, $"{long.MaxValue}");
         }
     }
 

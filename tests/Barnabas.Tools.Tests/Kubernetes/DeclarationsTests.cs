@@ -14,6 +14,9 @@ namespace Barnabas.Tools.Tests.Kubernetes;
 
 public sealed class DeclarationsTests : IAsyncLifetime
 {
+    private const string NoCleanup =
+        "max.compaction.lag.ms=9223372036854775807 min.compaction.lag.ms=9223372036854775807 retention.bytes=-1 retention.ms=-1";
+
     private KafkaCluster _kafka = null!;
     private AdminClient _admin = null!;
     private int _upgrades;
@@ -59,7 +62,7 @@ public sealed class DeclarationsTests : IAsyncLifetime
     [InlineData("retention.ms", "7", "log.retention.hours", "-1", "retention.ms=-1")]
     [InlineData("retention.ms", "-1", "log.retention.ms", "${env:RETENTION}", "retention.ms=-1")]
     [InlineData("retention.bytes", "1000", "num.io.threads", "4", "retention.bytes=-1")]
-    [InlineData("cleanup.policy", "compact", "log.retention.hours", "720", "cleanup.policy=compact retention.bytes=-1 retention.ms=-1")]
+    [InlineData("cleanup.policy", "compact", "log.retention.hours", "720", $"cleanup.policy=compact {NoCleanup}")]
     [InlineData("max.message.bytes", "1000", "num.io.threads", "4", "")]
     public async Task A_topic_inherits_its_retention_only_after_the_rollout(
         string key, string value, string brokerKey, string brokerValue, string meanwhile)
@@ -117,27 +120,66 @@ public sealed class DeclarationsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_new_default_policy_waits_for_a_refused_retention_unless_the_topic_gets_its_own_policy()
+    public async Task A_new_default_policy_waits_for_a_refused_retention()
     {
         const string Refused = """ "topics": [{"name": "orders", "config": {"retention.ms": -1, "segment.ms": "soon"}}] """;
         await ApplyAsync(""" "topics": [{"name": "orders", "config": {"retention.ms": 1000}}], "config": {"log.cleanup.policy": "compact"} """);
 
         await ApplyAsync(Refused);
         Assert.Equal(("retention.ms=1000", true), (SettingsOf("orders"), IsPaused(Refused)));
+    }
+
+    [Fact]
+    public async Task A_topic_that_gets_its_own_policy_does_not_wait_for_a_new_default_policy()
+    {
+        const string Expiring = """ "topics": [{"name": "orders"}] """;
+        await ApplyAsync(""" "topics": [{"name": "orders"}], "config": {"log.cleanup.policy": "compact"} """);
+        await ApplyAsync(Expiring, topicDefaults: []);
+        Assert.True(IsPaused(Expiring));
 
         await SetByHandAsync(ConfigResource.Topic("orders"), new() { ["cleanup.policy"] = "delete" });
-        Assert.False(IsPaused(Refused));
+
+        Assert.False(IsPaused(Expiring));
+    }
+
+    [Theory]
+    [InlineData(""" "cleanup.policy": "compact", """)]
+    [InlineData("")] // The topic is to inherit its policy.
+    public async Task A_topic_with_its_old_policy_gets_no_new_default_retention(string policy)
+    {
+        string refused = $$"""
+            "topics": [{"name": "orders", "config": { {{policy}} "segment.ms": "soon"} }],
+            "config": {"log.cleanup.policy": "compact", "log.retention.ms": 1000}
+            """;
+        await ApplyAsync(""" "topics": [{"name": "orders", "config": {"cleanup.policy": "delete"}}], "config": {"log.cleanup.policy": "compact"} """);
+        Assert.True(IsPaused(refused));
+
+        await ApplyAsync(refused, topicDefaults: new() { ["log.retention.ms"] = "1000" });
+
+        Assert.Equal(("cleanup.policy=delete", true), (SettingsOf("orders"), IsPaused(refused)));
+        Assert.DoesNotContain("log.retention.ms", ClusterSettings.Keys);
+    }
+
+    [Fact]
+    public async Task A_new_default_policy_waits_even_if_no_rollout_has_ever_finished()
+    {
+        const string Compacted = """ "topics": [{"name": "orders"}], "config": {"log.cleanup.policy": "compact"} """;
+        await ApplyAsync(""" "topics": [{"name": "orders"}] """, topicDefaults: []);
+
+        Assert.True(IsPaused(Compacted));
     }
 
     [Fact]
     public async Task A_shorter_retention_applies_during_a_rollout_that_keeps_the_default_policy()
     {
         const string Before = """ "topics": [{"name": "orders", "config": {"retention.ms": -1}}] """;
+        const string After = """ "topics": [{"name": "orders", "config": {"retention.ms": 1000}}] """;
         await ApplyAsync(Before);
 
-        await ApplyAsync(""" "topics": [{"name": "orders", "config": {"retention.ms": 1000}}] """, topicDefaults: []);
+        await ApplyAsync(After, topicDefaults: []);
 
-        Assert.Equal(("retention.ms=1000", false), (SettingsOf("orders"), IsPaused(Before)));
+        // Nothing is applied before every pod that is not terminating has the new values mounted.
+        Assert.Equal(("retention.ms=1000", false), (SettingsOf("orders"), IsPaused(Before, mounted: After)));
     }
 
     [Fact]
@@ -274,9 +316,9 @@ public sealed class DeclarationsTests : IAsyncLifetime
     }
 
     /// <summary>Whether a pod that has started with these values leaves the records of <c>orders</c> alone.</summary>
-    private bool IsPaused(string values)
+    private bool IsPaused(string values, string? mounted = null)
     {
-        var awaited = new AwaitedRetention(Release.Parse(ReleaseText(values)), () => ReleaseText(values), NullLogger.Instance);
+        var awaited = new AwaitedRetention(Release.Parse(ReleaseText(values)), () => ReleaseText(mounted ?? values), NullLogger.Instance);
         var file = BrokerConfiguration.Parse(PodProperties.Of(PodNodeTests.Three, 0, zone: null, new PodFiles()));
         var node = new CurrentConfiguration(file) { PausesCleanup = awaited.Includes };
         return node.ForReplicas("orders", Image).Log.IsCleanupPaused;
