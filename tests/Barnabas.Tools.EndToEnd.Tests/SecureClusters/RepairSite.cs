@@ -34,12 +34,18 @@ internal sealed class RepairSite : IAsyncDisposable
 
     public string DataOf(int node) => Path.Combine(Root, $"node-{node}", "data");
 
-    public async Task CreateAsync(int? diskMegabytes = null)
+    public async Task CreateAsync(int? diskMegabytes = null, bool hasBackup = false)
     {
         await RunAsync("cluster", $"init {Root} --hosts {AddressOf(1)},{AddressOf(2)},{AddressOf(3)}");
         for (int node = 1; node <= 3 && diskMegabytes is { } size; node++)
         {
             await MountAsync(DataOf(node), size);
+        }
+
+        for (int node = 1; node <= 3 && hasBackup; node++)
+        {
+            var store = new Uri(Directory.CreateDirectory(_home.Combine("backup")).FullName);
+            await File.AppendAllTextAsync(FileOf(node), $"\nbarnabas.remote.storage.url={store}\n");
         }
 
         await StartAsync(1, 2, 3);
@@ -90,6 +96,17 @@ internal sealed class RepairSite : IAsyncDisposable
 
     public Task<ToolResult> RecoverAsync(int node) => RealTool.RunAsync($"storage recover-quorum -c {FileOf(node)} --execute");
 
+    public Task ResumeRetentionAsync() => RunAsync("configs", $"{Admin} --alter --broker-defaults --delete-config barnabas.log.cleanup.paused");
+
+    public Task<ToolResult> RestoreAsync(int node, string clusterId, string flags)
+    {
+        string password = Regex.Match(File.ReadAllText(Path.Combine(Root, "admin.properties")), "password=\"([^\"]+)").Groups[1].Value;
+        return OurTool.RunAsync(
+            "restore", $"--config {FileOf(node)} --cluster-id {clusterId} --add-scram SCRAM-SHA-512=[name=admin,password={password}] {flags}".TrimEnd());
+    }
+
+    public Task UntilBackedUpAsync() => UntilShownAsync("restore", $"--config {FileOf(1)} --verify", "The backup has all records");
+
     public async Task<ToolResult> DeleteRecordsAsync(string topic, long offset)
     {
         string file = _home.Combine("offsets.json");
@@ -97,9 +114,15 @@ internal sealed class RepairSite : IAsyncDisposable
         return await OurTool.RunAsync("delete-records", $"{Admin} --offset-json-file {file}");
     }
 
-    /// <summary>Checks that all records are there, and that writes go on when one more node dies.</summary>
+    /// <summary>Checks that the status shows no problem, that all records are there, and that writes go on when one more node dies.</summary>
     public async Task RequireWholeAsync(int victim)
     {
+        // Earlier releases cannot report their problems.
+        if (Executable == RealTool.Executable)
+        {
+            await UntilShownAsync("cluster status", "", @"No problems\.");
+        }
+
         await UntilShownAsync("topics", "--describe --topic orders", @"Isr: \d,\d,\d");
         await UntilShownAsync("metadata-quorum", "describe --status", "CurrentVoters:(.*\"id\"){3}");
         await Poll.UntilAsync("the replacements vote", Bound, () => !_nodes.Keys.Any(node => File.Exists(Path.Combine(DataOf(node), "replaces-lost-node"))));
@@ -107,6 +130,20 @@ internal sealed class RepairSite : IAsyncDisposable
         await CutPowerAsync(victim);
         await WriteAsync();
         await RequireRecordsAsync();
+    }
+
+    public async Task WriteAsync()
+    {
+        string[] records = [.. Enumerable.Range(_records.Count, 100).Select(static number => $"order {number}")];
+        await RunAsync("console-producer", $"{Admin} --topic orders --message-send-max-retries 1000 --request-timeout-ms 30000", string.Join('\n', records) + "\n");
+        _records.AddRange(records);
+    }
+
+    public async Task RequireRecordsAsync()
+    {
+        Assert.Equal($"orders:0:{_records.Count}", (await RunAsync("get-offsets", $"{Admin} --topic orders")).Trim());
+        string read = await RunAsync("console-consumer", $"{Admin} --topic orders --partition 0 --offset 0 --max-messages {_records.Count}");
+        Assert.Equal(_records, read.TrimEnd().Split('\n'));
     }
 
     public async ValueTask DisposeAsync()
@@ -134,20 +171,23 @@ internal sealed class RepairSite : IAsyncDisposable
 
     private string AddressOf(int node) => $"127.0.0.1:{_firstPort + ((node - 1) * PortsPerNode)}";
 
-    private Task UntilShownAsync(string tool, string arguments, string pattern) => Poll.UntilAsync(
-        $"{tool} shows {pattern}", Bound, async () => Regex.IsMatch((await OurTool.RunAsync(tool, $"{Admin} {arguments}")).Out, pattern), everyMilliseconds: 1000);
-
-    private async Task WriteAsync()
+    private async Task UntilShownAsync(string command, string arguments, string pattern)
     {
-        string[] records = [.. Enumerable.Range(_records.Count, 100).Select(static number => $"order {number}")];
-        await RunAsync("console-producer", $"{Admin} --topic orders --message-send-max-retries 1000 --request-timeout-ms 30000", string.Join('\n', records) + "\n");
-        _records.AddRange(records);
-    }
+        string[] words = OurTool.Words($"{command} {Admin} {arguments}".TrimEnd());
+        ToolResult? last = null;
+        try
+        {
+            await Poll.UntilAsync($"{command} shows {pattern}", Bound, IsShownAsync, everyMilliseconds: 1000);
+        }
+        catch (TimeoutException timeout)
+        {
+            throw new TimeoutException($"{timeout.Message} It printed: {last?.Out}{last?.Error}");
+        }
 
-    private async Task RequireRecordsAsync()
-    {
-        Assert.Equal($"orders:0:{_records.Count}", (await RunAsync("get-offsets", $"{Admin} --topic orders")).Trim());
-        string read = await RunAsync("console-consumer", $"{Admin} --topic orders --partition 0 --offset 0 --max-messages {_records.Count}");
-        Assert.Equal(_records, read.TrimEnd().Split('\n'));
+        async Task<bool> IsShownAsync()
+        {
+            last = await OurTool.RunAsync(words[0], words[1..], "");
+            return Regex.IsMatch(last.Out, pattern);
+        }
     }
 }

@@ -86,7 +86,7 @@ public sealed class RepairTests
 
         (await site.RecoverAsync(1)).Succeeded();
         await site.StartAsync(1, 2, 3);
-        await RepairSite.RunAsync("configs", $"{site.Admin} --alter --broker-defaults --delete-config barnabas.log.cleanup.paused");
+        await site.ResumeRetentionAsync();
         await site.RequireWholeAsync(victim: 1);
 
         // The log names the voters now, so the lost disk has to give up its vote.
@@ -110,6 +110,66 @@ public sealed class RepairTests
 
         (await site.RecoverAsync(1)).Succeeded();
         await Task.WhenAll(site.ReplaceNodeAsync(2), site.ReplaceNodeAsync(3));
+        await site.StartAsync(1, 2, 3);
+        await site.ResumeRetentionAsync();
+        await site.RequireWholeAsync(victim: 1);
+    }
+
+    [Fact]
+    public async Task Survivor_serves_alone_until_the_lost_nodes_are_replaced()
+    {
+        Storm.Require();
+        await using var site = new RepairSite();
+        await site.CreateAsync();
+        await site.CutPowerAsync(1, 2, 3);
+
+        (await site.RecoverAsync(1)).Succeeded();
+        await site.StartAsync(1);
+        await RepairSite.RunAsync("leader-election", $"{site.Admin} --election-type unclean --all-topic-partitions");
+        await RepairSite.RunAsync("configs", $"{site.Admin} --alter --broker-defaults --add-config min.insync.replicas=1");
+        await site.WriteAsync();
+        await site.RequireRecordsAsync();
+
+        await Task.WhenAll(site.ReplaceNodeAsync(2), site.ReplaceNodeAsync(3));
+        await site.StartAsync(2, 3);
+        await RepairSite.RunAsync("configs", $"{site.Admin} --alter --broker-defaults --add-config min.insync.replicas=2");
+        await site.ResumeRetentionAsync();
+        await site.RequireWholeAsync(victim: 1);
+    }
+
+    [Fact]
+    public async Task Backup_is_restored_after_repairs_that_do_not_fit_the_loss_of_all_disks()
+    {
+        Storm.Require();
+        await using var site = new RepairSite();
+        await site.CreateAsync(hasBackup: true);
+        await site.UntilBackedUpAsync();
+        string newId = (await RepairSite.RunAsync("storage", "random-uuid")).Trim();
+
+        // The loss of one node needs no restore.
+        await site.CutPowerAsync(1);
+        Assert.Contains("needs empty directories", (await site.RestoreAsync(1, newId, "--force")).Failed().Error);
+        Directory.Delete(site.DataOf(1), recursive: true);
+        Assert.Contains("seems to be running", (await site.RestoreAsync(1, newId, "")).Failed().Error);
+        await site.FormatAsync(1, "--replace");
+        await site.StartAsync(1);
+        await site.RequireRecordsAsync();
+
+        // The operator formats the new disks, and gets an empty cluster with the old id and the old object store.
+        await site.CutPowerAsync(1, 2, 3);
+        await Task.WhenAll(Enumerable.Range(1, 3).Select(node => site.ReplaceDiskAsync(node, "")));
+        Assert.Contains("has no metadata", (await site.RecoverAsync(1)).Failed().Error);
+        await Task.WhenAll(Enumerable.Range(1, 3).Select(node => site.Launch(node).SeeAsync("belongs to a cluster with the same id")));
+        await site.CutPowerAsync(1, 2, 3);
+
+        // --force saves the wait until the old cluster's last write is old enough.
+        for (int node = 1; node <= 3; node++)
+        {
+            Directory.Delete(site.DataOf(node), recursive: true);
+            (await site.RestoreAsync(node, newId, "--force")).Succeeded();
+        }
+
+        await RepairSite.RunAsync("cluster", $"set-id {site.Root} --cluster-id {newId}");
         await site.StartAsync(1, 2, 3);
         await site.RequireWholeAsync(victim: 1);
     }

@@ -183,7 +183,7 @@ public sealed class ClusterProblemTests
     }
 
     [Fact]
-    public async Task A_rolling_restart_under_load_leaves_no_problem()
+    public async Task A_rolling_restart_under_load_leaves_no_problem_and_no_stray()
     {
         await using var cluster = await StartAsync(3);
         var person = new OnCall(cluster.BootstrapServers);
@@ -194,12 +194,17 @@ public sealed class ClusterProblemTests
             Task restart = node.RestartAsync();
             for (int key = 0; !restart.IsCompleted; key++)
             {
-                await producer.SendAsync(new("orders", $"{key}", "value"));
+                await Task.WhenAll(Enumerable.Range(key, 20).Select(async one => await producer.SendAsync(new("orders", $"{one}", "value"))));
             }
 
             await restart;
             await person.SeesNoProblemAsync();
         }
+
+        // The status ignores the strays of unconfirmed records, but each of them comes with a warning.
+        Assert.DoesNotContain(
+            cluster.Nodes.SelectMany(static node => node.Disk.Directories(node.DataDirectory)),
+            static name => name.EndsWith("-stray", StringComparison.Ordinal));
     }
 
     private static Task<KafkaCluster> StartAsync(int brokers, params (string Key, string Value)[] settings) =>
