@@ -60,7 +60,9 @@ internal sealed class Client
     public bool Chance(int percent) => Random.Next(100) < percent;
 
     /// <summary>Waits up to the given time.</summary>
-    public Task PauseAsync(TimeSpan longest) => Task.Delay(longest * Random.NextDouble(), _time);
+    public Task PauseAsync(TimeSpan longest) => DelayAsync(longest * Random.NextDouble());
+
+    public Task DelayAsync(TimeSpan delay) => Task.Delay(delay, _time);
 
     /// <summary>Asks a node. Returns null if there is no answer, in which case the node may have done all the same what it was asked for.</summary>
     public Task<TResponse?> AskAsync<TResponse>(int node, ApiKey key, IRequest<TResponse> request, short highestVersion = short.MaxValue)

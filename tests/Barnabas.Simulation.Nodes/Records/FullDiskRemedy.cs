@@ -7,7 +7,7 @@ namespace Barnabas.Simulation.Nodes.Records;
 
 /// <summary>
 /// Fills the disks of all replicas of a topic for good, the leader's last, so that its log ends with uncommitted records.
-/// Then it follows the manual, and shortens the retention. The brokers have to free space without having any.
+/// Then it takes one of the manual's remedies. The brokers have to free space without having any.
 /// </summary>
 internal sealed class FullDiskRemedy(Client client, Machines machines, short replicas, bool isTiered = false)
 {
@@ -19,6 +19,8 @@ internal sealed class FullDiskRemedy(Client client, Machines machines, short rep
     private const string Topic = "ballast";
 
     private const long FollowsTotalRetention = -2;
+
+    private static readonly TimeSpan OperatorDelay = TimeSpan.FromSeconds(10);
 
     private readonly TopicRoute _route = new(
         client, new TopicPlan(Topic, Partitions: 1) { Replicas = replicas, LocalRetentionMs = isTiered ? FollowsTotalRetention : null });
@@ -48,10 +50,43 @@ internal sealed class FullDiskRemedy(Client client, Machines machines, short rep
         // A full directory takes records again when the refused ones would fit.
         await UntilAsync(async () => await WriteAsync(BallastBytes / 4) == ErrorCode.KafkaStorageError);
 
-        Step = $"a shorter retention does not free the full disks of {replicas} replicas";
-        await SetAsync("retention.ms", "1");
+        (string Name, Func<Task> RunAsync)[] remedies =
+        [
+            ("a shorter retention", () => SetAsync("retention.ms", "1")),
+            ("deleting the records", DeleteRecordsAsync),
+            ("deleting the topic", () => ReplaceTopicAsync(nodes)),
+        ];
+        var remedy = remedies[client.Random.Next(remedies.Length)];
+        Step = $"{remedy.Name} does not free the full disks of {replicas} replicas";
+        await remedy.RunAsync();
         await UntilAsync(async () => await WriteAsync(BallastBytes / 100, acks: -1) == ErrorCode.None);
         IsDone = true;
+    }
+
+    /// <summary>Once the full followers have left the ISR, the first request that succeeds has to be enough.</summary>
+    private async Task DeleteRecordsAsync()
+    {
+        const long AllRecords = -1;
+        await client.DelayAsync(OperatorDelay);
+        var request = new DeleteRecordsRequest
+        {
+            TimeoutMs = Client.TimeoutMs,
+            Topics = [new() { Name = Topic, Partitions = [new() { Offset = AllRecords }] }],
+        };
+        await UntilAsync(async () =>
+        {
+            await _route.RefreshAsync();
+            return _route.LeaderOf(0) >= 0
+                && await client.AskAsync(_route.LeaderOf(0) - 1, ApiKey.DeleteRecords, request) is { Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None }] }] };
+        });
+    }
+
+    /// <summary>The new topic may be on other disks, so its writes alone would prove nothing.</summary>
+    private async Task ReplaceTopicAsync(Node[] nodes)
+    {
+        await _route.DeleteAsync();
+        await UntilAsync(() => Task.FromResult(nodes.All(static node => node.Disks.Room >= BallastBytes / 2)));
+        await _route.CreateAsync();
     }
 
     private Task SetAsync(string key, string value)
