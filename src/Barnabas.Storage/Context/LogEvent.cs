@@ -138,11 +138,11 @@ internal static class LogEvent
         };
     }
 
-    public sealed record NotSalvaged(TopicPartition Partition, long From, bool HasExpired)
+    public sealed record NotSalvaged(TopicPartition Partition, long From, long End, bool HasExpired)
         : ReplicaEvent(Partition, LogLevel.Warning)
     {
         protected override string Predicate =>
-            $"gives up records from offset {From} on without a copy, because {Cause}. Some of those records may have been "
+            $"gives up the offsets {From} to {End - 1} without a copy, because {Cause}. Some of those records may have been "
             + "committed, and may never have reached the present leader or the consumers";
 
         private string Cause => HasExpired ? "the records have expired" : "the leader has deleted those offsets and this disk has no room";

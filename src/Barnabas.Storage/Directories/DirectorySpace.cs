@@ -18,6 +18,9 @@ internal sealed class DirectorySpace(IDisk disk, string directory)
     private readonly string _reserve = Path.Combine(directory, ReserveFile);
     private readonly Lock _gate = new();
 
+    /// <summary>For each finished copy, whether its original has yet to be cut off. The list is its own lock.</summary>
+    private readonly List<Func<bool>> _pendingCuts = [];
+
     /// <summary>The free bytes that count as room, or 0 while the directory is not full.</summary>
     private long _needed;
 
@@ -90,6 +93,20 @@ internal sealed class DirectorySpace(IDisk disk, string directory)
         }
     }
 
+    /// <summary>Called within <see cref="TryWrite"/> if the copy's original will be cut off, which frees as much space again.</summary>
+    public void ExpectRoomWhile(Func<bool> isPending)
+    {
+        lock (_pendingCuts)
+        {
+            _pendingCuts.RemoveAll(static isStillPending => !isStillPending());
+            _pendingCuts.Add(isPending);
+        }
+    }
+
+    /// <summary>Whether a copy that <see cref="TryWrite"/> has refused would not fit after the other copies either.</summary>
+    /// <exception cref="IOException">The disk has failed.</exception>
+    public bool LacksRoomFor(long bytes) => IsFull || (!ExpectsRoom() && !disk.CanSpare(directory, bytes) && !ExpectsRoom());
+
     /// <summary>Finds out whether there is room again, and keeps the reserve filled. Call it at least once a second.</summary>
     /// <exception cref="IOException">The disk has failed, or has filled up meanwhile.</exception>
     public void Check()
@@ -107,6 +124,14 @@ internal sealed class DirectorySpace(IDisk disk, string directory)
                 using IDiskFile file = disk.Open(_reserve, create: true);
                 file.Fill(size);
             }
+        }
+    }
+
+    private bool ExpectsRoom()
+    {
+        lock (_pendingCuts)
+        {
+            return Volatile.Read(ref _claimed) > 0 || _pendingCuts.Exists(static isPending => isPending());
         }
     }
 }

@@ -84,12 +84,27 @@ internal sealed class Salvage(StorageContext context, TopicPartition partition, 
         }
     }
 
+    /// <summary>Creates a stray that expires if a crash interrupts the copy. The log then still has the records.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public void Mark(string marker)
+    public void Begin() => _disk.Open(Path.Combine(Create(), ExpiryMarker), create: true).Dispose();
+
+    /// <summary>Gives a copy that <see cref="Begin"/> has started the marker of its reason.</summary>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    public void Finish(SalvageReason reason)
     {
-        if (Directory is not null)
+        if (Directory is null || MarkerOf(reason) == ExpiryMarker)
         {
-            _disk.Open(Path.Combine(Directory, marker), create: true).Dispose();
+            return;
+        }
+
+        string expiry = Path.Combine(Directory, ExpiryMarker);
+        if (MarkerOf(reason) is { } marker)
+        {
+            _disk.MoveFile(expiry, Path.Combine(Directory, marker));
+        }
+        else
+        {
+            _disk.DeleteFile(expiry);
         }
     }
 

@@ -41,12 +41,12 @@ internal sealed class LogSalvage(LogState state)
         Keep(offset, leaderEpoch, reason, isOptional ? Need.Redundant : Need.Required);
 
     /// <summary>
-    /// The same for a whole log, if an unclean leader has deleted its own records at these offsets. If the records have
+    /// The same for a whole log, if an unclean leader has deleted its own records below an offset. If the records have
     /// expired, or the disk has no room, a warning takes the place of the copy.
     /// </summary>
-    public ErrorCode KeepDeleted(int leaderEpoch) => Keep(offset: 0, leaderEpoch, SalvageReason.Unclean, Need.Deleted);
+    public ErrorCode KeepDeleted(long leaderStart, int leaderEpoch) => Keep(offset: 0, leaderEpoch, SalvageReason.Unclean, Need.Deleted, leaderStart);
 
-    private ErrorCode Keep(long offset, int leaderEpoch, SalvageReason reason, Need need)
+    private ErrorCode Keep(long offset, int leaderEpoch, SalvageReason reason, Need need, long waivableEnd = long.MaxValue)
     {
         Tail tail;
         lock (state.AppendLock)
@@ -56,7 +56,10 @@ internal sealed class LogSalvage(LogState state)
                 return ErrorCode.NotLeaderOrFollower;
             }
 
-            tail = new Tail(Math.Max(offset, state.LocalStart), state.LogEndOffset, state.Truncations, leaderEpoch, need);
+            tail = new Tail(Math.Max(offset, state.LocalStart), state.LogEndOffset, state.Truncations, leaderEpoch, need)
+            {
+                WaivableEnd = Math.Min(waivableEnd, state.LogEndOffset),
+            };
             if (tail.From >= tail.End || Covers(_kept, tail) || IsWaived(tail))
             {
                 return ErrorCode.None;
@@ -116,9 +119,24 @@ internal sealed class LogSalvage(LogState state)
         {
             Copy(tail, parts, reason);
         }
-        else if (!home.Room.TryWrite(bytes, () => Copy(tail, parts, reason)))
+        else if (!home.Room.TryWrite(bytes, CopyAndAnnounceCut) && home.Room.LacksRoomFor(bytes))
         {
             OnNoRoom(tail, reason, bytes);
+        }
+
+        void CopyAndAnnounceCut()
+        {
+            Copy(tail, parts, reason);
+            state.Home!.Room.ExpectRoomWhile(() => AwaitsCut(tail));
+        }
+    }
+
+    /// <summary>The lock keeps a cut from counting as done before its files are gone.</summary>
+    private bool AwaitsCut(Tail tail)
+    {
+        lock (state.AppendLock)
+        {
+            return _kept == tail && IsWanted(tail) && state.Role == new LogRole(IsLeader: false, tail.LeaderEpoch);
         }
     }
 
@@ -140,7 +158,7 @@ internal sealed class LogSalvage(LogState state)
     {
         if (reason is SalvageReason.Committed or SalvageReason.Unclean)
         {
-            state.Context.Report(new LogEvent.NotSalvaged(state.TopicPartition, tail.From, hasExpired));
+            state.Context.Report(new LogEvent.NotSalvaged(state.TopicPartition, tail.From, tail.WaivableEnd, hasExpired));
         }
 
         if (tail.Need == Need.Deleted)
@@ -194,17 +212,18 @@ internal sealed class LogSalvage(LogState state)
         var salvage = new Salvage(state.Context, state.TopicPartition, state.Directory, state.Syncer);
         try
         {
+            if (parts.Length > 0)
+            {
+                salvage.Begin();
+            }
+
             if (!parts.All(part => salvage.TryCopy(part.Segment, part.Position, () => IsWanted(tail))))
             {
                 salvage.Discard();
                 return;
             }
 
-            if (Salvage.MarkerOf(reason) is { } marker)
-            {
-                salvage.Mark(marker);
-            }
-
+            salvage.Finish(reason);
             salvage.Sync();
         }
         catch (IOException failure) when (failure.IsTransient())
@@ -223,7 +242,11 @@ internal sealed class LogSalvage(LogState state)
     }
 
     /// <summary>The records from an offset to the end, in a log that has been truncated so many times.</summary>
-    private sealed record Tail(long From, long End, int Truncations, int LeaderEpoch, Need Need);
+    private sealed record Tail(long From, long End, int Truncations, int LeaderEpoch, Need Need)
+    {
+        /// <summary>A waiver gives up only the records below this offset.</summary>
+        public long WaivableEnd { get; init; }
+    }
 
     private readonly record struct Part(LogSegment Segment, int Position);
 }

@@ -103,7 +103,7 @@ public abstract class ReplicaBench : IDisposable
 
     private protected ErrorCode Diverge(long shared, long leaderStart = 0) => FollowerLog.Take(
         Replica,
-        FollowerLog.Begin(Replica, Epoch),
+        FetchAtEnd(),
         new() { LogStartOffset = leaderStart, DivergingEpoch = new() { Epoch = 1, EndOffset = shared } });
 
     /// <summary>Applies a response of the present leader that has found no divergence.</summary>
@@ -116,7 +116,15 @@ public abstract class ReplicaBench : IDisposable
             Records = new RecordData(records ?? []),
             UnknownTaggedFields = HolesField.Of(holes, version: 12),
         };
-        return FollowerLog.Take(Replica, FollowerLog.Begin(Replica, Replica.LeaderEpoch), data);
+        return FollowerLog.Take(Replica, FetchAtEnd(), data);
+    }
+
+    /// <summary>The fetch position after any probe.</summary>
+    private protected FollowedPartition FetchAtEnd()
+    {
+        FollowedPartition followed = FollowerLog.Begin(Replica, Replica.LeaderEpoch);
+        followed.Offset = Math.Min(followed.Offset, Replica.Log.LogEndOffset);
+        return followed;
     }
 
     private protected StrayLogs NewStrayLogs(IDisk? disk = null) =>

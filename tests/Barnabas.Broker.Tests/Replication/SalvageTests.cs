@@ -144,6 +144,20 @@ public sealed class SalvageTests : ReplicaBench
     }
 
     [Fact]
+    public void Copy_that_a_crash_would_leave_unfinished_is_marked_to_expire()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        List<string> markers = [];
+        Disk.OnWrite = () => markers.AddRange(Strays.SelectMany(Disk.Files).Where(static name => !Path.HasExtension(name)));
+
+        Diverge(3);
+        RunBackground();
+
+        Assert.Equal(["expires"], markers.Distinct());
+        Assert.Equal(["committed"], Disk.Files(Strays[0]).Where(static name => !Path.HasExtension(name)));
+    }
+
+    [Fact]
     public void Copy_does_not_cover_later_records()
     {
         Assign(State(leader: 1, Epoch, isr: [1]));

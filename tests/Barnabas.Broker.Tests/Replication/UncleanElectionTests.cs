@@ -72,6 +72,41 @@ public sealed class UncleanElectionTests : ReplicaBench
         Assert.Equal((leaderStart, leaderStart), (Replica.Log.LogStartOffset, Replica.Log.LogEndOffset));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)] // The leader deletes its records between the probe and the fetch.
+    public void Replica_fetches_from_the_start_of_the_leader_only_when_its_log_is_saved(bool deletesLate)
+    {
+        Assign(PassedOver);
+        FollowedPartition followed = deletesLate ? FetchAtEnd() : FollowerLog.Begin(Replica, Epoch);
+        Assert.Equal(deletesLate ? 10 : FollowedPartition.ProbeOffset, followed.Offset);
+
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, FollowerLog.Take(Replica, followed, new() { LogStartOffset = 10 }));
+        Assert.Equal(FollowedPartition.ProbeOffset, followed.Offset);
+        RunBackground();
+
+        Assert.Equal(ErrorCode.None, FollowerLog.Take(Replica, followed, new() { LogStartOffset = 10 }));
+        Assert.Equal(Batches(0, 10), Kept());
+        Assert.Equal((10, 10), (Replica.Log.LogStartOffset, FollowerLog.Begin(Replica, Epoch).Offset));
+    }
+
+    [Fact]
+    public void Log_waits_for_the_room_that_another_replica_is_about_to_free()
+    {
+        Assign(PassedOver);
+        bool isOtherCutPending = true;
+        Logs.Directories[0].Room.ExpectRoomWhile(() => isOtherCutPending);
+        Disk.Room = 5 * BatchBytes;
+        CatchUp(leaderStart: 20);
+        Assert.Equal(10, Replica.Log.LogEndOffset);
+
+        Disk.MakeRoom();
+        isOtherCutPending = false;
+        CatchUp(leaderStart: 20);
+
+        Assert.Equal(Batches(0, 10), Kept());
+    }
+
     [Fact]
     public void Only_the_end_is_kept_if_the_leader_still_has_a_common_record()
     {
@@ -136,6 +171,7 @@ public sealed class UncleanElectionTests : ReplicaBench
 
         Assert.Equal((0, 10), (Replica.Log.LogStartOffset, Replica.Log.LogEndOffset));
         Assert.Single(Events.OfType<LogEvent.NoSpaceToSalvage>());
+        Assert.Equal(Math.Min(leaderStart, 10), Assert.Single(Events.OfType<LogEvent.NotSalvaged>()).End);
     }
 
     [Fact]

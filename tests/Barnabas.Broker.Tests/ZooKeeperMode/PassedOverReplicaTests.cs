@@ -2,7 +2,7 @@ using Barnabas.Metadata.Images;
 
 namespace Barnabas.Broker.Tests.ZooKeeperMode;
 
-/// <summary>Broker 2 crashes with a record that only it has, and broker 1 is elected uncleanly.</summary>
+/// <summary>A partition's state tells the replicas that were away whether an election may have lost their records.</summary>
 [Slow]
 public sealed class PassedOverReplicaTests
 {
@@ -38,10 +38,29 @@ public sealed class PassedOverReplicaTests
 
         await ZooKeeperSite.UntilAsync(() => isMovedAway ? Strays().Length > 0 : Orders() is { Isr.Length: 3 });
         Assert.True(File.Exists(Path.Combine(Assert.Single(Strays()), "unclean")));
+        await site[3].StopAsync();
+        await ZooKeeperSite.UntilAsync(() => Orders()?.Isr.Contains(3) == false);
         Assert.Equal(isMovedAway, (await site.GetAsync(State))!.Contains("barnabas_unclean_election", StringComparison.Ordinal));
 
         PartitionRegistration? Orders() => site[1].Image.Topics.Partition("orders", 0);
 
         string[] Strays() => Directory.GetDirectories(site.DirectoryOf("2"), "orders-0.*-stray");
+    }
+
+    [Fact]
+    public async Task Restart_of_the_last_leader_beside_another_replica_passes_over_nobody()
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 3);
+        await site.CreateTopicAsync("orders", 1, 2, 3);
+        await site.ProduceAsync(1, "orders");
+        await site[3].StopAsync();
+        await site[2].StopAsync();
+        await site[1].StopAsync();
+
+        await site.StartBrokerAsync(2);
+        await site.StartBrokerAsync(1);
+
+        await ZooKeeperSite.UntilAsync(() => site[2].Image.Topics.Partition("orders", 0) is { Isr.Length: 2 });
+        Assert.Empty(site[2].Image.Topics.Partition("orders", 0)!.Unclean.PassedOver);
     }
 }

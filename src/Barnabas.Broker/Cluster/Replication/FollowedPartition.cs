@@ -5,6 +5,12 @@ namespace Barnabas.Broker.Replication;
 /// <summary>One partition of a <see cref="FetchPlan"/>: what to fetch from its leader next. Owned by the plan.</summary>
 internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch)
 {
+    /// <summary>
+    /// A fetch offset beyond every log. The leader responds with a diverging epoch and its log start offset, and does not count
+    /// such a fetch towards the ISR.
+    /// </summary>
+    public const long ProbeOffset = long.MaxValue;
+
     public Guid TopicId { get; } = topicId;
 
     public int Index { get; } = index;
@@ -12,7 +18,7 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>The epoch of the leader that it is fetched from.</summary>
     public int LeaderEpoch { get; } = leaderEpoch;
 
-    /// <summary>The end of this broker's log, or <see cref="UnconfirmedFrom"/>.</summary>
+    /// <summary>The end of this broker's log, <see cref="UnconfirmedFrom"/> or <see cref="ProbeOffset"/>.</summary>
     public long Offset { get; set; }
 
     /// <summary>The first offset of the records without an epoch that this leader may not have. Null if there are none.</summary>

@@ -26,9 +26,12 @@ internal static class FollowerLog
         }
 
         long? unconfirmed = UnconfirmedIn(partition, from: 0);
+
+        // A fetch from the leader's start would put this replica into the ISR, which makes the cluster forget the unclean election.
+        bool mustProbe = partition.AsFollower.IsPassedOver && partition.Log.LogStartOffset < partition.Log.LogEndOffset;
         return new(partition.TopicId, partition.Id.Partition, leaderEpoch)
         {
-            Offset = unconfirmed ?? partition.Log.LogEndOffset,
+            Offset = mustProbe ? FollowedPartition.ProbeOffset : unconfirmed ?? partition.Log.LogEndOffset,
             UnconfirmedFrom = unconfirmed,
             LastEpoch = EpochToCheck(partition, leaderEpoch) ?? OwnOf(partition).LastEpoch,
             LogStart = partition.Log.LogStartOffset,
@@ -45,6 +48,12 @@ internal static class FollowerLog
         }
 
         followed.Deletion = null;
+        if (followed.Offset == FollowedPartition.ProbeOffset)
+        {
+            // In all other cases, the next fetch either proves a common record or is refused.
+            return data.LogStartOffset == partition.Log.LogEndOffset ? AlignStart(partition, followed, data.LogStartOffset) : ErrorCode.None;
+        }
+
         if (data.DivergingEpoch.EndOffset >= 0)
         {
             long divergence = Alignment.DivergenceOf(partition.Log, data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset);
@@ -153,7 +162,7 @@ internal static class FollowerLog
         if (partition.AsFollower.IsPassedOver && Alignment.IsBeyondComparison(own, leader))
         {
             // What an unclean leader has deleted at these offsets may have been other records.
-            var error = partition.Log.Salvage.KeepDeleted(leader.Epoch);
+            var error = partition.Log.Salvage.KeepDeleted(leader.Start, leader.Epoch);
             return error != ErrorCode.None ? error : StartOver(partition, offset, leader);
         }
 
@@ -181,6 +190,8 @@ internal static class FollowerLog
         error = error != ErrorCode.None ? error : partition.AsFollower.OnAligned(followed.LeaderEpoch);
         if (error != ErrorCode.None)
         {
+            // A fetch session repeats no empty response, but the leader responds to every probe.
+            followed.Offset = partition.AsFollower.IsPassedOver ? FollowedPartition.ProbeOffset : followed.Offset;
             return error;
         }
 

@@ -256,7 +256,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             // Records that other replicas have beyond this leader's log no longer count.
             record.Isr = [leader];
             record.UnknownTaggedFields = UsesZooKeeper ? null : Candidates?.MissedBy(leader)?.ToFields();
-            if (Candidates?.IsProvenBest(leader) == true)
+            if (IsKnownComplete(leader))
             {
                 record.UnknownTaggedFields = partition.Unclean.ToFields(record.UnknownTaggedFields);
             }
@@ -304,11 +304,27 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         return (PartitionRegistration.NoLeader, false);
     }
 
+    /// <summary>ZooKeeper cannot tell a crash from a clean restart or an expired session, which must not wait for absent brokers.</summary>
+    private int? TrustedLeader(Candidates candidates) =>
+        UsesZooKeeper && CrashedLeader is { } last && IsAcceptableLeader(last) && !candidates.HasAdmittedLoss(last)
+            ? last
+            : null;
+
+    /// <summary>Whether a replica that is not known to be in sync has every committed record all the same.</summary>
+    private bool IsKnownComplete(int replica)
+    {
+        if (Candidates is not { } candidates)
+        {
+            return false;
+        }
+
+        return candidates.IsProvenBest(replica)
+            || (TrustedLeader(candidates) is { } last && (replica == last || (candidates.HasLog(last) && candidates.Best([last, replica]).Contains(replica))));
+    }
+
     private int? ChooseByLogs(Candidates candidates, int[] running)
     {
-        // ZooKeeper cannot tell a crash from a clean restart or an expired session, which must not wait for absent brokers.
-        if (Election == Election.Unclean
-            || (UsesZooKeeper && CrashedLeader is { } last && running.Contains(last) && !candidates.HasAdmittedLoss(last)))
+        if (Election == Election.Unclean || TrustedLeader(candidates) is not null)
         {
             if (AwaitsReports && !IsOverdue)
             {

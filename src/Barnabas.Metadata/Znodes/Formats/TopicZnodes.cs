@@ -82,6 +82,7 @@ internal static class TopicZnodes
             Isr = ZnodeJson.Ids(json.Need("isr")),
             LeaderRecoveryState = json.ContainsKey("leader_recovery_state") ? (sbyte)json.Int("leader_recovery_state") : PartitionRegistration.Recovered,
             PartitionEpoch = node.Version,
+            Unclean = UncleanElection.None,
         };
         return partition.WithStored(
             json[UncleanKey] is { } unclean ? UncleanElection.Of(unclean.Int("leader_epoch"), ZnodeJson.Ids(unclean["passed_over"])) : null);
