@@ -110,6 +110,28 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         }
     }
 
+    /// <summary>
+    /// For a follower that has no room to start over after its end. Moving the log start to that end needs no space, and lets
+    /// the next retention check free the segments.
+    /// </summary>
+    public void GiveUpAllIfFull(int leaderEpoch)
+    {
+        Deleting(() => MayGiveUp() ? state.Change(GiveUp) : ErrorCode.None, warnsOfUncommitted: false);
+
+        bool MayGiveUp() => state.Phase == LogPhase.Full && state.Role == new LogRole(IsLeader: false, leaderEpoch);
+
+        void GiveUp()
+        {
+            long deletedBelow = state.DeletedBelow;
+            AdvanceLogStart(state.LogEndOffset);
+            if (state.Notes.Start is null)
+            {
+                // The leader's first segments may have been removed by hand, which is no deletion to pass on.
+                state.DeletedBelow = deletedBelow;
+            }
+        }
+    }
+
     /// <summary>Runs <see cref="Adopt"/> in the background. Returns false if there is nothing to delete. Takes no lock.</summary>
     public bool TryPostAdoption(long offset, int lastEpoch)
     {

@@ -26,6 +26,22 @@ public sealed class EmptiedReplicaTests : ReplicaBench
     }
 
     [Fact]
+    public void Follower_without_any_room_frees_the_records_that_its_leader_has_deleted()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        Disk.Fill();
+
+        Assert.Equal(ErrorCode.KafkaStorageError, FollowerLog.AlignStart(Replica, FollowerLog.Begin(Replica, Epoch), leaderStart: 12));
+        Replica.Log.DeleteOldSegments(now: 1000);
+
+        Assert.Equal(0, Replica.Log.Size);
+        Disk.MakeRoom();
+        RunBackground();
+        Assert.Equal(ErrorCode.None, FollowerLog.AlignStart(Replica, FollowerLog.Begin(Replica, Epoch), leaderStart: 12));
+        Assert.Equal(12, Replica.Log.LogEndOffset);
+    }
+
+    [Fact]
     public void Replica_that_has_deleted_uncommitted_records_fetches_what_a_later_leader_has_in_their_place()
     {
         Replica.Configure(Replica.Log.Config, minInSyncReplicas: 2);

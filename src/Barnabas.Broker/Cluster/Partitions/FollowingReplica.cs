@@ -130,8 +130,21 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     }
 
     /// <summary>Drops all records, because the log of the epoch's leader starts after them.</summary>
-    public ErrorCode StartOver(long offset, int leaderEpoch) =>
-        KeepIfHeld(leaderEpoch) ?? Truncated(Log.TruncateFullyAndStartAt(offset, leaderEpoch));
+    public ErrorCode StartOver(long offset, int leaderEpoch)
+    {
+        if (KeepIfHeld(leaderEpoch) is { } waiting)
+        {
+            return waiting;
+        }
+
+        var error = Truncated(Log.TruncateFullyAndStartAt(offset, leaderEpoch));
+        if (error == ErrorCode.KafkaStorageError && offset >= Log.LogEndOffset)
+        {
+            Log.Retention.GiveUpAllIfFull(leaderEpoch);
+        }
+
+        return error;
+    }
 
     /// <summary>Drops all records, and continues after a remote segment of the epoch's leader.</summary>
     /// <exception cref="InvalidDataException">The end state is damaged.</exception>

@@ -225,7 +225,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     {
         lock (_gate)
         {
-            foreach (var (followed, partition) in _partitions)
+            foreach (var (followed, partition) in _partitions.Where(static pair => pair.Key.Offset != FollowedPartition.ProbeOffset))
             {
                 FollowerLog.Proceed(_plan, partition, followed);
             }
