@@ -1,4 +1,5 @@
 using Barnabas.Broker.Backups;
+using Barnabas.Protocol.Wire;
 using Barnabas.Simulation.Nodes.Records;
 using Barnabas.Simulation.Nodes.Transactions;
 
@@ -142,10 +143,23 @@ internal sealed class TieringRun
     {
         _world.Poll(Recovery, () => _transactions?.ChecksOffsets != true);
         _switcher.DeleteTopics();
-        if (!_world.Poll(Recovery, () => !SegmentObjects().Any()))
+        if (!_world.Poll(Recovery, () => DueObjects() is []))
         {
-            _world.Fail($"All tiered topics are deleted, but the store still has {SegmentObjects().Count()} of their objects, such as {SegmentObjects().First()}.");
+            _world.Fail($"All tiered topics are deleted, but the store still has {DueObjects().Length} of their objects, such as {DueObjects()[0]}.");
         }
+    }
+
+    /// <summary>If a clock that is ahead has stamped a topic's deletion, the backup keeps that topic until the later leaders' clocks get there.</summary>
+    private string[] DueObjects()
+    {
+        string[] kept = [];
+        if (_store.Store.Keys.SingleOrDefault(static key => key.EndsWith(PointList.Name, StringComparison.Ordinal)) is { } listKey)
+        {
+            PointList list = BackupJson.Parse(_store.Store[listKey], BackupJson.Default.PointList);
+            kept = [.. list.Kept.Where(point => point.KeptAtMs > list.Latest.TakenAtMs).SelectMany(static point => point.Topics).Select(KafkaUuid.ToText)];
+        }
+
+        return [.. SegmentObjects().Where(key => !kept.Any(topicId => key.Contains(topicId, StringComparison.Ordinal)))];
     }
 
     /// <summary>The metadata log needs a disk of its own, because the remedy is written there.</summary>
