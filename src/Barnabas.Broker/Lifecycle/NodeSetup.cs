@@ -42,7 +42,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         }
 
         var configuration = options.Configuration;
-        var current = new CurrentConfiguration(configuration) { PausesCleanup = options.PausesCleanup };
+        var current = new CurrentConfiguration(configuration) { PausesCleanup = options.PausesCleanup, PauseRevision = options.PauseRevision };
         current.Changed += ConfigurationLog.WarnOfDynamicKeysWithoutEffect(logger);
         current.Changed += changed => ConfigurationLog.WarnOfPausedCleanup(logger, changed);
         var tls = new NodeTls(current, options.Logging.CreateLogger<NodeTls>(), new(options.SystemProperties));

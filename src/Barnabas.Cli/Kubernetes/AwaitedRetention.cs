@@ -7,7 +7,7 @@ namespace Barnabas.Cli.Kubernetes;
 /// <summary>
 /// Finds the topics whose declared retention the cluster has not applied. A pod can have a release's defaults before that
 /// release's topic settings, and must not delete such a topic's records by those defaults. Nor may it apply its default
-/// cleanup policy to settings that are meant for another. Owned by the metadata loop.
+/// cleanup policy to settings that are meant for another. Owned by the metadata loop, except for <see cref="Revision"/>.
 /// </summary>
 /// <param name="started">The release with which this pod has started.</param>
 /// <param name="readRelease">Returns the release that is mounted now.</param>
@@ -17,16 +17,50 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
     private ConfigurationsImage? _checked;
     private HashSet<string> _topics = [];
     private bool _hasOtherPolicy;
+    private int _revision;
+    private int _checkedRevision;
+
+    /// <summary>The release for which topics wait, or null if none does.</summary>
+    private string? _awaited;
+
+    /// <summary>
+    /// Counts how often the mounted release has changed while topics were waiting. A container can start before the kubelet
+    /// has updated its files, and then waits for a release that the cluster has left behind.
+    /// </summary>
+    public int Revision()
+    {
+        if (Volatile.Read(ref _awaited) is { } awaited && IsReplaced(awaited) && Interlocked.CompareExchange(ref _awaited, null, awaited) == awaited)
+        {
+            Interlocked.Increment(ref _revision);
+        }
+
+        return Volatile.Read(ref _revision);
+    }
 
     public bool Includes(string topic, MetadataImage image)
     {
-        if (!ReferenceEquals(_checked, image.Configurations))
+        int revision = Volatile.Read(ref _revision);
+        if (!ReferenceEquals(_checked, image.Configurations) || _checkedRevision != revision)
         {
             _checked = image.Configurations;
+            _checkedRevision = revision;
             Update(image);
         }
 
         return _topics.Contains(topic) || (_hasOtherPolicy && RolloutRetention.InheritsPolicy(image.Configurations.OfTopic(topic)));
+    }
+
+    private bool IsReplaced(string release)
+    {
+        try
+        {
+            return readRelease() != release;
+        }
+        catch (Exception failure) when (failure is ToolException or IOException)
+        {
+            // The check that follows logs the failure, and keeps the topics waiting.
+            return true;
+        }
     }
 
     private void Update(MetadataImage image)
@@ -41,7 +75,9 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
             }
 
             _hasOtherPolicy = hasOtherPolicy;
-            HashSet<string> topics = Find(image, applied);
+            string release = readRelease();
+            HashSet<string> topics = Find(image, applied, release);
+            Volatile.Write(ref _awaited, topics.Count > 0 ? release : null);
             foreach (string topic in topics.Except(_topics))
             {
                 LogPaused(logger, topic);
@@ -55,9 +91,8 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
         }
     }
 
-    private HashSet<string> Find(MetadataImage image, AppliedDeclarations applied)
+    private static HashSet<string> Find(MetadataImage image, AppliedDeclarations applied, string text)
     {
-        string text = readRelease();
         var earlierKeys = applied.Settings.ToLookup(static setting => setting.Subject, static setting => setting.Key);
         HashSet<string> differing =
         [

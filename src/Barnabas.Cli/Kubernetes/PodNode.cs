@@ -127,12 +127,14 @@ internal sealed partial class PodNode
     /// <summary>Formats or restores an empty volume as soon as <see cref="EmptyVolumeRule"/> allows, and returns the node's options.</summary>
     public async Task<BrokerOptions> PrepareAsync(BrokerOptions options, CancellationToken cancellation)
     {
+        var awaited = new AwaitedRetention(_release, _files.ReadReleaseText, options.Logging.CreateLogger<PodNode>());
         options = options with
         {
             ClusterId = _release.ClusterId,
             HasConfigurationFile = true,
             HasManagedQuorum = true,
-            PausesCleanup = new AwaitedRetention(_release, _files.ReadReleaseText, options.Logging.CreateLogger<PodNode>()).Includes,
+            PausesCleanup = awaited.Includes,
+            PauseRevision = awaited.Revision,
         };
         RestoreAs? wish = _release.Restore ? RestoreAs.Parse($"{_release.ClusterId} {_release.RestoreFlags}".TrimEnd()) : null;
         options = wish?.ApplyTo(options) ?? options;

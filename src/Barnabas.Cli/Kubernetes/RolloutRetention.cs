@@ -84,6 +84,12 @@ internal static class RolloutRetention
                 string present = plan.ValueOf(setting.Subject, setting.Key)!;
                 yield return (setting.Subject, setting.Key, Longer(present, DefaultOf(brokerKey, config)));
             }
+
+            // One release's minimum may exceed the other's maximum, which the cluster would refuse.
+            if (brokerKey == BrokerKeys[MinCompactionLag] || brokerKey == BrokerKeys[MaxCompactionLag])
+            {
+                yield return (setting.Subject, setting.Subject == SettingsPlan.Cluster ? BrokerKeys[MaxCompactionLag] : MaxCompactionLag, $"{long.MaxValue}");
+            }
         }
 
         // A retention or compaction lag that has no effect under one release's policy must not meet the other release's policy.

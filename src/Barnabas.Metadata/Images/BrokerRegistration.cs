@@ -26,6 +26,9 @@ public sealed record BrokerRegistration(
 
     internal const string AllPartitions = "*";
 
+    /// <summary>Only in ZooKeeper mode and in memory, the feature behind <see cref="MayHaveLostRecords"/>.</summary>
+    internal const string UncleanStart = "unclean-start";
+
     /// <summary>A feature that is never finalized. A broker offers level 1 if it has a remote store, and otherwise only 0.</summary>
     internal const string StoreFeature = "barnabas.remote.storage";
 
@@ -59,6 +62,9 @@ public sealed record BrokerRegistration(
     public bool IsOnline(Guid directory) =>
         directory == KafkaUuid.UnassignedDirectory || directory == KafkaUuid.MigratingDirectory
         || (directory != KafkaUuid.LostDirectory && (Directories.IsEmpty || Directories.Contains(directory)));
+
+    /// <summary>Whether a broker in ZooKeeper mode has registered after an unclean stop, which may have been a power failure.</summary>
+    internal bool MayHaveLostRecords => SupportedFeatures.ContainsKey(UncleanStart);
 
     /// <summary>Whether a broker in ZooKeeper mode has registered with the news that this replica lacks records it once had.</summary>
     internal bool HasAdmittedLoss(string topic, int index) =>

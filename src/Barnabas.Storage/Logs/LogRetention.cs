@@ -111,10 +111,10 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
     }
 
     /// <summary>
-    /// For a follower that has no room to start over after its end. Moving the log start to that end needs no space, and lets
-    /// the next retention check free the segments.
+    /// For a follower that has no room to start over. Moving the log start to an offset needs no space, and lets the next
+    /// retention check free the segments below that offset.
     /// </summary>
-    public void GiveUpAllIfFull(int leaderEpoch)
+    public void GiveUpIfFull(long offset, int leaderEpoch)
     {
         Deleting(() => MayGiveUp() ? state.Change(GiveUp) : ErrorCode.None, warnsOfUncommitted: false);
 
@@ -123,7 +123,7 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         void GiveUp()
         {
             long deletedBelow = state.DeletedBelow;
-            AdvanceLogStart(state.LogEndOffset);
+            AdvanceLogStart(Math.Min(offset, state.LogEndOffset));
             if (state.Notes.Start is null)
             {
                 // The leader's first segments may have been removed by hand, which is no deletion to pass on.

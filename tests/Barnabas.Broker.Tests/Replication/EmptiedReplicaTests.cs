@@ -42,6 +42,24 @@ public sealed class EmptiedReplicaTests : ReplicaBench
     }
 
     [Fact]
+    public void Full_follower_frees_deleted_segments_to_make_room_for_the_copy_of_its_end()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        Logs.Directories[0].Room.OnRefused(bytes: 1);
+
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, Diverge(shared: 9, leaderStart: 9));
+        RunBackground();
+        Replica.Log.DeleteOldSegments(now: 1000);
+
+        Assert.Equal(6 * BatchBytes, Replica.Log.Size);
+        Logs.Directories[0].Room.Check();
+        Diverge(shared: 9, leaderStart: 9);
+        RunBackground();
+        Assert.Equal((ErrorCode.None, 0), (Diverge(shared: 9, leaderStart: 9), Replica.Log.Size));
+        Assert.Equal(Batches(9, 10), Kept());
+    }
+
+    [Fact]
     public void Replica_that_has_deleted_uncommitted_records_fetches_what_a_later_leader_has_in_their_place()
     {
         Replica.Configure(Replica.Log.Config, minInSyncReplicas: 2);

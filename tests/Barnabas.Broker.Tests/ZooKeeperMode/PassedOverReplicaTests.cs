@@ -47,8 +47,12 @@ public sealed class PassedOverReplicaTests
         string[] Strays() => Directory.GetDirectories(site.DirectoryOf("2"), "orders-0.*-stray");
     }
 
-    [Fact]
-    public async Task Restart_of_the_last_leader_beside_another_replica_passes_over_nobody()
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Last_leader_passes_over_an_absent_replica_only_after_an_unclean_stop(bool isUnclean, bool returnsAlone)
     {
         await using var site = await ZooKeeperSite.StartAsync(brokers: 3);
         await site.CreateTopicAsync("orders", 1, 2, 3);
@@ -56,11 +60,16 @@ public sealed class PassedOverReplicaTests
         await site[3].StopAsync();
         await site[2].StopAsync();
         await site[1].StopAsync();
+        if (isUnclean)
+        {
+            File.Delete(site.DirectoryOf("1/.kafka_cleanshutdown"));
+        }
 
-        await site.StartBrokerAsync(2);
-        await site.StartBrokerAsync(1);
+        await site.StartBrokerAsync(returnsAlone ? 1 : 2);
+        await (returnsAlone ? site.ProduceAsync(1, "orders") : Task.CompletedTask);
+        await site.StartBrokerAsync(returnsAlone ? 2 : 1);
 
         await ZooKeeperSite.UntilAsync(() => site[2].Image.Topics.Partition("orders", 0) is { Isr.Length: 2 });
-        Assert.Empty(site[2].Image.Topics.Partition("orders", 0)!.Unclean.PassedOver);
+        Assert.Equal(isUnclean ? [3] : (int[])[], site[2].Image.Topics.Partition("orders", 0)!.Unclean.PassedOver);
     }
 }

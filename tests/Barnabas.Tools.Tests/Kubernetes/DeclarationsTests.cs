@@ -78,6 +78,32 @@ public sealed class DeclarationsTests : IAsyncLifetime
         Assert.Equal("", SettingsOf("orders"));
     }
 
+    [Theory]
+    [InlineData(""" "max.compaction.lag.ms": 1000 """, """ "min.compaction.lag.ms": 7000 """)]
+    [InlineData(""" "min.compaction.lag.ms": 7000 """, """ "max.compaction.lag.ms": 1000 """)]
+    public async Task Compaction_lags_of_two_releases_do_not_conflict(string before, string after)
+    {
+        await ApplyAsync($$""" "topics": [{"name": "orders", "config": { {{before}} } }] """);
+
+        await ApplyAsync($$""" "topics": [{"name": "orders", "config": { {{after}} } }] """, topicDefaults: []);
+
+        Assert.Equal("max.compaction.lag.ms=9223372036854775807 min.compaction.lag.ms=7000", SettingsOf("orders"));
+    }
+
+    [Fact]
+    public async Task A_pod_that_starts_with_outdated_files_waits_only_until_they_are_updated()
+    {
+        const string Present = """ "topics": [{"name": "orders", "config": {"retention.ms": 1000}}] """;
+        await ApplyAsync(Present);
+        string mounted = ReleaseText(""" "topics": [{"name": "orders", "config": {"retention.ms": -1}}] """);
+        var awaited = new AwaitedRetention(Release.Parse(mounted), () => mounted, NullLogger.Instance);
+        Assert.Equal((true, 0), (awaited.Includes("orders", Image), awaited.Revision()));
+
+        mounted = ReleaseText(Present);
+
+        Assert.Equal((1, false), (awaited.Revision(), awaited.Includes("orders", Image)));
+    }
+
     [Fact]
     public async Task A_pod_deletes_nothing_by_its_defaults_until_the_declared_retention_is_accepted()
     {

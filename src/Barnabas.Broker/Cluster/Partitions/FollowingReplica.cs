@@ -140,10 +140,22 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
         var error = Truncated(Log.TruncateFullyAndStartAt(offset, leaderEpoch));
         if (error == ErrorCode.KafkaStorageError && offset >= Log.LogEndOffset)
         {
-            Log.Retention.GiveUpAllIfFull(leaderEpoch);
+            Log.Retention.GiveUpIfFull(offset, leaderEpoch);
         }
 
         return error;
+    }
+
+    /// <summary>
+    /// Called while <see cref="StartOver"/> at an offset waits for a copy of the later records, for which the earlier ones may
+    /// have to make room. One earlier record stays, so that the next response still makes the log start over.
+    /// </summary>
+    public void MakeRoomBelow(long offset, int leaderEpoch)
+    {
+        if (!context.IsHeld(partition.TopicId))
+        {
+            Log.Retention.GiveUpIfFull(Math.Min(offset - 1, leadership.HighWatermark), leaderEpoch);
+        }
     }
 
     /// <summary>Drops all records, and continues after a remote segment of the epoch's leader.</summary>

@@ -178,6 +178,11 @@ internal static class FollowerLog
     private static ErrorCode StartOver(Partition partition, long offset, in Alignment.Other leader)
     {
         var error = leader.Divergence is null ? ErrorCode.None : partition.AsFollower.PrepareToDrop(offset, leader.Epoch);
+        if (error == ErrorCode.ReplicaNotAvailable)
+        {
+            partition.AsFollower.MakeRoomBelow(offset, leader.Epoch);
+        }
+
         return error != ErrorCode.None ? error : partition.AsFollower.StartOver(offset, leader.Epoch);
     }
 

@@ -40,6 +40,7 @@ internal sealed partial class PartitionPublisher(
     private readonly StrayLogs _strays = new(context, logs, disk, retained);
     private volatile ImmutableSortedSet<(Guid TopicId, int Partition)> _waiting = [];
     private volatile HeldTopics _appliedHolds = HeldTopics.None;
+    private volatile int _appliedPauses;
     private bool _hasMetadata;
 
     /// <summary>
@@ -49,7 +50,9 @@ internal sealed partial class PartitionPublisher(
     public IReadOnlyCollection<(Guid TopicId, int Partition)> Waiting => _waiting;
 
     /// <summary>Whether a log waits to be deleted or reconfigured at the next change of the metadata. Readable from any thread.</summary>
-    public bool HasDueWork => stalled.HasDueDeletions || _appliedHolds != configuration.HeldTopics;
+    public bool HasDueWork => stalled.HasDueDeletions || _appliedHolds != configuration.HeldTopics || _appliedPauses != PauseRevision;
+
+    private int PauseRevision => configuration.PauseRevision?.Invoke() ?? 0;
 
     public void OnMetadataChange(MetadataChange change)
     {
@@ -70,10 +73,13 @@ internal sealed partial class PartitionPublisher(
             retained?.ForgetOutdatedOrders(change.Image.Topics);
         }
 
-        if (configuration.HeldTopics is var holds && holds != _appliedHolds)
+        HeldTopics holds = configuration.HeldTopics;
+        int pauses = PauseRevision;
+        if (holds != _appliedHolds || pauses != _appliedPauses)
         {
             Reconfigure(static _ => true, change.Image);
             _appliedHolds = holds;
+            _appliedPauses = pauses;
         }
 
         if (change.Delta.Configurations is { } changed)

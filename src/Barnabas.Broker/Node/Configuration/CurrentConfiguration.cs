@@ -25,6 +25,9 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
 
     internal Func<string, MetadataImage, bool>? PausesCleanup { get; init; }
 
+    /// <summary>Changes when <see cref="PausesCleanup"/> may answer differently for the same metadata.</summary>
+    internal Func<int>? PauseRevision { get; init; }
+
     /// <summary>The topics whose metadata may have been rolled back. A hold begins before such metadata is published.</summary>
     internal HeldTopics HeldTopics
     {

@@ -82,6 +82,9 @@ public sealed record BrokerOptions
     /// <summary>Whether a topic's retention and compaction must wait. Asked when its settings or the brokers' change.</summary>
     internal Func<string, MetadataImage, bool>? PausesCleanup { get; init; }
 
+    /// <summary>Returns another number when <see cref="PausesCleanup"/> has to be asked again. Called every second, on any thread.</summary>
+    internal Func<int>? PauseRevision { get; init; }
+
     /// <summary>The node has not caught up before the quorum has this many voters.</summary>
     internal int MinVoters { get; init; }
 

@@ -53,6 +53,9 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
     /// <inheritdoc cref="BrokerRegistration.HasAdmittedLoss"/>
     public bool HasAdmittedLoss(int replica) => image.Cluster.Broker(replica)?.HasAdmittedLoss(topic.Name, index) == true;
 
+    /// <inheritdoc cref="BrokerRegistration.MayHaveLostRecords"/>
+    public bool MayHaveLostRecords(int replica) => image.Cluster.Broker(replica)?.MayHaveLostRecords == true;
+
     public bool HasReported(int replica) => logOf(replica) is not null;
 
     public bool HasLog(int replica) => logOf(replica) is { IsReadable: true };

@@ -33,6 +33,7 @@ internal sealed class LeaderRepair(PartitionRules rules)
                     // No replica is known to have every record. The last leader had the most, but may have lost its end.
                     change.Isr = [alive.Contains(partition.Leader) ? partition.Leader : alive[0]];
                     change.NeedsLeaderEpoch = true;
+                    change.IsIsrForced = image.Cluster.Brokers[change.Isr[0]].MayHaveLostRecords;
                     if (partition.Replicas.Count(change.IsAcceptableLeader) > 1
                         || image.Cluster.Brokers[change.Isr[0]].HasAdmittedLoss(topic.Name, index))
                     {

@@ -15,7 +15,6 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 {
     private ImmutableArray<int> _elr = partition.EligibleLeaderReplicas;
     private bool _doubtsIsr = partition.IsLastInSyncDoubted;
-    private bool _isIsrForced;
 
     /// <summary>Whether a broker may lead: it must be alive and not shutting down, and the directory of its replica online.</summary>
     public required Func<int, bool> IsAcceptableLeader { get; set; }
@@ -37,6 +36,9 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 
     /// <summary>The new ISR, unless an election or the end of a reassignment has to shrink it.</summary>
     public ImmutableArray<int> Isr { get; set; } = partition.Isr;
+
+    /// <summary>Whether the only member of <see cref="Isr"/> may lack committed records, and leads without a comparison of the logs.</summary>
+    public bool IsIsrForced { get; set; }
 
     /// <summary>The new recovery state, unless an unclean election changes it.</summary>
     public sbyte LeaderRecoveryState { get; set; } = partition.LeaderRecoveryState;
@@ -109,7 +111,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         if (running.Length == 1 || Candidates is null)
         {
             Isr = [running[0]];
-            _isIsrForced = true;
+            IsIsrForced = true;
         }
         else if (ElrEnabled)
         {
@@ -238,6 +240,11 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
     private bool Elect(PartitionChangeRecord record)
     {
         (int leader, bool unclean) = ChooseLeader();
+        if (IsIsrForced && leader != PartitionRegistration.NoLeader)
+        {
+            record.UnknownTaggedFields = partition.UncleanAfter(leader).ToFields(others: null);
+        }
+
         if (leader == partition.Leader)
         {
             return false;
@@ -265,10 +272,6 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             {
                 record.LeaderRecoveryState = PartitionRegistration.Recovering;
             }
-        }
-        else if (_isIsrForced)
-        {
-            record.UnknownTaggedFields = partition.UncleanAfter(leader).ToFields(others: null);
         }
 
         return unclean;
@@ -318,8 +321,12 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             return false;
         }
 
-        return candidates.IsProvenBest(replica)
-            || (TrustedLeader(candidates) is { } last && (replica == last || (candidates.HasLog(last) && candidates.Best([last, replica]).Contains(replica))));
+        if (TrustedLeader(candidates) is not { } last || candidates.MayHaveLostRecords(last))
+        {
+            return candidates.IsProvenBest(replica);
+        }
+
+        return replica == last || (candidates.HasLog(last) && candidates.Best([last, replica]).Contains(replica));
     }
 
     private int? ChooseByLogs(Candidates candidates, int[] running)

@@ -11,13 +11,16 @@ internal static class BrokerZnode
     /// <summary>The replicas that have lost records. Apache Kafka ignores the field.</summary>
     private const string LossField = "barnabas_short_logs";
 
+    /// <summary>Set if the broker may have lost records that it had not flushed. Apache Kafka ignores the field.</summary>
+    private const string CrashField = "barnabas_unclean_start";
+
     /// <summary>Keeps the znode far below ZooKeeper's limit of a megabyte.</summary>
     private const int MaxNamedLosses = 1000;
 
     /// <summary>Indexed by protocol number.</summary>
     private static readonly string[] Protocols = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
-    public static byte[] Write(IReadOnlyList<Endpoint> endpoints, string? rack, long nowMs, string[]? shortLogs = null)
+    public static byte[] Write(IReadOnlyList<Endpoint> endpoints, string? rack, long nowMs, string[]? shortLogs = null, bool isUncleanStart = false)
     {
         Endpoint? plain = endpoints.FirstOrDefault(static endpoint => endpoint.SecurityProtocol == 0);
         var json = new JsonObject
@@ -42,6 +45,11 @@ internal static class BrokerZnode
             json[LossField] = ZnodeJson.ListOf(names, static name => name);
         }
 
+        if (isUncleanStart)
+        {
+            json[CrashField] = true;
+        }
+
         return ZnodeJson.ToBytes(json);
     }
 
@@ -58,6 +66,7 @@ internal static class BrokerZnode
             [
                 .. (json[LossField] as JsonArray ?? [])
                     .Select(static name => new RegisterBrokerRecord.BrokerFeature { Name = $"{BrokerRegistration.LossPrefix}{name}" }),
+                .. json.ContainsKey(CrashField) ? [new() { Name = BrokerRegistration.UncleanStart }] : (RegisterBrokerRecord.BrokerFeature[])[],
             ],
             EndPoints = [.. json.Need("endpoints").AsArray().Select(text => ReadEndpoint($"{text}", json["listener_security_protocol_map"]))],
         };

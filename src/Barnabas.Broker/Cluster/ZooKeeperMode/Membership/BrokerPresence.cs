@@ -65,7 +65,9 @@ internal sealed class BrokerPresence(int brokerId, ZnodeStore store, LogManager 
 
             Endpoint[] endpoints = [.. registration.Listeners.Select(static listener => new Endpoint(listener.Name, listener.Host, listener.Port, listener.SecurityProtocol))];
             _ownSessions.Add(store.Session.Id);
-            byte[] data = BrokerZnode.Write(endpoints, registration.Rack, options.Time.GetUtcNow().ToUnixTimeMilliseconds(), ShortLogs());
+            bool isUncleanStart = Epoch < 0 && !logs.HadCleanShutdown;
+            long nowMs = options.Time.GetUtcNow().ToUnixTimeMilliseconds();
+            byte[] data = BrokerZnode.Write(endpoints, registration.Rack, nowMs, ShortLogs(), isUncleanStart);
             await store.TransactAsync(store.Session.Create(_path, data, CreateMode.Ephemeral)).ConfigureAwait(false);
         }
 
