@@ -41,22 +41,24 @@ public sealed class EmptiedReplicaTests : ReplicaBench
         Assert.Equal(12, Replica.Log.LogEndOffset);
     }
 
-    [Fact]
-    public void Full_follower_frees_deleted_segments_to_make_room_for_the_copy_of_its_end()
+    [Theory]
+    [InlineData(6)] // The log is cut at its high watermark.
+    [InlineData(9)] // The log starts over.
+    public void Full_follower_frees_deleted_segments_to_make_room_for_the_copy_of_its_end(int leaderStart)
     {
         Assign(State(leader: 1, Epoch, isr: [1]));
         Logs.Directories[0].Room.OnRefused(bytes: 1);
 
-        Assert.Equal(ErrorCode.ReplicaNotAvailable, Diverge(shared: 9, leaderStart: 9));
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, Diverge(shared: leaderStart, leaderStart));
         RunBackground();
         Replica.Log.DeleteOldSegments(now: 1000);
 
         Assert.Equal(6 * BatchBytes, Replica.Log.Size);
         Logs.Directories[0].Room.Check();
-        Diverge(shared: 9, leaderStart: 9);
+        Diverge(shared: leaderStart, leaderStart);
         RunBackground();
-        Assert.Equal((ErrorCode.None, 0), (Diverge(shared: 9, leaderStart: 9), Replica.Log.Size));
-        Assert.Equal(Batches(9, 10), Kept());
+        Assert.Equal((ErrorCode.None, leaderStart), (Diverge(shared: leaderStart, leaderStart), Replica.Log.LogEndOffset));
+        Assert.Equal(Batches(leaderStart, 10), Kept());
     }
 
     [Fact]

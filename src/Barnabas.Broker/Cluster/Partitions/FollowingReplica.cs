@@ -147,8 +147,8 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     }
 
     /// <summary>
-    /// Called while <see cref="StartOver"/> at an offset waits for a copy of the later records, for which the earlier ones may
-    /// have to make room. One earlier record stays, so that the next response still makes the log start over.
+    /// Called while the records from an offset on wait for their copy, if the leader has deleted the earlier ones. One earlier
+    /// record stays, so that the next response leads to the same step.
     /// </summary>
     public void MakeRoomBelow(long offset, int leaderEpoch)
     {

@@ -159,30 +159,36 @@ internal static class FollowerLog
     {
         var own = OwnOf(partition);
         var (step, offset) = Alignment.Decide(own, leader);
-        if (partition.AsFollower.IsPassedOver && Alignment.IsBeyondComparison(own, leader))
+        bool isBeyondComparison = Alignment.IsBeyondComparison(own, leader);
+        if (isBeyondComparison && partition.AsFollower.IsPassedOver)
         {
             // What an unclean leader has deleted at these offsets may have been other records.
-            var error = partition.Log.Salvage.KeepDeleted(leader.Start, leader.Epoch);
-            return error != ErrorCode.None ? error : StartOver(partition, offset, leader);
+            if (partition.Log.Salvage.KeepDeleted(leader.Start, leader.Epoch) is not ErrorCode.None and var waiting)
+            {
+                return waiting;
+            }
+
+            step = Alignment.Steps.Reset;
         }
 
-        return step switch
+        var error = step switch
         {
             Alignment.Steps.Cut => partition.AsFollower.Truncate(offset, leader.Epoch),
             Alignment.Steps.Reset => StartOver(partition, offset, leader),
             _ => ErrorCode.None,
         };
+        if (isBeyondComparison && error == ErrorCode.ReplicaNotAvailable)
+        {
+            partition.AsFollower.MakeRoomBelow(offset, leader.Epoch);
+        }
+
+        return error;
     }
 
     /// <summary>Records below the leader's log start offset need no copy, unless they are known to differ from what it has deleted.</summary>
     private static ErrorCode StartOver(Partition partition, long offset, in Alignment.Other leader)
     {
         var error = leader.Divergence is null ? ErrorCode.None : partition.AsFollower.PrepareToDrop(offset, leader.Epoch);
-        if (error == ErrorCode.ReplicaNotAvailable)
-        {
-            partition.AsFollower.MakeRoomBelow(offset, leader.Epoch);
-        }
-
         return error != ErrorCode.None ? error : partition.AsFollower.StartOver(offset, leader.Epoch);
     }
 
