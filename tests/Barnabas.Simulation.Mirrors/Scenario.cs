@@ -9,6 +9,9 @@ internal sealed class Scenario(World world, string directory)
     private readonly Command?[] _runs = new Command?[2];
     private readonly double _killChance = world.Pick([0, 0.001, 0.01]);
     private string _runFlags = "";
+
+    /// <summary>The old cluster's topics that never reached the new one. A client may create their names there after the rejoin.</summary>
+    private string[] _leftBehind = [];
     private Rules _rules = new(world, [], new ModelCluster("old"), new ModelCluster("new"));
 
     /// <summary>Returns the number of calls, which repeats exactly, and the rule that was broken, if any.</summary>
@@ -135,12 +138,13 @@ internal sealed class Scenario(World world, string directory)
         _rules = new Rules(world, _rules.Entries, source: _rules.Destination, destination: _rules.Source) { IsDisturbed = true };
         var workload = new Workload(_rules);
         await WorkAsync(workload, seconds: world.Random.Next(30), hasRuns: false);
+        _leftBehind = [.. _rules.Destination.Topics.Keys.Except(_rules.Source.Topics.Keys)];
         await RepeatAsync($"rejoin --execute --accept history --save {directory}", alongside: workload);
         await WorkAsync(workload, seconds: world.Random.Next(30), hasRuns: true);
         return workload;
     }
 
-    /// <summary>Does as the manual says: finish, and if a partition is held, rejoin and finish again.</summary>
+    /// <summary>Does as the manual says: finish, and if a partition is held or a topic has records of its own, rejoin and finish again.</summary>
     private async Task MoveAsync()
     {
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
@@ -153,7 +157,8 @@ internal sealed class Scenario(World world, string directory)
             }
 
             await IdleAsync(seconds: 10, hasRuns: true);
-            if (_rules.Destination.Progress.Values.Any(static progress => progress.Contains("|held|") || progress.Contains("|paused|")))
+            if (_leftBehind.Any(_rules.Source.Topics.ContainsKey)
+                || _rules.Destination.Progress.Values.Any(static progress => progress.Contains("|held|") || progress.Contains("|paused|")))
             {
                 _rules.IsDisturbed = true;
                 await RepeatAsync($"rejoin --execute --accept history --save {directory}");
