@@ -25,6 +25,12 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
     /// <summary>How many of the last records are passed over, because they are damaged or inconclusive.</summary>
     private long _skipped;
 
+    /// <summary>
+    /// How far the next request looks back for records that a later epoch has replaced. One request for each of those records
+    /// could take so long that a leader who needs this node resigns.
+    /// </summary>
+    private long _stride;
+
     /// <summary>A snapshot that the node must install before it appends, because the leader has passed without proof.</summary>
     public OffsetAndEpoch? RequiredSnapshot { get; private set; }
 
@@ -36,7 +42,7 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
 
     private long Last => Math.Min(_divergence, log.EndOffset) - 1;
 
-    private OffsetAndEpoch Position => Last - _skipped is var offset && offset != _offered.Offset
+    private OffsetAndEpoch Position => Last - _skipped - _stride is var offset && offset != _offered.Offset
         ? new(offset, Math.Max(log.EpochAt(offset - 1), _offered.Epoch))
         : _offered;
 
@@ -50,6 +56,17 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
     public bool OnFetched(FetchResponse fetched)
     {
         Require(fetched.Match != HistoryMatch.Different);
+
+        // Epochs never fall, so the logs then also differ from the requested offset up to the last one.
+        bool isReplaced = fetched is { Match: HistoryMatch.Unknown, Batches: [var batch, ..] } && batch.Epoch > log.EpochAt(Last);
+        if (_stride > 0)
+        {
+            // Any other response proves nothing about the later records, so the search resumes with the last one.
+            _divergence = isReplaced ? Last - _stride : _divergence;
+            _stride = isReplaced ? Bounded(2 * _stride) : 0;
+            return false;
+        }
+
         if (fetched.Snapshot is { } snapshot)
         {
             _snapshot = (snapshot, 0);
@@ -65,6 +82,7 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
             _divergence = fetched.DivergingEnd is { } end ? Math.Min(Last, Math.Min(end.Offset, log.CommonEnd(end))) : Last;
             _skipped = 0;
             Require(_divergence >= log.KnownCommit);
+            _stride = isReplaced ? Bounded(1) : 0;
         }
 
         return fetched.Match == HistoryMatch.Same;
@@ -112,13 +130,17 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
 
     public void OnRefused(ErrorCode error)
     {
-        if (_snapshot is null && error is ErrorCode.CorruptMessage or ErrorCode.UnknownServerError)
+        if (_snapshot is null && _stride == 0 && error is ErrorCode.CorruptMessage or ErrorCode.UnknownServerError)
         {
             SkipRecords();
         }
 
+        _stride = 0;
         (_snapshot, WasRefused) = (null, true);
     }
+
+    /// <summary>Committed records are compared one by one, because a difference there stops the node.</summary>
+    private long Bounded(long stride) => Math.Max(0, Math.Min(stride, Last - log.KnownCommit));
 
     /// <summary>Any record of the same epoch proves that both logs have the epoch from the same leader.</summary>
     private void SkipRecords()

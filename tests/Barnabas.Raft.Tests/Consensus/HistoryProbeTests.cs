@@ -41,6 +41,30 @@ public sealed class HistoryProbeTests
         Assert.False(_following.HasFetched);
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(11)]
+    [InlineData(4_321)]
+    [InlineData(9_999)]
+    public void The_last_common_record_is_found_without_a_request_for_each_replaced_record(long replacedFrom)
+    {
+        const int MaxRequests = 120;
+        var probe = new HistoryProbe(Leader, new LogOutline(default, 10_000, [(1, 0)], null) { EarlierCommit = 10 });
+        for (int requests = 0; requests < MaxRequests; requests++)
+        {
+            long offset = Assert.IsType<FetchRequest>(probe.NextFetch()).LogEnd.Offset;
+            bool isCommon = offset < replacedFrom;
+            var batch = new ReplicatedBatch(offset, Count: 1, Epoch: isCommon ? 1 : 2, Bytes: default);
+            if (probe.OnFetched(Fetched with { Batches = [batch], Match = isCommon ? HistoryMatch.Same : HistoryMatch.Unknown }))
+            {
+                Assert.Equal(replacedFrom - 1, offset);
+                return;
+            }
+        }
+
+        Assert.Fail($"The leader has not passed after {MaxRequests} requests.");
+    }
+
     [Fact]
     public void A_broken_connection_starts_another_probe_but_a_damaged_log_does_not()
     {
