@@ -16,7 +16,11 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
 {
     private ConfigurationsImage? _checked;
     private HashSet<string> _topics = [];
+
+    /// <summary>The topics that waited while the mounted release had the defaults with which this pod runs.</summary>
+    private HashSet<string> _topicsOfOwnDefaults = [];
     private bool _hasOtherPolicy;
+    private string? _failure;
     private int _revision;
     private int _checkedRevision;
 
@@ -77,7 +81,16 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
             _hasOtherPolicy = hasOtherPolicy;
             string release = readRelease();
             HashSet<string> topics = Find(image, applied, release);
+
+            // After a rollback, this pod applies the defaults of the abandoned release until it restarts.
+            if (Release.AsText(Release.Parse(release).Config).ToHashSet().SetEquals(Release.AsText(started.Config)))
+            {
+                _topicsOfOwnDefaults = [.. topics];
+            }
+
+            topics.UnionWith(_topicsOfOwnDefaults);
             Volatile.Write(ref _awaited, topics.Count > 0 ? release : null);
+            _failure = null;
             foreach (string topic in topics.Except(_topics))
             {
                 LogPaused(logger, topic);
@@ -87,7 +100,13 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
         }
         catch (Exception failure) when (failure is ToolException or IOException or InvalidDataException)
         {
-            LogUnknown(logger, failure.Message);
+            // No release is empty, so waiting topics are checked again.
+            Volatile.Write(ref _awaited, _topics.Count > 0 ? "" : null);
+            if (_failure != failure.Message)
+            {
+                _failure = failure.Message;
+                LogUnknown(logger, failure.Message);
+            }
         }
     }
 

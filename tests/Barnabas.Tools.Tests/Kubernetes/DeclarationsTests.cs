@@ -95,13 +95,30 @@ public sealed class DeclarationsTests : IAsyncLifetime
     {
         const string Present = """ "topics": [{"name": "orders", "config": {"retention.ms": 1000}}] """;
         await ApplyAsync(Present);
-        string mounted = ReleaseText(""" "topics": [{"name": "orders", "config": {"retention.ms": -1}}] """);
-        var awaited = new AwaitedRetention(Release.Parse(mounted), () => mounted, NullLogger.Instance);
+        string? mounted = ReleaseText(""" "topics": [{"name": "orders", "config": {"retention.ms": -1}}] """);
+        var awaited = new AwaitedRetention(Release.Parse(mounted), () => mounted ?? throw new IOException("No such file."), NullLogger.Instance);
         Assert.Equal((true, 0), (awaited.Includes("orders", Image), awaited.Revision()));
 
-        mounted = ReleaseText(Present);
+        mounted = null;
+        Assert.Equal((1, true), (awaited.Revision(), awaited.Includes("orders", Image)));
 
-        Assert.Equal((1, false), (awaited.Revision(), awaited.Includes("orders", Image)));
+        mounted = ReleaseText(Present);
+        Assert.Equal((2, false), (awaited.Revision(), awaited.Includes("orders", Image)));
+    }
+
+    [Fact]
+    public async Task A_pod_with_the_defaults_of_a_release_that_was_rolled_back_keeps_waiting()
+    {
+        const string Before = """ "topics": [{"name": "orders"}] """;
+        await ApplyAsync(Before);
+        string mounted = ReleaseText(""" "topics": [{"name": "orders", "config": {"retention.ms": -1}}], "config": {"log.retention.hours": 1} """);
+        var awaited = new AwaitedRetention(Release.Parse(mounted), () => mounted, NullLogger.Instance);
+        Assert.True(awaited.Includes("orders", Image));
+
+        await ApplyAsync(Before);
+        mounted = ReleaseText(Before);
+
+        Assert.Equal((1, true), (awaited.Revision(), awaited.Includes("orders", Image)));
     }
 
     [Fact]
