@@ -72,4 +72,34 @@ public sealed class PassedOverReplicaTests
         await ZooKeeperSite.UntilAsync(() => site[2].Image.Topics.Partition("orders", 0) is { Isr.Length: 2 });
         Assert.Equal(isUnclean ? [3] : (int[])[], site[2].Image.Topics.Partition("orders", 0)!.Unclean.PassedOver);
     }
+
+    [Fact]
+    public async Task Unclean_stop_still_counts_if_the_session_expires_before_the_election()
+    {
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 2);
+        await site.CreateTopicAsync("orders", 1, 2);
+        await site.ProduceAsync(1, "orders");
+        await site[2].StopAsync();
+        await site[1].StopAsync();
+        File.Delete(site.DirectoryOf("1/.kafka_cleanshutdown"));
+        await site.UntilGoneAsync("/controller");
+        await site.SetAsync("/controller", """{"version":1,"brokerid":9,"timestamp":"0"}""");
+        Task<KafkaBroker> starting = site.StartBrokerAsync(1);
+        await Wait.UntilAsync(async () => await site.GetAsync("/brokers/ids/1") is not null);
+
+        await RegisterAgainAsync();
+        await site.DeleteAllAsync("/controller");
+        await starting;
+        await site.ProduceAsync(1, "orders");
+
+        Assert.Equal([2], site[1].Image.Topics.Partition("orders", 0)!.Unclean.PassedOver);
+        await RegisterAgainAsync();
+        Assert.DoesNotContain("barnabas_unclean_start", await site.GetAsync("/brokers/ids/1"), StringComparison.Ordinal);
+
+        async Task RegisterAgainAsync()
+        {
+            await site.ExpireAsync(1);
+            await Wait.UntilAsync(async () => await site.GetAsync("/brokers/ids/1") is not null);
+        }
+    }
 }

@@ -17,7 +17,11 @@ internal sealed class BrokerPresence(int brokerId, ZnodeStore store, LogManager 
     private readonly string _path = KafkaPaths.Broker(brokerId);
     private readonly Completion _registered = new(options.Threads);
     private readonly HashSet<long> _ownSessions = [];
+
+    /// <summary>The replicas whose state no controller has settled since the start. A new session repeats what the start has found.</summary>
+    private readonly HashSet<TopicPartition> _unsettled = [];
     private volatile BrokerRegistrationRequest? _registration;
+    private long _firstEpoch;
     private long? _waitingSince;
     private long? _absentSince;
     private int _lostDirectories;
@@ -56,6 +60,7 @@ internal sealed class BrokerPresence(int brokerId, ZnodeStore store, LogManager 
             return;
         }
 
+        _unsettled.RemoveWhere(IsSettled);
         if (store.Znodes[_path] is null)
         {
             if (Epoch < 0 && AwaitsFailover())
@@ -65,7 +70,7 @@ internal sealed class BrokerPresence(int brokerId, ZnodeStore store, LogManager 
 
             Endpoint[] endpoints = [.. registration.Listeners.Select(static listener => new Endpoint(listener.Name, listener.Host, listener.Port, listener.SecurityProtocol))];
             _ownSessions.Add(store.Session.Id);
-            bool isUncleanStart = Epoch < 0 && !logs.HadCleanShutdown;
+            bool isUncleanStart = (Epoch < 0 || _unsettled.Count > 0) && !logs.HadCleanShutdown;
             long nowMs = options.Time.GetUtcNow().ToUnixTimeMilliseconds();
             byte[] data = BrokerZnode.Write(endpoints, registration.Rack, nowMs, ShortLogs(), isUncleanStart);
             await store.TransactAsync(store.Session.Create(_path, data, CreateMode.Ephemeral)).ConfigureAwait(false);
@@ -73,6 +78,12 @@ internal sealed class BrokerPresence(int brokerId, ZnodeStore store, LogManager 
 
         if (IsRegistered && store.Znodes[_path]!.Created != Epoch)
         {
+            if (Epoch < 0)
+            {
+                _firstEpoch = store.Znodes[_path]!.Created;
+                _unsettled.UnionWith(logs.Logs.Select(static log => log.TopicPartition).Concat(logs.Missing.Keys));
+            }
+
             Epoch = store.Znodes[_path]!.Created;
             logger.Registered(brokerId, Epoch);
             _registered.Complete();
@@ -101,6 +112,12 @@ internal sealed class BrokerPresence(int brokerId, ZnodeStore store, LogManager 
             && image.Topics.ById.Values.Any(topic => topic.Partitions.Any(partition => partition.Isr.Contains(brokerId) && partition.Isr.Any(image.Cluster.IsActive)));
     }
 
+    /// <summary>Whether the replica is out of sync, or a controller that knew of the start has given the partition a leader.</summary>
+    private bool IsSettled(TopicPartition id) =>
+        store.Reader.Image.Topics.Partition(id.Topic, id.Partition) is not { } partition
+        || (!partition.Isr.IsEmpty && !partition.Isr.Contains(brokerId))
+        || (partition.Leader >= 0 && store.Znodes[KafkaPaths.State(id.Topic, id.Partition)]?.Modified > _firstEpoch);
+
     private void WaitForPredecessor()
     {
         if (_waitingSince is null)
@@ -119,11 +136,12 @@ internal sealed class BrokerPresence(int brokerId, ZnodeStore store, LogManager 
     /// <summary>What the start has found is noted in the logs once they have their roles.</summary>
     private string[] ShortLogs()
     {
-        bool isStarting = Epoch < 0;
         var found = from log in logs.Logs
-                    where log.IsLost || (isStarting && (log.WasDamaged || logs.LacksCommitted(log)))
+                    where log.IsLost || (IsStarting(log.TopicPartition) && (log.WasDamaged || logs.LacksCommitted(log)))
                     select log.TopicPartition;
-        found = isStarting ? found.Union(logs.Missing.Keys) : found;
+        found = found.Union(logs.Missing.Keys.Where(IsStarting));
         return [.. found.Select(static id => id.ToString()).Order(StringComparer.Ordinal)];
+
+        bool IsStarting(TopicPartition id) => Epoch < 0 || _unsettled.Contains(id);
     }
 }
