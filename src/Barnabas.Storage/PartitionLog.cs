@@ -36,7 +36,8 @@ public sealed class PartitionLog
         Flusher = new LogFlusher(_state, loaded.IsAsClosed);
         ResumePoints = new ResumePoints(_state, Flusher);
         _writer = new LogWriter(_state, Flusher, ResumePoints);
-        _truncation = new LogTruncation(_state, Flusher, ResumePoints);
+        Salvage = new LogSalvage(_state);
+        _truncation = new LogTruncation(_state, Flusher, ResumePoints, Salvage);
         _history = new RemoteHistory(_state, Flusher);
         Retention = new LogRetention(_state, _writer, Flusher, _truncation, _history);
         _appends = new LogAppends(_state, _writer, Flusher, _truncation);
@@ -45,7 +46,6 @@ public sealed class PartitionLog
         Relocation = new LogRelocation(_state, _writer, Retention, _compaction);
         Tiering = new LogTiering(_state, _history, Retention, _truncation);
         Producers = new LogProducers(_state, _appends);
-        Salvage = new LogSalvage(_state);
         Recovery = loaded.Recovery;
         WasDamaged = loaded.IsDamaged;
         HandoverEpoch = (int?)loaded.Notes.Of(NoteKind.Handover)?.Offset;

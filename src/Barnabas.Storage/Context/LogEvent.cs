@@ -118,7 +118,7 @@ internal static class LogEvent
             + $"is kept in {KeptIn}. Keep that directory until the replica is in sync";
     }
 
-    /// <summary>The records from <paramref name="From"/> up to <paramref name="End"/> are in a stray, and will be cut off.</summary>
+    /// <summary>The records from <paramref name="From"/> up to <paramref name="End"/> are in a stray or about to move there, and will be cut off.</summary>
     public sealed record Salvaged(TopicPartition Partition, long From, long End, SalvageReason Reason, string KeptIn)
         : ReplicaEvent(Partition, LogLevel.Warning)
     {
@@ -127,7 +127,9 @@ internal static class LogEvent
             + "barnabas dump-log --print-data-log reads its files";
 
         private string Duration =>
-            Reason == SalvageReason.Unconfirmed ? "for the topic's retention.ms, and at least a week" : "until you delete it";
+            Reason == SalvageReason.Unconfirmed
+                ? "for the topic's retention.ms, and at least a week unless the disk is full"
+                : "until you delete it";
 
         private string Explanation => Reason switch
         {
@@ -152,8 +154,8 @@ internal static class LogEvent
         : ReplicaEvent(Partition, LogLevel.Error)
     {
         protected override string Predicate =>
-            $"stays out of sync until its disk has room for a copy of the records from offset {From} on ({Bytes} bytes), "
-            + "which it has to give up. Make room, or stop the broker and move the partition's directory out of log.dirs";
+            $"stays out of sync until its disk has room to set aside the records from offset {From} on, which it has to give up. "
+            + $"Up to {Bytes} bytes have to be copied. Make room, or stop the broker and move the partition's directory out of log.dirs";
     }
 
     public sealed record BadBatch(TopicPartition Partition, string File, long Position, string Fault)

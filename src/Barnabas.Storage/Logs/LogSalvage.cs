@@ -1,162 +1,244 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Loading;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
 
 /// <summary>
-/// Copies the end of a follower's log to a stray, in the background, before it is cut off. The copy is synced and
-/// reported first, so a crash can at worst repeat it. Thread-safe.
+/// Decides whether the end of a follower's log goes to a stray, and prepares that stray in the background. The cut then
+/// completes the stray: see <see cref="PreparedStray"/>. Thread-safe.
 /// </summary>
 internal sealed class LogSalvage(LogState state)
 {
-    private volatile Tail? _kept;
+    private volatile Kept? _kept;
     private volatile Tail? _waived;
 
     /// <summary>The waiver of <see cref="KeepDeleted"/>, which excuses no other copy.</summary>
     private volatile Tail? _waivedAsDeleted;
     private volatile Tail? _withoutSpace;
-    private volatile bool _isCopying;
+    private volatile bool _isPreparing;
 
     private enum Need
     {
-        /// <summary>The copy waits for room, unless the records have expired.</summary>
+        /// <summary>Only expired records, and those that another replica has, may be left out for lack of room.</summary>
         Required,
-
-        /// <summary>Another replica has the records.</summary>
-        Redundant,
 
         /// <summary>The leader has deleted these offsets, possibly to make room.</summary>
         Deleted,
     }
 
+    /// <summary>Whether a stray counts on the segments of this log, so that no copy of the log may take its place.</summary>
+    public bool AwaitsSegments => _kept is { Stray.FirstMoved: not null } kept && AwaitsCut(kept);
+
     /// <summary>
-    /// Returns None if the records from an offset on have a copy. Otherwise it begins one, and returns
-    /// ReplicaNotAvailable: the caller has to ask again. If the disk has no room, an optional copy is left out, as is one
-    /// of expired records.
+    /// Returns None if a cut at an offset will leave the later records in a stray. Otherwise it begins to prepare that, and
+    /// returns ReplicaNotAvailable: the caller has to ask again.
     /// </summary>
-    public ErrorCode Keep(long offset, int leaderEpoch, SalvageReason reason, bool isOptional = false) =>
-        Keep(offset, leaderEpoch, reason, isOptional ? Need.Redundant : Need.Required);
+    /// <param name="offset">Where the log will be cut.</param>
+    /// <param name="leaderEpoch">The epoch that the log must be following.</param>
+    /// <param name="reason">Why the records may be needed.</param>
+    /// <param name="mayEmpty">Whether the caller can give up the earlier records too. See <see cref="MustEmpty"/>.</param>
+    public ErrorCode Keep(long offset, int leaderEpoch, SalvageReason reason, bool mayEmpty = false) =>
+        Keep(new Tail(offset, leaderEpoch, reason, Need.Required) { MayEmpty = mayEmpty });
+
+    /// <summary>The same for damaged records. If room is short, those below <paramref name="sharedEnd"/> are left to the replica that has them.</summary>
+    public ErrorCode KeepDamaged(long offset, int leaderEpoch, long sharedEnd) =>
+        Keep(new Tail(offset, leaderEpoch, SalvageReason.Damaged, Need.Required) { SharedEnd = sharedEnd });
 
     /// <summary>
     /// The same for a whole log, if an unclean leader has deleted its own records below an offset. If the records have
-    /// expired, or the disk has no room, a warning takes the place of the copy.
+    /// expired, or the disk is nearly full, a warning takes the place of the stray.
     /// </summary>
-    public ErrorCode KeepDeleted(long leaderStart, int leaderEpoch) => Keep(offset: 0, leaderEpoch, SalvageReason.Unclean, Need.Deleted, leaderStart);
+    public ErrorCode KeepDeleted(long leaderStart, int leaderEpoch) =>
+        Keep(new Tail(From: 0, leaderEpoch, SalvageReason.Unclean, Need.Deleted) { MayEmpty = true, WaivableEnd = leaderStart });
 
-    private ErrorCode Keep(long offset, int leaderEpoch, SalvageReason reason, Need need, long waivableEnd = long.MaxValue)
+    /// <summary>Whether the stray takes a segment that a cut at an offset would leave in the log.</summary>
+    public bool MustEmpty(long offset) => _kept is { } kept && AwaitsCut(kept) && kept.Stray.FirstMoved < offset;
+
+    /// <summary>Called under the append lock before a cut. Returns false if the stray has to be prepared again.</summary>
+    public bool AllowsCut()
+    {
+        if (AwaitsSegments && !_kept!.Stray.IsFeasible)
+        {
+            _kept = null;
+            return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Called under the append lock. Runs the announcement of a cut or a reset once the stray has its segments.</summary>
+    public void Complete(LogNote change, Action announce)
+    {
+        if (AwaitsSegments && _kept!.Fits(change.Offset, isEmptied: change.Kind == NoteKind.Reset))
+        {
+            _kept.Stray.MoveBefore(announce);
+        }
+        else
+        {
+            announce();
+        }
+    }
+
+    private ErrorCode Keep(Tail asked)
     {
         Tail tail;
         lock (state.AppendLock)
         {
-            if (state.Role != new LogRole(IsLeader: false, leaderEpoch))
+            if (state.Role != new LogRole(IsLeader: false, asked.LeaderEpoch))
             {
                 return ErrorCode.NotLeaderOrFollower;
             }
 
-            tail = new Tail(Math.Max(offset, state.LocalStart), state.LogEndOffset, state.Truncations, leaderEpoch, need)
+            tail = asked with
             {
-                WaivableEnd = Math.Min(waivableEnd, state.LogEndOffset),
+                From = Math.Max(asked.From, state.LocalStart),
+                End = state.LogEndOffset,
+                Truncations = state.Truncations,
+                WaivableEnd = Math.Min(asked.WaivableEnd, state.LogEndOffset),
+                MayEmpty = asked.MayEmpty || LogTruncation.Empties(state, asked.From),
             };
-            if (tail.From >= tail.End || Covers(_kept, tail) || IsWaived(tail))
+            if (tail.From >= tail.End || IsKept(tail) || IsWaived(tail))
             {
                 return ErrorCode.None;
             }
 
-            if (_isCopying)
+            if (_isPreparing)
             {
                 return ErrorCode.ReplicaNotAvailable;
             }
 
-            _isCopying = true;
+            _isPreparing = true;
         }
 
-        state.InBackground("Setting records aside", () => Run(tail, reason));
-        return _kept == tail ? ErrorCode.None : ErrorCode.ReplicaNotAvailable;
+        state.InBackground("Setting records aside", () => Run(tail));
+        return _kept?.Tail == tail ? ErrorCode.None : ErrorCode.ReplicaNotAvailable;
     }
+
+    private bool IsKept(Tail tail) => _kept is { } kept
+        && Covers(kept.Tail, tail)
+        && (kept.IsComplete || kept.Tail.LeaderEpoch == tail.LeaderEpoch)
+        && kept.Fits(tail.From, tail.MayEmpty);
 
     private bool IsWaived(Tail tail) => (tail.Need == Need.Deleted ? _waivedAsDeleted : _waived) is { } waived
         && waived.LeaderEpoch == tail.LeaderEpoch
         && Covers(waived, tail);
 
-    private bool Covers(Tail? done, Tail tail) => done is not null && done.From <= tail.From && IsCurrent(done);
+    private bool Covers(Tail done, Tail tail) => done.From <= tail.From && IsCurrent(done);
 
     private bool IsCurrent(Tail tail) => state.Truncations == tail.Truncations && state.LogEndOffset == tail.End;
 
     private bool IsWanted(Tail tail) => IsCurrent(tail) && !state.IsClosed;
 
+    /// <summary>The lock keeps a cut from counting as done before its files are gone.</summary>
+    private bool AwaitsCut(Kept kept)
+    {
+        lock (state.AppendLock)
+        {
+            return _kept == kept && IsWanted(kept.Tail) && state.Role == new LogRole(IsLeader: false, kept.Tail.LeaderEpoch);
+        }
+    }
+
     /// <summary>The sync lock keeps the files from being trimmed or moved, and makes a stop wait until the copy has given up.</summary>
-    private void Run(Tail tail, SalvageReason reason)
+    private void Run(Tail tail)
     {
         try
         {
             lock (state.SyncLock)
             {
-                state.Guarded(() => CopyIfThereIsRoom(tail, reason));
+                state.Guarded(() => Decide(tail));
             }
         }
         finally
         {
-            _isCopying = false;
+            _isPreparing = false;
         }
     }
 
-    private void CopyIfThereIsRoom(Tail tail, SalvageReason reason)
+    /// <summary>A rename needs no room. But the replica fetches those offsets again, and would then need room for both.</summary>
+    private void Decide(Tail tail)
     {
-        if (!IsWanted(tail) || PartsOf(tail) is not { } parts)
+        if (!IsWanted(tail) || SalvageParts.Of(state, tail.From, tail.End) is not { } parts)
         {
             return;
         }
 
-        long bytes = parts.Sum(static part => (long)part.Segment.Size - part.Position);
         if (tail.Need == Need.Deleted && HasExpired(tail))
         {
-            Waive(tail, reason, hasExpired: true);
+            Waive(tail, hasExpired: true);
         }
-        else if (state.Home is not { } home)
+        else if (state.Home?.Room is not { } room)
         {
-            Copy(tail, parts, reason);
+            Prepare(tail, parts, parts.IsFirstWhole(tail.From, tail.MayEmpty));
         }
-        else if (!home.Room.TryWrite(bytes, CopyAndAnnounceCut) && home.Room.LacksRoomFor(bytes))
+        else if (!room.TryWrite(parts.Bytes, () => Prepare(tail, parts, parts.IsFirstWhole(tail.From, tail.MayEmpty)))
+            && room.LacksRoomFor(parts.Bytes))
         {
-            OnNoRoom(tail, reason, bytes);
-        }
-
-        void CopyAndAnnounceCut()
-        {
-            Copy(tail, parts, reason);
-            state.Home!.Room.ExpectRoomWhile(() => AwaitsCut(tail));
+            OnLittleRoom(tail, room);
         }
     }
 
-    /// <summary>The lock keeps a cut from counting as done before its files are gone.</summary>
-    private bool AwaitsCut(Tail tail)
-    {
-        lock (state.AppendLock)
-        {
-            return _kept == tail && IsWanted(tail) && state.Role == new LogRole(IsLeader: false, tail.LeaderEpoch);
-        }
-    }
-
-    private void OnNoRoom(Tail tail, SalvageReason reason, long bytes)
+    private void OnLittleRoom(Tail tail, DirectorySpace room)
     {
         bool hasExpired = HasExpired(tail);
-        if (tail.Need != Need.Required || hasExpired)
+        bool isNeededForRoom = tail.Need == Need.Deleted && (room.IsFull || !room.HasLastingRoom());
+        if (hasExpired || isNeededForRoom || tail.SharedEnd >= tail.End)
         {
-            Waive(tail, reason, hasExpired);
+            Waive(tail, hasExpired);
         }
-        else if (_withoutSpace != tail)
+        else if (SalvageParts.Of(state, Math.Max(tail.From, tail.SharedEnd), tail.End) is { } parts
+            && !TryPrepareWithLittleRoom(tail, parts, room)
+            && _withoutSpace != tail)
         {
             _withoutSpace = tail;
-            state.Context.Report(new LogEvent.NoSpaceToSalvage(state.TopicPartition, tail.From, bytes));
+            state.Context.Report(new LogEvent.NoSpaceToSalvage(state.TopicPartition, parts.From, parts.BytesOfFirst));
         }
     }
 
-    private void Waive(Tail tail, SalvageReason reason, bool hasExpired)
+    private bool TryPrepareWithLittleRoom(Tail tail, SalvageParts parts, DirectorySpace room)
     {
-        if (reason is SalvageReason.Committed or SalvageReason.Unclean)
+        bool isWhole = parts.IsFirstWhole(tail.From, tail.MayEmpty);
+        if (!isWhole && room.TryWrite(parts.BytesOfFirst, () => Prepare(tail, parts, renamesFirst: false)))
+        {
+            return true;
+        }
+
+        // A full disk takes no records either way. Unless the cut frees space, the records stay where retention can free them.
+        bool freesSpace = tail.MayEmpty ? parts.Bytes < SegmentRetention.TotalSize(state.Segments) : parts.From > tail.From;
+        if (!parts.IsFirstRemoved(tail.From, tail.MayEmpty) || (room.IsFull && !freesSpace))
+        {
+            return false;
+        }
+
+        try
+        {
+            room.WithReserve(() => Prepare(tail, parts, renamesFirst: true));
+            return true;
+        }
+        catch (IOException full) when (full.IsDiskFull())
+        {
+            // There is no reserve under a quota, or if another program has filled the disk at once.
+            return false;
+        }
+    }
+
+    private void Prepare(Tail tail, SalvageParts parts, bool renamesFirst)
+    {
+        if (parts.TryPrepare(tail.Reason, renamesFirst, () => IsWanted(tail)) is not { } stray)
+        {
+            return;
+        }
+
+        var kept = new Kept(tail, stray, IsComplete: stray.FirstMoved is null && parts.From == tail.From);
+        _kept = kept;
+        state.Home?.Room.ExpectRoomWhile(() => AwaitsCut(kept));
+    }
+
+    private void Waive(Tail tail, bool hasExpired)
+    {
+        if (tail.Reason is SalvageReason.Committed or SalvageReason.Unclean)
         {
             state.Context.Report(new LogEvent.NotSalvaged(state.TopicPartition, tail.From, tail.WaivableEnd, hasExpired));
         }
@@ -182,71 +264,28 @@ internal sealed class LogSalvage(LogState state)
         }
     }
 
-    /// <summary>Returns null if retention or compaction has just removed the first segment.</summary>
-    private Part[]? PartsOf(Tail tail)
-    {
-        SegmentSet segments = state.Segments;
-        LogSegment[] affected = [.. segments.All[Math.Max(segments.Floor(tail.From), 0)..]];
-        LogSegment first = affected[0];
-        if (!first.Log.TryAcquire(out var file))
-        {
-            return null;
-        }
-
-        try
-        {
-            // If a damaged header ends the search, the copy begins at that header.
-            first.TryFind(tail.From, file, first.Size, out SegmentPosition found);
-            return [.. affected
-                .Select(segment => new Part(segment, segment == first ? found.Position : 0))
-                .Where(static part => part.Position < part.Segment.Size)];
-        }
-        finally
-        {
-            first.Log.Release();
-        }
-    }
-
-    private void Copy(Tail tail, Part[] parts, SalvageReason reason)
-    {
-        var salvage = new Salvage(state.Context, state.TopicPartition, state.Directory, state.Syncer);
-        try
-        {
-            if (parts.Length > 0)
-            {
-                salvage.Begin();
-            }
-
-            if (!parts.All(part => salvage.TryCopy(part.Segment, part.Position, () => IsWanted(tail))))
-            {
-                salvage.Discard();
-                return;
-            }
-
-            salvage.Finish(reason);
-            salvage.Sync();
-        }
-        catch (IOException failure) when (failure.IsTransient())
-        {
-            salvage.Discard();
-            throw;
-        }
-
-        if (salvage.Directory is { } stray)
-        {
-            state.Context.Salvages.Add(reason);
-            state.Context.Report(new LogEvent.Salvaged(state.TopicPartition, tail.From, tail.End, reason, stray));
-        }
-
-        _kept = tail;
-    }
-
     /// <summary>The records from an offset to the end, in a log that has been truncated so many times.</summary>
-    private sealed record Tail(long From, long End, int Truncations, int LeaderEpoch, Need Need)
+    private sealed record Tail(long From, int LeaderEpoch, SalvageReason Reason, Need Need)
     {
+        public long End { get; init; }
+
+        public int Truncations { get; init; }
+
+        public bool MayEmpty { get; init; }
+
+        /// <summary>Another replica has the records below this offset.</summary>
+        public long SharedEnd { get; init; }
+
         /// <summary>A waiver gives up only the records below this offset.</summary>
-        public long WaivableEnd { get; init; }
+        public long WaivableEnd { get; init; } = long.MaxValue;
     }
 
-    private readonly record struct Part(LogSegment Segment, int Position);
+    /// <param name="Tail">What was asked for.</param>
+    /// <param name="Stray">Where it goes.</param>
+    /// <param name="IsComplete">Whether the stray already has all of the tail, so that it also serves under a later leader.</param>
+    private sealed record Kept(Tail Tail, PreparedStray Stray, bool IsComplete)
+    {
+        /// <summary>Whether a change removes all the segments that the stray has to get.</summary>
+        public bool Fits(long offset, bool isEmptied) => isEmptied || !(Stray.FirstMoved < offset);
+    }
 }

@@ -11,9 +11,15 @@ namespace Barnabas.Storage.Logs;
 /// Cuts a log at an offset, or resets it to an empty one. A note announces the change, and then only memory and names change under the append lock. The
 /// <see cref="LogFlusher"/> does the rest, or the next start. The Drop methods are called under that lock, and the others take it.
 /// </summary>
-internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePoints points)
+internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePoints points, LogSalvage salvage)
 {
     public DeletionNotes Notes { get; } = new(state);
+
+    /// <summary>
+    /// Whether a cut empties the log. Only deleted records would be left, see <see cref="DropDeletedRecords"/>, or remote ones,
+    /// whose producers are not known here. The leader supplies those again.
+    /// </summary>
+    public static bool Empties(LogState state, long cut) => cut != state.Segments.First.BaseOffset && cut <= state.LocalStart;
 
     /// <summary>Drops the records at and above an offset.</summary>
     /// <param name="offset">The new end of the log.</param>
@@ -142,7 +148,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
             }
 
             int before = state.Truncations;
-            error = state.IsMoving ? ErrorCode.ReplicaNotAvailable : state.Change(change);
+            error = state.IsMoving || !salvage.AllowsCut() ? ErrorCode.ReplicaNotAvailable : state.Change(change);
             if (state.Truncations == before && state.Notes.Announcement is null)
             {
                 return error;
@@ -167,9 +173,8 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
             Notes.NoteEmptied(offset, leaderEpoch);
         }
 
-        if (offset != segments.First.BaseOffset && offset <= state.LocalStart)
+        if (Empties(state, offset))
         {
-            // Only deleted records would be left, see DropDeletedRecords, or remote ones, whose producers are not known here. The leader supplies those again.
             ResetTo(Math.Min(offset, state.LogStartOffset));
             return;
         }
@@ -185,8 +190,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
 
         Announced(new LogNote(NoteKind.Cut, offset), () =>
         {
-            state.Segments = segments.Take(last + 1);
-            segments[last].EndAt(size, state.Context.Now);
+            state.Segments = segments.Take(last).With(EndingAt(size, segments[last]));
             Lower(offset, Math.Min(state.LogStartOffset, offset), Math.Min(state.LocalStart, offset));
             DeleteFrom(segments, last + 1);
             state.Notes.Remove(note => note.Kind is NoteKind.After or NoteKind.Hole or NoteKind.Gap && note.Offset > offset);
@@ -200,6 +204,19 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
             RestoreProducers(offset);
         });
         state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));
+    }
+
+    /// <summary>If a stray has taken the segment's records, an empty segment takes its place. The flusher creates those files.</summary>
+    private LogSegment EndingAt(int size, LogSegment segment)
+    {
+        if (segment.Log.IsClosed)
+        {
+            segment.Delete();
+            return state.NewSegment(segment.BaseOffset);
+        }
+
+        segment.EndAt(size, state.Context.Now);
+        return segment;
     }
 
     /// <summary>Drops all records. The log takes new ones at once, because their file is created after the note.</summary>
@@ -251,7 +268,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
             state.WithReserve(() => state.Notes.Add(earlier.Value with { Kind = NoteKind.Void }));
         }
 
-        state.WithReserve(() => state.Notes.Replace(earlier, note));
+        salvage.Complete(note, () => state.WithReserve(() => state.Notes.Replace(earlier, note)));
         state.Truncations++;
         flusher.OnTruncated();
         state.Context.OnTimedWork();

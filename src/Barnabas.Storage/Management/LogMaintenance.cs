@@ -32,6 +32,7 @@ internal sealed class LogMaintenance(
     private long _nextProducerExpiration = context.UptimeAfter(options.InitialTaskDelayMs);
 
     private bool _hasTimedWork = true;
+    private bool _isTrimmingStrays;
 
     /// <summary>Makes the next run visit the logs. Thread-safe.</summary>
     public void OnTimedWork() => Volatile.Write(ref _hasTimedWork, true);
@@ -61,6 +62,11 @@ internal sealed class LogMaintenance(
 
             // Names hash differently in each process, and a simulation has to repeat the deletions in the same order.
             logs = logs.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal);
+        }
+
+        if (retention || _isTrimmingStrays)
+        {
+            Try("Trimming strays", () => _isTrimmingStrays = new StrayTrimming(directory, context).Run());
         }
 
         bool hasVoids = false;

@@ -9,6 +9,9 @@ internal static class StrayExpiry
 {
     private const long MinAgeMs = 7 * 24 * 3_600_000L;
 
+    /// <summary>On a full disk, expired records need no copy. A newer stray may still be waiting for its cut.</summary>
+    private const long MinAgeIfFullMs = 60_000;
+
     /// <exception cref="IOException">The disk failed.</exception>
     public static void Run(LogManager manager, LogDirectory directory, StorageContext context, long now)
     {
@@ -25,7 +28,7 @@ internal static class StrayExpiry
             {
                 if ((manager.Get(partition)?.Config ?? LogConfig.Default) is { IsProvisional: false, IsCleanupPaused: false, RetentionMs: >= 0 } config
                     && context.Disk.FileExists(marker)
-                    && now - context.Disk.LastModified(marker) >= Math.Max(config.RetentionMs, MinAgeMs))
+                    && now - context.Disk.LastModified(marker) >= Math.Max(config.RetentionMs, MinAgeOf(config)))
                 {
                     context.Disk.DeleteDirectory(path);
                     StorageLog.DeletedDirectory(context.Logger, path);
@@ -37,5 +40,7 @@ internal static class StrayExpiry
                 StorageLog.PartitionTaskFailed(context.Logger, failure, "The deletion of a stray", partition.ToString());
             }
         }
+
+        long MinAgeOf(LogConfig config) => directory.Room.IsFull && config.Expires ? MinAgeIfFullMs : MinAgeMs;
     }
 }

@@ -371,6 +371,15 @@ internal sealed class LogSegment
         TrimLog();
     }
 
+    /// <summary>Removes preallocated space and hidden batches from the record file.</summary>
+    public void TrimLog()
+    {
+        if (Log.Exists && Log.Length != _size)
+        {
+            Log.SetLength(_size);
+        }
+    }
+
     /// <summary>Closes the files without writing.</summary>
     public void Close()
     {
@@ -491,14 +500,6 @@ internal sealed class LogSegment
         catch (IOException)
         {
             // Harmless: bytes above the published size are never read, the next append overwrites them, and recovery recognizes torn bytes by their CRC.
-        }
-    }
-
-    private void TrimLog()
-    {
-        if (Log.Exists && Log.Length != _size)
-        {
-            Log.SetLength(_size);
         }
     }
 

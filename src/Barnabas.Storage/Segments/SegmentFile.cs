@@ -61,6 +61,9 @@ internal sealed class SegmentFile
     /// <summary>This file's node in the list of open files. Belongs to <see cref="OpenFiles"/>.</summary>
     internal LinkedListNode<SegmentFile> Node { get; }
 
+    /// <summary>Whether the owner has closed the file.</summary>
+    internal bool IsClosed => _closed;
+
     internal bool IsOpen => Volatile.Read(ref _users) != NotOpen;
 
     /// <summary>Creates the file with the given length, or changes the length of an existing one, and leaves it closed.</summary>

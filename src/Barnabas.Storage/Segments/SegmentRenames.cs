@@ -38,7 +38,15 @@ internal sealed class SegmentRenames
         }
     }
 
-    private void Undo()
+    /// <summary>Renames one file. If that or a later part of the step fails, the caller has to <see cref="Undo"/> the step.</summary>
+    public void Move(SegmentFile file, string to)
+    {
+        string path = file.Path;
+        file.MoveTo(to);
+        _done.Push((file, path));
+    }
+
+    public void Undo()
     {
         using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.MaxWait);
         while (_done.TryPop(out (SegmentFile File, string Path) rename))

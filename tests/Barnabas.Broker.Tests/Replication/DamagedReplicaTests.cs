@@ -25,16 +25,38 @@ public sealed class DamagedReplicaTests : ReplicaBench
     }
 
     [Theory]
-    [InlineData(10, 4)]
-    [InlineData(9, 10)]
-    public void Damaged_replica_needs_no_room_for_records_that_its_source_has(long sharedEnd, long end)
+    [InlineData(10, 0)]
+    [InlineData(9, 1)]
+    [InlineData(8, 2)]
+    [InlineData(0, 6)]
+    public void Damaged_replica_with_little_room_keeps_only_what_its_source_may_lack(long sharedEnd, int keptBatches)
     {
         LeadWithDamage();
         Assign(State(leader: 1, Epoch, isr: [1]));
         Replica.Repair.OnSearched(Epoch, from: 4, source: 1, sharedEnd);
         Disk.Room = 5 * BatchBytes;
 
-        Assert.Equal((end, 0), (CutDamage(), Strays.Length));
+        Assert.Equal(4, CutDamage());
+        Assert.Equal(keptBatches * BatchBytes, Strays.Length == 0 ? 0 : Kept().Length);
+    }
+
+    [Fact]
+    public void Passed_over_replica_compares_its_log_after_it_has_cut_the_damage()
+    {
+        LeadWithDamage();
+        Assign(State(leader: 1, Epoch, isr: [1]) with { Unclean = new(Epoch, [2]) });
+        var plan = new FetchPlan(new() { BrokerId = 2, BrokerEpoch = static () => 20 });
+        FollowedPartition followed = FollowerLog.Begin(Replica, Epoch);
+        plan.Add(followed);
+        FollowerLog.CutDamage(Replica, followed, ErrorCode.None);
+        RunBackground();
+
+        Assert.Equal(ErrorCode.None, FollowerLog.CutDamage(Replica, followed, ErrorCode.None));
+
+        FollowerLog.Proceed(plan, Replica, followed);
+        Assert.Equal(FollowedPartition.ProbeOffset, followed.Offset);
+        FollowerLog.Proceed(plan, Replica, followed);
+        Assert.Equal(4, followed.Offset);
     }
 
     [Fact]

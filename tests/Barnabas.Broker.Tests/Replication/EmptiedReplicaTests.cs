@@ -1,6 +1,7 @@
 using Barnabas.Broker.Replication;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 
 namespace Barnabas.Broker.Tests.Replication;
 
@@ -44,16 +45,18 @@ public sealed class EmptiedReplicaTests : ReplicaBench
     [Theory]
     [InlineData(6)] // The log is cut at its high watermark.
     [InlineData(9)] // The log starts over.
-    public void Full_follower_frees_deleted_segments_to_make_room_for_the_copy_of_its_end(int leaderStart)
+    public void Follower_without_a_reserve_frees_deleted_segments_to_make_room_for_the_stray(int leaderStart)
     {
         Assign(State(leader: 1, Epoch, isr: [1]));
-        Logs.Directories[0].Room.OnRefused(bytes: 1);
+        FillDisk(batches: 0);
 
         Assert.Equal(ErrorCode.ReplicaNotAvailable, Diverge(shared: leaderStart, leaderStart));
         RunBackground();
         Replica.Log.DeleteOldSegments(now: 1000);
 
         Assert.Equal(6 * BatchBytes, Replica.Log.Size);
+        Assert.Single(Events.OfType<LogEvent.NoSpaceToSalvage>());
+        Disk.MakeRoom();
         Logs.Directories[0].Room.Check();
         Diverge(shared: leaderStart, leaderStart);
         RunBackground();

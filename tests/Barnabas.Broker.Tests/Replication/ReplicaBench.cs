@@ -106,6 +106,21 @@ public abstract class ReplicaBench : IDisposable
         FetchAtEnd(),
         new() { LogStartOffset = leaderStart, DivergingEpoch = new() { Epoch = 1, EndOffset = shared } });
 
+    /// <summary>The first response begins the stray, and the second one cuts the log.</summary>
+    private protected ErrorCode DivergeTwice(long shared, long leaderStart = 0)
+    {
+        Diverge(shared, leaderStart);
+        RunBackground();
+        return Diverge(shared, leaderStart);
+    }
+
+    /// <summary>Leaves room for so many batches, and makes the log directory refuse records.</summary>
+    private protected void FillDisk(int batches)
+    {
+        Disk.Room = batches * BatchBytes;
+        Logs.Directories[0].Room.OnRefused(bytes: 1 << 20);
+    }
+
     /// <summary>Applies a response of the present leader that has found no divergence.</summary>
     private protected ErrorCode Respond(long leaderStart, List<(long From, long End)>? holes = null, byte[]? records = null)
     {

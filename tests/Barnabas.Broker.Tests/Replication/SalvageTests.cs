@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Tests.Replication;
 
-/// <summary>A follower copies the records that it has to give up.</summary>
+/// <summary>A follower sets aside the records that it has to give up.</summary>
 public sealed class SalvageTests : ReplicaBench
 {
     [Theory]
@@ -15,19 +15,133 @@ public sealed class SalvageTests : ReplicaBench
     [InlineData(3, 5, false, "Committed")] // The log is emptied.
     [InlineData(6, 0, false, "Unconfirmed")]
     [InlineData(9, 0, false, "Unconfirmed")]
-    public void Records_that_may_be_committed_are_copied_and_reported_before_the_cut(int shared, int leaderStart, bool isInSync, string reason)
+    public void Records_that_may_be_committed_are_set_aside_and_reported(int shared, int leaderStart, bool isInSync, string reason)
     {
         Assign(State(leader: 1, Epoch, isInSync ? [1, 2] : [1]));
 
         Assert.Equal((ErrorCode.ReplicaNotAvailable, 10), (Diverge(shared, leaderStart), Replica.Log.LogEndOffset));
         RunBackground();
 
+        Assert.Equal((ErrorCode.None, shared), (Diverge(shared, leaderStart), Replica.Log.LogEndOffset));
         Assert.Equal(Batches(shared, 10), Kept());
         var warning = Assert.Single(Events, static happened => happened.Level == LogLevel.Warning);
         Assert.Contains($"offsets {shared} to 9", warning.Text, StringComparison.Ordinal);
         Assert.Contains(Strays[0], warning.Text, StringComparison.Ordinal);
         Assert.Equal(1, Logs.Salvages.Of(Enum.Parse<SalvageReason>(reason)));
-        Assert.Equal((ErrorCode.None, shared), (Diverge(shared, leaderStart), Replica.Log.LogEndOffset));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    [InlineData(4)]
+    [InlineData(7)]
+    public void Whole_segments_are_renamed_so_they_need_no_room(int shared)
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        Disk.Room = 2 * BatchBytes;
+
+        Assert.Equal((ErrorCode.None, shared), (DivergeTwice(shared), Replica.Log.LogEndOffset));
+        RunBackground();
+
+        Disk.MakeRoom();
+        Assert.Equal(ErrorCode.None, Respond(leaderStart: 0, records: Batches(shared, 12)));
+        Assert.Equal(9, EpochAfterRestart(static () => { }));
+        Assert.Equal((12, 12 * BatchBytes), (Logs.Get(Id)!.LogEndOffset, Logs.Get(Id)!.Size));
+        Assert.Equal(Batches(shared, 10), Kept());
+    }
+
+    [Theory]
+    [InlineData(5, 5)]
+    [InlineData(6, 6)] // Only uncommitted records differ, so the log would be cut, and not emptied.
+    [InlineData(6, 20)]
+    [InlineData(9, 9)]
+    public void Full_disk_frees_the_deleted_records_that_share_a_segment_with_diverged_ones(int shared, int leaderStart)
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        FillDisk(batches: 1);
+
+        Assert.Equal((ErrorCode.None, 0), (DivergeTwice(shared, leaderStart), Replica.Log.Size));
+        RunBackground();
+        Assert.Equal(Batches(shared / 4 * 4, 10), Kept());
+
+        // This disk does not get back what is freed, so each check has room for one more batch.
+        for (int check = 1; check <= 3; check++)
+        {
+            FillDisk(batches: 1);
+            Logs.Tick(TimeProvider.System.GetUtcNow().AddHours(check).ToUnixTimeMilliseconds());
+        }
+
+        Assert.Equal(Batches(shared, 10), Kept());
+        Assert.Empty(Events.OfType<LogEvent.NoSpaceToSalvage>());
+    }
+
+    [Fact]
+    public void Full_disk_frees_the_deleted_segments_while_diverged_records_wait()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        FillDisk(batches: 1);
+
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, DivergeTwice(shared: 8, leaderStart: 5));
+
+        Assert.Equal((1, 10), (Replica.Log.DeleteOldSegments(now: 0), Replica.Log.LogEndOffset));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Stray_is_prepared_again_if_it_was_removed_or_the_segments_have_changed(bool isRemoved)
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        Diverge(3);
+        RunBackground();
+        string first = Assert.Single(Strays);
+        if (isRemoved)
+        {
+            Disk.DeleteDirectory(first);
+        }
+        else
+        {
+            Replica.Log.Roll();
+        }
+
+        Assert.Equal((ErrorCode.ReplicaNotAvailable, 10), (Diverge(3), Replica.Log.LogEndOffset));
+        Assert.Equal(ErrorCode.None, DivergeTwice(3));
+
+        if (!isRemoved)
+        {
+            Assert.Contains("expires", Disk.Files(first));
+            Disk.DeleteDirectory(first);
+        }
+
+        Assert.Equal(Batches(3, 10), Kept());
+    }
+
+    [Fact]
+    public void Stray_that_was_prepared_for_an_earlier_leader_gets_no_segments()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        Diverge(3);
+        RunBackground();
+        Disk.DeleteDirectory(Assert.Single(Strays));
+
+        Assign(State(leader: 3, Epoch + 1, isr: [3]));
+
+        Assert.Equal(ErrorCode.None, DivergeTwice(5));
+        Assert.Equal(Batches(5, 10), Kept());
+    }
+
+    [Fact]
+    public void Move_to_another_disk_waits_for_the_stray_that_needs_its_segments()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        PartitionLog copy = Logs.Moving.Begin(Replica.Log, Logs.Directories[1]);
+        Diverge(3);
+        RunBackground();
+
+        Assert.Equal((ErrorCode.None, false), Replica.TryReplaceLog(copy, Logs.Moving));
+
+        Assert.Equal(ErrorCode.None, Diverge(3));
+        Assert.Equal(Batches(3, 10), Kept());
     }
 
     [Fact]
@@ -62,6 +176,7 @@ public sealed class SalvageTests : ReplicaBench
 
         Assert.Equal(ErrorCode.ReplicaNotAvailable, FollowerLog.AlignEnd(Replica, FollowerLog.Begin(Replica, Epoch), leaderEnd: 2));
         RunBackground();
+        Assert.Equal(ErrorCode.None, FollowerLog.AlignEnd(Replica, FollowerLog.Begin(Replica, Epoch), leaderEnd: 2));
 
         Assert.Equal(Batches(2, 10), Kept());
     }
@@ -78,10 +193,10 @@ public sealed class SalvageTests : ReplicaBench
     }
 
     [Fact]
-    public void Replica_waits_for_room_and_says_so_once()
+    public void Replica_waits_for_room_for_the_end_of_a_segment_and_says_so_once()
     {
         Assign(State(leader: 1, Epoch, isr: [1]));
-        Disk.Room = 5 * BatchBytes;
+        Disk.Room = BatchBytes;
         for (int i = 0; i < 3; i++)
         {
             Assert.Equal(ErrorCode.ReplicaNotAvailable, Diverge(3));
@@ -89,7 +204,7 @@ public sealed class SalvageTests : ReplicaBench
         }
 
         Assert.Single(Events.OfType<LogEvent.NoSpaceToSalvage>());
-        Assert.Equal((10, 5 * BatchBytes), (Replica.Log.LogEndOffset, Disk.Room));
+        Assert.Equal((10, BatchBytes), (Replica.Log.LogEndOffset, Disk.Room));
 
         Disk.MakeRoom();
         Diverge(3);
@@ -134,7 +249,7 @@ public sealed class SalvageTests : ReplicaBench
     public void Copy_that_fills_the_disk_is_removed_and_nothing_is_cut()
     {
         Assign(State(leader: 1, Epoch, isr: [1]));
-        Disk.OnFlush = Disk.Fill;
+        Disk.OnWrite = Disk.Fill;
 
         Diverge(3);
         RunBackground();
@@ -150,8 +265,7 @@ public sealed class SalvageTests : ReplicaBench
         List<string> markers = [];
         Disk.OnWrite = () => markers.AddRange(Strays.SelectMany(Disk.Files).Where(static name => !Path.HasExtension(name)));
 
-        Diverge(3);
-        RunBackground();
+        DivergeTwice(3);
 
         Assert.Equal(["expires"], markers.Distinct());
         Assert.Equal(["committed"], Disk.Files(Strays[0]).Where(static name => !Path.HasExtension(name)));
@@ -176,13 +290,19 @@ public sealed class SalvageTests : ReplicaBench
     [InlineData(6, 30, 31, false)]
     [InlineData(6, -1, 999, true)]
     [InlineData(3, 1, 999, true)] // committed
-    public void Only_copies_of_unconfirmed_records_expire(int shared, int retentionDays, int days, bool isKept)
+    [InlineData(6, 1, 2, false, true)]
+    [InlineData(6, 3, 2, true, true)]
+    [InlineData(3, 1, 999, true, true)]
+    public void Only_copies_of_unconfirmed_records_expire(int shared, int retentionDays, int days, bool isKept, bool isFull = false)
     {
         const long DayMs = 24 * 3_600_000;
         Assign(State(leader: 1, Epoch, isr: [1]));
-        Diverge(shared);
-        RunBackground();
+        DivergeTwice(shared);
         Logs.UpdateConfig(Id.Topic, new LogConfig { RetentionMs = Math.Max(retentionDays * DayMs, -1) });
+        if (isFull)
+        {
+            FillDisk(batches: 1);
+        }
 
         Logs.Tick(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() + (days * DayMs));
 

@@ -20,8 +20,7 @@ public sealed class UncleanElectionTests : ReplicaBench
     {
         Assign(State(leader: 1, Epoch, isr: [1]) with { Unclean = new(uncleanEpoch, [2]) });
 
-        Diverge(6);
-        RunBackground();
+        DivergeTwice(6);
 
         Assert.Equal(Batches(6, 10), Kept());
         Assert.Equal([marker], Disk.Files(Strays[0]).Where(static name => !Path.HasExtension(name)));
@@ -159,9 +158,9 @@ public sealed class UncleanElectionTests : ReplicaBench
     }
 
     [Theory]
-    [InlineData(3, false)]
-    [InlineData(20, true)]
-    public void Lack_of_room_excuses_no_record_above_the_start_of_the_leader_or_of_a_held_topic(long leaderStart, bool isHeld)
+    [InlineData(3, false, 3)]
+    [InlineData(20, true, 0)]
+    public void Lack_of_room_excuses_no_record_above_the_start_of_the_leader_or_of_a_held_topic(long leaderStart, bool isHeld, int kept)
     {
         Assign(PassedOver);
         IsHeld = isHeld;
@@ -169,8 +168,8 @@ public sealed class UncleanElectionTests : ReplicaBench
 
         CatchUp(leaderStart);
 
-        Assert.Equal((0, 10), (Replica.Log.LogStartOffset, Replica.Log.LogEndOffset));
-        Assert.Single(Events.OfType<LogEvent.NoSpaceToSalvage>());
+        Assert.Equal(leaderStart, Replica.Log.LogEndOffset);
+        Assert.Equal(Batches(kept, 10), Kept());
         Assert.Equal(Math.Min(leaderStart, 10), Assert.Single(Events.OfType<LogEvent.NotSalvaged>()).End);
     }
 

@@ -10,6 +10,9 @@ namespace Barnabas.Storage.Tests.CrashStates;
 /// <param name="Earlier">What it was, or might have become, since then.</param>
 internal sealed record Ledger(int Generation, History Current, ImmutableArray<History> Earlier)
 {
+    /// <summary>The batches that have to be in the log or in a stray.</summary>
+    public ImmutableArray<StoredBatch> SetAside { get; init; } = [];
+
     public static Ledger Of(int generation) => new(generation, new History(), []);
 
     /// <summary>The log has become another one, but a crash may undo that.</summary>
@@ -22,6 +25,11 @@ internal sealed record Ledger(int Generation, History Current, ImmutableArray<Hi
     /// <summary>Returns null if a crash may leave this log. Otherwise compares it with the history that it resembles most.</summary>
     public Violation? Judge(Observation seen)
     {
+        if (seen.Violation is null && SetAside.Except(seen.Batches).Except(seen.SetAside).Any())
+        {
+            return new Violation("records are neither in the log nor in a stray", $"{string.Join(' ', SetAside)} in {seen}");
+        }
+
         if (seen.Violation is not null || Match(seen) is not null)
         {
             return seen.Violation;

@@ -112,6 +112,8 @@ internal sealed class Machine
     {
         long start = _process?.Log?.LogStartOffset ?? 0;
         StoredBatch[] batches = [.. Current.Entries.Select(static entry => entry.Batch).Where(batch => batch.Last >= start)];
+        long localStart = _process?.Log?.LocalLogStartOffset ?? 0;
+        StoredBatch[] local = Array.FindAll(batches, batch => batch.Last >= localStart);
         Action apply = operation switch
         {
             Operation.Append => () => Lead(StoredBatch.Kinds.Idempotent),
@@ -129,6 +131,11 @@ internal sealed class Machine
             Operation.BeginCut when batches.Length > 0 => () => Cut(batches[^1].First, waits: false),
             Operation.BeginStartOverAhead => () => StartOver(Log.LogEndOffset + 10, waits: false),
             Operation.BeginStartOverBehind => () => StartOver(1, waits: false),
+            Operation.SetLastAside when local.Length > 0 => () => SetAside(local[^1..], isFull: false),
+            Operation.SetRestAside when local.Length > 1 => () => SetAside(local[1..], isFull: false),
+            Operation.SetAllAside when local.Length > 0 => () => SetAside(local, isFull: false),
+            Operation.EmptyIntoStray when local.Length > 1 => () => SetAside(local[1..], isFull: true),
+            Operation.TrimStrays => _process!.TrimStrays,
             Operation.DeleteRecords when batches.Length > 0 => () => DeleteRecords(batches[^1].Last),
             Operation.ExpireFirst => () => Expire(keptBytes: Log.ActiveSegmentSize + 1),
             Operation.ExpireAll => () => Expire(keptBytes: 0),
@@ -173,7 +180,7 @@ internal sealed class Machine
 
     private void Adopt()
     {
-        Observation seen = Observation.Of(Log, _scenario);
+        Observation seen = Observation.Of(Log, _scenario, _disk);
         Violation ??= Ledger.Judge(seen);
         if (Violation is null)
         {
@@ -224,6 +231,25 @@ internal sealed class Machine
         bool isEmptied = end <= Log.LogStartOffset || end < Log.LocalLogStartOffset;
         Ledger = isEmptied ? EmptiedAt(Math.Min(end, Log.LogStartOffset)) : Ledger.WithEach(history => history.BeingCutAt(end)).Becoming(Current.CutAt(end));
         Truncate(waits, () => waits ? Log.TruncateTo(end) : Log.TruncateTo(end, _epoch));
+    }
+
+    /// <summary>From the moment that the stray is prepared, each batch has to be in the log or in a stray.</summary>
+    private void SetAside(StoredBatch[] batches, bool isFull)
+    {
+        Require(Log.Flush());
+        long from = batches[0].First;
+        int epoch = _epoch + 1;
+        Log.Follow(epoch);
+        _epoch++;
+        Require(_process!.PrepareStray(from, epoch, isFull));
+        StoredBatch[] present = [.. batches.Intersect(Observation.Of(Log, _scenario, _disk).Batches)];
+        Ledger = Ledger with { SetAside = Ledger.SetAside.AddRange(present) };
+
+        // A crash may leave the log without its later segments, whether it is being cut or emptied.
+        bool isEmptied = isFull || from <= Log.LogStartOffset || from < Log.LocalLogStartOffset;
+        long end = isFull ? from : Math.Min(from, Log.LogStartOffset);
+        Ledger = isEmptied ? EmptiedAt(end) : Ledger.WithEach(history => history.BeingCutAt(from)).Becoming(Current.CutAt(from));
+        Require(isFull ? Log.TruncateFullyAndStartAt(from, epoch) : Log.TruncateTo(from, epoch));
     }
 
     private void StartOver(long offset, bool waits)

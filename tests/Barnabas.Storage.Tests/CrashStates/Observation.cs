@@ -1,6 +1,7 @@
 using System.Buffers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
@@ -30,6 +31,9 @@ internal sealed class Observation
     /// <summary>Those with records that end at or after the start.</summary>
     public List<StoredBatch> Batches { get; } = [];
 
+    /// <summary>The batches in strays that do not expire.</summary>
+    public List<StoredBatch> SetAside { get; } = [];
+
     /// <summary>The last offset whose leader epoch the log has wrong, or -1.</summary>
     public long LastWrongEpoch { get; private set; } = -1;
 
@@ -40,7 +44,7 @@ internal sealed class Observation
 
     public static Observation Of(Violation violation) => new() { Violation = violation };
 
-    public static Observation Of(PartitionLog log, Scenario scenario)
+    public static Observation Of(PartitionLog log, Scenario scenario, IDisk disk)
     {
         var seen = new Observation
         {
@@ -53,6 +57,7 @@ internal sealed class Observation
             HighWatermark = log.HighWatermark,
             CleanedUpTo = log.CleanedUpTo,
         };
+        seen.ReadStrays(scenario, disk);
         seen.Violation = seen.Read(log) ?? seen.CheckIndexes(log) ?? seen.CheckProducers() ?? seen.CheckAborted(log);
 
         // Neither a resume point nor a cut in a gap may raise a false alarm.
@@ -63,7 +68,8 @@ internal sealed class Observation
 
     public override string ToString() => Violation?.ToString()
         ?? $"topic {Generation}, offsets {Start}..{End}, committed {HighWatermark}, compacted {CleanedUpTo}, wrong epoch at {LastWrongEpoch}: {string.Join(' ', Batches)}"
-        + (LocalStart > Start ? $"; local from {LocalStart}, {string.Join(' ', Epochs)} {string.Join(' ', Producers)}" : "");
+        + (LocalStart > Start ? $"; local from {LocalStart}, {string.Join(' ', Epochs)} {string.Join(' ', Producers)}" : "")
+        + (SetAside.Count > 0 ? $"; set aside {string.Join(' ', SetAside)}" : "");
 
     /// <summary>Whether the log's state of a producer is that after its last batch.</summary>
     public bool Knows(StoredBatch last)
@@ -72,6 +78,25 @@ internal sealed class Observation
         bool isOpen = known?.CurrentTransactionStartOffset >= 0;
         bool hasSequence = last.Kind == StoredBatch.Kinds.Abort || known?.LastSequence == last.Last;
         return hasSequence && isOpen == (last.Kind == StoredBatch.Kinds.Transactional);
+    }
+
+    private void ReadStrays(Scenario scenario, IDisk disk)
+    {
+        IEnumerable<string> files =
+            from directory in scenario.Directories
+            from name in disk.Directories(directory)
+            let stray = Path.Combine(directory, name)
+            where disk.FileExists(Path.Combine(stray, "committed"))
+            from file in disk.Files(stray)
+            where file.EndsWith(".log", StringComparison.Ordinal)
+            select Path.Combine(stray, file);
+        foreach (string file in files)
+        {
+            for (ReadOnlySpan<byte> rest = disk.ReadFile(file); RecordBatchValidator.Check(rest, out int size) == RecordBatchFault.None; rest = rest[size..])
+            {
+                SetAside.Add(StoredBatch.Of(new RecordBatchHeader(rest)));
+            }
+        }
     }
 
     private Violation? Read(PartitionLog log)

@@ -38,6 +38,19 @@ internal enum Operation
 
     BeginStartOverBehind,
 
+    /// <summary>Like <see cref="BeginCut"/>, but the batch goes to a stray.</summary>
+    SetLastAside,
+
+    /// <summary>All batches but the first go to a stray.</summary>
+    SetRestAside,
+    SetAllAside,
+
+    /// <summary>The same as <see cref="SetRestAside"/> on a full disk, while the first batch is deleted.</summary>
+    EmptyIntoStray,
+
+    /// <summary>Frees the deleted records that <see cref="EmptyIntoStray"/> has left in its stray.</summary>
+    TrimStrays,
+
     /// <summary>Moves the start into the last batch.</summary>
     DeleteRecords,
 

@@ -88,14 +88,15 @@ internal sealed class Recoveries(Scenario scenario)
 
             PartitionLog log = process.Assign(generation);
             process.RestoreHighWatermark();
-            Observation loaded = Observation.Of(log, scenario);
+            Observation loaded = Observation.Of(log, scenario, disk);
             disk.OnStep = null;
             if (process.Copy is null)
             {
                 return [loaded];
             }
 
-            return [loaded, process.TryMove() ? Observation.Of(process.Log!, scenario) : Observation.Of(new Violation("a move cannot be finished", ""))];
+            var unfinished = new Violation("a move cannot be finished", "");
+            return [loaded, process.TryMove() ? Observation.Of(process.Log!, scenario, disk) : Observation.Of(unfinished)];
         }
         catch (Exception failure)
         {

@@ -17,7 +17,7 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
     [
         .. Enum.GetValues<Operation>()
             .Except([Compact, Copy, Move, CancelMove, BeginCut, BeginStartOverAhead, BeginStartOverBehind, ExpireLocally, SkipRemote, BeginSkipRemote])
-            .Except([CheckSkipped]),
+            .Except([CheckSkipped, SetLastAside, SetRestAside, SetAllAside, EmptyIntoStray, TrimStrays]),
     ];
 
     public static Scenario[] All { get; } =
@@ -66,6 +66,28 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
         {
             Config = Deleting with { CleanupPolicy = CleanupPolicy.Compact | CleanupPolicy.Delete },
         },
+        new(
+            "setting aside",
+            [Append, Transact, Append, Roll, Transact, Roll, Follow, SavePoint, Background, Checkpoint],
+            [SetLastAside, SetRestAside, SetAllAside, EmptyIntoStray, FollowAndRoll, Flush, Checkpoint, Background, Restart, Kill, LosePages]),
+        new(
+            "setting aside after a gap",
+            [Follow, Transact, FollowAndRoll, Transact, Follow, SavePoint, FollowAndRoll, Background, Checkpoint],
+            [SetLastAside, SetRestAside, SetAllAside, Compact, Follow, Background, Restart, Kill])
+        {
+            Config = Deleting with { CleanupPolicy = CleanupPolicy.Compact | CleanupPolicy.Delete },
+        },
+        new(
+            "setting aside tiered",
+            [Append, Transact, Roll, Background, ExpireLocally, FollowAndRoll, Follow, SavePoint, Checkpoint],
+            [SetRestAside, SetAllAside, Follow, Background, Restart, Kill])
+        {
+            Config = Tiered,
+        },
+        new(
+            "trimming a stray",
+            [Append, Append, Append, Roll, Append, SavePoint, EmptyIntoStray, Flush],
+            [TrimStrays, Follow, Flush, Restart, Kill]),
         new(
             "moving",
             [Append, Roll, Append, Flush, Background, Checkpoint],

@@ -5,6 +5,7 @@ using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Management;
 using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Tests.Support;
@@ -23,6 +24,7 @@ internal sealed class StorageProcess
     private static readonly FakeTimeProvider Clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
 
     private readonly Scenario _scenario;
+    private readonly StorageContext _context;
     private readonly Queue<Action> _waiting = new();
     private readonly RemoteCatalog _catalog = new();
 
@@ -36,16 +38,17 @@ internal sealed class StorageProcess
 
         // A broker learns the cleanup policy of a topic only after the load.
         LogConfig atLoad = scenario.Config with { CleanupPolicy = CleanupPolicy.Delete, Tiering = null, IsProvisional = true };
+        _context = new StorageContext(Clock, new Random(seed))
+        {
+            Disk = disk,
+            RemoteCatalog = _catalog,
+            Background = _waiting.Enqueue,
+            Threads = new DiskThreads(new OneThread(_waiting.Enqueue), "disk", static () => 1),
+        };
         Manager = LogManager.Open(new LogManagerOptions
         {
             LogDirectories = scenario.Directories,
-            Context = new StorageContext(Clock, new Random(seed))
-            {
-                Disk = disk,
-                RemoteCatalog = _catalog,
-                Background = _waiting.Enqueue,
-                Threads = new DiskThreads(new OneThread(_waiting.Enqueue), "disk", static () => 1),
-            },
+            Context = _context,
             ConfigOf = _ => atLoad,
             InitialTaskDelayMs = long.MaxValue,
         });
@@ -105,6 +108,31 @@ internal sealed class StorageProcess
         EpochEntry[] epochs = [.. remote.DistinctBy(static batch => batch.Epoch).Select(static batch => new EpochEntry(batch.Epoch, batch.First))];
         RemoteSegment segment = FakeUploads.Add(new RemoteCatalog(), Log!.TopicId, remote[0].First, remote[^1].Last + 1, epochs);
         return Log.Tiering.RestartAfter(segment, new SegmentEndState(producers.Snapshot(), CheckpointFile.FormatEpochs(epochs)), remote[0].First, leaderEpoch);
+    }
+
+    /// <summary>A full directory still has its reserve.</summary>
+    public ErrorCode PrepareStray(long offset, int leaderEpoch, bool isFull)
+    {
+        PartitionLog log = Log!;
+        DirectorySpace room = Manager.DirectoryOf(log).Room;
+        if (isFull)
+        {
+            room.OnRefused(bytes: 1);
+        }
+
+        Keep();
+        RunWaiting();
+        room.Check();
+        return Keep();
+
+        ErrorCode Keep() => log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Committed, mayEmpty: isFull);
+    }
+
+    /// <summary>The rest of the maintenance notices a failed sync.</summary>
+    public void TrimStrays()
+    {
+        new StrayTrimming(Manager.DirectoryOf(Log!), _context).Run();
+        RunBackground();
     }
 
     public void RestoreHighWatermark() => Log!.RestoreHighWatermark();

@@ -104,14 +104,14 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     });
 
     /// <summary>
-    /// Returns None if the records from an offset on may be dropped: they were never committed, or have been set aside.
+    /// Returns None if the records from an offset on may be dropped: they were never committed, or a stray will get them.
     /// The high watermark lags, so it proves the former only after a clean election.
     /// </summary>
-    public ErrorCode PrepareToDrop(long offset, int leaderEpoch)
+    public ErrorCode PrepareToDrop(long offset, int leaderEpoch, bool mayEmpty = false)
     {
         if (Math.Max(offset, Log.LocalLogStartOffset) < leadership.HighWatermark)
         {
-            return Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Committed);
+            return Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Committed, mayEmpty);
         }
 
         if (_hasSeenCleanElection)
@@ -119,7 +119,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
             return ErrorCode.None;
         }
 
-        return Log.Salvage.Keep(offset, leaderEpoch, IsPassedOver ? SalvageReason.Unclean : SalvageReason.Unconfirmed);
+        return Log.Salvage.Keep(offset, leaderEpoch, IsPassedOver ? SalvageReason.Unclean : SalvageReason.Unconfirmed, mayEmpty);
     }
 
     /// <summary>Drops records that the leader of an epoch does not have. Fails until <see cref="PrepareToDrop"/> succeeds.</summary>
@@ -127,6 +127,18 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     {
         var error = PrepareToDrop(offset, leaderEpoch);
         return error != ErrorCode.None ? error : Truncated(Log.TruncateTo(offset, leaderEpoch));
+    }
+
+    /// <summary>The same if the leader has deleted the earlier records. If room is short, those go too, with their segment.</summary>
+    public ErrorCode TruncateAfterDeleted(long offset, int leaderEpoch)
+    {
+        var error = PrepareToDrop(offset, leaderEpoch, mayEmpty: true);
+        if (error != ErrorCode.None)
+        {
+            return error;
+        }
+
+        return Log.Salvage.MustEmpty(offset) ? StartOver(offset, leaderEpoch) : Truncate(offset, leaderEpoch);
     }
 
     /// <summary>Drops all records, because the log of the epoch's leader starts after them.</summary>
@@ -147,14 +159,15 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     }
 
     /// <summary>
-    /// Called while the records from an offset on wait for their copy, if the leader has deleted the earlier ones. One earlier
-    /// record stays, so that the next response leads to the same step.
+    /// Gives up what the leader has deleted, while the records from an offset on wait for their stray. One earlier record
+    /// stays, so that the next response leads to the same step.
     /// </summary>
-    public void MakeRoomBelow(long offset, int leaderEpoch)
+    public void MakeRoomBelow(long offset, long leaderStart, int leaderEpoch)
     {
         if (!context.IsHeld(partition.TopicId))
         {
-            Log.Retention.GiveUpIfFull(Math.Min(offset - 1, leadership.HighWatermark), leaderEpoch);
+            long start = Math.Min(leaderStart, Math.Min(offset - 1, leadership.HighWatermark));
+            Log.Retention.GiveUpIfFull(start, leaderEpoch);
         }
     }
 
@@ -171,7 +184,8 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
 
     /// <summary>The leader may have deleted a held topic's records by outdated settings. Returns an error until they are set aside.</summary>
     private ErrorCode? KeepIfHeld(int leaderEpoch) =>
-        context.IsHeld(partition.TopicId) && Log.Salvage.Keep(0, leaderEpoch, SalvageReason.Committed) is not ErrorCode.None and var error
+        context.IsHeld(partition.TopicId)
+        && Log.Salvage.Keep(0, leaderEpoch, SalvageReason.Committed, mayEmpty: true) is not ErrorCode.None and var error
             ? error
             : null;
 

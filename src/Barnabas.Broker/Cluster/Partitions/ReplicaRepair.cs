@@ -1,7 +1,6 @@
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage.Context;
 
 namespace Barnabas.Broker.Partitions;
 
@@ -157,7 +156,7 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
             return ErrorCode.ReplicaNotAvailable;
         }
 
-        var error = log.Salvage.Keep(from, leaderEpoch, SalvageReason.Damaged, isOptional: SourceHasAll(leaderEpoch));
+        var error = log.Salvage.KeepDamaged(from, leaderEpoch, SharedEnd(leaderEpoch));
         if (error != ErrorCode.None)
         {
             return error;
@@ -197,12 +196,12 @@ internal sealed class ReplicaRepair(Partition partition, ReplicationContext cont
     }
 
     /// <summary>A leader may have appended since the search. If it has handed over, the ISR has those that were committed.</summary>
-    private bool SourceHasAll(int leaderEpoch)
+    private long SharedEnd(int leaderEpoch)
     {
         lock (_gate)
         {
-            return _source?.SharedEnd >= partition.Log.LogEndOffset
-                || (_source?.SharedEnd > 0 && partition.Log.HandoverEpoch == leaderEpoch);
+            long end = _source?.SharedEnd ?? 0;
+            return end > 0 && partition.Log.HandoverEpoch == leaderEpoch ? long.MaxValue : end;
         }
     }
 

@@ -27,7 +27,10 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>Whether <see cref="Offset"/> is where damage begins, which has to be cut off before anything is appended.</summary>
     public bool IsAtDamage { get; set; }
 
-    /// <summary>The epoch of the last record below it, which lets the leader detect that the logs have diverged; -1 if there is none.</summary>
+    /// <summary>Whether the next fetch has to be at <see cref="ProbeOffset"/>, because the damage took the place of the first probe.</summary>
+    public bool ProbesNext { get; set; }
+
+    /// <summary>The epoch of the last record below <see cref="Offset"/>, which lets the leader detect that the logs have diverged; -1 if there is none.</summary>
     public int LastEpoch { get; set; } = -1;
 
     public long LogStart { get; set; }

@@ -26,12 +26,9 @@ internal static class FollowerLog
         }
 
         long? unconfirmed = UnconfirmedIn(partition, from: 0);
-
-        // A fetch from the leader's start would put this replica into the ISR, which makes the cluster forget the unclean election.
-        bool mustProbe = partition.AsFollower.IsPassedOver && partition.Log.LogStartOffset < partition.Log.LogEndOffset;
         return new(partition.TopicId, partition.Id.Partition, leaderEpoch)
         {
-            Offset = mustProbe ? FollowedPartition.ProbeOffset : unconfirmed ?? partition.Log.LogEndOffset,
+            Offset = MustProbe(partition) ? FollowedPartition.ProbeOffset : unconfirmed ?? partition.Log.LogEndOffset,
             UnconfirmedFrom = unconfirmed,
             LastEpoch = EpochToCheck(partition, leaderEpoch) ?? OwnOf(partition).LastEpoch,
             LogStart = partition.Log.LogStartOffset,
@@ -112,6 +109,7 @@ internal static class FollowerLog
         if (error == ErrorCode.None)
         {
             followed.IsAtDamage = false;
+            followed.ProbesNext = MustProbe(partition);
             followed.UnconfirmedFrom = UnconfirmedIn(partition, from: 0);
         }
 
@@ -129,7 +127,9 @@ internal static class FollowerLog
         followed.UnconfirmedFrom = followed.UnconfirmedFrom is { } from ? UnconfirmedIn(partition, from) : null;
         var own = OwnOf(partition);
         int lastEpoch = EpochToCheck(partition, followed.LeaderEpoch) ?? own.LastEpoch;
-        plan.Move(followed, followed.UnconfirmedFrom ?? own.End, lastEpoch, own.Start);
+        long offset = followed.ProbesNext ? FollowedPartition.ProbeOffset : followed.UnconfirmedFrom ?? own.End;
+        followed.ProbesNext = false;
+        plan.Move(followed, offset, lastEpoch, own.Start);
     }
 
     /// <summary>Starts a flush in the background if one is due and none is running. Returns whether one is due.</summary>
@@ -143,6 +143,10 @@ internal static class FollowerLog
 
         return isDue;
     }
+
+    /// <summary>A fetch from the leader's start would put this replica into the ISR, which makes the cluster forget the unclean election.</summary>
+    private static bool MustProbe(Partition partition) =>
+        partition.AsFollower.IsPassedOver && partition.Log.LogStartOffset < partition.Log.LogEndOffset;
 
     /// <summary>An empty log has no record by whose epoch a later leader could see a divergence.</summary>
     private static int? EpochToCheck(Partition partition, int leaderEpoch) =>
@@ -173,13 +177,14 @@ internal static class FollowerLog
 
         var error = step switch
         {
+            Alignment.Steps.Cut when isBeyondComparison => partition.AsFollower.TruncateAfterDeleted(offset, leader.Epoch),
             Alignment.Steps.Cut => partition.AsFollower.Truncate(offset, leader.Epoch),
             Alignment.Steps.Reset => StartOver(partition, offset, leader),
             _ => ErrorCode.None,
         };
-        if (isBeyondComparison && error == ErrorCode.ReplicaNotAvailable)
+        if (error == ErrorCode.ReplicaNotAvailable)
         {
-            partition.AsFollower.MakeRoomBelow(offset, leader.Epoch);
+            partition.AsFollower.MakeRoomBelow(offset, leader.Start, leader.Epoch);
         }
 
         return error;
@@ -188,7 +193,7 @@ internal static class FollowerLog
     /// <summary>Records below the leader's log start offset need no copy, unless they are known to differ from what it has deleted.</summary>
     private static ErrorCode StartOver(Partition partition, long offset, in Alignment.Other leader)
     {
-        var error = leader.Divergence is null ? ErrorCode.None : partition.AsFollower.PrepareToDrop(offset, leader.Epoch);
+        var error = leader.Divergence is null ? ErrorCode.None : partition.AsFollower.PrepareToDrop(offset, leader.Epoch, mayEmpty: true);
         return error != ErrorCode.None ? error : partition.AsFollower.StartOver(offset, leader.Epoch);
     }
 

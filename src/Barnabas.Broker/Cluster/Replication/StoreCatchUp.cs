@@ -165,7 +165,7 @@ internal sealed class StoreCatchUp(Partition replica, bool hasLostLog, DiskThrea
 
     private async Task SetAsideAsync(long offset)
     {
-        Func<ErrorCode> prepare = () => replica.AsFollower.PrepareToDrop(offset, LeaderEpoch);
+        Func<ErrorCode> prepare = () => replica.AsFollower.PrepareToDrop(offset, LeaderEpoch, mayEmpty: true);
         ErrorCode error;
         while ((error = await tasks.UntilStopping(disk.Run(prepare)).ConfigureAwait(false)) == ErrorCode.ReplicaNotAvailable && IsWanted)
         {

@@ -187,7 +187,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
 
         ErrorCode error = CopyRest(original, copy, out bool isEqual);
-        if (!isEqual)
+        if (!isEqual || original.Salvage.AwaitsSegments)
         {
             return (error, false);
         }
