@@ -24,11 +24,15 @@ internal sealed class RepairSite : IAsyncDisposable
 
     public string ClusterId => File.ReadAllText(Path.Combine(Root, "authority", "cluster-id")).Trim();
 
-    public string Admin =>
-        $"--bootstrap-server {string.Join(',', _nodes.Keys.Select(AddressOf))} --command-config {Path.Combine(Root, "admin.properties")}";
+    public string Admin => AdminOf(_nodes.Keys);
+
+    public RealTool this[int node] => _nodes[node];
 
     public static async Task<string> RunAsync(string tool, string arguments, string input = "") =>
         (await OurTool.RunAsync(tool, arguments, input)).Succeeded().Out;
+
+    public string AdminOf(params IEnumerable<int> nodes) =>
+        $"--bootstrap-server {string.Join(',', nodes.Select(AddressOf))} --command-config {Path.Combine(Root, "admin.properties")}";
 
     public string FileOf(int node) => Path.Combine(Root, $"node-{node}", "server.properties");
 
@@ -146,6 +150,26 @@ internal sealed class RepairSite : IAsyncDisposable
         Assert.Equal(_records, read.TrimEnd().Split('\n'));
     }
 
+    public async Task UntilShownAsync(string command, string arguments, string pattern)
+    {
+        string[] words = OurTool.Words($"{command} {Admin} {arguments}".TrimEnd());
+        ToolResult? last = null;
+        try
+        {
+            await Poll.UntilAsync($"{command} shows {pattern}", Bound, IsShownAsync, everyMilliseconds: 1000);
+        }
+        catch (TimeoutException timeout)
+        {
+            throw new TimeoutException($"{timeout.Message} It printed: {last?.Out}{last?.Error}");
+        }
+
+        async Task<bool> IsShownAsync()
+        {
+            last = await OurTool.RunAsync(words[0], words[1..], "");
+            return Regex.IsMatch(last.Out, pattern);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await CutPowerAsync([.. _nodes.Keys]);
@@ -170,24 +194,4 @@ internal sealed class RepairSite : IAsyncDisposable
     }
 
     private string AddressOf(int node) => $"127.0.0.1:{_firstPort + ((node - 1) * PortsPerNode)}";
-
-    private async Task UntilShownAsync(string command, string arguments, string pattern)
-    {
-        string[] words = OurTool.Words($"{command} {Admin} {arguments}".TrimEnd());
-        ToolResult? last = null;
-        try
-        {
-            await Poll.UntilAsync($"{command} shows {pattern}", Bound, IsShownAsync, everyMilliseconds: 1000);
-        }
-        catch (TimeoutException timeout)
-        {
-            throw new TimeoutException($"{timeout.Message} It printed: {last?.Out}{last?.Error}");
-        }
-
-        async Task<bool> IsShownAsync()
-        {
-            last = await OurTool.RunAsync(words[0], words[1..], "");
-            return Regex.IsMatch(last.Out, pattern);
-        }
-    }
 }

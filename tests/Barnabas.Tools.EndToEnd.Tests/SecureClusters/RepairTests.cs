@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.EndToEnd.Tests.SecureClusters;
@@ -32,6 +34,44 @@ public sealed class RepairTests
         await site.RequireWholeAsync(victim: 1);
 
         long[] FreeMegabytes() => [.. Enumerable.Range(1, 3).Select(node => new DriveInfo(site.DataOf(node)).AvailableFreeSpace >> 20)];
+    }
+
+    [Fact]
+    public async Task Deletion_frees_a_former_leader_whose_only_segment_ends_with_records_that_nobody_else_has()
+    {
+        Storm.Require();
+        await using var site = new RepairSite();
+        await site.CreateAsync(diskMegabytes: 64);
+        await RepairSite.RunAsync("topics", $"{site.Admin} --create --topic clicks --replica-assignment 1:2:3");
+        await WriteClicksAsync(400, "acks=all");
+        Signal.SendStop(site[2].Id);
+        Signal.SendStop(site[3].Id);
+        await WriteClicksAsync(140, "acks=1");
+        await site.CutPowerAsync(1);
+        Signal.SendContinue(site[2].Id);
+        Signal.SendContinue(site[3].Id);
+        await site.UntilShownAsync("topics", "--describe --topic clicks", "Leader: [23]");
+        await site.StartAsync(1);
+        await site[1].SeeAsync("stays out of sync until its disk has room");
+        string ends = await RepairSite.RunAsync("get-offsets", $"{site.Admin} --topic clicks");
+        int shared = int.Parse(ends.Split(':')[^1], CultureInfo.InvariantCulture);
+
+        (await site.DeleteRecordsAsync("clicks", offset: -1)).Succeeded();
+
+        await site.UntilShownAsync("topics", "--describe --topic clicks", @"Isr: \d,\d,\d");
+        string stray = Assert.Single(Directory.GetDirectories(site.DataOf(1), "clicks-0.*-stray"));
+        await Poll.UntilAsync("the stray is trimmed", TimeSpan.FromMinutes(7), () => Directory.GetFiles(stray, "*.starts-at-*").Length == 0);
+        Assert.InRange(new DriveInfo(site.DataOf(1)).AvailableFreeSpace >> 20, 40, 64);
+        string files = string.Join(',', Directory.GetFiles(stray, "*.log").Order(StringComparer.Ordinal));
+        string dump = await RepairSite.RunAsync("dump-log", $"--deep-iteration --files {files}");
+        Assert.Equal(
+            Enumerable.Range(shared, 540 - shared).Select(static offset => $"| offset: {offset}"),
+            Regex.Matches(dump, @"\| offset: \d+").Select(static match => match.Value));
+        await site.RequireWholeAsync(victim: 2);
+
+        Task WriteClicksAsync(int count, string acks) => RepairSite.RunAsync(
+            "producer-perf-test",
+            $"{site.AdminOf(1)} --topic clicks --num-records {count} --record-size 100000 --throughput -1 --command-property {acks}");
     }
 
     [Fact]
