@@ -28,7 +28,7 @@ internal sealed partial class PodNode
     private readonly PodFiles _files;
     private readonly Release _release;
     private readonly int _id;
-    private readonly string? _revision;
+    private readonly ForeignSettings _foreign;
     private readonly TimeProvider _time;
     private readonly long _startedAt;
     private volatile bool _hasData;
@@ -45,11 +45,11 @@ internal sealed partial class PodNode
         _files = files;
         _time = time;
         _startedAt = time.GetTimestamp();
-        _revision = variable("POD_REVISION");
         try
         {
             _release = files.ReadRelease();
             _id = _release.IdOf(variable("POD_NAME") ?? "");
+            _foreign = new ForeignSettings(_id, _release, variable("POD_REVISION"), files);
             Properties = PodProperties.Of(_release, _id, variable("POD_ZONE"), files);
             if (variable("POD_METRICS_TOKEN") is { Length: > 0 } token)
             {
@@ -89,10 +89,10 @@ internal sealed partial class PodNode
     /// <summary>Thread-safe.</summary>
     public string Status(string? whyNotCaughtUp) => (Volume with
     {
-        Revision = _revision,
+        Revision = _foreign.Revision,
         UptimeMs = (long)_time.GetElapsedTime(_startedAt).TotalMilliseconds,
         IsTerminating = File.Exists(_files.StopRequest),
-        ClaimsStop = File.Exists(_files.StopClaim),
+        ClaimsStop = File.Exists(_files.StopClaim) || _foreign.ClaimsStop,
         Volumes = _files.LogDirectories.Count(),
         IsAdmitted = _isAdmitted,
         GuardsRetention = true,
@@ -120,9 +120,22 @@ internal sealed partial class PodNode
     public Task ResizeAsync(CancellationToken cancellation) => _resizing?.StepAsync(cancellation) ?? Task.CompletedTask;
 
     /// <summary>Why the node has to stop, so that its next start can deal with it. Null if it need not.</summary>
-    public async Task<string?> WhyRestartAsync(CancellationToken cancellation) => new PodRecovery(_files).IsRequested
-        ? "a recovery of the quorum was requested"
-        : FoundingRule.WhyOutdated(_release, Volume, await AskControllersAsync(cancellation));
+    public async Task<string?> WhyRestartAsync(BrokerOptions options, CancellationToken cancellation)
+    {
+        if (new PodRecovery(_files).IsRequested)
+        {
+            return "a recovery of the quorum was requested";
+        }
+
+        if (FoundingRule.WhyOutdated(_release, Volume, await AskControllersAsync(cancellation)) is { } reason)
+        {
+            return reason;
+        }
+
+        return await _foreign.IsRestartDueAsync(options, cancellation)
+            ? "it has started with the settings of another Helm release. Kubernetes starts it again with the present settings."
+            : null;
+    }
 
     /// <summary>Formats or restores an empty volume as soon as <see cref="EmptyVolumeRule"/> allows, and returns the node's options.</summary>
     public async Task<BrokerOptions> PrepareAsync(BrokerOptions options, CancellationToken cancellation)

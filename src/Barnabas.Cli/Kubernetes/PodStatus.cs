@@ -19,6 +19,7 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
     /// <summary>Null if the pod has not responded.</summary>
     public bool? HasData { get; init; }
 
+    /// <inheritdoc cref="ForeignSettings.Revision"/>
     public string? Revision { get; init; }
 
     public long UptimeMs { get; init; }

@@ -29,7 +29,7 @@ internal sealed partial class PodWatch : IAsyncDisposable
 
         async Task RestartIfDueAsync(CancellationToken cancellation)
         {
-            if (await pod.WhyRestartAsync(cancellation) is { } reason)
+            if (await pod.WhyRestartAsync(options, cancellation) is { } reason)
             {
                 LogRestarting(reason);
                 await stop.CancelAsync();

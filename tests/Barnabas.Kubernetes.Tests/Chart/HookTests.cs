@@ -104,6 +104,58 @@ public sealed class HookTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Moved_retention_survives_a_restarted_container_and_rollbacks()
+    {
+        const string Quick = "topics[0].name=orders,topics[0].partitions=1,"
+            + @"config.log\.retention\.check\.interval\.ms=500,config.log\.initial\.task\.delay\.ms=0";
+        const string InDefaults = $@"{Quick},config.log\.retention\.ms=86400000";
+        const string InTopic = $@"{Quick},config.log\.retention\.ms=1000,topics[0].config.retention\.ms=172800000";
+        _cluster = await TestCluster.StartAsync("retention");
+        (await UpgradeAsync(InDefaults)).Succeeded();
+        await WriteAsync();
+
+        // The gap halts the rollout at its first pod. Another pod's container then restarts with the new files.
+        (await UpgradeAsync($"{InDefaults},restartGapSeconds=3000")).Succeeded();
+        await UntilMountedAsync("kafka-node-2", "3000");
+        (await Cluster.HelmAsync("upgrade", "kafka", TestCluster.Chart, "--reuse-values", $"--set={InTopic}")).Succeeded();
+        await UntilMountedAsync("kafka-node-0", "172800000");
+        await PodOf("kafka-node-0").SignalAsync(Signal.SendTerminate);
+        await Poll.UntilAsync("the container has ended", TestCluster.Bound, () => !Cluster.Kubelet.Incidents.IsEmpty);
+        await Poll.UntilAsync("it is ready again", TestCluster.Bound, () => PodOf("kafka-node-0").IsReady);
+        (await Cluster.HelmAsync("rollback", "kafka", "1")).Succeeded();
+        await Cluster.DestroyAsync("pods/kafka-node-2");
+        await RequireRecordsAsync(await UpgradeAsync(InDefaults));
+
+        await RequireRecordsAsync(await UpgradeAsync(InTopic));
+        await RequireRecordsAsync(await Cluster.ConvergeAsync("rollback", "kafka"));
+
+        (await UpgradeAsync($@"{InDefaults},topics[0].config.retention\.ms=1000")).Succeeded();
+        await Poll.UntilAsync("no pod pauses retention", TestCluster.Bound, async () => await CountCopiesAsync() == 0, 1000);
+
+        Pod PodOf(string name) => Cluster.Kubelet.Nodes.Single(pod => pod.Name == name);
+
+        Task UntilMountedAsync(string pod, string words) => Poll.UntilAsync(
+            $"{pod} has mounted the release",
+            TestCluster.Bound,
+            async () => (await PodOf(pod).ExecuteAsync("cat", "/etc/barnabas/release/release.json")).Out.Contains(words),
+            500);
+
+        async Task RequireRecordsAsync(ToolResult change)
+        {
+            change.Succeeded();
+            await ReadAsync();
+            Assert.Equal(3, await CountCopiesAsync());
+        }
+
+        async Task<int> CountCopiesAsync()
+        {
+            const string FirstSegment = "/var/lib/kafka/data/logs/orders-0/00000000000000000000.log";
+            ToolResult[] tests = await Task.WhenAll(Cluster.Kubelet.Nodes.Select(static pod => pod.ExecuteAsync("test", "-f", FirstSegment)));
+            return tests.Count(static test => test.ExitCode == 0);
+        }
+    }
+
+    [Fact]
     public async Task Mirror_copies_another_release_and_its_pod_runs_the_other_commands()
     {
         const string Old = $"old.{TestCluster.Domain}:9092";

@@ -67,6 +67,38 @@ public sealed class PodNodeTests : IDisposable
     public void Sizes_above_three_change_no_setting() =>
         Assert.Equal(Open(Three).Properties, Open(Three with { Controllers = 5, Brokers = 7 }).Properties);
 
+    [Theory]
+    [InlineData("a", "a", false)]
+    [InlineData("a", "b", true)]
+    [InlineData("b", "a", true)]
+    public void Rollout_lasts_until_both_the_pod_and_its_settings_are_of_the_release(string ofPod, string ofSettings, bool isRollingOut)
+    {
+        Release wanted = Three with { Controllers = 1, Revision = "a", Upgrade = 3 };
+        PodNode node = Open(wanted with { Revision = ofSettings }, revision: ofPod);
+
+        PodStatus[] pods = [JsonSerializer.Deserialize(node.Status(null), Release.Json.Default.PodStatus)!];
+
+        Assert.Equal(isRollingOut, Rollout.MayHaveOldDefaults(wanted, pods));
+        Assert.Equal(isRollingOut, Rollout.WhyUnfinished(wanted, pods) is not null);
+    }
+
+    [Fact]
+    public void Node_with_the_settings_of_another_release_restarts_in_its_turn()
+    {
+        PodStatus own = new(1) { ClaimsStop = true };
+        PodStatus other = new(2) { UptimeMs = 1000 };
+        Assert.Equal(StopStep.Claim, Next(own with { ClaimsStop = false }, other));
+        Assert.Equal(StopStep.Stop, Next(own, other));
+        Assert.Equal(StopStep.Claim, Next(own, other with { ClaimsStop = true }));
+        Assert.Equal(StopStep.Withdraw, Next(own, other with { Id = 0, ClaimsStop = true }));
+        Assert.Equal(StopStep.Withdraw, Next(own, other with { IsTerminating = true }));
+        Assert.Equal(StopStep.Withdraw, Next(own, other with { Error = "down" }));
+        Assert.Equal(StopStep.Withdraw, Next(own, other with { UptimeMs = 999 }));
+        Assert.Equal(StopStep.Stop, Next(own with { Error = "behind" }, other with { Error = "behind" }));
+
+        static StopStep Next(PodStatus own, PodStatus other) => ForeignSettings.Next(own, [other], gapMs: 1000);
+    }
+
     [Fact]
     public void Wrong_name_and_missing_password_are_explained()
     {
@@ -180,11 +212,12 @@ public sealed class PodNodeTests : IDisposable
         File.WriteAllText(path, text);
     }
 
-    private PodNode Open(Release release, string pod = "kafka-node-0")
+    private PodNode Open(Release release, string pod = "kafka-node-0", string? revision = null)
     {
         Write(Files.ReleaseFile, JsonSerializer.Serialize(release, Release.Json.Default.Release));
         Write(Files.StopClaim, "");
-        var node = new PodNode(Files, name => name == "POD_NAME" ? pod : null, TimeProvider.System);
+        Dictionary<string, string?> variables = new() { ["POD_NAME"] = pod, ["POD_REVISION"] = revision };
+        var node = new PodNode(Files, variables.GetValueOrDefault, TimeProvider.System);
         Assert.False(File.Exists(Files.StopClaim));
         return node;
     }
