@@ -17,8 +17,10 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
     private ConfigurationsImage? _checked;
     private HashSet<string> _topics = [];
 
-    /// <summary>The topics that waited while the mounted release had the defaults with which this pod runs.</summary>
-    private HashSet<string> _topicsOfOwnDefaults = [];
+    /// <summary>
+    /// The topics that waited while the mounted release had the defaults with which this pod runs. Null before the first check.
+    /// </summary>
+    private HashSet<string>? _topicsOfOwnDefaults;
     private bool _hasOtherPolicy;
     private string? _failure;
     private int _revision;
@@ -88,6 +90,8 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
                 _topicsOfOwnDefaults = [.. topics];
             }
 
+            // The rollback may have come while the node was starting.
+            _topicsOfOwnDefaults ??= FindDiffering(image, applied, started);
             topics.UnionWith(_topicsOfOwnDefaults);
             Volatile.Write(ref _awaited, topics.Count > 0 ? release : null);
             _failure = null;
@@ -112,19 +116,24 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
 
     private static HashSet<string> Find(MetadataImage image, AppliedDeclarations applied, string text)
     {
+        HashSet<string> differing = FindDiffering(image, applied, Release.Parse(text));
+
+        // A setting that differs after the cluster accepted the release is a stand-in, or was changed by hand.
+        return applied.Hash == Release.HashOf(text) ? [.. differing.Where(applied.HasRefused)] : differing;
+    }
+
+    private static HashSet<string> FindDiffering(MetadataImage image, AppliedDeclarations applied, Release release)
+    {
         var earlierKeys = applied.Settings.ToLookup(static setting => setting.Subject, static setting => setting.Key);
-        HashSet<string> differing =
+        return
         [
-            .. from topic in Release.Parse(text).Topics
+            .. from topic in release.Topics
                where image.Topics.Find(topic.Name) is not null
                let declared = Release.AsText(topic.Config ?? [])
                from key in declared.Keys.Concat(earlierKeys[topic.Name]).Where(RolloutRetention.DecidesDeletion)
                where image.Configurations.OfTopic(topic.Name).GetValueOrDefault(key) != declared.GetValueOrDefault(key)
                select topic.Name,
         ];
-
-        // A setting that differs after the cluster accepted the release is a stand-in, or was changed by hand.
-        return applied.Hash == Release.HashOf(text) ? [.. differing.Where(applied.HasRefused)] : differing;
     }
 
     [LoggerMessage(

@@ -107,6 +107,18 @@ public sealed class DeclarationsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_pod_whose_release_is_rolled_back_while_it_starts_waits_too()
+    {
+        const string Before = """ "topics": [{"name": "orders"}] """;
+        await ApplyAsync(Before);
+        string abandoned = ReleaseText(""" "topics": [{"name": "orders", "config": {"retention.ms": -1}}], "config": {"log.retention.hours": 1} """);
+
+        var awaited = new AwaitedRetention(Release.Parse(abandoned), () => ReleaseText(Before), NullLogger.Instance);
+
+        Assert.True(awaited.Includes("orders", Image));
+    }
+
+    [Fact]
     public async Task A_pod_with_the_defaults_of_a_release_that_was_rolled_back_keeps_waiting()
     {
         const string Before = """ "topics": [{"name": "orders"}] """;
