@@ -165,7 +165,9 @@ public sealed class FailureTests : IAsyncLifetime
         _cluster = await TestCluster.StartAsync("released");
         string released = Directory.CreateDirectory($"{Cluster.Root}/released").FullName;
         await Release.Last.ExportAsync(released, "packaging/helm");
-        (await UpgradeAsync(Orders, $"{released}/packaging/helm/barnabas")).Succeeded();
+
+        // Java caches an address for 30 s. With a shorter gap, the producer could know no pod's present address.
+        (await UpgradeAsync($"{Orders},restartGapSeconds=35", $"{released}/packaging/helm/barnabas")).Succeeded();
         await using var load = await VerifiedLoad.StartAsync(Cluster, new ApacheClients(Cluster));
 
         (await Cluster.ConvergeAsync("upgrade", "kafka", TestCluster.Chart, "--reuse-values", "--set=image.tag=next")).Succeeded();
