@@ -75,6 +75,13 @@ public sealed class LogDirectory
     /// <summary>Checks the records that a recovery has skipped, a step at a time.</summary>
     internal WorkQueue Checks { get; } = new();
 
+    /// <summary>Makes the maintenance loop look at the strays before the next retention check.</summary>
+    internal bool HasUntrimmedStray
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>How many logs are in the directory.</summary>
     internal int LogCount => Volatile.Read(ref _logCount);
 

@@ -17,6 +17,9 @@ internal sealed class Salvage(StorageContext context, TopicPartition partition, 
     /// <summary>The same for records that may have been committed before an unclean election.</summary>
     public const string UncleanMarker = "unclean";
 
+    /// <summary>An empty file in a stray whose log still has all its records, so that nothing has to keep the stray.</summary>
+    public const string UnfinishedMarker = "unfinished";
+
     private const int BufferBytes = 64 * 1024;
 
     /// <summary>One sync of a whole segment could take so long that the disk would count as hanging.</summary>
@@ -84,27 +87,26 @@ internal sealed class Salvage(StorageContext context, TopicPartition partition, 
         }
     }
 
-    /// <summary>Creates a stray that expires if a crash interrupts the copy. The log then still has the records.</summary>
+    /// <summary>Creates a stray that the maintenance deletes unless <see cref="Finish"/> follows.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public void Begin() => _disk.Open(Path.Combine(Create(), ExpiryMarker), create: true).Dispose();
+    public void Begin() => _disk.Open(Path.Combine(Create(), UnfinishedMarker), create: true).Dispose();
 
     /// <summary>Gives a copy that <see cref="Begin"/> has started the marker of its reason.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public void Finish(SalvageReason reason)
     {
-        if (Directory is null || MarkerOf(reason) == ExpiryMarker)
+        string unfinished = Path.Combine(Create(), UnfinishedMarker);
+        if (MarkerOf(reason) is not { } marker)
         {
-            return;
+            _disk.DeleteFile(unfinished);
         }
-
-        string expiry = Path.Combine(Directory, ExpiryMarker);
-        if (MarkerOf(reason) is { } marker)
+        else if (_disk.FileExists(unfinished))
         {
-            _disk.MoveFile(expiry, Path.Combine(Directory, marker));
+            _disk.MoveFile(unfinished, Path.Combine(Create(), marker));
         }
         else
         {
-            _disk.DeleteFile(expiry);
+            _disk.Open(Path.Combine(Create(), marker), create: true).Dispose();
         }
     }
 

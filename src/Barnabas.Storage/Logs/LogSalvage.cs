@@ -57,6 +57,26 @@ internal sealed class LogSalvage(LogState state)
     /// <summary>Whether the stray takes a segment that a cut at an offset would leave in the log.</summary>
     public bool MustEmpty(long offset) => _kept is { } kept && AwaitsCut(kept) && kept.Stray.FirstMoved < offset;
 
+    /// <summary>Returns false if a cut may still put records into a stray. Otherwise no cut ever will.</summary>
+    public bool TryAbandon(string stray)
+    {
+        lock (state.AppendLock)
+        {
+            bool isPrepared = _kept is { Stray.FirstMoved: not null } kept && kept.Stray.Directory == stray;
+            if (_isPreparing || (isPrepared && AwaitsSegments))
+            {
+                return false;
+            }
+
+            if (isPrepared)
+            {
+                _kept = null;
+            }
+
+            return true;
+        }
+    }
+
     /// <summary>Called under the append lock before a cut. Returns false if the stray has to be prepared again.</summary>
     public bool AllowsCut()
     {
@@ -100,6 +120,7 @@ internal sealed class LogSalvage(LogState state)
                 WaivableEnd = Math.Min(asked.WaivableEnd, state.LogEndOffset),
                 MayEmpty = asked.MayEmpty || LogTruncation.Empties(state, asked.From),
             };
+            PassToNewLeader(tail);
             if (tail.From >= tail.End || IsKept(tail) || IsWaived(tail))
             {
                 return ErrorCode.None;
@@ -111,15 +132,32 @@ internal sealed class LogSalvage(LogState state)
             }
 
             _isPreparing = true;
+            if (_kept is { Stray.IsReported: false })
+            {
+                // That stray does not fit, and may take the room that the next one needs.
+                _kept = null;
+            }
         }
 
         state.InBackground("Setting records aside", () => Run(tail));
         return _kept?.Tail == tail ? ErrorCode.None : ErrorCode.ReplicaNotAvailable;
     }
 
+    /// <summary>A second copy of the same records might not fit. A log that is being moved may be replaced before its cut.</summary>
+    private void PassToNewLeader(Tail tail)
+    {
+        if (_kept is { } kept && !state.IsMoving && !state.IsClosed
+            && kept.Tail.LeaderEpoch != tail.LeaderEpoch
+            && kept.HasAll
+            && (kept.Stray.FirstMoved is null || kept.Tail with { LeaderEpoch = tail.LeaderEpoch } == tail))
+        {
+            _kept = kept with { Tail = kept.Tail with { LeaderEpoch = tail.LeaderEpoch } };
+        }
+    }
+
     private bool IsKept(Tail tail) => _kept is { } kept
         && Covers(kept.Tail, tail)
-        && (kept.IsComplete || kept.Tail.LeaderEpoch == tail.LeaderEpoch)
+        && kept.Tail.LeaderEpoch == tail.LeaderEpoch
         && kept.Fits(tail.From, tail.MayEmpty);
 
     private bool IsWaived(Tail tail) => (tail.Need == Need.Deleted ? _waivedAsDeleted : _waived) is { } waived
@@ -130,7 +168,8 @@ internal sealed class LogSalvage(LogState state)
 
     private bool IsCurrent(Tail tail) => state.Truncations == tail.Truncations && state.LogEndOffset == tail.End;
 
-    private bool IsWanted(Tail tail) => IsCurrent(tail) && !state.IsClosed;
+    /// <summary>Retention may have deleted all records meanwhile.</summary>
+    private bool IsWanted(Tail tail) => IsCurrent(tail) && !state.IsClosed && state.LogStartOffset < tail.End;
 
     /// <summary>The lock keeps a cut from counting as done before its files are gone.</summary>
     private bool AwaitsCut(Kept kept)
@@ -231,7 +270,7 @@ internal sealed class LogSalvage(LogState state)
             return;
         }
 
-        var kept = new Kept(tail, stray, IsComplete: stray.FirstMoved is null && parts.From == tail.From);
+        var kept = new Kept(tail, stray, HasAll: parts.From == tail.From);
         _kept = kept;
         state.Home?.Room.ExpectRoomWhile(() => AwaitsCut(kept));
     }
@@ -282,8 +321,8 @@ internal sealed class LogSalvage(LogState state)
 
     /// <param name="Tail">What was asked for.</param>
     /// <param name="Stray">Where it goes.</param>
-    /// <param name="IsComplete">Whether the stray already has all of the tail, so that it also serves under a later leader.</param>
-    private sealed record Kept(Tail Tail, PreparedStray Stray, bool IsComplete)
+    /// <param name="HasAll">False if some records were left to another replica, which counts only under the present leader.</param>
+    private sealed record Kept(Tail Tail, PreparedStray Stray, bool HasAll)
     {
         /// <summary>Whether a change removes all the segments that the stray has to get.</summary>
         public bool Fits(long offset, bool isEmptied) => isEmptied || !(Stray.FirstMoved < offset);

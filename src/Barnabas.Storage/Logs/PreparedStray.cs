@@ -15,7 +15,6 @@ internal sealed class PreparedStray
     private readonly Salvage _salvage;
     private readonly LogEvent.Salvaged _warning;
     private readonly Move[] _moves;
-    private bool _isReported;
 
     /// <param name="state">The log.</param>
     /// <param name="salvage">The stray, which exists.</param>
@@ -32,10 +31,14 @@ internal sealed class PreparedStray
     /// <summary>The base offset of the first segment that has to be renamed, or null if the stray has all its records.</summary>
     public long? FirstMoved => _moves.Length == 0 ? null : _moves[0].Segment.BaseOffset;
 
+    public string Directory => _salvage.Directory!;
+
+    public bool IsReported { get; private set; }
+
     /// <summary>False if compaction, retention or a roll has changed the segments, or if somebody has removed the stray.</summary>
     public bool IsFeasible =>
         _state.Segments.All.EndsWith(Array.ConvertAll(_moves, static move => move.Segment))
-        && _state.Context.Disk.DirectoryExists(_salvage.Directory!);
+        && _state.Context.Disk.DirectoryExists(Directory);
 
     /// <summary>Makes the records durable, wherever they are now. A stray that needs no segment is then finished.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
@@ -55,13 +58,13 @@ internal sealed class PreparedStray
     }
 
     /// <summary>
-    /// Renames the segments, and then announces the cut, after which a start would delete them. Until now the stray would
-    /// have expired, because the log has all its records.
+    /// Renames the segments, and then announces the cut, after which a start would delete them. Until now the stray was
+    /// marked as unfinished, because the log has all its records.
     /// </summary>
     /// <exception cref="IOException">The disk failed or is full. If that is transient, the log has its segments again.</exception>
     public void MoveBefore(Action announce)
     {
-        if (!_isReported)
+        if (!IsReported)
         {
             _salvage.Finish(_warning.Reason);
             Report();
@@ -79,17 +82,22 @@ internal sealed class PreparedStray
             throw;
         }
 
-        foreach (Move move in _moves.Where(static move => move.Segment.Size > 0))
+        foreach (Move move in _moves)
         {
             // The cut deletes the segment's files, and must not find this one.
             move.Segment.Log.Close();
             move.Segment.Log.RelocateTo(_state.Directory);
         }
+
+        if (_state.Home is { } home)
+        {
+            home.HasUntrimmedStray = true;
+        }
     }
 
     private void Report()
     {
-        _isReported = true;
+        IsReported = true;
         _state.Context.Salvages.Add(_warning.Reason);
         _state.Context.Report(_warning);
     }
@@ -106,7 +114,7 @@ internal sealed class PreparedStray
             _state.WithReserve(() => _state.Notes.Replace(noted, note));
             noted = note;
             segment.TrimLog();
-            renames.Move(segment.Log, Path.Combine(_salvage.Directory!, name));
+            renames.Move(segment.Log, Path.Combine(Directory, name));
         }
     }
 

@@ -32,7 +32,6 @@ internal sealed class LogMaintenance(
     private long _nextProducerExpiration = context.UptimeAfter(options.InitialTaskDelayMs);
 
     private bool _hasTimedWork = true;
-    private bool _isTrimmingStrays;
 
     /// <summary>Makes the next run visit the logs. Thread-safe.</summary>
     public void OnTimedWork() => Volatile.Write(ref _hasTimedWork, true);
@@ -64,9 +63,9 @@ internal sealed class LogMaintenance(
             logs = logs.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal);
         }
 
-        if (retention || _isTrimmingStrays)
+        if (retention || directory.HasUntrimmedStray)
         {
-            Try("Trimming strays", () => _isTrimmingStrays = new StrayTrimming(directory, context).Run());
+            Try("Trimming strays", new StrayTrimming(directory, context).Run);
         }
 
         bool hasVoids = false;

@@ -4,13 +4,13 @@ using Barnabas.Storage.Loading;
 
 namespace Barnabas.Storage.Management;
 
-/// <summary>Deletes the copies of unconfirmed records, which any restart of a busy leader may leave. Stateless.</summary>
+/// <summary>
+/// Deletes the copies of unconfirmed records, which any restart of a busy leader may leave, and the strays that no cut has
+/// finished. Stateless.
+/// </summary>
 internal static class StrayExpiry
 {
     private const long MinAgeMs = 7 * 24 * 3_600_000L;
-
-    /// <summary>On a full disk, expired records need no copy. A newer stray may still be waiting for its cut.</summary>
-    private const long MinAgeIfFullMs = 60_000;
 
     /// <exception cref="IOException">The disk failed.</exception>
     public static void Run(LogManager manager, LogDirectory directory, StorageContext context, long now)
@@ -23,12 +23,12 @@ internal static class StrayExpiry
             }
 
             string path = Path.Combine(directory.DirectoryPath, name);
-            string marker = Path.Combine(path, Salvage.ExpiryMarker);
+            PartitionLog? log = manager.Get(partition);
             try
             {
-                if ((manager.Get(partition)?.Config ?? LogConfig.Default) is { IsProvisional: false, IsCleanupPaused: false, RetentionMs: >= 0 } config
-                    && context.Disk.FileExists(marker)
-                    && now - context.Disk.LastModified(marker) >= Math.Max(config.RetentionMs, MinAgeOf(config)))
+                // In this order, because a log that still has the stray may change its marker.
+                if (log?.Salvage.TryAbandon(path) != false
+                    && (context.Disk.FileExists(Path.Combine(path, Salvage.UnfinishedMarker)) || HasExpired(path, log?.Config ?? LogConfig.Default)))
                 {
                     context.Disk.DeleteDirectory(path);
                     StorageLog.DeletedDirectory(context.Logger, path);
@@ -41,6 +41,15 @@ internal static class StrayExpiry
             }
         }
 
-        long MinAgeOf(LogConfig config) => directory.Room.IsFull && config.Expires ? MinAgeIfFullMs : MinAgeMs;
+        bool HasExpired(string stray, LogConfig config)
+        {
+            string marker = Path.Combine(stray, Salvage.ExpiryMarker);
+
+            // On a full disk, expired records need no copy.
+            long minAgeMs = directory.Room.IsFull && config.Expires ? 0 : MinAgeMs;
+            return config is { IsProvisional: false, IsCleanupPaused: false, RetentionMs: >= 0 }
+                && context.Disk.FileExists(marker)
+                && now - context.Disk.LastModified(marker) >= Math.Max(config.RetentionMs, minAgeMs);
+        }
     }
 }

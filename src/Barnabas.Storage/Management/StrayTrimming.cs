@@ -16,16 +16,22 @@ internal sealed class StrayTrimming(LogDirectory directory, StorageContext conte
     /// <summary>The maintenance loop has other work too.</summary>
     private const long MaxBytesOfRun = 32 << 20;
 
+    /// <summary>Each file wastes a part of its last block, so many small parts would use up the reserve.</summary>
+    private const long MinPartBytes = 64 << 10;
+
+    /// <summary>With less free space than this, the directory's reserve is used too.</summary>
+    private const long LittleRoom = 2 << 20;
+
     private const int BufferBytes = 64 << 10;
     private const string Temporary = "part.tmp";
 
     private readonly IDisk _disk = context.Disk;
     private long _movedBytes;
 
-    /// <summary>Returns true if the next run should follow soon.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public bool Run()
+    public void Run()
     {
+        directory.HasUntrimmedStray = false;
         foreach (string name in _disk.Directories(directory.DirectoryPath))
         {
             if (!PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out TopicPartition partition))
@@ -35,7 +41,7 @@ internal sealed class StrayTrimming(LogDirectory directory, StorageContext conte
 
             try
             {
-                TrimAll(Path.Combine(directory.DirectoryPath, name));
+                TrimAll(Path.Combine(directory.DirectoryPath, name), partition);
             }
             catch (IOException failure)
             {
@@ -44,7 +50,10 @@ internal sealed class StrayTrimming(LogDirectory directory, StorageContext conte
             }
         }
 
-        return _movedBytes >= MaxBytesOfRun;
+        if (_movedBytes >= MaxBytesOfRun)
+        {
+            directory.HasUntrimmedStray = true;
+        }
     }
 
     /// <summary>Returns where the parts begin. A part is larger than the limit only if it has one batch, or ends with damage.</summary>
@@ -63,16 +72,38 @@ internal sealed class StrayTrimming(LogDirectory directory, StorageContext conte
         return parts;
     }
 
-    private void TrimAll(string stray)
+    private void TrimAll(string stray, TopicPartition partition)
     {
         foreach (string name in _disk.Files(stray))
         {
             if (_movedBytes < MaxBytesOfRun && StrayFileNames.TryParseUntrimmed(name, out long baseOffset, out long start))
             {
-                long limit = Math.Min(_disk.SpaceOrPlenty(stray).Usable / 2, MaxBytesOfRun);
-                Trim(Path.Combine(stray, name), baseOffset, start, limit);
+                SyncLog(partition);
+                Trim(Path.Combine(stray, name), baseOffset, start, ChoosePartBytes());
             }
         }
+    }
+
+    /// <summary>A power failure must not bring a shortened segment back into its log.</summary>
+    private void SyncLog(TopicPartition partition)
+    {
+        string log = Path.Combine(directory.DirectoryPath, partition.ToString());
+        if (_disk.DirectoryExists(log))
+        {
+            directory.Syncer.SyncDirectory(log);
+        }
+    }
+
+    private long ChoosePartBytes()
+    {
+        if (Usable() < LittleRoom)
+        {
+            directory.Room.OnRefused(bytes: 1);
+        }
+
+        return Math.Clamp(Usable() / 2, MinPartBytes, MaxBytesOfRun);
+
+        long Usable() => _disk.SpaceOrPlenty(directory.DirectoryPath).Usable;
     }
 
     private void Trim(string path, long baseOffset, long start, long limit)
@@ -84,10 +115,10 @@ internal sealed class StrayTrimming(LogDirectory directory, StorageContext conte
                 _disk.DeleteFile(path);
             }
         }
-        catch (IOException full) when (full.IsDiskFull() && limit > BufferBytes)
+        catch (IOException full) when (full.IsDiskFull() && limit > MinPartBytes)
         {
-            // Under a quota, the free space of the volume says nothing.
-            Trim(path, baseOffset, start, limit / 4);
+            // Others have taken some of the room, or a quota applies.
+            Trim(path, baseOffset, start, Math.Max(limit / 4, MinPartBytes));
         }
     }
 

@@ -64,6 +64,22 @@ public sealed class EmptiedReplicaTests : ReplicaBench
         Assert.Equal(Batches(leaderStart, 10), Kept());
     }
 
+    [Theory]
+    [InlineData(20, 1, 20)]
+    [InlineData(30, 1, 20)]
+    [InlineData(20, Epoch + 1, 0)] // No leader that this replica has followed can have made that deletion.
+    public void Replica_that_leads_right_after_starting_over_passes_on_a_reported_deletion(long offset, int lastEpoch, long deletedBelow)
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        FollowerLog.AlignStart(Replica, FollowerLog.Begin(Replica, Epoch), leaderStart: 20);
+        RunBackground();
+        Assign(State(leader: 2, Epoch + 2, isr: [2]));
+
+        Replica.Log.Retention.Adopt(offset, lastEpoch);
+
+        Assert.Equal((deletedBelow, 20), (Replica.Log.DeletedBelow, Replica.Log.LogStartOffset));
+    }
+
     [Fact]
     public void Replica_that_has_deleted_uncommitted_records_fetches_what_a_later_leader_has_in_their_place()
     {

@@ -2,6 +2,7 @@ using Barnabas.Broker.Replication;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Tests.Replication;
@@ -64,15 +65,33 @@ public sealed class SalvageTests : ReplicaBench
         RunBackground();
         Assert.Equal(Batches(shared / 4 * 4, 10), Kept());
 
-        // This disk does not get back what is freed, so each check has room for one more batch.
-        for (int check = 1; check <= 3; check++)
-        {
-            FillDisk(batches: 1);
-            Logs.Tick(TimeProvider.System.GetUtcNow().AddHours(check).ToUnixTimeMilliseconds());
-        }
+        FillDisk(batches: 4);
+        Logs.Tick(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
 
         Assert.Equal(Batches(shared, 10), Kept());
         Assert.Empty(Events.OfType<LogEvent.NoSpaceToSalvage>());
+    }
+
+    [Fact]
+    public void Log_that_is_cut_at_an_empty_segment_appends_to_its_own_directory()
+    {
+        Replica.Log.Roll();
+        Replica.AsFollower.Append(Batches(10, 11), leaderEpoch: 1, highWatermark: 6, logStart: 0);
+        string directory = Replica.Log.DirectoryPath;
+        EpochAfterRestart(() =>
+        {
+            using var emptied = Disk.Open(Path.Combine(directory, "00000000000000000008.log"), create: false);
+            emptied.SetLength(0);
+        });
+        Replica = Host(highWatermark: 6);
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        Assert.Equal(ErrorCode.None, DivergeTwice(8));
+        RunBackground();
+
+        Assert.Equal(ErrorCode.None, Replica.AsFollower.Append(Batches(8, 10), Epoch, highWatermark: 10, logStart: 0));
+
+        Assert.Equal(Batches(10, 11), Kept());
+        Assert.Equal(Batches(8, 10), Disk.ReadFile(Path.Combine(directory, "00000000000000000008.log")));
     }
 
     [Fact]
@@ -94,10 +113,9 @@ public sealed class SalvageTests : ReplicaBench
         Assign(State(leader: 1, Epoch, isr: [1]));
         Diverge(3);
         RunBackground();
-        string first = Assert.Single(Strays);
         if (isRemoved)
         {
-            Disk.DeleteDirectory(first);
+            Disk.DeleteDirectory(Assert.Single(Strays));
         }
         else
         {
@@ -107,27 +125,44 @@ public sealed class SalvageTests : ReplicaBench
         Assert.Equal((ErrorCode.ReplicaNotAvailable, 10), (Diverge(3), Replica.Log.LogEndOffset));
         Assert.Equal(ErrorCode.None, DivergeTwice(3));
 
-        if (!isRemoved)
-        {
-            Assert.Contains("expires", Disk.Files(first));
-            Disk.DeleteDirectory(first);
-        }
-
+        CheckRetention();
         Assert.Equal(Batches(3, 10), Kept());
     }
 
-    [Fact]
-    public void Stray_that_was_prepared_for_an_earlier_leader_gets_no_segments()
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(5, 2)]
+    public void Stray_that_was_prepared_for_an_earlier_leader_is_used_or_deleted(int shared, int strays)
     {
         Assign(State(leader: 1, Epoch, isr: [1]));
         Diverge(3);
         RunBackground();
-        Disk.DeleteDirectory(Assert.Single(Strays));
-
         Assign(State(leader: 3, Epoch + 1, isr: [3]));
 
-        Assert.Equal(ErrorCode.None, DivergeTwice(5));
-        Assert.Equal(Batches(5, 10), Kept());
+        Assert.Equal((ErrorCode.None, strays), (DivergeTwice(shared), Strays.Length));
+
+        CheckRetention();
+        Assert.Equal(Batches(shared, 10), Kept());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Stray_that_waits_for_its_cut_outlasts_a_retention_check_and_the_loss_of_its_marker(bool losesMarker)
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        Diverge(3);
+        RunBackground();
+        if (losesMarker)
+        {
+            Disk.DeleteFile(Path.Combine(Strays[0], "unfinished"));
+        }
+
+        CheckRetention();
+
+        Assert.Equal(ErrorCode.None, Diverge(3));
+        Assert.Equal(Batches(3, 10), Kept());
+        Assert.Contains("committed", Disk.Files(Strays[0]));
     }
 
     [Fact]
@@ -156,6 +191,24 @@ public sealed class SalvageTests : ReplicaBench
         RunBackground();
         Assert.Equal(ErrorCode.None, Replica.AsFollower.StartOver(20, leaderEpoch: 1));
         Assert.Equal(Batches(0, 10), Kept());
+    }
+
+    [Theory]
+    [InlineData(5, 0)] // The log is emptied.
+    [InlineData(6, 6)]
+    public void Held_topic_waits_on_a_full_disk_and_then_leaves_one_stray(int shared, int kept)
+    {
+        IsHeld = true;
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        FillDisk(batches: 1);
+        Assert.Equal((ErrorCode.ReplicaNotAvailable, 0), (DivergeTwice(shared, leaderStart: shared), Strays.Length));
+        RunBackground();
+
+        Disk.MakeRoom();
+        Logs.Directories[0].Room.Check();
+
+        Assert.Equal(ErrorCode.None, DivergeTwice(shared, leaderStart: shared));
+        Assert.Equal(Batches(kept, 10), Kept());
     }
 
     [Fact]
@@ -259,7 +312,7 @@ public sealed class SalvageTests : ReplicaBench
     }
 
     [Fact]
-    public void Copy_that_a_crash_would_leave_unfinished_is_marked_to_expire()
+    public void Copy_that_a_crash_would_leave_unfinished_is_marked_so()
     {
         Assign(State(leader: 1, Epoch, isr: [1]));
         List<string> markers = [];
@@ -267,7 +320,7 @@ public sealed class SalvageTests : ReplicaBench
 
         DivergeTwice(3);
 
-        Assert.Equal(["expires"], markers.Distinct());
+        Assert.Equal(["unfinished"], markers.Distinct());
         Assert.Equal(["committed"], Disk.Files(Strays[0]).Where(static name => !Path.HasExtension(name)));
     }
 
@@ -308,4 +361,6 @@ public sealed class SalvageTests : ReplicaBench
 
         Assert.Equal(isKept ? 1 : 0, Strays.Length);
     }
+
+    private void CheckRetention() => Logs.Tick(TimeProvider.System.GetUtcNow().AddHours(1).ToUnixTimeMilliseconds());
 }

@@ -86,7 +86,7 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
         },
         new(
             "trimming a stray",
-            [Append, Append, Append, Roll, Append, SavePoint, EmptyIntoStray, Flush],
+            [Append, Append, Append, Roll, Append, SavePoint, EmptyIntoStray],
             [TrimStrays, Follow, Flush, Restart, Kill]),
         new(
             "moving",

@@ -109,6 +109,11 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// </summary>
     public ErrorCode PrepareToDrop(long offset, int leaderEpoch, bool mayEmpty = false)
     {
+        if (mayEmpty && KeepIfHeld(leaderEpoch) is { } waiting)
+        {
+            return waiting;
+        }
+
         if (Math.Max(offset, Log.LocalLogStartOffset) < leadership.HighWatermark)
         {
             return Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Committed, mayEmpty);
@@ -132,7 +137,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// <summary>The same if the leader has deleted the earlier records. If room is short, those go too, with their segment.</summary>
     public ErrorCode TruncateAfterDeleted(long offset, int leaderEpoch)
     {
-        var error = PrepareToDrop(offset, leaderEpoch, mayEmpty: true);
+        var error = PrepareToDrop(offset, leaderEpoch, mayEmpty: !context.IsHeld(partition.TopicId));
         if (error != ErrorCode.None)
         {
             return error;
@@ -150,7 +155,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
         }
 
         var error = Truncated(Log.TruncateFullyAndStartAt(offset, leaderEpoch));
-        if (error == ErrorCode.KafkaStorageError && offset >= Log.LogEndOffset)
+        if (error == ErrorCode.KafkaStorageError && offset >= Log.LogEndOffset && !Log.Salvage.AwaitsSegments)
         {
             Log.Retention.GiveUpIfFull(offset, leaderEpoch);
         }
