@@ -9,7 +9,7 @@ public sealed class StrayTrimmingTests
     [Theory]
     [InlineData(1 << 20, 1 << 20, 3)]
     [InlineData(100_000, 100_000, 17)]
-    [InlineData(1 << 30, 100_000, 17)] // A quota.
+    [InlineData(1 << 30, 100_000, 18)] // A quota, under which a short last part fits before the size is lowered.
     [InlineData(0, 100_000, 17)]
     public void End_of_the_segment_moves_in_parts_that_fit(long reportedRoom, long room, int maxParts)
     {
