@@ -50,6 +50,8 @@ internal static class Rollout
             string? reason = pod switch
             {
                 _ when !release.NodeIds.Contains(pod.Id) => pod.HasData is null ? null : "it has not stopped yet",
+                { Error: null } when ForeignSettings.AwaitsRestart(release, pod) =>
+                    "it has the settings of another Helm release, and restarts by itself. Its log says what it is waiting for",
                 _ when pod.IsTerminating || pod.Revision != release.Revision => pod.Error ?? "it has not restarted yet",
                 _ => pod.Error,
             };

@@ -80,6 +80,7 @@ public sealed class PodNodeTests : IDisposable
 
         Assert.Equal(isRollingOut, Rollout.MayHaveOldDefaults(wanted, pods));
         Assert.Equal(isRollingOut, Rollout.WhyUnfinished(wanted, pods) is not null);
+        Assert.Equal(ofSettings != "a", Rollout.WhyUnfinished(wanted, pods)?.Contains("restarts by itself") == true);
     }
 
     [Fact]
@@ -95,6 +96,22 @@ public sealed class PodNodeTests : IDisposable
         Assert.Equal(StopStep.Withdraw, Next(own, other with { Error = "down" }));
         Assert.Equal(StopStep.Withdraw, Next(own, other with { UptimeMs = 999 }));
         Assert.Equal(StopStep.Stop, Next(own with { Error = "behind" }, other with { Error = "behind" }));
+
+        static StopStep Next(PodStatus own, PodStatus other) => ForeignSettings.Next(own, [other], gapMs: 1000);
+    }
+
+    [Fact]
+    public void Unready_nodes_with_the_settings_of_another_release_do_not_restart_together()
+    {
+        PodStatus own = new(1) { Error = "starting", ClaimsStop = true };
+        PodStatus other = own with { Id = 0 };
+        Assert.Equal(StopStep.Claim, Next(own with { ClaimsStop = false }, other with { ClaimsStop = false }));
+        Assert.Equal(StopStep.Withdraw, Next(own, other));
+        Assert.Equal(StopStep.Claim, Next(other, own));
+        Assert.Equal(StopStep.Stop, Next(other, own with { ClaimsStop = false }));
+
+        // A terminating pod keeps its claim while it waits for this node.
+        Assert.Equal(StopStep.Stop, Next(own, other with { Error = null, IsTerminating = true }));
 
         static StopStep Next(PodStatus own, PodStatus other) => ForeignSettings.Next(own, [other], gapMs: 1000);
     }
