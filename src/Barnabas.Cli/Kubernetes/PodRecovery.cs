@@ -16,13 +16,15 @@ internal sealed class PodRecovery(PodFiles files)
 {
     private const string RequestName = ".recover-quorum";
 
+    private long _copiedBytes;
+
     private string Request => Path.Combine(files.Data, RequestName);
 
     public bool IsRequested => File.Exists(Request);
 
     /// <summary>Copies the metadata to an empty directory, and returns the node's settings with that directory.</summary>
     /// <exception cref="ToolException">This is no pod of the chart, or it has no metadata.</exception>
-    public BrokerConfiguration CopyTo(string directory)
+    public BrokerConfiguration CopyTo(string directory, string? pod = null)
     {
         Release release = files.ReadRelease();
         string log = MetadataLog.PathIn(files.Data);
@@ -38,12 +40,13 @@ internal sealed class PodRecovery(PodFiles files)
             File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
         }
 
-        Dictionary<string, string> properties = PodProperties.Of(release, release.IdOf(PodFiles.PodName), zone: null, files);
+        _copiedBytes = SizeOf(copy);
+        Dictionary<string, string> properties = PodProperties.Of(release, release.IdOf(pod ?? PodFiles.PodName), zone: null, files);
         properties["log.dirs"] = directory;
         return BrokerConfiguration.Parse(properties);
     }
 
-    /// <exception cref="ToolException">A pod reports that the quorum works.</exception>
+    /// <exception cref="ToolException">A pod reports that the quorum works, or the copy is outdated.</exception>
     public async Task RequestAsync(SurvivingController survivor, CancellationToken cancellation)
     {
         Release release = files.ReadRelease();
@@ -53,7 +56,18 @@ internal sealed class PodRecovery(PodFiles files)
             throw new ToolException($"Nothing was changed, because {release.PodOf(working.Id)} has a quorum that works.");
         }
 
+        RequireCurrentCopy();
         FileDisk.Instance.ReplaceFile(Request, $"{survivor.End}");
+    }
+
+    /// <summary>A leader appends for some seconds after it has lost its majority, and <see cref="Fulfil"/> would then refuse.</summary>
+    /// <exception cref="ToolException">The log has changed since <see cref="CopyTo"/>.</exception>
+    public void RequireCurrentCopy()
+    {
+        if (SizeOf(MetadataLog.PathIn(files.Data)) != _copiedBytes)
+        {
+            throw new ToolException("Nothing was changed, because the metadata log has changed while this command ran. Run it again.");
+        }
     }
 
     /// <summary>Carries out the request, unless the log has grown since: then the quorum has worked again.</summary>
@@ -69,4 +83,6 @@ internal sealed class PodRecovery(PodFiles files)
             ? $"This node is now the only voter. A copy of its previous metadata log is in {survivor.Recover()}"
             : "The quorum was not recovered, because the metadata log has changed since recover-quorum was run";
     }
+
+    private static long SizeOf(string log) => new DirectoryInfo(log).EnumerateFiles("*.log").Sum(static segment => segment.Length);
 }

@@ -6,6 +6,7 @@ using Barnabas.Broker.Monitoring;
 using Barnabas.Cli.Kubernetes;
 using Barnabas.Metadata.Images;
 using Barnabas.Testing.Time;
+using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Tests.Kubernetes;
 
@@ -114,6 +115,22 @@ public sealed class PodNodeTests : IDisposable
         Assert.Equal(StopStep.Stop, Next(own, other with { Error = null, IsTerminating = true }));
 
         static StopStep Next(PodStatus own, PodStatus other) => ForeignSettings.Next(own, [other], gapMs: 1000);
+    }
+
+    [Fact]
+    public void Recovery_is_refused_if_the_log_grows_while_the_command_runs()
+    {
+        string segment = $"{Files.Data}/__cluster_metadata-0/00000000000000000000.log";
+        Open(Three);
+        Write($"{Files.Data}/meta.properties", "");
+        Write(segment, "first");
+        var recovery = new PodRecovery(Files);
+        recovery.CopyTo($"{_root.Path}/copy", "kafka-node-0");
+        recovery.RequireCurrentCopy();
+
+        File.AppendAllText(segment, "second");
+
+        Assert.Contains("Run it again", Assert.Throws<ToolException>(recovery.RequireCurrentCopy).Message);
     }
 
     [Fact]
