@@ -23,4 +23,5 @@ internal static class ExtensionTags
     public const int SharePause = 0xBA57;
     public const int UncleanElection = 0xBA58;
     public const int DisplacedOffset = 0xBA59;
+    public const int DeletedBelow = 0xBA5A;
 }

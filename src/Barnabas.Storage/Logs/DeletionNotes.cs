@@ -23,10 +23,6 @@ internal sealed class DeletionNotes(LogState state)
         ? note.Epoch
         : null;
 
-    /// <summary>Whether this log starts where a leader did, and that leader was not earlier than an epoch.</summary>
-    public bool HasStartedOverSince(int epoch) =>
-        At(NoteKind.Dropped, state.LogStartOffset) is { } note && note.From == note.Offset && note.Epoch >= epoch;
-
     /// <summary>Notes that a leader has deleted the records below an offset. Called before the log start moves.</summary>
     public void NoteBelow(long offset)
     {

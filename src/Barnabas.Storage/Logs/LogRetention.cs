@@ -189,12 +189,6 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         // Records before the first known epoch may be of any epoch.
         long end = state.LogEndOffset;
         long epochEnd = state.Epochs.Entries is [var first, ..] && first.Epoch <= lastEpoch ? state.Epochs.EndOffsetOf(lastEpoch, end).EndOffset : 0;
-        if (Notes.HasStartedOverSince(lastEpoch))
-        {
-            // This replica may have been elected before its leader could say that the earlier records were deleted.
-            epochEnd = Math.Max(epochEnd, state.LogStartOffset);
-        }
-
         return Math.Min(offset, epochEnd) is var start && start > state.DeletedBelow ? start : null;
     }
 

@@ -30,7 +30,7 @@ internal sealed class LogSalvage(LogState state)
     }
 
     /// <summary>Whether a stray counts on the segments of this log, so that no copy of the log may take its place.</summary>
-    public bool AwaitsSegments => _kept is { Stray.FirstMoved: not null } kept && AwaitsCut(kept);
+    public bool AwaitsSegments => _kept is { Stray.FirstMoved: not null } kept && AwaitsCut(kept.Stray);
 
     /// <summary>
     /// Returns None if a cut at an offset will leave the later records in a stray. Otherwise it begins to prepare that, and
@@ -55,15 +55,17 @@ internal sealed class LogSalvage(LogState state)
         Keep(new Tail(From: 0, leaderEpoch, SalvageReason.Unclean, Need.Deleted) { MayEmpty = true, WaivableEnd = leaderStart });
 
     /// <summary>Whether the stray takes a segment that a cut at an offset would leave in the log.</summary>
-    public bool MustEmpty(long offset) => _kept is { } kept && AwaitsCut(kept) && kept.Stray.FirstMoved < offset;
+    public bool MustEmpty(long offset) => _kept is { } kept && AwaitsCut(kept.Stray) && kept.Stray.FirstMoved < offset;
 
     /// <summary>Returns false if a cut may still put records into a stray. Otherwise no cut ever will.</summary>
     public bool TryAbandon(string stray)
     {
         lock (state.AppendLock)
         {
+            // Read this first: a preparation publishes its stray without the lock, before it ends.
+            bool isPreparing = _isPreparing;
             bool isPrepared = _kept is { Stray.FirstMoved: not null } kept && kept.Stray.Directory == stray;
-            if (_isPreparing || (isPrepared && AwaitsSegments))
+            if (isPreparing || (isPrepared && AwaitsSegments))
             {
                 return false;
             }
@@ -172,11 +174,12 @@ internal sealed class LogSalvage(LogState state)
     private bool IsWanted(Tail tail) => IsCurrent(tail) && !state.IsClosed && state.LogStartOffset < tail.End;
 
     /// <summary>The lock keeps a cut from counting as done before its files are gone.</summary>
-    private bool AwaitsCut(Kept kept)
+    private bool AwaitsCut(PreparedStray stray)
     {
         lock (state.AppendLock)
         {
-            return _kept == kept && IsWanted(kept.Tail) && state.Role == new LogRole(IsLeader: false, kept.Tail.LeaderEpoch);
+            return _kept is { } kept && kept.Stray == stray && IsWanted(kept.Tail)
+                && state.Role == new LogRole(IsLeader: false, kept.Tail.LeaderEpoch);
         }
     }
 
@@ -270,9 +273,8 @@ internal sealed class LogSalvage(LogState state)
             return;
         }
 
-        var kept = new Kept(tail, stray, HasAll: parts.From == tail.From);
-        _kept = kept;
-        state.Home?.Room.ExpectRoomWhile(() => AwaitsCut(kept));
+        _kept = new Kept(tail, stray, HasAll: parts.From == tail.From);
+        state.Home?.Room.ExpectRoomWhile(() => AwaitsCut(stray));
     }
 
     private void Waive(Tail tail, bool hasExpired)

@@ -98,6 +98,12 @@ internal sealed class SalvageParts
             salvage.Discard();
             throw;
         }
+        catch (IOException failure) when (failure is DirectoryNotFoundException or FileNotFoundException
+            && salvage.Directory is { } removed && !_state.Context.Disk.DirectoryExists(removed))
+        {
+            // An operator has deleted the stray, which is no fault of the disk. The caller asks again.
+            return null;
+        }
     }
 
     /// <summary>Empty segments move too, because a crash must leave no segment after a missing one.</summary>

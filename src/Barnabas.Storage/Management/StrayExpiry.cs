@@ -26,9 +26,9 @@ internal static class StrayExpiry
             PartitionLog? log = manager.Get(partition);
             try
             {
-                // In this order, because a log that still has the stray may change its marker.
-                if (log?.Salvage.TryAbandon(path) != false
-                    && (context.Disk.FileExists(Path.Combine(path, Salvage.UnfinishedMarker)) || HasExpired(path, log?.Config ?? LogConfig.Default)))
+                // The log is asked first, because it may still change the marker. A log on another disk has no stray here.
+                bool isInUse = log?.Home == directory && !log.Salvage.TryAbandon(path);
+                if (!isInUse && (IsUnfinished(path) || HasExpired(path, log?.Config ?? LogConfig.Default)))
                 {
                     context.Disk.DeleteDirectory(path);
                     StorageLog.DeletedDirectory(context.Logger, path);
@@ -40,6 +40,8 @@ internal static class StrayExpiry
                 StorageLog.PartitionTaskFailed(context.Logger, failure, "The deletion of a stray", partition.ToString());
             }
         }
+
+        bool IsUnfinished(string stray) => context.Disk.FileExists(Path.Combine(stray, Salvage.UnfinishedMarker));
 
         bool HasExpired(string stray, LogConfig config)
         {

@@ -1,3 +1,5 @@
+using Barnabas.Broker.Fetching;
+using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
@@ -65,19 +67,37 @@ public sealed class EmptiedReplicaTests : ReplicaBench
     }
 
     [Theory]
-    [InlineData(20, 1, 20)]
-    [InlineData(30, 1, 20)]
-    [InlineData(20, Epoch + 1, 0)] // No leader that this replica has followed can have made that deletion.
-    public void Replica_that_leads_right_after_starting_over_passes_on_a_reported_deletion(long offset, int lastEpoch, long deletedBelow)
+    [InlineData(20)]
+    [InlineData(12)] // The leader's later segments were removed by hand.
+    public void Replica_that_leads_right_after_starting_over_passes_on_only_the_deletion_of_its_leader(long deletedBelow)
     {
         Assign(State(leader: 1, Epoch, isr: [1]));
         FollowerLog.AlignStart(Replica, FollowerLog.Begin(Replica, Epoch), leaderStart: 20);
+        Replica.AsFollower.OnDeletedByLeader(deletedBelow);
         RunBackground();
-        Assign(State(leader: 2, Epoch + 2, isr: [2]));
+        Assign(State(leader: 2, Epoch + 1, isr: [2]));
 
-        Replica.Log.Retention.Adopt(offset, lastEpoch);
+        // This report may be of another history.
+        Replica.Log.Retention.Adopt(offset: 30, lastEpoch: 1);
 
         Assert.Equal((deletedBelow, 20), (Replica.Log.DeletedBelow, Replica.Log.LogStartOffset));
+    }
+
+    [Theory]
+    [InlineData(2, -1, 1, 4)]
+    [InlineData(2, 1, 1, 4)]
+    [InlineData(30, 1, 1, 4)] // The follower has diverged.
+    [InlineData(5, 1, 1, 0)]
+    [InlineData(2, -1, -1, 0)] // A consumer.
+    public void Leader_tells_a_follower_whose_offset_it_refuses_how_far_it_has_deleted(long offset, int lastEpoch, int fetcher, long told)
+    {
+        Assign(State(leader: 2, epoch: 2, isr: [2]));
+        Replica.Log.DeleteRecords(4);
+        var asked = new FetchedPartition(default) { FetchOffset = offset, LastFetchedEpoch = lastEpoch, CurrentLeaderEpoch = 2 };
+
+        var result = Replica.Read(asked, maxBytes: 0, atLeastOneBatch: false, new FetchLimits(0, 0, default, AtLeastOneBatch: false, fetcher));
+
+        Assert.Equal(told, DeletedBelowField.Read(DeletedBelowField.Of(result.DeletedBelow, version: 12)) ?? 0);
     }
 
     [Fact]

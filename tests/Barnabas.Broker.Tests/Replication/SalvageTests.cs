@@ -166,6 +166,19 @@ public sealed class SalvageTests : ReplicaBench
     }
 
     [Fact]
+    public void Stray_that_is_deleted_during_its_copy_is_no_failure_of_the_disk()
+    {
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        Disk.OnFlush = () => Array.ForEach(Strays, Disk.DeleteDirectory);
+        Diverge(9);
+        RunBackground();
+        Disk.OnFlush = null;
+
+        Assert.Equal(ErrorCode.None, DivergeTwice(9));
+        Assert.Equal(Batches(9, 10), Kept());
+    }
+
+    [Fact]
     public void Move_to_another_disk_waits_for_the_stray_that_needs_its_segments()
     {
         Assign(State(leader: 1, Epoch, isr: [1]));

@@ -176,6 +176,15 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
         }
     }
 
+    /// <summary>Called after a cut or a new start. Remaining records may be of another history, so only an empty log takes this over.</summary>
+    public void OnDeletedByLeader(long deletedBelow)
+    {
+        if (Log.LogStartOffset == Log.LogEndOffset)
+        {
+            FollowLogStart(deletedBelow);
+        }
+    }
+
     /// <summary>Drops all records, and continues after a remote segment of the epoch's leader.</summary>
     /// <exception cref="InvalidDataException">The end state is damaged.</exception>
     public ErrorCode Restart(RemoteSegment segment, SegmentEndState endState, long logStart, int leaderEpoch) =>

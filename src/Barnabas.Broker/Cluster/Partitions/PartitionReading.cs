@@ -56,7 +56,7 @@ internal static class PartitionReading
 
         if (asked.LastFetchedEpoch >= 0 && Divergence.Of(partition, asked, isFollower) is { } diverging)
         {
-            return diverging;
+            return diverging with { DeletedBelow = isFollower ? partition.Log.DeletedBelow : 0 };
         }
 
         if (!isFollower && partition.Role.IsLeader && limits.Rack is { Length: > 0 } rack && partition.ReplicaNear(rack, asked.FetchOffset) is { } near)
@@ -118,7 +118,8 @@ internal static class PartitionReading
 
         if (read.Error != ErrorCode.None)
         {
-            return FetchPartitionResult.Failed(read.Error) with { AwaitsStore = read.AwaitsStore };
+            long deletedBelow = isFollower && read.Error == ErrorCode.OffsetOutOfRange ? logStart : 0;
+            return FetchPartitionResult.Failed(read.Error) with { AwaitsStore = read.AwaitsStore, DeletedBelow = deletedBelow };
         }
 
         if (isFollower)

@@ -314,6 +314,11 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                     ErrorCode.OffsetMovedToTieredStorage => await _restarts.StepAsync(partition, followed).ConfigureAwait(false),
                     _ => Take(partition, followed, data),
                 };
+                if (error == ErrorCode.None && DeletedBelowField.Read(data.UnknownTaggedFields) is { } deletedBelow)
+                {
+                    partition.AsFollower.OnDeletedByLeader(deletedBelow);
+                }
+
                 Proceed(partition, followed, error);
                 if (error == ErrorCode.None && _throttle.Covers(partition.Id))
                 {

@@ -199,7 +199,8 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
             }
 
             var data = ToMessage(partition, _downConverter.Convert(result, partition, context.ApiVersion, context.Memory));
-            data.UnknownTaggedFields = HolesField.Of(result.Holes, context.ApiVersion);
+            data.UnknownTaggedFields = HolesField.Of(result.Holes, context.ApiVersion)
+                ?? DeletedBelowField.Of(result.DeletedBelow, context.ApiVersion);
             topic.Partitions.Add(data);
         }
 
