@@ -241,15 +241,15 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
 
         foreach (var replica in changes.Followers.Concat(changes.Leaders))
         {
-            Host(replica.Partition, change.Image);
+            Host(replica.Partition, change.Image, _partitions.ContainsKey(replica.Partition) ? replica.Old : null);
         }
     }
 
-    private void Host(int index, MetadataImage image)
+    private void Host(int index, MetadataImage image, PartitionRegistration? before = null)
     {
         var assigned = image.Topics.Partition(SimulatedCluster.Topic, index)!;
         if (_cluster.Settings.TombstonesExpire && _logs.Indexes.Contains(index)
-            && _partitions.GetValueOrDefault(index)?.LeaderEpoch != assigned.LeaderEpoch && TombstoneHolds.MayBeOutdated(Id, assigned))
+            && _partitions.GetValueOrDefault(index)?.LeaderEpoch != assigned.LeaderEpoch && TombstoneHolds.MayBeOutdated(Id, assigned, before))
         {
             Delete(index);
         }

@@ -189,7 +189,7 @@ internal sealed partial class PartitionPublisher(
                     stalled.Check(log);
                 }
 
-                if (known is not null && (StartsOver(known, replica) || MayMissTombstones(known, replica.New)))
+                if (known is not null && (StartsOver(known, replica) || MayMissTombstones(known, replica)))
                 {
                     Unhost(topicId, [replica.Partition], isDeleted: false);
                     known = null;
@@ -384,10 +384,10 @@ internal sealed partial class PartitionPublisher(
         }
     }
 
-    private bool MayMissTombstones(Partition known, PartitionRegistration state) =>
-        known.LeaderEpoch != state.LeaderEpoch
+    private bool MayMissTombstones(Partition known, LocalReplicaChanges.ChangedReplica replica) =>
+        known.LeaderEpoch != replica.New.LeaderEpoch
         && known.Log is { IsFailed: false, Config.IsCompacted: true, LogEndOffset: > 0 }
-        && TombstoneHolds.MayBeOutdated(context.BrokerId, state);
+        && TombstoneHolds.MayBeOutdated(context.BrokerId, replica.New, replica.Old);
 
     /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>
     private Guid DirectoryIdOf(LocalReplicaChanges.ChangedReplica replica) =>

@@ -28,11 +28,15 @@ internal sealed class TombstoneHolds(PartitionTable table, LogManager logs, Func
     /// Whether a compacted log has to be copied anew when its broker opens it, or learns of a new leader epoch. Nobody keeps tombstones for a replica that is
     /// not assigned. So the log may be left from an earlier assignment, or have a record from one leader whose tombstone the next one had removed before.
     /// </summary>
-    public static bool MayBeOutdated(int brokerId, PartitionRegistration state) =>
+    /// <param name="brokerId">The broker with the log.</param>
+    /// <param name="state">The partition's present state.</param>
+    /// <param name="before">The state that the open log has had so far, or null.</param>
+    public static bool MayBeOutdated(int brokerId, PartitionRegistration state, PartitionRegistration? before = null) =>
         state.AddingReplicas.Contains(brokerId)
         && state.Leader != PartitionRegistration.NoLeader
         && !state.Isr.Contains(brokerId)
-        && !state.EligibleLeaderReplicas.Contains(brokerId);
+        && !state.EligibleLeaderReplicas.Contains(brokerId)
+        && !HasJustLeftIsr(brokerId, state, before);
 
     /// <summary>Whether every other copy of a log has all the records that are committed now.</summary>
     public bool MayExpire(TopicPartition id) => Find(id) is { } partition && ReasonFor(partition) is null;
@@ -57,6 +61,13 @@ internal sealed class TombstoneHolds(PartitionTable table, LogManager logs, Func
             }
         }
     }
+
+    /// <summary>
+    /// Leaving the ISR can begin a leader epoch. A slow replica would lose its whole log each time, and never stay in sync. If
+    /// changes were skipped, the replica may have been removed and added again.
+    /// </summary>
+    private static bool HasJustLeftIsr(int brokerId, PartitionRegistration state, PartitionRegistration? before) =>
+        before?.PartitionEpoch + 1 == state.PartitionEpoch && before!.Isr.Contains(brokerId) && before.AddingReplicas.Contains(brokerId);
 
     private Partition? Find(TopicPartition id) => table.FindTopic(id.Topic, Guid.Empty)?.Find(id.Partition);
 
