@@ -73,7 +73,8 @@ public sealed class EmptiedReplicaTests : ReplicaBench
     {
         Assign(State(leader: 1, Epoch, isr: [1]));
         FollowerLog.AlignStart(Replica, FollowerLog.Begin(Replica, Epoch), leaderStart: 20);
-        Replica.AsFollower.OnDeletedByLeader(deletedBelow);
+        Replica.AsFollower.OnDeletedByLeader(deletedBelow, Epoch);
+        Replica.AsFollower.OnDeletedByLeader(deletedBelow: 20, Epoch - 1);
         RunBackground();
         Assign(State(leader: 2, Epoch + 1, isr: [2]));
 
@@ -81,6 +82,24 @@ public sealed class EmptiedReplicaTests : ReplicaBench
         Replica.Log.Retention.Adopt(offset: 30, lastEpoch: 1);
 
         Assert.Equal((deletedBelow, 20), (Replica.Log.DeletedBelow, Replica.Log.LogStartOffset));
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)] // A segment begins here.
+    [InlineData(8)]
+    public void Emptied_replica_forgets_its_deletion_which_may_be_of_another_history(long leaderStart)
+    {
+        Replica.Log.DeleteRecords(5);
+        Replica.Log.DeleteOldSegments(now: 1000);
+        Assign(State(leader: 1, Epoch, isr: [1]));
+
+        Assert.Equal(ErrorCode.None, DivergeTwice(shared: leaderStart, leaderStart));
+        RunBackground();
+
+        Assert.Equal((0, null), (Replica.Log.DeletedBelow, MissedDeletions.KnownTo(Replica)));
+        EpochAfterRestart(static () => { });
+        Assert.Equal((0, leaderStart), (Logs.Get(Id)!.DeletedBelow, Logs.Get(Id)!.LogStartOffset));
     }
 
     [Theory]
@@ -116,6 +135,9 @@ public sealed class EmptiedReplicaTests : ReplicaBench
 
         Assert.Equal(1, FollowerLog.Begin(Replica, Epoch).LastEpoch);
         Assert.Equal(ErrorCode.None, Diverge(8));
+
+        // The leader has repeated the reported deletion as far as its log has that epoch.
+        Replica.AsFollower.OnDeletedByLeader(deletedBelow: 8, Epoch);
         Assert.Equal((6, 6), (Replica.Log.DeletedBelow, Replica.Log.LogEndOffset));
     }
 

@@ -177,9 +177,9 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     }
 
     /// <summary>Called after a cut or a new start. Remaining records may be of another history, so only an empty log takes this over.</summary>
-    public void OnDeletedByLeader(long deletedBelow)
+    public void OnDeletedByLeader(long deletedBelow, int leaderEpoch)
     {
-        if (Log.LogStartOffset == Log.LogEndOffset)
+        if (Log.LogStartOffset == Log.LogEndOffset && partition.LeaderEpoch == leaderEpoch)
         {
             FollowLogStart(deletedBelow);
         }

@@ -316,7 +316,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 };
                 if (error == ErrorCode.None && DeletedBelowField.Read(data.UnknownTaggedFields) is { } deletedBelow)
                 {
-                    partition.AsFollower.OnDeletedByLeader(deletedBelow);
+                    partition.AsFollower.OnDeletedByLeader(deletedBelow, followed.LeaderEpoch);
                 }
 
                 Proceed(partition, followed, error);
