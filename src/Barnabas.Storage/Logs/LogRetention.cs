@@ -132,6 +132,23 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         }
     }
 
+    /// <summary>
+    /// Makes an empty follower forget a deletion that goes further than its leader's. The leader has repeated all that it could,
+    /// so the rest is of another history. A tiered log keeps its start in a note.
+    /// </summary>
+    public void ForgetDeletionAbove(long offset, int leaderEpoch)
+    {
+        lock (state.AppendLock)
+        {
+            if (state.Role == new LogRole(IsLeader: false, leaderEpoch)
+                && state.LogStartOffset == state.LogEndOffset && state.Notes.Start is null && state.DeletedBelow > offset)
+            {
+                state.DeletedBelow = offset;
+                state.Change(() => state.Notes.Remove(note => note.Kind == NoteKind.Below && note.Offset > offset));
+            }
+        }
+    }
+
     /// <summary>Runs <see cref="Adopt"/> in the background. Returns false if there is nothing to delete. Takes no lock.</summary>
     public bool TryPostAdoption(long offset, int lastEpoch)
     {

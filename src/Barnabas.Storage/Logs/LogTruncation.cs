@@ -42,8 +42,14 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
     /// <summary>Drops all records, and begins at an offset.</summary>
     public ErrorCode Reset(long offset, int? leaderEpoch) => Run(leaderEpoch, () =>
     {
+        long deletedBelow = state.DeletedBelow;
         Notes.NoteEmptied(offset, leaderEpoch);
         ResetTo(offset);
+        if (leaderEpoch is not null && state.Notes.Start is null)
+        {
+            // The leader's first segments may have been removed by hand. Its next response says what was deleted.
+            state.DeletedBelow = Math.Min(deletedBelow, offset);
+        }
     });
 
     /// <summary>Drops all records, and continues after remote ones. Until the flusher has finished that, a crash leaves an empty log at its start.</summary>
@@ -143,11 +149,6 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
 
             int before = state.Truncations;
             error = state.IsMoving || !salvage.AllowsCut() ? ErrorCode.ReplicaNotAvailable : state.Change(change);
-            if (leaderEpoch is not null && state.Truncations != before)
-            {
-                state.Change(ForgetDeletionIfEmptied);
-            }
-
             if (state.Truncations == before && state.Notes.Announcement is null)
             {
                 return error;
@@ -161,19 +162,6 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
 
         flusher.Post();
         return error;
-    }
-
-    /// <summary>
-    /// Only the leader can tell an emptied follower what was deleted. The follower's own deletion may be of another history, and
-    /// the leader's first segments may have been removed by hand. A tiered log keeps its start in a note.
-    /// </summary>
-    private void ForgetDeletionIfEmptied()
-    {
-        if (state.LogStartOffset == state.LogEndOffset && state.Notes.Start is null)
-        {
-            state.DeletedBelow = 0;
-            state.Notes.Remove(static note => note.Kind == NoteKind.Below);
-        }
     }
 
     /// <summary>Drops the records at and above an offset that is below the end. The log takes no records until the flusher has finished that.</summary>

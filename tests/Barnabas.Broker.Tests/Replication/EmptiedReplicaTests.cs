@@ -1,6 +1,7 @@
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
+using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
@@ -88,13 +89,14 @@ public sealed class EmptiedReplicaTests : ReplicaBench
     [InlineData(3)]
     [InlineData(4)] // A segment begins here.
     [InlineData(8)]
-    public void Emptied_replica_forgets_its_deletion_which_may_be_of_another_history(long leaderStart)
+    public void Emptied_replica_forgets_a_deletion_that_its_leader_has_not_repeated(long leaderStart)
     {
         Replica.Log.DeleteRecords(5);
         Replica.Log.DeleteOldSegments(now: 1000);
         Assign(State(leader: 1, Epoch, isr: [1]));
 
         Assert.Equal(ErrorCode.None, DivergeTwice(shared: leaderStart, leaderStart));
+        Replica.AsFollower.OnDeletedByLeader(deletedBelow: 0, Epoch);
         RunBackground();
 
         Assert.Equal((0, null), (Replica.Log.DeletedBelow, MissedDeletions.KnownTo(Replica)));
@@ -103,11 +105,28 @@ public sealed class EmptiedReplicaTests : ReplicaBench
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)] // A leader of other software.
+    public void Emptied_replica_still_reports_a_deletion_that_its_leader_has_not_contradicted(bool isConfirmed)
+    {
+        Replica.Log.DeleteRecords(6);
+        Assign(State(leader: 1, Epoch, isr: [1, 2]));
+
+        Assert.Equal(ErrorCode.None, Diverge(shared: 6, leaderStart: 6));
+        if (isConfirmed)
+        {
+            Replica.AsFollower.OnDeletedByLeader(deletedBelow: 6, Epoch);
+        }
+
+        Assert.Equal((6, new RecordDeletion(6, 1)), (Replica.Log.DeletedBelow, MissedDeletions.KnownTo(Replica)));
+    }
+
+    [Theory]
     [InlineData(2, -1, 1, 4)]
     [InlineData(2, 1, 1, 4)]
     [InlineData(30, 1, 1, 4)] // The follower has diverged.
-    [InlineData(5, 1, 1, 0)]
-    [InlineData(2, -1, -1, 0)] // A consumer.
+    [InlineData(5, 1, 1, -1)]
+    [InlineData(2, -1, -1, -1)] // A consumer.
     public void Leader_tells_a_follower_whose_offset_it_refuses_how_far_it_has_deleted(long offset, int lastEpoch, int fetcher, long told)
     {
         Assign(State(leader: 2, epoch: 2, isr: [2]));
@@ -116,7 +135,7 @@ public sealed class EmptiedReplicaTests : ReplicaBench
 
         var result = Replica.Read(asked, maxBytes: 0, atLeastOneBatch: false, new FetchLimits(0, 0, default, AtLeastOneBatch: false, fetcher));
 
-        Assert.Equal(told, DeletedBelowField.Read(DeletedBelowField.Of(result.DeletedBelow, version: 12)) ?? 0);
+        Assert.Equal(told, DeletedBelowField.Read(DeletedBelowField.Of(result.DeletedBelow, version: 12)) ?? -1);
     }
 
     [Fact]
@@ -135,9 +154,6 @@ public sealed class EmptiedReplicaTests : ReplicaBench
 
         Assert.Equal(1, FollowerLog.Begin(Replica, Epoch).LastEpoch);
         Assert.Equal(ErrorCode.None, Diverge(8));
-
-        // The leader has repeated the reported deletion as far as its log has that epoch.
-        Replica.AsFollower.OnDeletedByLeader(deletedBelow: 8, Epoch);
         Assert.Equal((6, 6), (Replica.Log.DeletedBelow, Replica.Log.LogEndOffset));
     }
 

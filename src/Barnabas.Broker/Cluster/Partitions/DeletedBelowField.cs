@@ -13,9 +13,9 @@ internal static class DeletedBelowField
     private const int Tag = ExtensionTags.DeletedBelow;
     private const short FirstVersionWithTags = 12;
 
-    public static List<RawTaggedField>? Of(long offset, short version)
+    public static List<RawTaggedField>? Of(long? deletedBelow, short version)
     {
-        if (offset <= 0 || version < FirstVersionWithTags)
+        if (deletedBelow is not { } offset || version < FirstVersionWithTags)
         {
             return null;
         }

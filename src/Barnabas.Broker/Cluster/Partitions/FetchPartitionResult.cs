@@ -28,8 +28,8 @@ public readonly record struct FetchPartitionResult(
     /// <summary>For the <see cref="Partitions.HolesField"/>. Null for consumers.</summary>
     internal List<(long From, long End)>? Holes { get; init; }
 
-    /// <summary>For the <see cref="Partitions.DeletedBelowField"/>, or 0.</summary>
-    internal long DeletedBelow { get; init; }
+    /// <summary>For the <see cref="Partitions.DeletedBelowField"/>. Null unless a follower's offset is refused.</summary>
+    internal long? DeletedBelow { get; init; }
 
     /// <summary>Whether the records are for a follower, and count towards the replication throttle.</summary>
     internal bool IsThrottled { get; init; }

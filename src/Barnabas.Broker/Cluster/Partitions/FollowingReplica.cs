@@ -181,6 +181,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     {
         if (Log.LogStartOffset == Log.LogEndOffset && partition.LeaderEpoch == leaderEpoch)
         {
+            Log.Retention.ForgetDeletionAbove(deletedBelow, leaderEpoch);
             FollowLogStart(deletedBelow);
         }
     }

@@ -56,7 +56,7 @@ internal static class PartitionReading
 
         if (asked.LastFetchedEpoch >= 0 && Divergence.Of(partition, asked, isFollower) is { } diverging)
         {
-            return diverging with { DeletedBelow = isFollower ? partition.Log.DeletedBelow : 0 };
+            return diverging with { DeletedBelow = isFollower ? partition.Log.DeletedBelow : null };
         }
 
         if (!isFollower && partition.Role.IsLeader && limits.Rack is { Length: > 0 } rack && partition.ReplicaNear(rack, asked.FetchOffset) is { } near)
@@ -118,7 +118,7 @@ internal static class PartitionReading
 
         if (read.Error != ErrorCode.None)
         {
-            long deletedBelow = isFollower && read.Error == ErrorCode.OffsetOutOfRange ? logStart : 0;
+            long? deletedBelow = isFollower && read.Error == ErrorCode.OffsetOutOfRange ? logStart : null;
             return FetchPartitionResult.Failed(read.Error) with { AwaitsStore = read.AwaitsStore, DeletedBelow = deletedBelow };
         }
 
