@@ -310,6 +310,26 @@ public sealed class MovingLogsTests : IDisposable
         Assert.Empty(Directory.GetFiles(_root.Combine("a"), "*-moved"));
     }
 
+    [Fact]
+    public void Move_from_a_full_disk_is_remembered_there()
+    {
+        Format();
+        Guid? target;
+        using (LogManager killed = Open())
+        {
+            PartitionLog original = Fill(killed, 10);
+            target = Other(killed).Meta?.DirectoryId;
+            PartitionLog copy = killed.Moving.Begin(original, Other(killed));
+            _disk.Using = path => _ = path.EndsWith("-moved", StringComparison.Ordinal) ? throw FaultyDisk.Full() : path;
+
+            Assert.Equal((ErrorCode.None, true), killed.Moving.TryFinish(original, copy, static () => { }));
+        }
+
+        using LogManager manager = Open();
+
+        Assert.Equal(Assert.NotNull(target), manager.Moving.Unreported.TargetOf(Partition));
+    }
+
     /// <summary>The broker died before the renames, or a release that does not know the file has moved the log back.</summary>
     [Theory]
     [InlineData(true)]

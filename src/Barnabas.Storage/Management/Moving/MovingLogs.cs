@@ -290,6 +290,11 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
 
         ErrorCode error = Promote(original, copy, () => MoveBack(original, source, path));
+        if (original.DirectoryPath == deletedPath && source.IsOnline)
+        {
+            manager.Guarded(source, () => Unreported.AddIfMissing(partition, source, target, deletedPath));
+        }
+
         if (error == ErrorCode.None && !TryWhileCurrent(original, copy, Replace))
         {
             error = ErrorCode.UnknownTopicOrPartition;

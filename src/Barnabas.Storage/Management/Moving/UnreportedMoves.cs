@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Epochs;
 
 namespace Barnabas.Storage.Management.Moving;
 
 /// <summary>
-/// The completed moves that the metadata does not show yet. Each has an empty file in the directory that the log has left, <c>topic-partition.id-moved</c>,
+/// The completed moves that the metadata does not show yet. Each has a file in the directory that the log has left, <c>topic-partition.id-moved</c>,
 /// with the id of the target directory. Without it, a broker that starts without the target would create an empty log where the metadata expects one.
 /// Thread-safe.
 /// </summary>
@@ -46,22 +47,21 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
 
     /// <summary>Call it before the log leaves its directory.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public void Add(TopicPartition partition, LogDirectory source, LogDirectory target)
+    public void Add(TopicPartition partition, LogDirectory source, LogDirectory target) =>
+        Add(partition, source, target, path => source.Room.WithReserve(() => disk.Open(path, create: true).Dispose()));
+
+    /// <summary>
+    /// Call it when the log has left for good. If the disk had no room for the file, this renames one that the old log can do
+    /// without.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void AddIfMissing(TopicPartition partition, LogDirectory source, LogDirectory target, string oldLog)
     {
-        if (target.Meta?.DirectoryId is not { } id)
+        string[] spareFiles = [Path.Combine(oldLog, LeaderEpochCache.FileName), Path.Combine(oldLog, PartitionMetadataFile.FileName)];
+        if (!HasLeft(_moves, partition, source.Meta?.DirectoryId) && Array.Find(spareFiles, disk.FileExists) is { } spare)
         {
-            return;
+            Add(partition, source, target, path => disk.MoveFile(spare, path));
         }
-
-        var move = new Move(partition, source, id);
-        Remove(partition, other => other.Source == source);
-        lock (_lock)
-        {
-            disk.Open(move.FilePath, create: true).Dispose();
-            _moves = _moves.Add(move);
-        }
-
-        source.Syncer.SyncDirectory(source.DirectoryPath);
     }
 
     /// <summary>Call it when a log is in a directory that it may have left earlier, or that it has failed to leave.</summary>
@@ -81,8 +81,26 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
     private static Guid? LastTarget(ImmutableList<Move> moves, TopicPartition partition) =>
         moves.Find(move => move.Partition == partition && !HasLeft(moves, partition, move.Target))?.Target;
 
-    private static bool HasLeft(ImmutableList<Move> moves, TopicPartition partition, Guid directoryId) =>
+    private static bool HasLeft(ImmutableList<Move> moves, TopicPartition partition, Guid? directoryId) =>
         moves.Exists(move => move.Partition == partition && move.Source.Meta?.DirectoryId == directoryId);
+
+    private void Add(TopicPartition partition, LogDirectory source, LogDirectory target, Action<string> create)
+    {
+        if (target.Meta?.DirectoryId is not { } id)
+        {
+            return;
+        }
+
+        var move = new Move(partition, source, id);
+        Remove(partition, other => other.Source == source);
+        lock (_lock)
+        {
+            create(move.FilePath);
+            _moves = _moves.Add(move);
+        }
+
+        source.Syncer.SyncDirectory(source.DirectoryPath);
+    }
 
     /// <summary>Runs on the metadata loop, so it leaves the sync to the next tick, or to the partition's next log or move.</summary>
     private void Remove(TopicPartition partition, Func<Move, bool> isMeant)
