@@ -133,8 +133,8 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
     }
 
     /// <summary>
-    /// Makes an empty follower forget a deletion that goes further than its leader's. The leader has repeated all that it could,
-    /// so the rest is of another history. A tiered log keeps its start in a note.
+    /// Makes an empty follower forget a deletion that goes further than its leader's. That deletion may be of another history.
+    /// The caller then notes the leader's deletion. A tiered log keeps its start in a note.
     /// </summary>
     public void ForgetDeletionAbove(long offset, int leaderEpoch)
     {
@@ -143,8 +143,8 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
             if (state.Role == new LogRole(IsLeader: false, leaderEpoch)
                 && state.LogStartOffset == state.LogEndOffset && state.Notes.Start is null && state.DeletedBelow > offset)
             {
-                state.DeletedBelow = offset;
-                state.Change(() => state.Notes.Remove(note => note.Kind == NoteKind.Below && note.Offset > offset));
+                state.DeletedBelow = 0;
+                state.Change(() => state.Notes.Remove(static note => note.Kind == NoteKind.Below));
             }
         }
     }

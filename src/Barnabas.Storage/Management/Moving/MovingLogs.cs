@@ -290,7 +290,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
 
         ErrorCode error = Promote(original, copy, () => MoveBack(original, source, path));
-        if (original.DirectoryPath == deletedPath && source.IsOnline)
+        if (error == ErrorCode.None && logs.GetValueOrDefault(partition) == original)
         {
             manager.Guarded(source, () => Unreported.AddIfMissing(partition, source, target, deletedPath));
         }

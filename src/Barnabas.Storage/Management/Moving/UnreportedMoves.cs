@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Epochs;
 
 namespace Barnabas.Storage.Management.Moving;
 
@@ -51,14 +50,14 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
         Add(partition, source, target, path => source.Room.WithReserve(() => disk.Open(path, create: true).Dispose()));
 
     /// <summary>
-    /// Call it when the log has left for good. If the disk had no room for the file, this renames one that the old log can do
-    /// without.
+    /// Call it when the log has left for good. If the disk had no room for the file, this renames the file with the old
+    /// log's topic id. If that log is ever put back, it gets its id from the metadata.
     /// </summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public void AddIfMissing(TopicPartition partition, LogDirectory source, LogDirectory target, string oldLog)
     {
-        string[] spareFiles = [Path.Combine(oldLog, LeaderEpochCache.FileName), Path.Combine(oldLog, PartitionMetadataFile.FileName)];
-        if (!HasLeft(_moves, partition, source.Meta?.DirectoryId) && Array.Find(spareFiles, disk.FileExists) is { } spare)
+        string spare = Path.Combine(oldLog, PartitionMetadataFile.FileName);
+        if (!HasLeft(_moves, partition, source.Meta?.DirectoryId) && disk.FileExists(spare))
         {
             Add(partition, source, target, path => disk.MoveFile(spare, path));
         }
