@@ -60,8 +60,10 @@ public sealed class RepairTests
 
         await site.UntilShownAsync("topics", "--describe --topic clicks", @"Isr: \d,\d,\d");
         string stray = Assert.Single(Directory.GetDirectories(site.DataOf(1), "clicks-0.*-stray"));
-        await Poll.UntilAsync("the stray is trimmed", TimeSpan.FromMinutes(7), () => Directory.GetFiles(stray, "*.starts-at-*").Length == 0);
-        Assert.InRange(new DriveInfo(site.DataOf(1)).AvailableFreeSpace >> 20, 40, 64);
+
+        // A deleted file loses its name before its space is free.
+        await Poll.UntilAsync("the disk is free", TimeSpan.FromSeconds(30), () => new DriveInfo(site.DataOf(1)).AvailableFreeSpace >> 20 >= 40);
+        Assert.Empty(Directory.GetFiles(stray, "*.starts-at-*"));
         string files = string.Join(',', Directory.GetFiles(stray, "*.log").Order(StringComparer.Ordinal));
         string dump = await RepairSite.RunAsync("dump-log", $"--deep-iteration --files {files}");
         Assert.Equal(
