@@ -86,7 +86,8 @@ internal sealed class LogLoader
         UpdateNotes(start, localStart, end);
         MarkUnchecked(end);
         SegmentChain? chain = _options.Home is null ? null : _recovery.CheckChain(segments, localStart);
-        NoteCheckpointedDeletion(segments);
+        long deletedBelow = DeletedBelow(start);
+        NoteCheckpointedDeletion(segments, deletedBelow);
         bool isAsClosed = _options.HadCleanShutdown && !_recovery.HasScanned;
         firstUnsealed = Math.Min(firstUnsealed, segments.Count - 1);
         long unsealedEnd = firstUnsealed + 1 < segments.Count ? segments[firstUnsealed + 1].BaseOffset : end;
@@ -102,7 +103,7 @@ internal sealed class LogLoader
 
                 // If the checkpoint is beyond the end, records were lost, and the whole log counts as dirty.
                 CleanedUpTo: _options.CleanedUpTo > end ? 0 : _options.CleanedUpTo),
-            DeletedBelow = _options.LogStartOffset,
+            DeletedBelow = deletedBelow,
             IsAsClosed = isAsClosed,
             IsDamaged = _recovery.IsDamaged,
             Syncer = _syncer,
@@ -410,10 +411,21 @@ internal sealed class LogLoader
         _notes.Remove(note => note.Kind == NoteKind.Gap && (note.Offset > end || note.Offset < _options.RecoveryPoint));
     }
 
-    /// <summary>Other software leaves no note. But retention never puts the start within a segment, so a leader has done that.</summary>
-    private void NoteCheckpointedDeletion(SegmentSet segments)
+    /// <summary>
+    /// A start that a leader has given to a follower is no deletion, and the checkpoint may be of the history before. Only
+    /// the note then says what was deleted. A tiered log always passes its start on.
+    /// </summary>
+    private long DeletedBelow(long start)
     {
-        long start = _options.LogStartOffset;
+        bool isFromLeader = _notes.Find(note => note.Kind == NoteKind.Dropped && note.Offset == start && note.From == start) is not null;
+        return isFromLeader && _notes.Start is null
+            ? Math.Min(_notes.Of(NoteKind.Below)?.Offset ?? 0, _options.LogStartOffset)
+            : _options.LogStartOffset;
+    }
+
+    /// <summary>Other software leaves no note. But retention never puts the start within a segment, so a leader has done that.</summary>
+    private void NoteCheckpointedDeletion(SegmentSet segments, long start)
+    {
         if (_options.Home is not null
             && start > Math.Max(_notes.Of(NoteKind.Below)?.Offset ?? 0, segments.First.BaseOffset)
             && segments[segments.Floor(start)] is var segment

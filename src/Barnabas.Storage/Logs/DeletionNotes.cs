@@ -15,6 +15,9 @@ internal sealed class DeletionNotes(LogState state)
     /// <inheritdoc cref="NoteKind.Below"/>
     public LogNote? Below => state.Notes.Of(NoteKind.Below);
 
+    /// <summary>How far the leader of an epoch has deleted, while this follower applies a response that says so.</summary>
+    public (int LeaderEpoch, long DeletedBelow)? OfLeader { get; set; }
+
     /// <summary>The note of this log's own deletion of uncommitted records, while the log is empty.</summary>
     public LogNote? DroppedEnd => AtEnd(NoteKind.Dropped) is { } note && note.From < note.Offset ? note : null;
 
@@ -50,6 +53,7 @@ internal sealed class DeletionNotes(LogState state)
     {
         if (end > 0 && leaderEpoch is { } epoch)
         {
+            ForgetIfContradicted(end, epoch);
             var note = new LogNote(NoteKind.Dropped, end, From: end, Epoch: epoch);
             state.WithReserve(() => state.Notes.Replace(At(NoteKind.Dropped, end), note));
         }
@@ -75,6 +79,20 @@ internal sealed class DeletionNotes(LogState state)
         foreach (LogNote note in original.Notes.All.Where(static note => note.Kind is NoteKind.Dropped or NoteKind.Below))
         {
             TryKeep(note);
+        }
+    }
+
+    /// <summary>
+    /// A deletion that goes further than the leader's may be of another history. It goes before the log is emptied, because
+    /// no leader contradicts it again afterwards. A tiered log keeps its start in a note.
+    /// </summary>
+    private void ForgetIfContradicted(long end, int leaderEpoch)
+    {
+        if (OfLeader is { } leader && leader.LeaderEpoch == leaderEpoch
+            && state.Notes.Start is null && Math.Min(state.DeletedBelow, end) > leader.DeletedBelow)
+        {
+            state.Notes.Remove(static note => note.Kind == NoteKind.Below);
+            state.DeletedBelow = 0;
         }
     }
 

@@ -132,19 +132,14 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         }
     }
 
-    /// <summary>
-    /// Makes an empty follower forget a deletion that goes further than its leader's. That deletion may be of another history.
-    /// The caller then notes the leader's deletion. A tiered log keeps its start in a note.
-    /// </summary>
-    public void ForgetDeletionAbove(long offset, int leaderEpoch)
+    /// <summary>Sets <see cref="DeletionNotes.OfLeader"/>, or clears it with null. Ignores an earlier leader.</summary>
+    public void SetDeletionOfLeader(long? deletedBelow, int leaderEpoch)
     {
         lock (state.AppendLock)
         {
-            if (state.Role == new LogRole(IsLeader: false, leaderEpoch)
-                && state.LogStartOffset == state.LogEndOffset && state.Notes.Start is null && state.DeletedBelow > offset)
+            if (state.Role == new LogRole(IsLeader: false, leaderEpoch))
             {
-                state.DeletedBelow = 0;
-                state.Change(() => state.Notes.Remove(static note => note.Kind == NoteKind.Below));
+                Notes.OfLeader = deletedBelow is { } offset ? (leaderEpoch, offset) : null;
             }
         }
     }

@@ -42,14 +42,8 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
     /// <summary>Drops all records, and begins at an offset.</summary>
     public ErrorCode Reset(long offset, int? leaderEpoch) => Run(leaderEpoch, () =>
     {
-        long deletedBelow = state.DeletedBelow;
         Notes.NoteEmptied(offset, leaderEpoch);
-        ResetTo(offset);
-        if (leaderEpoch is not null && state.Notes.Start is null)
-        {
-            // The leader's first segments may have been removed by hand. Its next response says what was deleted.
-            state.DeletedBelow = Math.Min(deletedBelow, offset);
-        }
+        ResetTo(offset, leaderEpoch);
     });
 
     /// <summary>Drops all records, and continues after remote ones. Until the flusher has finished that, a crash leaves an empty log at its start.</summary>
@@ -59,7 +53,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
         long start = state.Config.MayBeTiered ? point.LogStart : point.Offset;
         Announced(new LogNote(NoteKind.Reset, start), () =>
         {
-            DropAll(start, point.Offset);
+            DropAll(start, point.Offset, isDeletion: true);
             state.HighWatermark = point.Offset;
             state.Epochs.Replace(point.Epochs);
             state.Epochs.TruncateFromEnd(point.Offset);
@@ -79,7 +73,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
     {
         long end = state.LogEndOffset;
         bool hasAny = state.LogStartOffset >= end && state.Segments.First.BaseOffset != end && state.Epochs.Entries.Count == 0 && state.IsWritable;
-        error = hasAny ? state.Change(() => Empty(end, () => state.Snapshots.Take(state.Producers))) : ErrorCode.None;
+        error = hasAny ? state.Change(() => Empty(end, isDeletion: false, () => state.Snapshots.Take(state.Producers))) : ErrorCode.None;
         return hasAny;
     }
 
@@ -91,7 +85,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
         try
         {
             LeaveEndOffset();
-            Empty(state.LogEndOffset, () => state.Snapshots.Take(state.Producers));
+            Empty(state.LogEndOffset, isDeletion: true, () => state.Snapshots.Take(state.Producers));
         }
         finally
         {
@@ -175,7 +169,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
 
         if (Empties(state, offset))
         {
-            ResetTo(Math.Min(offset, state.LogStartOffset));
+            ResetTo(Math.Min(offset, state.LogStartOffset), leaderEpoch);
             return;
         }
 
@@ -220,16 +214,18 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
     }
 
     /// <summary>Drops all records. The log takes new ones at once, because their file is created after the note.</summary>
-    private void ResetTo(long offset)
+    private void ResetTo(long offset, int? leaderEpoch)
     {
-        Empty(offset, () => state.Producers.Clear(offset));
+        // The leader's first segments may have been removed by hand. Its response says what was deleted.
+        bool isDeletion = leaderEpoch is null || state.Notes.Start is not null;
+        Empty(offset, isDeletion, () => state.Producers.Clear(offset));
         state.Context.Report(new LogEvent.TruncatedTo(state.TopicPartition, offset));
     }
 
-    private void Empty(long offset, Action settleProducers)
+    private void Empty(long offset, bool isDeletion, Action settleProducers)
     {
         var note = new LogNote(NoteKind.Reset, offset);
-        Announced(note, () => DropAll(offset, offset));
+        Announced(note, () => DropAll(offset, offset, isDeletion));
 
         // If the disk is still full, the note stays, and the flusher tries again.
         try
@@ -245,7 +241,8 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
         state.Notes.Replace(note, note with { Kind = NoteKind.Void });
     }
 
-    private void DropAll(long start, long end)
+    /// <summary>Only a deletion lets other replicas delete their records below the new start too.</summary>
+    private void DropAll(long start, long end, bool isDeletion)
     {
         DeleteFrom(state.Segments, 0);
         state.Notes.Remove(static other =>
@@ -253,7 +250,11 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
         state.Snapshots.DeleteAll();
         state.Epochs.Delete();
         state.Segments = SegmentSet.Empty.With(state.NewSegment(end));
-        state.DeletedBelow = start;
+        if (isDeletion)
+        {
+            state.DeletedBelow = start;
+        }
+
         Lower(end, start, end);
     }
 

@@ -73,9 +73,8 @@ public sealed class EmptiedReplicaTests : ReplicaBench
     public void Replica_that_leads_right_after_starting_over_passes_on_only_the_deletion_of_its_leader(long deletedBelow)
     {
         Assign(State(leader: 1, Epoch, isr: [1]));
-        FollowerLog.AlignStart(Replica, FollowerLog.Begin(Replica, Epoch), leaderStart: 20);
-        Replica.AsFollower.OnDeletedByLeader(deletedBelow, Epoch);
-        Replica.AsFollower.OnDeletedByLeader(deletedBelow: 20, Epoch - 1);
+        Refuse(deletedBelow, () => FollowerLog.AlignStart(Replica, FollowerLog.Begin(Replica, Epoch), leaderStart: 20));
+        Replica.AsFollower.EndRefusal(deletedBelow: 20, Epoch - 1, ErrorCode.None);
         RunBackground();
         Assign(State(leader: 2, Epoch + 1, isr: [2]));
 
@@ -95,8 +94,7 @@ public sealed class EmptiedReplicaTests : ReplicaBench
         Replica.Log.DeleteOldSegments(now: 1000);
         Assign(State(leader: 1, Epoch, isr: [1]));
 
-        Assert.Equal(ErrorCode.None, DivergeTwice(shared: leaderStart, leaderStart));
-        Replica.AsFollower.OnDeletedByLeader(deletedBelow: 0, Epoch);
+        Assert.Equal(ErrorCode.None, Refuse(deletedBelow: 0, () => DivergeTwice(shared: leaderStart, leaderStart)));
         RunBackground();
 
         Assert.Equal((0, null), (Replica.Log.DeletedBelow, MissedDeletions.KnownTo(Replica)));
@@ -112,13 +110,25 @@ public sealed class EmptiedReplicaTests : ReplicaBench
         Replica.Log.DeleteRecords(6);
         Assign(State(leader: 1, Epoch, isr: [1, 2]));
 
-        Assert.Equal(ErrorCode.None, Diverge(shared: 6, leaderStart: 6));
-        if (isConfirmed)
-        {
-            Replica.AsFollower.OnDeletedByLeader(deletedBelow: 6, Epoch);
-        }
+        Assert.Equal(ErrorCode.None, isConfirmed ? Refuse(deletedBelow: 6, Respond) : Respond());
 
         Assert.Equal((6, new RecordDeletion(6, 1)), (Replica.Log.DeletedBelow, MissedDeletions.KnownTo(Replica)));
+        EpochAfterRestart(static () => { });
+        Replica = Host(highWatermark: 6);
+        Assert.Equal((6, new RecordDeletion(6, 1)), (Replica.Log.DeletedBelow, MissedDeletions.KnownTo(Replica)));
+
+        ErrorCode Respond() => Diverge(shared: 6, leaderStart: 6);
+    }
+
+    [Fact]
+    public void Emptied_replica_still_reports_the_part_of_its_deletion_that_its_leader_has_repeated()
+    {
+        Replica.Log.DeleteRecords(6);
+        Assign(State(leader: 1, Epoch, isr: [1]));
+
+        Assert.Equal(ErrorCode.None, Refuse(deletedBelow: 3, () => DivergeTwice(shared: 3, leaderStart: 3)));
+
+        Assert.Equal((3, new RecordDeletion(3, 1)), (Replica.Log.DeletedBelow, MissedDeletions.KnownTo(Replica)));
     }
 
     [Theory]
@@ -191,5 +201,13 @@ public sealed class EmptiedReplicaTests : ReplicaBench
         Replica.AsFollower.Append(default, Epoch, highWatermark: 20, logStart: deletedBelow);
 
         Assert.Equal((20, deletedBelow), (Replica.Log.LogStartOffset, Replica.Log.DeletedBelow));
+    }
+
+    private ErrorCode Refuse(long deletedBelow, Func<ErrorCode> apply)
+    {
+        Replica.AsFollower.BeginRefusal(deletedBelow, Epoch);
+        var outcome = apply();
+        Replica.AsFollower.EndRefusal(deletedBelow, Epoch, outcome);
+        return outcome;
     }
 }

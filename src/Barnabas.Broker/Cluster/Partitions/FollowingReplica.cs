@@ -176,12 +176,15 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
         }
     }
 
-    /// <summary>Called after a cut or a new start. Remaining records may be of another history, so only an empty log takes this over.</summary>
-    public void OnDeletedByLeader(long deletedBelow, int leaderEpoch)
+    /// <summary>Called before a refusal is applied that says how far the leader has deleted. See <see cref="DeletedBelowField"/>.</summary>
+    public void BeginRefusal(long deletedBelow, int leaderEpoch) => Log.Retention.SetDeletionOfLeader(deletedBelow, leaderEpoch);
+
+    /// <summary>Called afterwards. Remaining records may be of another history, so only an empty log takes the deletion over.</summary>
+    public void EndRefusal(long deletedBelow, int leaderEpoch, ErrorCode outcome)
     {
-        if (Log.LogStartOffset == Log.LogEndOffset && partition.LeaderEpoch == leaderEpoch)
+        Log.Retention.SetDeletionOfLeader(deletedBelow: null, leaderEpoch);
+        if (outcome == ErrorCode.None && Log.LogStartOffset == Log.LogEndOffset && partition.LeaderEpoch == leaderEpoch)
         {
-            Log.Retention.ForgetDeletionAbove(deletedBelow, leaderEpoch);
             FollowLogStart(deletedBelow);
         }
     }

@@ -307,6 +307,12 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                     continue;
                 }
 
+                long? deletedBelow = DeletedBelowField.Read(data.UnknownTaggedFields);
+                if (deletedBelow is not null)
+                {
+                    partition.AsFollower.BeginRefusal(deletedBelow.Value, followed.LeaderEpoch);
+                }
+
                 var error = data.ErrorCode switch
                 {
                     _ when followed.IsAtDamage => FollowerLog.CutDamage(partition, followed, data.ErrorCode),
@@ -314,9 +320,9 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                     ErrorCode.OffsetMovedToTieredStorage => await _restarts.StepAsync(partition, followed).ConfigureAwait(false),
                     _ => Take(partition, followed, data),
                 };
-                if (error == ErrorCode.None && DeletedBelowField.Read(data.UnknownTaggedFields) is { } deletedBelow)
+                if (deletedBelow is not null)
                 {
-                    partition.AsFollower.OnDeletedByLeader(deletedBelow, followed.LeaderEpoch);
+                    partition.AsFollower.EndRefusal(deletedBelow.Value, followed.LeaderEpoch, error);
                 }
 
                 Proceed(partition, followed, error);
