@@ -293,41 +293,62 @@ public sealed class MovingLogsTests : IDisposable
 
     /// <summary>The original goes on without the copy, which must not take its place if its disk fails later.</summary>
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Move_whose_rename_is_refused_does_not_count_as_done(bool isOriginalInUse)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public void Move_whose_rename_is_refused_does_not_count_as_done(bool isOriginalInUse, bool isFull)
     {
         Format();
         using LogManager manager = Open();
         PartitionLog original = Fill(manager, 10);
         PartitionLog copy = manager.Moving.Begin(original, Other(manager));
         string inUse = (isOriginalInUse ? original : copy).DirectoryPath;
-        _disk.Using = path => _ = path == inUse ? throw new FileInUseException(path, new IOException("It is being scanned.")) : path;
+        _disk.Using = path =>
+        {
+            RefuseIf(isFull && IsNewMarker(path));
+            _ = path == inUse ? throw new FileInUseException(path, new IOException("It is being scanned.")) : path;
+        };
 
         Assert.Throws<FileInUseException>(() => manager.Moving.TryFinish(original, copy, static () => { }));
 
         Assert.Null(manager.Moving.Unreported.TargetOf(Partition));
         Assert.Empty(Directory.GetFiles(_root.Combine("a"), "*-moved"));
+        Assert.Equal(TopicId, PartitionMetadataFile.Read(_disk, original.DirectoryPath));
     }
 
     [Fact]
-    public void Move_from_a_full_disk_is_remembered_there()
+    public void Move_from_a_full_disk_leaves_the_log_or_the_new_directory_known_wherever_the_broker_dies()
     {
-        Format();
-        Guid? target;
-        using (LogManager killed = Open())
+        bool isDone = false;
+        for (int changes = 0; !isDone; changes++)
         {
-            PartitionLog original = Fill(killed, 10);
-            target = Other(killed).Meta?.DirectoryId;
-            PartitionLog copy = killed.Moving.Begin(original, Other(killed));
-            _disk.Using = path => _ = path.EndsWith("-moved", StringComparison.Ordinal) ? throw FaultyDisk.Full() : path;
+            Format();
+            Guid? target;
+            using (LogManager killed = Open())
+            {
+                PartitionLog original = Fill(killed, 10);
+                original.Flush();
+                target = Other(killed).Meta?.DirectoryId;
+                PartitionLog copy = killed.Moving.Begin(original, Other(killed));
+                CopyAll(original, copy);
+                _disk.Using = static path => RefuseIf(IsNewMarker(path));
+                _disk.ChangesLeft = changes;
+                isDone = killed.Moving.TryFinish(original, copy, static () => { }).IsDone && _disk.ChangesLeft > 0;
+            }
 
-            Assert.Equal((ErrorCode.None, true), killed.Moving.TryFinish(original, copy, static () => { }));
+            _disk.ChangesLeft = int.MaxValue;
+            Directory.Delete(_root.Combine("b"), recursive: true);
+            using (LogManager manager = Open())
+            {
+                PartitionLog? log = manager.Get(Partition);
+                Assert.Equal(
+                    log is null ? (null, null, target) : (TopicId, 10, null),
+                    (log?.TopicId, log?.LogEndOffset, manager.Moving.Unreported.TargetOf(Partition)));
+            }
+
+            Directory.Delete(_root.Combine("a"), recursive: true);
         }
-
-        using LogManager manager = Open();
-
-        Assert.Equal(Assert.NotNull(target), manager.Moving.Unreported.TargetOf(Partition));
     }
 
     /// <summary>The broker died before the renames, or a release that does not know the file has moved the log back.</summary>
@@ -417,6 +438,8 @@ public sealed class MovingLogsTests : IDisposable
             throw FaultyDisk.Full();
         }
     }
+
+    private static bool IsNewMarker(string path) => path.EndsWith("-moved", StringComparison.Ordinal) && !File.Exists(path);
 
     private static LogDirectory Other(LogManager manager) => manager.Directories[1];
 

@@ -265,14 +265,12 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         string deletedName = Path.GetFileName(copy.DirectoryPath)[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted;
         string deletedPath = Path.Combine(source.DirectoryPath, deletedName);
         WriteCheckpoints(copy, target);
-
-        // A full disk does not stop the move, which may be the operator's way to free it.
-        manager.Guarded(source, () => Unreported.Add(partition, source, target));
         try
         {
+            Unreported.Add(partition, source, target);
             if (!TryWhileCurrent(original, copy, Decide))
             {
-                Unreported.OnPresent(partition, source);
+                Unreported.Undo(partition, source);
                 return source.IsOnline ? ErrorCode.UnknownTopicOrPartition : ErrorCode.KafkaStorageError;
             }
 
@@ -280,7 +278,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
         catch (IOException failure) when (failure.IsTransient() && original.DirectoryPath == path)
         {
-            Unreported.OnPresent(partition, source);
+            Unreported.Undo(partition, source);
             throw;
         }
         catch (IOException failure)
@@ -290,11 +288,6 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
 
         ErrorCode error = Promote(original, copy, () => MoveBack(original, source, path));
-        if (error == ErrorCode.None && logs.GetValueOrDefault(partition) == original)
-        {
-            manager.Guarded(source, () => Unreported.AddIfMissing(partition, source, target, deletedPath));
-        }
-
         if (error == ErrorCode.None && !TryWhileCurrent(original, copy, Replace))
         {
             error = ErrorCode.UnknownTopicOrPartition;
@@ -388,7 +381,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             }
 
             source.Syncer.SyncNames();
-            Unreported.OnPresent(original.TopicPartition, source);
+            Unreported.Undo(original.TopicPartition, source);
         }
         catch (IOException failure)
         {

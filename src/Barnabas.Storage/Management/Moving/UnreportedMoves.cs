@@ -18,25 +18,31 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
 
     public IEnumerable<TopicPartition> Partitions => _moves.Select(static move => move.Partition).Distinct();
 
+    /// <summary>Call it before the logs are loaded. Without its id, a log that has not left would pass for a later topic of its name.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void ReturnTopicIds(LogDirectory directory)
+    {
+        foreach (Move move in FilesIn(directory))
+        {
+            ReturnTopicId(move);
+        }
+    }
+
     /// <summary>Call it when the logs are loaded. A log that is still there, and nowhere else, has not moved, whatever a file says.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public void Load(LogDirectory directory)
     {
-        foreach (string name in disk.Files(directory.DirectoryPath))
+        foreach (Move move in FilesIn(directory))
         {
-            if (PartitionDirectoryName.TryParse(name, Ending, out TopicPartition partition)
-                && Guid.TryParseExact(name[(name.LastIndexOf('.') + 1)..^Ending.Length], "N", out Guid target))
+            lock (_lock)
             {
-                lock (_lock)
-                {
-                    _moves = _moves.Add(new(partition, directory, target));
-                }
+                _moves = _moves.Add(move);
+            }
 
-                if (manager.Get(partition) is { } log && manager.DirectoryOf(log) == directory
-                    && !manager.Namesakes.All.Exists(other => other.TopicPartition == partition))
-                {
-                    OnPresent(partition, directory);
-                }
+            if (manager.Get(move.Partition) is { } log && manager.DirectoryOf(log) == directory
+                && !manager.Namesakes.All.Exists(other => other.TopicPartition == move.Partition))
+            {
+                OnPresent(move.Partition, directory);
             }
         }
     }
@@ -44,26 +50,57 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
     /// <summary>The id of the directory that a log was last moved to; null if no move of it is unreported.</summary>
     public Guid? TargetOf(TopicPartition partition) => _moves is { IsEmpty: false } moves ? LastTarget(moves, partition) : null;
 
-    /// <summary>Call it before the log leaves its directory.</summary>
-    /// <exception cref="IOException">The disk failed or is full.</exception>
-    public void Add(TopicPartition partition, LogDirectory source, LogDirectory target) =>
-        Add(partition, source, target, path => source.Room.WithReserve(() => disk.Open(path, create: true).Dispose()));
-
     /// <summary>
-    /// Call it when the log has left for good. If the disk had no room for the file, this renames the file with the old
-    /// log's topic id. If that log is ever put back, it gets its id from the metadata.
+    /// Call it before the log leaves its directory. A full disk does not stop the move, which may be the operator's way to
+    /// free it: the file is then made by renaming the log's <c>partition.metadata</c>.
     /// </summary>
-    /// <exception cref="IOException">The disk failed.</exception>
-    public void AddIfMissing(TopicPartition partition, LogDirectory source, LogDirectory target, string oldLog)
+    /// <exception cref="IOException">The disk failed, or it is full and the log has no such file yet.</exception>
+    public void Add(TopicPartition partition, LogDirectory source, LogDirectory target)
     {
-        string spare = Path.Combine(oldLog, PartitionMetadataFile.FileName);
-        if (!HasLeft(_moves, partition, source.Meta?.DirectoryId) && disk.FileExists(spare))
+        if (target.Meta?.DirectoryId is not { } id)
         {
-            Add(partition, source, target, path => disk.MoveFile(spare, path));
+            return;
         }
+
+        var move = new Move(partition, source, id);
+        Remove(partition, other => other.Source == source);
+        lock (_lock)
+        {
+            try
+            {
+                source.Room.WithReserve(() => disk.Open(move.FilePath, create: true).Dispose());
+            }
+            catch (IOException full) when (full.IsDiskFull() && disk.FileExists(move.TopicIdPath))
+            {
+                disk.MoveFile(move.TopicIdPath, move.FilePath);
+            }
+
+            _moves = _moves.Add(move);
+        }
+
+        source.Syncer.SyncDirectory(source.DirectoryPath);
     }
 
-    /// <summary>Call it when a log is in a directory that it may have left earlier, or that it has failed to leave.</summary>
+    /// <summary>Call it when a log has failed to leave its directory, and has its name again.</summary>
+    public void Undo(TopicPartition partition, LogDirectory source)
+    {
+        lock (_lock)
+        {
+            try
+            {
+                _moves.FindAll(move => move.Partition == partition && move.Source == source && source.IsOnline).ForEach(ReturnTopicId);
+            }
+            catch (IOException failure)
+            {
+                // Even if the failure is transient: the next start returns the topic id, but only while the file exists.
+                manager.OnFailure(source.DirectoryPath, failure);
+            }
+        }
+
+        OnPresent(partition, source);
+    }
+
+    /// <summary>Call it when a log is in a directory that it may have left earlier.</summary>
     public void OnPresent(TopicPartition partition, LogDirectory directory) => Remove(partition, move => move.Source == directory);
 
     /// <summary>Forgets the moves of a log, unless the metadata still names a directory that it has left.</summary>
@@ -83,22 +120,26 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
     private static bool HasLeft(ImmutableList<Move> moves, TopicPartition partition, Guid? directoryId) =>
         moves.Exists(move => move.Partition == partition && move.Source.Meta?.DirectoryId == directoryId);
 
-    private void Add(TopicPartition partition, LogDirectory source, LogDirectory target, Action<string> create)
+    private IEnumerable<Move> FilesIn(LogDirectory directory)
     {
-        if (target.Meta?.DirectoryId is not { } id)
+        foreach (string name in disk.Files(directory.DirectoryPath))
         {
-            return;
+            if (PartitionDirectoryName.TryParse(name, Ending, out TopicPartition partition)
+                && Guid.TryParseExact(name[(name.LastIndexOf('.') + 1)..^Ending.Length], "N", out Guid target))
+            {
+                yield return new(partition, directory, target);
+            }
         }
+    }
 
-        var move = new Move(partition, source, id);
-        Remove(partition, other => other.Source == source);
-        lock (_lock)
+    /// <summary>Only a file that was made from <c>partition.metadata</c> has content.</summary>
+    private void ReturnTopicId(Move move)
+    {
+        if (disk.DirectoryExists(move.LogPath) && !disk.FileExists(move.TopicIdPath)
+            && disk.FileExists(move.FilePath) && disk.FileLength(move.FilePath) > 0)
         {
-            create(move.FilePath);
-            _moves = _moves.Add(move);
+            disk.MoveFile(move.FilePath, move.TopicIdPath);
         }
-
-        source.Syncer.SyncDirectory(source.DirectoryPath);
     }
 
     /// <summary>Runs on the metadata loop, so it leaves the sync to the next tick, or to the partition's next log or move.</summary>
@@ -119,5 +160,9 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
     private sealed record Move(TopicPartition Partition, LogDirectory Source, Guid Target)
     {
         public string FilePath => Path.Combine(Source.DirectoryPath, PartitionDirectoryName.Of(Partition, Target, Ending));
+
+        public string LogPath => Path.Combine(Source.DirectoryPath, Partition.ToString());
+
+        public string TopicIdPath => Path.Combine(LogPath, PartitionMetadataFile.FileName);
     }
 }
