@@ -41,9 +41,9 @@ internal static class MetadataStrays
 
     /// <summary>The paths of the metadata log's strays in a log directory.</summary>
     public static IEnumerable<string> In(IDisk disk, string logDirectory) =>
-        from name in disk.Directories(logDirectory)
-        where PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out var id) && id.Topic == DirectoryNames.MetadataTopic
-        select Path.Combine(logDirectory, name);
+        from stray in StrayDirectories.In(disk, logDirectory)
+        where stray.Partition.Topic == DirectoryNames.MetadataTopic
+        select stray.Path;
 
     public static void WriteFindings(IDisk disk, string copy, byte[] findings)
     {

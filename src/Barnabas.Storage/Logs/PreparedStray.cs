@@ -58,8 +58,8 @@ internal sealed class PreparedStray
     }
 
     /// <summary>
-    /// Renames the segments, and then announces the cut, after which a start would delete them. Until now the stray was
-    /// marked as unfinished, because the log has all its records.
+    /// Renames the segments, and then announces the cut, after which a start would delete them. The stray loses its
+    /// mark as unfinished first, because such a stray may be deleted.
     /// </summary>
     /// <exception cref="IOException">The disk failed or is full. If that is transient, the log has its segments again.</exception>
     public void MoveBefore(Action announce)

@@ -15,14 +15,8 @@ internal static class StrayExpiry
     /// <exception cref="IOException">The disk failed.</exception>
     public static void Run(LogManager manager, LogDirectory directory, StorageContext context, long now)
     {
-        foreach (string name in context.Disk.Directories(directory.DirectoryPath))
+        foreach ((string path, TopicPartition partition) in StrayDirectories.In(context.Disk, directory.DirectoryPath))
         {
-            if (!PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out TopicPartition partition))
-            {
-                continue;
-            }
-
-            string path = Path.Combine(directory.DirectoryPath, name);
             PartitionLog? log = manager.Get(partition);
             try
             {

@@ -32,16 +32,11 @@ internal sealed class StrayTrimming(LogDirectory directory, StorageContext conte
     public void Run()
     {
         directory.HasUntrimmedStray = false;
-        foreach (string name in _disk.Directories(directory.DirectoryPath))
+        foreach ((string stray, TopicPartition partition) in StrayDirectories.In(_disk, directory.DirectoryPath))
         {
-            if (!PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out TopicPartition partition))
-            {
-                continue;
-            }
-
             try
             {
-                TrimAll(Path.Combine(directory.DirectoryPath, name), partition);
+                TrimAll(stray, partition);
             }
             catch (IOException failure)
             {

@@ -84,13 +84,10 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
             inspection.Report(problem);
         }
 
-        foreach (string name in Disk.Directories(path))
+        foreach (var (stray, partition) in StrayDirectories.In(Disk, path))
         {
-            if (PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out TopicPartition partition))
-            {
-                CheckStray(inspection, Path.Combine(path, name), partition, Salvage.CommittedMarker, CommittedRecords);
-                CheckStray(inspection, Path.Combine(path, name), partition, Salvage.UncleanMarker, DoubtfulRecords);
-            }
+            CheckStray(inspection, stray, partition, Salvage.CommittedMarker, CommittedRecords);
+            CheckStray(inspection, stray, partition, Salvage.UncleanMarker, DoubtfulRecords);
         }
     }
 

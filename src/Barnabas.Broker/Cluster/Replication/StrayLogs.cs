@@ -194,12 +194,9 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         {
             logs.Guarded(directory, () =>
             {
-                foreach (string name in disk.Directories(directory.DirectoryPath))
+                foreach (var stray in StrayDirectories.In(disk, directory.DirectoryPath))
                 {
-                    if (PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out _))
-                    {
-                        Add(Path.Combine(directory.DirectoryPath, name));
-                    }
+                    Add(stray.Path);
                 }
             });
         }

@@ -1,0 +1,19 @@
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Storage.Directories;
+
+/// <summary>Finds the directories whose names end in <see cref="PartitionDirectoryName.Stray"/>. Stateless.</summary>
+internal static class StrayDirectories
+{
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static IEnumerable<(string Path, TopicPartition Partition)> In(IDisk disk, string logDirectory)
+    {
+        foreach (string name in disk.Directories(logDirectory))
+        {
+            if (PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out TopicPartition partition))
+            {
+                yield return (Path.Combine(logDirectory, name), partition);
+            }
+        }
+    }
+}
