@@ -306,7 +306,7 @@ public sealed class MovingLogsTests : IDisposable
         string inUse = (isOriginalInUse ? original : copy).DirectoryPath;
         _disk.Using = path =>
         {
-            RefuseIf(isFull && IsNewMarker(path));
+            RefuseIf(isFull && IsMarker(path));
             _ = path == inUse ? throw new FileInUseException(path, new IOException("It is being scanned.")) : path;
         };
 
@@ -314,11 +314,14 @@ public sealed class MovingLogsTests : IDisposable
 
         Assert.Null(manager.Moving.Unreported.TargetOf(Partition));
         Assert.Empty(Directory.GetFiles(_root.Combine("a"), "*-moved"));
-        Assert.Equal(TopicId, PartitionMetadataFile.Read(_disk, original.DirectoryPath));
+        _disk.Using = null;
+        Assert.Equal((ErrorCode.None, true), manager.Moving.TryFinish(original, copy, static () => { }));
     }
 
-    [Fact]
-    public void Move_from_a_full_disk_leaves_the_log_or_the_new_directory_known_wherever_the_broker_dies()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Move_from_a_full_disk_leaves_the_log_or_the_new_directory_known_wherever_the_broker_dies(bool isTargetLost)
     {
         bool isDone = false;
         for (int changes = 0; !isDone; changes++)
@@ -332,23 +335,80 @@ public sealed class MovingLogsTests : IDisposable
                 target = Other(killed).Meta?.DirectoryId;
                 PartitionLog copy = killed.Moving.Begin(original, Other(killed));
                 CopyAll(original, copy);
-                _disk.Using = static path => RefuseIf(IsNewMarker(path));
+                _disk.Using = static path => RefuseIf(IsMarker(path));
                 _disk.ChangesLeft = changes;
                 isDone = killed.Moving.TryFinish(original, copy, static () => { }).IsDone && _disk.ChangesLeft > 0;
             }
 
             _disk.ChangesLeft = int.MaxValue;
-            Directory.Delete(_root.Combine("b"), recursive: true);
+            if (isTargetLost)
+            {
+                Directory.Delete(_root.Combine("b"), recursive: true);
+            }
+
             using (LogManager manager = Open())
             {
                 PartitionLog? log = manager.Get(Partition);
-                Assert.Equal(
-                    log is null ? (null, null, target) : (TopicId, 10, null),
-                    (log?.TopicId, log?.LogEndOffset, manager.Moving.Unreported.TargetOf(Partition)));
+                bool hasLeft = log?.Home != manager.Directories[0];
+                Assert.Equal(hasLeft ? target : null, manager.Moving.Unreported.TargetOf(Partition));
+                Assert.Equal(hasLeft && isTargetLost ? (null, null) : (TopicId, 10), (log?.TopicId, log?.LogEndOffset));
             }
 
-            Directory.Delete(_root.Combine("a"), recursive: true);
+            Array.ForEach(Directory.GetDirectories(_root.Path), static directory => Directory.Delete(directory, recursive: true));
         }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Old_log_on_a_full_disk_frees_its_records_but_keeps_its_name_until_the_move_is_recorded_otherwise(bool isReported)
+    {
+        Format();
+        Guid target;
+        using (LogManager killed = Open())
+        {
+            target = Assert.NotNull(Other(killed).Meta?.DirectoryId);
+            MoveWithoutRoom(killed, Fill(killed, 10), Other(killed));
+            Tick(killed);
+            Assert.Empty(Directory.GetFiles(Assert.Single(Directory.GetDirectories(_root.Combine("a")))));
+
+            if (isReported)
+            {
+                killed.Moving.Unreported.OnAssigned(Partition, target);
+            }
+            else
+            {
+                _disk.Using = null;
+            }
+
+            Tick(killed);
+            Assert.Empty(Directory.GetDirectories(_root.Combine("a")));
+        }
+
+        using LogManager manager = Open();
+
+        Assert.Equal(isReported ? null : target, manager.Moving.Unreported.TargetOf(Partition));
+
+        void Tick(LogManager running)
+        {
+            _clock.Advance(TimeSpan.FromMinutes(1));
+            running.Tick(_clock.GetUtcNow().ToUnixTimeMilliseconds());
+        }
+    }
+
+    [Fact]
+    public void Name_of_an_old_log_does_not_count_once_the_log_has_returned()
+    {
+        Format();
+        using (LogManager killed = Open())
+        {
+            PartitionLog moved = MoveWithoutRoom(killed, Fill(killed, 10), Other(killed));
+            MoveWithoutRoom(killed, moved, killed.Directories[0]);
+        }
+
+        using LogManager manager = Open();
+
+        Assert.Equal(manager.Directories[0].Meta?.DirectoryId, manager.Moving.Unreported.TargetOf(Partition));
     }
 
     /// <summary>The broker died before the renames, or a release that does not know the file has moved the log back.</summary>
@@ -361,7 +421,7 @@ public sealed class MovingLogsTests : IDisposable
         using (LogManager killed = Open())
         {
             Fill(killed, 10);
-            killed.Moving.Unreported.Add(Partition, killed.Directories[0], Other(killed));
+            killed.Moving.Unreported.TryAdd(Partition, killed.Directories[0], Assert.NotNull(Other(killed).Meta?.DirectoryId));
             Assert.NotNull(killed.Moving.Unreported.TargetOf(Partition));
         }
 
@@ -439,9 +499,17 @@ public sealed class MovingLogsTests : IDisposable
         }
     }
 
-    private static bool IsNewMarker(string path) => path.EndsWith("-moved", StringComparison.Ordinal) && !File.Exists(path);
+    private static bool IsMarker(string path) => path.EndsWith("-moved", StringComparison.Ordinal);
 
     private static LogDirectory Other(LogManager manager) => manager.Directories[1];
+
+    private PartitionLog MoveWithoutRoom(LogManager manager, PartitionLog original, LogDirectory target)
+    {
+        PartitionLog copy = manager.Moving.Begin(original, target);
+        _disk.Using = static path => RefuseIf(IsMarker(path));
+        Assert.Equal((ErrorCode.None, true), manager.Moving.TryFinish(original, copy, static () => { }));
+        return copy;
+    }
 
     /// <summary>Kills the broker when the copy is complete, and empties its second segment, as compaction or a loss of power may.</summary>
     private void LeaveCopyWithGap(bool isSealed = false)

@@ -175,8 +175,17 @@ internal sealed class LogMaintenance(
         deletion.Log?.CloseHandles();
         try
         {
-            context.Disk.DeleteDirectory(deletion.Path);
-            StorageLog.DeletedDirectory(context.Logger, deletion.Path);
+            if (manager.Moving.Unreported.TryRelease(deletion.Path))
+            {
+                context.Disk.DeleteDirectory(deletion.Path);
+                StorageLog.DeletedDirectory(context.Logger, deletion.Path);
+            }
+            else
+            {
+                // The name still records a move. The files make room for the next attempt.
+                Array.ForEach(context.Disk.Files(deletion.Path), name => context.Disk.DeleteFile(Path.Combine(deletion.Path, name)));
+                deleted.Add(deletion.Path, context.Uptime);
+            }
         }
         catch (FileInUseException)
         {

@@ -47,7 +47,6 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
     {
         try
         {
-            manager.Moving.Unreported.ReturnTopicIds(directory);
             var checkpoint = _checkpoints[directory] = directory.Checkpoints.Read(LogDirectory.HighWatermarkFile);
             var loader = new DirectoryLoader(directory, manager.Removals, options, context);
             foreach (PartitionLog log in loader.Load())

@@ -171,7 +171,7 @@ internal sealed partial class ReplicaMoves(
                 var (error, failure) = await TryCopyAsync(partition, copy).ConfigureAwait(false);
                 if (error != ErrorCode.None && error != lastError && logs.Moving.Find(partition.Id) == copy)
                 {
-                    LogHeldUp(failure, partition.Id, copy.DirectoryPath, error);
+                    ReportHeldUp(partition, copy, error, failure);
                 }
                 else if (failure is not null && logs.Moving.Find(partition.Id) != copy)
                 {
@@ -201,6 +201,18 @@ internal sealed partial class ReplicaMoves(
             {
                 _running.Remove(copy);
             }
+        }
+    }
+
+    private void ReportHeldUp(Partition partition, PartitionLog copy, ErrorCode error, Exception? failure)
+    {
+        if (failure is IOException full && full.IsDiskFull())
+        {
+            LogNoRoom(partition.Id, copy.DirectoryPath, full.Message);
+        }
+        else
+        {
+            LogHeldUp(failure, partition.Id, copy.DirectoryPath, error);
         }
     }
 
@@ -260,6 +272,12 @@ internal sealed partial class ReplicaMoves(
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The move of {Partition} to {Directory} failed with {Error} and is retried every second")]
     private partial void LogHeldUp(Exception? failure, TopicPartition partition, string directory, ErrorCode error);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The move of {Partition} to {Directory} waits, because a disk is too full even to create or rename a directory ({Reason}). "
+            + "Free some space on that disk. The move is retried every second")]
+    private partial void LogNoRoom(TopicPartition partition, string directory, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

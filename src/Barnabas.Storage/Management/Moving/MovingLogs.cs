@@ -262,15 +262,19 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         LogDirectory target = manager.DirectoryOf(copy);
         TopicPartition partition = copy.TopicPartition;
         string path = original.DirectoryPath;
-        string deletedName = Path.GetFileName(copy.DirectoryPath)[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted;
-        string deletedPath = Path.Combine(source.DirectoryPath, deletedName);
         WriteCheckpoints(copy, target);
+        if (!TryMark(original, copy))
+        {
+            Unreported.OnPresent(partition, source);
+            return source.IsOnline && target.IsOnline ? ErrorCode.UnknownTopicOrPartition : ErrorCode.KafkaStorageError;
+        }
+
+        string deletedPath = DeletedPathOf(original, copy);
         try
         {
-            Unreported.Add(partition, source, target);
             if (!TryWhileCurrent(original, copy, Decide))
             {
-                Unreported.Undo(partition, source);
+                Unreported.OnPresent(partition, source);
                 return source.IsOnline ? ErrorCode.UnknownTopicOrPartition : ErrorCode.KafkaStorageError;
             }
 
@@ -278,7 +282,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
         catch (IOException failure) when (failure.IsTransient() && original.DirectoryPath == path)
         {
-            Unreported.Undo(partition, source);
+            Unreported.OnPresent(partition, source);
             throw;
         }
         catch (IOException failure)
@@ -316,6 +320,52 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             deleted.Add(deletedPath, context.UptimeAfter(original.Config.FileDeleteDelayMs), original);
         }
     }
+
+    /// <summary>Records the move for a start without the target. A full source does not stop the move, which may be meant to free it.</summary>
+    /// <exception cref="IOException">The copy cannot be renamed now.</exception>
+    private bool TryMark(PartitionLog original, PartitionLog copy)
+    {
+        LogDirectory source = manager.DirectoryOf(original);
+        LogDirectory target = manager.DirectoryOf(copy);
+        if (target.Meta?.DirectoryId is not { } targetId)
+        {
+            return true;
+        }
+
+        bool hasFile = false;
+        manager.Guarded(source, () => hasFile = Unreported.TryAdd(copy.TopicPartition, source, targetId));
+        if (!hasFile && TryNameAfter(targetId, original, copy))
+        {
+            Unreported.AddNamed(copy.TopicPartition, source, targetId, DeletedPathOf(original, copy));
+            return true;
+        }
+
+        return hasFile;
+    }
+
+    /// <summary>The original takes the id of the copy, so the copy's new name has to be durable first.</summary>
+    private bool TryNameAfter(Guid targetId, PartitionLog original, PartitionLog copy)
+    {
+        LogDirectory target = manager.DirectoryOf(copy);
+        try
+        {
+            bool isNamed = MoveNames.Parse(Path.GetFileName(copy.DirectoryPath), PartitionDirectoryName.Future)?.Target == targetId
+                || TryWhileCurrent(original, copy, Rename);
+            target.Syncer.SyncDirectory(target.DirectoryPath);
+            return isNamed;
+        }
+        catch (IOException failure) when (!failure.IsTransient())
+        {
+            manager.OnFailure(target.DirectoryPath, failure);
+            return false;
+        }
+
+        void Rename() => copy.MoveTo(Path.Combine(target.DirectoryPath, MoveNames.OfCopy(copy.TopicPartition, targetId, context.NewId())));
+    }
+
+    private string DeletedPathOf(PartitionLog original, PartitionLog copy) => Path.Combine(
+        manager.DirectoryOf(original).DirectoryPath,
+        Path.GetFileName(copy.DirectoryPath)[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted);
 
     /// <summary>The source's entries do not count for the copy.</summary>
     private void WriteCheckpoints(PartitionLog copy, LogDirectory target)
@@ -381,7 +431,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             }
 
             source.Syncer.SyncNames();
-            Unreported.Undo(original.TopicPartition, source);
+            Unreported.OnPresent(original.TopicPartition, source);
         }
         catch (IOException failure)
         {

@@ -7,7 +7,7 @@ namespace Barnabas.Storage.Management.Moving;
 /// <summary>
 /// The completed moves that the metadata does not show yet. Each has a file in the directory that the log has left, <c>topic-partition.id-moved</c>,
 /// with the id of the target directory. Without it, a broker that starts without the target would create an empty log where the metadata expects one.
-/// Thread-safe.
+/// If the disk has no room for the file, the name of the old log stands in for it: see <see cref="MoveNames"/>. Thread-safe.
 /// </summary>
 internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
 {
@@ -18,31 +18,31 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
 
     public IEnumerable<TopicPartition> Partitions => _moves.Select(static move => move.Partition).Distinct();
 
-    /// <summary>Call it before the logs are loaded. Without its id, a log that has not left would pass for a later topic of its name.</summary>
-    /// <exception cref="IOException">The disk failed.</exception>
-    public void ReturnTopicIds(LogDirectory directory)
-    {
-        foreach (Move move in FilesIn(directory))
-        {
-            ReturnTopicId(move);
-        }
-    }
-
     /// <summary>Call it when the logs are loaded. A log that is still there, and nowhere else, has not moved, whatever a file says.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public void Load(LogDirectory directory)
     {
-        foreach (Move move in FilesIn(directory))
+        foreach (string name in disk.Files(directory.DirectoryPath))
         {
-            lock (_lock)
+            if (PartitionDirectoryName.TryParse(name, Ending, out TopicPartition partition)
+                && Guid.TryParseExact(name[(name.LastIndexOf('.') + 1)..^Ending.Length], "N", out Guid target))
             {
-                _moves = _moves.Add(move);
+                Remember(new(partition, directory, target));
+                if (manager.Get(partition) is { } log && manager.DirectoryOf(log) == directory && !IsDoubled(partition))
+                {
+                    OnPresent(partition, directory);
+                }
             }
+        }
 
-            if (manager.Get(move.Partition) is { } log && manager.DirectoryOf(log) == directory
-                && !manager.Namesakes.All.Exists(other => other.TopicPartition == move.Partition))
+        foreach (string name in disk.Directories(directory.DirectoryPath))
+        {
+            // Unlike a file, such a name outlasts the report, so a log that is here, or a second log anywhere, may be the later one.
+            if (MoveNames.Parse(name, PartitionDirectoryName.Deleted) is var (partition, target)
+                && !disk.DirectoryExists(Path.Combine(directory.DirectoryPath, partition.ToString()))
+                && !IsDoubled(partition))
             {
-                OnPresent(move.Partition, directory);
+                Remember(new(partition, directory, target) { OldLog = Path.Combine(directory.DirectoryPath, name) });
             }
         }
     }
@@ -50,57 +50,59 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
     /// <summary>The id of the directory that a log was last moved to; null if no move of it is unreported.</summary>
     public Guid? TargetOf(TopicPartition partition) => _moves is { IsEmpty: false } moves ? LastTarget(moves, partition) : null;
 
-    /// <summary>
-    /// Call it before the log leaves its directory. A full disk does not stop the move, which may be the operator's way to
-    /// free it: the file is then made by renaming the log's <c>partition.metadata</c>.
-    /// </summary>
-    /// <exception cref="IOException">The disk failed, or it is full and the log has no such file yet.</exception>
-    public void Add(TopicPartition partition, LogDirectory source, LogDirectory target)
+    /// <summary>Call it before the log leaves its directory. Returns false if the disk cannot take the file now.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public bool TryAdd(TopicPartition partition, LogDirectory source, Guid target)
     {
-        if (target.Meta?.DirectoryId is not { } id)
-        {
-            return;
-        }
-
-        var move = new Move(partition, source, id);
-        Remove(partition, other => other.Source == source);
+        OnPresent(partition, source);
+        var move = new Move(partition, source, target);
         lock (_lock)
         {
-            try
+            if (!TryCreateFile(move))
             {
-                source.Room.WithReserve(() => disk.Open(move.FilePath, create: true).Dispose());
-            }
-            catch (IOException full) when (full.IsDiskFull() && disk.FileExists(move.TopicIdPath))
-            {
-                disk.MoveFile(move.TopicIdPath, move.FilePath);
+                return false;
             }
 
             _moves = _moves.Add(move);
         }
 
         source.Syncer.SyncDirectory(source.DirectoryPath);
+        return true;
     }
 
-    /// <summary>Call it when a log has failed to leave its directory, and has its name again.</summary>
-    public void Undo(TopicPartition partition, LogDirectory source)
+    /// <summary>Call it instead if there is no room, with the path that the log is about to get.</summary>
+    public void AddNamed(TopicPartition partition, LogDirectory source, Guid target, string oldLog) =>
+        Remember(new(partition, source, target) { OldLog = oldLog });
+
+    /// <summary>
+    /// Call it before a <c>-delete</c> directory is deleted. Returns false while its name has to stay, because there is still
+    /// no room for the file. Its content can go at any time.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public bool TryRelease(string oldLog)
     {
+        Move? move;
         lock (_lock)
         {
-            try
+            move = _moves.Find(other => other.OldLog == oldLog);
+            if (move is null)
             {
-                _moves.FindAll(move => move.Partition == partition && move.Source == source && source.IsOnline).ForEach(ReturnTopicId);
+                return true;
             }
-            catch (IOException failure)
+
+            if (!TryCreateFile(move))
             {
-                // Even if the failure is transient: the next start returns the topic id, but only while the file exists.
-                manager.OnFailure(source.DirectoryPath, failure);
+                return false;
             }
+
+            _moves = _moves.Replace(move, move with { OldLog = null });
         }
 
-        OnPresent(partition, source);
+        move.Source.Syncer.SyncDirectory(move.Source.DirectoryPath);
+        return true;
     }
 
-    /// <summary>Call it when a log is in a directory that it may have left earlier.</summary>
+    /// <summary>Call it when a log is in a directory that it may have left earlier, or that it has failed to leave.</summary>
     public void OnPresent(TopicPartition partition, LogDirectory directory) => Remove(partition, move => move.Source == directory);
 
     /// <summary>Forgets the moves of a log, unless the metadata still names a directory that it has left.</summary>
@@ -114,31 +116,38 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
 
     public void Forget(TopicPartition partition) => Remove(partition, static _ => true);
 
-    private static Guid? LastTarget(ImmutableList<Move> moves, TopicPartition partition) =>
-        moves.Find(move => move.Partition == partition && !HasLeft(moves, partition, move.Target))?.Target;
-
     private static bool HasLeft(ImmutableList<Move> moves, TopicPartition partition, Guid? directoryId) =>
         moves.Exists(move => move.Partition == partition && move.Source.Meta?.DirectoryId == directoryId);
 
-    private IEnumerable<Move> FilesIn(LogDirectory directory)
+    /// <summary>Old logs may name several targets. An empty log must not be created while one of them is missing.</summary>
+    private Guid? LastTarget(ImmutableList<Move> moves, TopicPartition partition)
     {
-        foreach (string name in disk.Files(directory.DirectoryPath))
+        ImmutableList<Move> last = moves.FindAll(move => move.Partition == partition && !HasLeft(moves, partition, move.Target));
+        return (last.Find(move => !IsOnline(move.Target)) ?? last.FirstOrDefault())?.Target;
+
+        bool IsOnline(Guid id) => manager.Directories.Any(directory => directory.IsOnline && directory.Meta?.DirectoryId == id);
+    }
+
+    private bool IsDoubled(TopicPartition partition) => manager.Namesakes.All.Exists(other => other.TopicPartition == partition);
+
+    private void Remember(Move move)
+    {
+        lock (_lock)
         {
-            if (PartitionDirectoryName.TryParse(name, Ending, out TopicPartition partition)
-                && Guid.TryParseExact(name[(name.LastIndexOf('.') + 1)..^Ending.Length], "N", out Guid target))
-            {
-                yield return new(partition, directory, target);
-            }
+            _moves = _moves.Add(move);
         }
     }
 
-    /// <summary>Only a file that was made from <c>partition.metadata</c> has content.</summary>
-    private void ReturnTopicId(Move move)
+    private bool TryCreateFile(Move move)
     {
-        if (disk.DirectoryExists(move.LogPath) && !disk.FileExists(move.TopicIdPath)
-            && disk.FileExists(move.FilePath) && disk.FileLength(move.FilePath) > 0)
+        try
         {
-            disk.MoveFile(move.FilePath, move.TopicIdPath);
+            move.Source.Room.WithReserve(() => disk.Open(move.FilePath, create: true).Dispose());
+            return true;
+        }
+        catch (IOException failure) when (failure.IsTransient())
+        {
+            return false;
         }
     }
 
@@ -159,10 +168,9 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
 
     private sealed record Move(TopicPartition Partition, LogDirectory Source, Guid Target)
     {
+        /// <summary>The directory whose name records the move while there is no file.</summary>
+        public string? OldLog { get; init; }
+
         public string FilePath => Path.Combine(Source.DirectoryPath, PartitionDirectoryName.Of(Partition, Target, Ending));
-
-        public string LogPath => Path.Combine(Source.DirectoryPath, Partition.ToString());
-
-        public string TopicIdPath => Path.Combine(LogPath, PartitionMetadataFile.FileName);
     }
 }
