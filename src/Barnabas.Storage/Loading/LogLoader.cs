@@ -75,7 +75,7 @@ internal sealed class LogLoader
         int firstUnsealed = Recover();
         long end = FindEnd();
         long localStart = Math.Max(_options.LogStartOffset, _segments[0].BaseOffset);
-        long start = _options.Config.MayBeTiered ? _options.LogStartOffset : localStart;
+        long start = _options.Config.MayBeTiered && NoteOfStartAt(localStart) is null ? _options.LogStartOffset : localStart;
         var segments = new SegmentSet([.. _segments]);
         if (EpochLoading.FitToLog(_epochs, _options, segments, start, localStart, end))
         {
@@ -375,7 +375,7 @@ internal sealed class LogLoader
             return;
         }
 
-        _notes.Remove(note => note.Kind == NoteKind.Dropped && note.Offset != start);
+        _notes.Remove(note => note.IsOfStart && note.Offset != start);
         _notes.Remove(note => note.Kind == NoteKind.Flushed && note.Offset > end);
         _notes.Remove(note => note.Kind == NoteKind.Hole && (note.Offset > end || note.Offset <= localStart));
         if (_notes.Announcement is { } change)
@@ -411,17 +411,13 @@ internal sealed class LogLoader
         _notes.Remove(note => note.Kind == NoteKind.Gap && (note.Offset > end || note.Offset < _options.RecoveryPoint));
     }
 
-    /// <summary>
-    /// A start that a leader has given to a follower is no deletion, and the checkpoint may be of the history before. Only
-    /// the note then says what was deleted. A tiered log always passes its start on.
-    /// </summary>
-    private long DeletedBelow(long start)
-    {
-        bool isFromLeader = _notes.Find(note => note.Kind == NoteKind.Dropped && note.Offset == start && note.From == start) is not null;
-        return isFromLeader && _notes.Start is null
-            ? Math.Min(_notes.Of(NoteKind.Below)?.Offset ?? 0, _options.LogStartOffset)
-            : _options.LogStartOffset;
-    }
+    /// <summary>Such a note shows that nothing lies below the offset, even if the checkpoint is older. A tiered log notes its start itself.</summary>
+    private LogNote? NoteOfStartAt(long offset) => _notes.Start is null ? _notes.Find(note => note.IsOfStart && note.Offset == offset) : null;
+
+    /// <summary>A start that a leader has given to a follower is no deletion, and the checkpoint may be of the history before.</summary>
+    private long DeletedBelow(long start) => NoteOfStartAt(start) is { Kind: NoteKind.Emptied } emptied
+        ? Math.Max(emptied.From, _notes.Of(NoteKind.Below)?.Offset ?? 0)
+        : _options.LogStartOffset;
 
     /// <summary>Other software leaves no note. But retention never puts the start within a segment, so a leader has done that.</summary>
     private void NoteCheckpointedDeletion(SegmentSet segments, long start)

@@ -19,10 +19,10 @@ internal sealed class DeletionNotes(LogState state)
     public (int LeaderEpoch, long DeletedBelow)? OfLeader { get; set; }
 
     /// <summary>The note of this log's own deletion of uncommitted records, while the log is empty.</summary>
-    public LogNote? DroppedEnd => AtEnd(NoteKind.Dropped) is { } note && note.From < note.Offset ? note : null;
+    public LogNote? DroppedEnd => AtEnd(NoteKind.Dropped);
 
-    /// <summary>The epoch of the leader from which this empty log has taken its end offset.</summary>
-    public int? EmptiedInEpoch => DroppedEnd is null && (AtEnd(NoteKind.Dropped) ?? AtEnd(NoteKind.Below)) is { Epoch: >= 0 } note
+    /// <summary>The epoch of the leader from which this empty log has its end offset.</summary>
+    public int? EmptiedInEpoch => DroppedEnd is null && (AtEnd(NoteKind.Emptied) ?? AtEnd(NoteKind.Below)) is { Epoch: >= 0 } note
         ? note.Epoch
         : null;
 
@@ -32,18 +32,30 @@ internal sealed class DeletionNotes(LogState state)
         if (state.Home is not null && offset > (Below?.Offset ?? 0))
         {
             // A follower that has started over knows no epoch. Its leader's would also cover records written after the deletion.
-            int epoch = At(NoteKind.Dropped, offset) is { } own && own.From < offset ? own.Epoch : state.Epochs.EpochOf(offset - 1);
+            int epoch = At(NoteKind.Dropped, offset)?.Epoch ?? state.Epochs.EpochOf(offset - 1);
             state.Notes.TryMove(NoteKind.Below, offset, epoch);
         }
     }
 
-    /// <summary>Called before the log start rises to an offset. A disk without room for the note does not stop the deletion.</summary>
-    public void NoteIfUncommitted(long start)
+    /// <summary>
+    /// Called before the log start rises to an offset. Keeps the epoch by which a later leader sees that an empty log has
+    /// diverged. A disk without room for the note does not stop the deletion.
+    /// </summary>
+    public void NoteLastEpoch(long start)
     {
-        state.Notes.Remove(note => note.Kind == NoteKind.Dropped && note.Offset == start);
-        if (start > state.HighWatermark && state.Epochs.EpochOf(start - 1) is >= 0 and int epoch)
+        state.Notes.Remove(note => note.IsOfStart && note.Offset == start);
+        if (state.Epochs.EpochOf(start - 1) is not (>= 0 and int epoch))
+        {
+            return;
+        }
+
+        if (start > state.HighWatermark)
         {
             TryKeep(new LogNote(NoteKind.Dropped, start, From: state.HighWatermark, Epoch: epoch));
+        }
+        else if (start == state.LogEndOffset && state.Home is not null && Below?.Offset != start)
+        {
+            TryKeep(new LogNote(NoteKind.Emptied, start, From: state.DeletedBelow, Epoch: epoch));
         }
     }
 
@@ -54,14 +66,14 @@ internal sealed class DeletionNotes(LogState state)
         if (end > 0 && leaderEpoch is { } epoch)
         {
             ForgetIfContradicted(end, epoch);
-            var note = new LogNote(NoteKind.Dropped, end, From: end, Epoch: epoch);
-            state.WithReserve(() => state.Notes.Replace(At(NoteKind.Dropped, end), note));
+            var note = new LogNote(NoteKind.Emptied, end, From: Math.Min(state.DeletedBelow, end), Epoch: epoch);
+            state.WithReserve(() => state.Notes.Replace(state.Notes.Find(old => old.IsOfStart && old.Offset == end), note));
         }
     }
 
     /// <summary>Called after the log start has moved.</summary>
     public void RemoveOutdated() =>
-        state.Notes.Remove(note => note.Kind == NoteKind.Dropped && note.Offset != state.LogStartOffset);
+        state.Notes.Remove(note => note.IsOfStart && note.Offset != state.LogStartOffset);
 
     /// <summary>Writes the note that a full disk has refused, if that note still counts.</summary>
     public void Retry()
@@ -75,8 +87,8 @@ internal sealed class DeletionNotes(LogState state)
     /// <summary>Takes the notes of the log that this one replaces.</summary>
     public void CopyFrom(LogState original)
     {
-        state.Notes.Remove(static note => note.Kind is NoteKind.Dropped or NoteKind.Below);
-        foreach (LogNote note in original.Notes.All.Where(static note => note.Kind is NoteKind.Dropped or NoteKind.Below))
+        state.Notes.Remove(static note => note.IsOfStart || note.Kind == NoteKind.Below);
+        foreach (LogNote note in original.Notes.All.Where(static note => note.IsOfStart || note.Kind == NoteKind.Below))
         {
             TryKeep(note);
         }

@@ -52,29 +52,27 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
             state.Config = config;
             state.Change(() =>
             {
-                long deletedBelow = state.DeletedBelow;
-                AdvanceLogStart(config.MayBeTiered ? 0 : state.LocalStart);
-                if (state.Notes.Start is null)
-                {
-                    // The log has never been tiered, so this gave up no records.
-                    state.DeletedBelow = deletedBelow;
-                }
-
+                // A log that has never been tiered gives up no records here.
+                AdvanceLogStart(config.MayBeTiered ? 0 : state.LocalStart, isDeletion: state.Notes.Start is not null);
                 state.NoteStart();
             });
         }
     }
 
-    /// <summary>Called under the append lock.</summary>
-    public void AdvanceLogStart(long offset)
+    /// <summary>Called under the append lock. Only a deletion lets other replicas delete their records below the offset too.</summary>
+    public void AdvanceLogStart(long offset, bool isDeletion = true)
     {
-        state.DeletedBelow = Math.Max(state.DeletedBelow, offset);
+        if (isDeletion)
+        {
+            state.DeletedBelow = Math.Max(state.DeletedBelow, offset);
+        }
+
         if (offset <= state.LogStartOffset)
         {
             return;
         }
 
-        Notes.NoteIfUncommitted(offset);
+        Notes.NoteLastEpoch(offset);
         state.MoveStartsTo(offset, Math.Max(offset, state.LocalStart));
         state.Epochs.TruncateFromStart(offset);
         state.Producers.OnLogStartOffset(offset);
@@ -120,16 +118,8 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
 
         bool MayGiveUp() => state.Phase == LogPhase.Full && state.Role == new LogRole(IsLeader: false, leaderEpoch);
 
-        void GiveUp()
-        {
-            long deletedBelow = state.DeletedBelow;
-            AdvanceLogStart(Math.Min(offset, state.LogEndOffset));
-            if (state.Notes.Start is null)
-            {
-                // The leader's first segments may have been removed by hand, which is no deletion to pass on.
-                state.DeletedBelow = deletedBelow;
-            }
-        }
+        // The leader's first segments may have been removed by hand, which is no deletion to pass on.
+        void GiveUp() => AdvanceLogStart(Math.Min(offset, state.LogEndOffset), isDeletion: state.Notes.Start is not null);
     }
 
     /// <summary>Sets <see cref="DeletionNotes.OfLeader"/>, or clears it with null. Ignores an earlier leader.</summary>

@@ -15,6 +15,7 @@ internal readonly record struct LogNote(
     private const string ChainPrefix = "chain-";
     private const string BelowPrefix = "below-";
     private const string DroppedPrefix = "dropped-";
+    private const string EmptiedPrefix = "emptied-";
     private const string ResumePrefix = "resume-";
     private const string GapPrefix = "gap-";
 
@@ -35,6 +36,7 @@ internal readonly record struct LogNote(
         NoteKind.Below => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{BelowPrefix}{Epoch}")),
         NoteKind.Committed => LogFileNames.Of(Offset, ".committed"),
         NoteKind.Dropped => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{DroppedPrefix}{From}-{Epoch}")),
+        NoteKind.Emptied => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{EmptiedPrefix}{From}-{Epoch}")),
         NoteKind.Handover => LogFileNames.Of(Offset, ".handover"),
         NoteKind.Aligned => LogFileNames.Of(Offset, ".aligned"),
         NoteKind.Lost => LogFileNames.Of(Offset, ".lost"),
@@ -43,6 +45,9 @@ internal readonly record struct LogNote(
 
     /// <summary>Whether this announces a change that has not been finished.</summary>
     public bool IsAnnouncement => Kind is NoteKind.Cut or NoteKind.Reset;
+
+    /// <summary>Whether this tells how the log came to start at the offset. It counts only while the log starts there.</summary>
+    public bool IsOfStart => Kind is NoteKind.Dropped or NoteKind.Emptied;
 
     public static LogNote OfTopic(Guid topicId) => new(NoteKind.Topic, 0, TopicId: topicId);
 
@@ -105,10 +110,11 @@ internal readonly record struct LogNote(
             return PairIn(fact) is var (from, size) ? new LogNote(NoteKind.Gap, offset, size, From: from) : null;
         }
 
-        if (fact.StartsWith(DroppedPrefix, StringComparison.Ordinal))
+        bool isDropped = fact.StartsWith(DroppedPrefix, StringComparison.Ordinal);
+        if (isDropped || fact.StartsWith(EmptiedPrefix, StringComparison.Ordinal))
         {
             return PairIn(fact) is (var from, <= int.MaxValue and var epoch)
-                ? new LogNote(NoteKind.Dropped, offset, From: from, Epoch: (int)epoch)
+                ? new LogNote(isDropped ? NoteKind.Dropped : NoteKind.Emptied, offset, From: from, Epoch: (int)epoch)
                 : null;
         }
 

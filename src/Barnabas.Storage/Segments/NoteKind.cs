@@ -54,11 +54,14 @@ internal enum NoteKind
     /// <summary><c>N.committed.deleted</c>: the records below N are committed. For the metadata log.</summary>
     Committed,
 
-    /// <summary>
-    /// <c>N.dropped-FROM-EPOCH.deleted</c>: the offsets from FROM to below N were deleted before their commit. If FROM is N,
-    /// the leader of EPOCH has made this follower start at N.
-    /// </summary>
+    /// <summary><c>N.dropped-FROM-EPOCH.deleted</c>: the offsets from FROM to below N were deleted before their commit.</summary>
     Dropped,
+
+    /// <summary>
+    /// <c>N.emptied-FROM-EPOCH.deleted</c>: the log became empty at N, after a record of EPOCH or by that epoch's leader. Only
+    /// the records below FROM were deleted on purpose, whatever the checkpoint says.
+    /// </summary>
+    Emptied,
 
     /// <summary><c>N.handover.deleted</c>: this replica led until a clean election began leader epoch N.</summary>
     Handover,

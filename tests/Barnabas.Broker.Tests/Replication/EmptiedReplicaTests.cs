@@ -168,6 +168,28 @@ public sealed class EmptiedReplicaTests : ReplicaBench
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Replica_that_retention_has_emptied_fetches_what_an_unclean_leader_has_written_below_its_start(bool isRestarted)
+    {
+        Replica.Configure(new LogConfig { RetentionMs = 1 }, minInSyncReplicas: 1);
+        Assign(State(leader: 2, epoch: 2, isr: [2]));
+        Replica.Log.DeleteOldSegments(now: 1000);
+        Assert.Equal(10, Replica.Log.LogStartOffset);
+        if (isRestarted)
+        {
+            EpochAfterRestart(static () => { });
+            Replica = Host(highWatermark: 10);
+        }
+
+        Assign(State(leader: 1, Epoch, isr: [1]));
+
+        Assert.Equal(1, FollowerLog.Begin(Replica, Epoch).LastEpoch);
+        Assert.Equal(ErrorCode.None, Refuse(deletedBelow: 0, () => Diverge(shared: 3)));
+        Assert.Equal((0, 3), (Replica.Log.DeletedBelow, FollowerLog.Begin(Replica, Epoch).Offset));
+    }
+
+    [Theory]
     [InlineData(20, 2, 12, 12)]
     [InlineData(20, 2, 25, 20)] // The later leader has written nothing below the start.
     [InlineData(10, 1, 8, 8)] // The follower had the last deleted record, and knows its epoch.

@@ -54,6 +54,21 @@ public sealed class UncleanElectionTests : ReplicaBench
         Assert.Equal(isPassedOver, NewStrayLogs().MayBeLastCopy(Logs.Get(Id), state with { Unclean = new(election, [2]) }));
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, -1)]
+    public void Empty_log_without_any_epoch_lets_an_unclean_leader_check_all_its_offsets(bool isPassedOver, int lastEpoch)
+    {
+        Assert.Equal(ErrorCode.None, Replica.Log.TruncateFullyAndStartAt(10));
+
+        Assign(isPassedOver ? PassedOver : State(leader: 1, Epoch, isr: [1]));
+
+        Assert.Equal(lastEpoch, FollowerLog.Begin(Replica, Epoch).LastEpoch);
+        Assert.Equal(ErrorCode.None, Diverge(shared: 3));
+        var next = FollowerLog.Begin(Replica, Epoch);
+        Assert.Equal((3, -1), (next.Offset, next.LastEpoch));
+    }
+
     /// <summary>A leader forgets the epochs below its start, so it reports that the replica's epoch ends there.</summary>
     [Theory]
     [InlineData(6)] // The replica's high watermark.

@@ -150,7 +150,11 @@ internal static class FollowerLog
 
     /// <summary>An empty log has no record by whose epoch a later leader could see a divergence.</summary>
     private static int? EpochToCheck(Partition partition, int leaderEpoch) =>
-        partition.Log.Retention.Notes.EmptiedInEpoch is { } epoch && epoch < leaderEpoch ? epoch : null;
+        (partition.Log.Retention.Notes.EmptiedInEpoch ?? EpochIfUnknown(partition)) is { } epoch && epoch < leaderEpoch ? epoch : null;
+
+    /// <summary>Other software or a power failure can empty a log without a note. After an unclean election, only the first epoch is safe to claim.</summary>
+    private static int? EpochIfUnknown(Partition partition) =>
+        partition.AsFollower.IsPassedOver && OwnOf(partition) is { End: > 0, LastEpoch: < 0 } own && own.Start == own.End ? 0 : null;
 
     /// <summary>Aligns the log with a leader that has rejected its end offset.</summary>
     private static ErrorCode Realign(Partition partition, in Alignment.Other leader)

@@ -4,8 +4,8 @@ using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;
 
-/// <summary>A follower has deleted five of its ten records, and is emptied by a leader that has deleted none of its own.</summary>
-public sealed class ContradictedDeletionTests
+/// <summary>What a follower knows after a crash, if it had deleted five of its ten records before it was emptied.</summary>
+public sealed class EmptiedLogTests
 {
     private const int LeaderEpoch = 3;
 
@@ -21,7 +21,7 @@ public sealed class ContradictedDeletionTests
     [InlineData(5, false)]
     [InlineData(8, false)]
     [InlineData(20, false)]
-    public void Emptied_log_passes_on_no_deletion_wherever_the_broker_dies(long leaderStart, bool isCut)
+    public void Emptied_log_passes_on_no_deletion_that_its_leader_contradicts_wherever_the_broker_dies(long leaderStart, bool isCut)
     {
         bool isDone = false;
         for (int changes = 0; !isDone; changes++)
@@ -45,6 +45,53 @@ public sealed class ContradictedDeletionTests
         }
     }
 
+    [Fact]
+    public void Emptied_log_still_passes_on_the_retention_that_its_leader_confirms()
+    {
+        using var root = new TemporaryDirectory();
+        using (LogManager killed = Open(root))
+        {
+            PartitionLog log = CreateFollower(killed);
+            log.UpdateConfig(Config with { RetentionBytes = 2 * Batch.Of(1).Length });
+            Assert.Equal(1, log.DeleteOldSegments(Batch.Time));
+            log.Retention.SetDeletionOfLeader(deletedBelow: 8, LeaderEpoch);
+            Assert.Equal(ErrorCode.None, log.TruncateTo(8, LeaderEpoch));
+        }
+
+        using LogManager manager = Open(root);
+
+        Assert.Equal(8, manager.Logs.Single().DeletedBelow);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Log_that_retention_has_emptied_knows_its_last_epoch_after_a_crash(bool isCommitted)
+    {
+        using var root = new TemporaryDirectory();
+        using (LogManager killed = Open(root))
+        {
+            PartitionLog log = CreateFollower(killed);
+            log.UpdateConfig(Config with { RetentionMs = 1 });
+            if (!isCommitted)
+            {
+                log.BeginLeaderEpoch(LeaderEpoch - 1);
+                Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(1), LeaderEpoch - 1).ErrorCode);
+                log.Follow(LeaderEpoch);
+                killed.Directories[0].Room.OnRefused(bytes: 1);
+                log.Retention.GiveUpIfFull(offset: 11, LeaderEpoch);
+            }
+
+            log.DeleteOldSegments(Batch.Time + 1000);
+        }
+
+        using LogManager manager = Open(root);
+        PartitionLog loaded = manager.Logs.Single();
+        loaded.UpdateConfig(Config);
+
+        Assert.Equal(isCommitted ? (1, null) : (null, LeaderEpoch - 1), (loaded.Retention.Notes.EmptiedInEpoch, loaded.DroppedEnd?.Epoch));
+    }
+
     private static PartitionLog CreateFollower(LogManager manager)
     {
         PartitionLog log = manager.GetOrCreate(Partition, Guid.AllBitsSet, Config);
@@ -66,6 +113,7 @@ public sealed class ContradictedDeletionTests
     {
         using LogManager manager = Open(root);
         PartitionLog log = manager.Logs.Single();
+        log.UpdateConfig(Config);
         if (mayBeWhole && log.LogEndOffset == 10)
         {
             Assert.Equal(5, log.LogStartOffset);
@@ -79,7 +127,7 @@ public sealed class ContradictedDeletionTests
     private LogManager Open(TemporaryDirectory root) => LogManager.Open(new LogManagerOptions
     {
         LogDirectories = [root.Path],
-        ConfigOf = static _ => Config,
+        ConfigOf = static _ => Config with { IsProvisional = true },
         Context = new StorageContext(TimeProvider.System, new Random(7)) { Disk = _disk, Background = static _ => { } },
     });
 }
