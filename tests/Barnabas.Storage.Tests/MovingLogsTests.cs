@@ -396,6 +396,46 @@ public sealed class MovingLogsTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Old_log_becomes_a_stray_if_the_disk_that_it_has_just_moved_to_is_replaced(bool isFull)
+    {
+        Format();
+        using (LogManager killed = Open())
+        {
+            PartitionLog original = Fill(killed, 10);
+            PartitionLog copy = killed.Moving.Begin(original, Other(killed));
+            _disk.Using = path => RefuseIf(isFull && IsMarker(path));
+            Assert.Equal((ErrorCode.None, true), killed.Moving.TryFinish(original, copy, static () => { }));
+        }
+
+        Directory.Delete(_root.Combine("b"), recursive: true);
+        using (LogManager replaced = Open())
+        {
+            replaced.Tick(_clock.GetUtcNow().ToUnixTimeMilliseconds());
+        }
+
+        Directory.Move(Assert.Single(Directory.GetDirectories(_root.Combine("a"), "*-stray")), _root.Combine("a", Partition.ToString()));
+        using LogManager manager = Open();
+
+        Assert.Equal((10, null), (manager.Get(Partition)?.LogEndOffset, manager.Moving.Unreported.TargetOf(Partition)));
+    }
+
+    [Fact]
+    public void Start_frees_the_old_log_before_anything_else_needs_the_room()
+    {
+        Format();
+        using (LogManager killed = Open())
+        {
+            MoveWithoutRoom(killed, Fill(killed, 10), Other(killed));
+        }
+
+        using LogManager manager = Open();
+
+        Assert.Empty(Directory.GetFiles(Assert.Single(Directory.GetDirectories(_root.Combine("a")))));
+    }
+
     [Fact]
     public void Name_of_an_old_log_does_not_count_once_the_log_has_returned()
     {

@@ -90,8 +90,15 @@ internal static partial class StorageLog
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Directory} is kept, because it may be the last whole log of a move to {Offline}, which is offline. "
-            + "If it is not, you can delete it. A start with all log directories online deletes it too")]
+            + "If that disk is lost, stop the broker, and rename the directory to the partition's name. "
+            + "Otherwise you can delete it, or leave that to a start with all log directories online")]
     public static partial void DeletionPostponed(ILogger logger, string directory, string offline);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Partition} has moved to a log directory that this broker no longer has. Its records from before the move are kept in "
+            + "{Directory}. If no other replica has them, stop the broker, and rename that directory to the partition's name")]
+    public static partial void KeptOriginalOfMove(ILogger logger, string partition, string directory);
 
     [LoggerMessage(
         17,

@@ -20,6 +20,10 @@ public static class DiskExtensions
         new LogSyncer(disk, parent).SyncDirectory(parent);
     }
 
+    /// <summary>Frees the space of a directory, and keeps its name.</summary>
+    internal static void DeleteFilesIn(this IDisk disk, string directory) =>
+        Array.ForEach(disk.Files(directory), name => disk.DeleteFile(Path.Combine(directory, name)));
+
     public static byte[] ReadFile(this IDisk disk, string path)
     {
         using IDiskFile file = disk.Open(path, create: false);

@@ -183,7 +183,7 @@ internal sealed class LogMaintenance(
             else
             {
                 // The name still records a move. The files make room for the next attempt.
-                Array.ForEach(context.Disk.Files(deletion.Path), name => context.Disk.DeleteFile(Path.Combine(deletion.Path, name)));
+                context.Disk.DeleteFilesIn(deletion.Path);
                 deleted.Add(deletion.Path, context.Uptime);
             }
         }

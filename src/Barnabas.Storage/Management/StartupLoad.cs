@@ -11,7 +11,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
     private readonly ConcurrentDictionary<LogDirectory, Dictionary<TopicPartition, long>> _checkpoints = [];
     private readonly ConcurrentDictionary<LogDirectory, Dictionary<TopicPartition, long>> _recoveryPoints = [];
     private readonly ConcurrentQueue<PartitionLog> _loaded = new();
-    private readonly ConcurrentQueue<string> _toDelete = new();
+    private readonly ConcurrentQueue<(LogDirectory Directory, string Path)> _toDelete = new();
 
     private IEnumerable<LogDirectory> Online => manager.Directories.Where(static directory => directory.IsOnline);
 
@@ -59,7 +59,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
             }
 
             _recoveryPoints[directory] = loader.RecoveryPoints;
-            loader.Deleted.ForEach(_toDelete.Enqueue);
+            loader.Deleted.ForEach(path => _toDelete.Enqueue((directory, path)));
         }
         catch (IOException exception)
         {
@@ -68,23 +68,12 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         }
     }
 
-    /// <summary>
-    /// One of these may be the original of a move to a directory that is offline. It is the last whole log if that disk is
-    /// lost, and proves that the copy is complete if the disk returns.
-    /// </summary>
     private void ResumeDeletions()
     {
-        LogDirectory? offline = manager.Directories.FirstOrDefault(static directory => !directory.IsOnline);
-        foreach (string path in _toDelete)
+        var deletions = new ResumedDeletions(manager, deleted, context);
+        foreach ((LogDirectory directory, string path) in _toDelete)
         {
-            if (offline is null)
-            {
-                deleted.Add(path, due: long.MinValue);
-            }
-            else
-            {
-                StorageLog.DeletionPostponed(context.Logger, path, offline.DirectoryPath);
-            }
+            deletions.Resume(directory, path);
         }
     }
 
