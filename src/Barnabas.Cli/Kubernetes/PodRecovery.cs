@@ -46,7 +46,7 @@ internal sealed class PodRecovery(PodFiles files)
         return BrokerConfiguration.Parse(properties);
     }
 
-    /// <exception cref="ToolException">A pod reports that the quorum works, or the copy is outdated.</exception>
+    /// <exception cref="ToolException">A pod reports that the quorum works, the copy is outdated, or the volume is too full.</exception>
     public async Task RequestAsync(SurvivingController survivor, CancellationToken cancellation)
     {
         Release release = files.ReadRelease();
@@ -56,18 +56,30 @@ internal sealed class PodRecovery(PodFiles files)
             throw new ToolException($"Nothing was changed, because {release.PodOf(working.Id)} has a quorum that works.");
         }
 
-        RequireCurrentCopy();
-        FileDisk.Instance.ReplaceFile(Request, $"{survivor.End}");
+        WriteRequest($"{survivor.End}", FileDisk.Instance.SpaceOrPlenty(files.Data).Usable);
     }
 
-    /// <summary>A leader appends for some seconds after it has lost its majority, and <see cref="Fulfil"/> would then refuse.</summary>
-    /// <exception cref="ToolException">The log has changed since <see cref="CopyTo"/>.</exception>
-    public void RequireCurrentCopy()
+    /// <summary>Refuses what <see cref="Fulfil"/> could not do, because only the node's log would tell of that.</summary>
+    /// <exception cref="ToolException">The log has changed since <see cref="CopyTo"/>, or the volume is too full.</exception>
+    public void WriteRequest(string end, long freeBytes)
     {
-        if (SizeOf(MetadataLog.PathIn(files.Data)) != _copiedBytes)
+        string log = MetadataLog.PathIn(files.Data);
+
+        // A leader appends for some seconds after it has lost its majority.
+        if (SizeOf(log) != _copiedBytes)
         {
             throw new ToolException("Nothing was changed, because the metadata log has changed while this command ran. Run it again.");
         }
+
+        // The new snapshot is no larger than the records that it is made of.
+        long needed = 2 * (_copiedBytes + SizeOf(log, "*.checkpoint"));
+        if (freeBytes < needed)
+        {
+            throw new ToolException($"Nothing was changed, because the recovery needs {needed} bytes for a copy of the metadata and a new "
+                + $"snapshot, and {files.Data} has {freeBytes} bytes free. Enlarge the volume or free some space, and run the command again.");
+        }
+
+        FileDisk.Instance.ReplaceFile(Request, end);
     }
 
     /// <summary>Carries out the request, unless the log has grown since: then the quorum has worked again.</summary>
@@ -84,5 +96,5 @@ internal sealed class PodRecovery(PodFiles files)
             : "The quorum was not recovered, because the metadata log has changed since recover-quorum was run";
     }
 
-    private static long SizeOf(string log) => new DirectoryInfo(log).EnumerateFiles("*.log").Sum(static segment => segment.Length);
+    private static long SizeOf(string log, string pattern = "*.log") => new DirectoryInfo(log).EnumerateFiles(pattern).Sum(static file => file.Length);
 }

@@ -78,7 +78,7 @@ internal sealed class RecoverQuorumTool : Tool
             await ShowAndRecoverAsync(run, recovery.CopyTo(scratch.FullName), async survivor =>
             {
                 await recovery.RequestAsync(survivor, run.Cancellation);
-                return ["The node restarts as the only voter, and logs where it keeps a copy of its old metadata. "
+                return ["The recovery is requested. The node restarts, and logs \"This node is now the only voter\" with the place of its old metadata. "
                     + "The empty pods then join the cluster."];
             });
         }

@@ -117,20 +117,28 @@ public sealed class PodNodeTests : IDisposable
         static StopStep Next(PodStatus own, PodStatus other) => ForeignSettings.Next(own, [other], gapMs: 1000);
     }
 
-    [Fact]
-    public void Recovery_is_refused_if_the_log_grows_while_the_command_runs()
+    [Theory]
+    [InlineData("", 16, null)]
+    [InlineData("", 15, "needs 16 bytes")]
+    [InlineData("second", 1000, "Run it again")]
+    public void Recovery_is_refused_if_the_log_grows_while_the_command_runs_or_the_volume_is_full(string appended, long free, string? refusal)
     {
         string segment = $"{Files.Data}/__cluster_metadata-0/00000000000000000000.log";
         Open(Three);
         Write($"{Files.Data}/meta.properties", "");
         Write(segment, "first");
+        Write($"{Files.Data}/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint", "old");
         var recovery = new PodRecovery(Files);
         recovery.CopyTo($"{_root.Path}/copy", "kafka-node-0");
-        recovery.RequireCurrentCopy();
+        File.AppendAllText(segment, appended);
 
-        File.AppendAllText(segment, "second");
+        Exception? failure = Record.Exception(() => recovery.WriteRequest("end", free));
 
-        Assert.Contains("Run it again", Assert.Throws<ToolException>(recovery.RequireCurrentCopy).Message);
+        Assert.Equal(refusal is null, recovery.IsRequested);
+        if (refusal is not null)
+        {
+            Assert.Contains(refusal, Assert.IsType<ToolException>(failure).Message);
+        }
     }
 
     [Fact]
