@@ -1,5 +1,4 @@
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage.Context;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;

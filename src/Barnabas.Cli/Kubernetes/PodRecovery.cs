@@ -96,5 +96,6 @@ internal sealed class PodRecovery(PodFiles files)
             : "The quorum was not recovered, because the metadata log has changed since recover-quorum was run";
     }
 
-    private static long SizeOf(string log, string pattern = "*.log") => new DirectoryInfo(log).EnumerateFiles(pattern).Sum(static file => file.Length);
+    private static long SizeOf(string log, string pattern = "*.log") =>
+        new DirectoryInfo(log).EnumerateFiles(pattern).Sum(static file => file.Length);
 }

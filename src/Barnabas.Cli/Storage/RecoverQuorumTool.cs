@@ -78,8 +78,8 @@ internal sealed class RecoverQuorumTool : Tool
             await ShowAndRecoverAsync(run, recovery.CopyTo(scratch.FullName), async survivor =>
             {
                 await recovery.RequestAsync(survivor, run.Cancellation);
-                return ["The recovery is requested. The node restarts, and logs \"This node is now the only voter\" with the place of its old metadata. "
-                    + "The empty pods then join the cluster."];
+                return ["The recovery is requested. The node restarts, and logs \"This node is now the only voter\" with the place of "
+                    + "its old metadata. The empty pods then join the cluster."];
             });
         }
         finally

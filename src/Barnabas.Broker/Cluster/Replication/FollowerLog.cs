@@ -152,7 +152,10 @@ internal static class FollowerLog
     private static int? EpochToCheck(Partition partition, int leaderEpoch) =>
         (partition.Log.Retention.Notes.EmptiedInEpoch ?? EpochIfUnknown(partition)) is { } epoch && epoch < leaderEpoch ? epoch : null;
 
-    /// <summary>Other software or a power failure can empty a log without a note. After an unclean election, only the first epoch is safe to claim.</summary>
+    /// <summary>
+    /// Other software or a power failure can empty a log without a note. After an unclean election, only the first epoch is
+    /// safe to claim.
+    /// </summary>
     private static int? EpochIfUnknown(Partition partition) =>
         partition.AsFollower.IsPassedOver && OwnOf(partition) is { End: > 0, LastEpoch: < 0 } own && own.Start == own.End ? 0 : null;
 

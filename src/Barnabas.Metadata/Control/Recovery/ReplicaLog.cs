@@ -26,8 +26,8 @@ internal sealed record ReplicaLog(long End, ImmutableArray<(int Epoch, long Star
     public RecordDeletion? Deletion { get; init; }
 
     /// <summary>
-    /// For an empty log that took its end from a leader: that leader's epoch. The leader may have deleted uncommitted records,
-    /// so the end says nothing about the records of later epochs.
+    /// For an empty log: the epoch of its last deleted record, or of the leader that gave it its end. That end says nothing
+    /// about the records of later epochs.
     /// </summary>
     public int? EmptiedInEpoch { get; init; }
 
