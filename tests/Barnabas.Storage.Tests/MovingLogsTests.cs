@@ -397,9 +397,10 @@ public sealed class MovingLogsTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Old_log_becomes_a_stray_if_the_disk_that_it_has_just_moved_to_is_replaced(bool isFull)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public void Old_log_becomes_a_stray_if_the_disk_that_it_has_just_moved_to_is_replaced(bool isFull, bool isOfflineFirst)
     {
         Format();
         using (LogManager killed = Open())
@@ -408,6 +409,15 @@ public sealed class MovingLogsTests : IDisposable
             PartitionLog copy = killed.Moving.Begin(original, Other(killed));
             _disk.Using = path => RefuseIf(isFull && IsMarker(path));
             Assert.Equal((ErrorCode.None, true), killed.Moving.TryFinish(original, copy, static () => { }));
+        }
+
+        if (isOfflineFirst)
+        {
+            _disk.Using = path => _ = path.StartsWith(_root.Combine("b"), StringComparison.Ordinal) ? throw new IOException("Input/output error", 5) : path;
+            using LogManager offline = Open();
+            Assert.False(Other(offline).IsOnline);
+            offline.Moving.Unreported.OnAssigned(Partition, Assert.NotNull(offline.Moving.Unreported.TargetOf(Partition)));
+            _disk.Using = null;
         }
 
         Directory.Delete(_root.Combine("b"), recursive: true);
@@ -420,6 +430,32 @@ public sealed class MovingLogsTests : IDisposable
         using LogManager manager = Open();
 
         Assert.Equal((10, null), (manager.Get(Partition)?.LogEndOffset, manager.Moving.Unreported.TargetOf(Partition)));
+    }
+
+    [Fact]
+    public void Copy_takes_over_if_its_disk_returns_after_the_old_log_has_become_a_stray()
+    {
+        Format();
+        string future;
+        using (LogManager killed = Open())
+        {
+            PartitionLog original = Fill(killed, 10);
+            PartitionLog copy = killed.Moving.Begin(original, Other(killed));
+            future = copy.DirectoryPath;
+            Assert.Equal((ErrorCode.None, true), killed.Moving.TryFinish(original, copy, static () => { }));
+        }
+
+        // The broker died between the renames.
+        Directory.Move(_root.Combine("b", Partition.ToString()), future);
+        Directory.Move(_root.Combine("b"), _root.Combine("away"));
+        Open().Dispose();
+        Assert.Single(Directory.GetDirectories(_root.Combine("a"), "*-stray"));
+        Directory.Delete(_root.Combine("b"), recursive: true);
+        Directory.Move(_root.Combine("away"), _root.Combine("b"));
+
+        using LogManager manager = Open();
+
+        Assert.Equal((Other(manager), 10), (manager.Get(Partition)?.Home, manager.Get(Partition)?.LogEndOffset));
     }
 
     [Fact]

@@ -98,7 +98,7 @@ internal static partial class StorageLog
         Level = LogLevel.Warning,
         Message = "{Partition} has moved to a log directory that this broker no longer has. Its records from before the move are kept in "
             + "{Directory}. If no other replica has them, stop the broker, and rename that directory to the partition's name. "
-            + "To give them up instead, move that directory out of log.dirs before any unclean election")]
+            + "If there are several, take the one that ends latest. To give them up instead, move that directory out of log.dirs before any unclean election")]
     public static partial void KeptOriginalOfMove(ILogger logger, string partition, string directory);
 
     [LoggerMessage(

@@ -13,25 +13,30 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
     /// <summary>The start itself needs a little room, but thousands of directories must not delay it.</summary>
     private const long MaxFreeingMs = 200;
 
+    /// <summary>Outlasts the report of the move. The ending makes a load remove the file, if the log is ever renamed back.</summary>
+    private const string LastCopyMarker = "last-copy.deleted";
+
     private readonly long _freesUntil = context.UptimeAfter(MaxFreeingMs);
 
     public void Resume(LogDirectory directory, string path) => manager.Guarded(directory, () =>
     {
-        bool hasFiles = directory.IsOnline && context.Disk.Files(path).Length > 0;
+        string[] files = directory.IsOnline ? context.Disk.Files(path) : [];
+        TopicPartition? lost = files.Length > 0 ? LostByMove(path, files) : null;
+        if (lost is not null)
+        {
+            manager.Guarded(directory, () => Mark(directory, path));
+        }
+
         if (manager.Directories.FirstOrDefault(static other => !other.IsOnline) is { } offline)
         {
-            // The name also proves that the copy is complete, if that disk returns.
-            if (hasFiles)
+            if (files.Length > 0)
             {
                 StorageLog.DeletionPostponed(context.Logger, path, offline.DirectoryPath);
             }
         }
-        else if (hasFiles && LostByMove(path) is { } partition)
+        else if (lost is { } partition)
         {
-            string stray = Path.Combine(directory.DirectoryPath, PartitionDirectoryName.Of(partition, context.NewId(), PartitionDirectoryName.Stray));
-            context.Disk.MoveDirectory(path, stray);
-            directory.Syncer.SyncDirectory(directory.DirectoryPath);
-            StorageLog.KeptOriginalOfMove(context.Logger, partition.ToString(), stray);
+            SetAside(directory, path, partition);
         }
         else
         {
@@ -43,12 +48,41 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
         }
     });
 
-    /// <summary>Returns the directory's partition if that has moved away, and no log directory has its log.</summary>
-    private TopicPartition? LostByMove(string path) =>
-        PartitionDirectoryName.TryParse(Path.GetFileName(path), PartitionDirectoryName.Deleted, out TopicPartition partition)
-        && manager.Get(partition) is null
-        && manager.Moving.Unreported.TargetOf(partition) is { } target
-        && manager.Directories.All(directory => directory.Meta?.DirectoryId != target)
-            ? partition
-            : null;
+    /// <summary>Returns the directory's partition if that has moved to a disk that is not here, and has no log now.</summary>
+    private TopicPartition? LostByMove(string path, string[] files)
+    {
+        if (!PartitionDirectoryName.TryParse(Path.GetFileName(path), PartitionDirectoryName.Deleted, out TopicPartition partition)
+            || manager.Get(partition) is not null)
+        {
+            return null;
+        }
+
+        bool isTargetMissing = manager.Moving.Unreported.TargetOf(partition) is { } target
+            && !manager.Directories.Any(directory => directory.IsOnline && directory.Meta?.DirectoryId == target);
+        return isTargetMissing || files.Contains(LastCopyMarker) ? partition : null;
+    }
+
+    private void Mark(LogDirectory directory, string path)
+    {
+        directory.Room.WithReserve(() => context.Disk.Open(Path.Combine(path, LastCopyMarker), create: true).Dispose());
+        directory.Syncer.SyncDirectory(path);
+    }
+
+    /// <summary>The stray keeps the id, which proves that the copy is complete if the other disk returns.</summary>
+    private void SetAside(LogDirectory directory, string path, TopicPartition partition)
+    {
+        string kept = path;
+        try
+        {
+            string stray = path[..^PartitionDirectoryName.Deleted.Length] + PartitionDirectoryName.Stray;
+            context.Disk.MoveDirectory(path, stray);
+            kept = stray;
+            directory.Syncer.SyncDirectory(directory.DirectoryPath);
+            context.Disk.DeleteFile(Path.Combine(stray, LastCopyMarker));
+        }
+        finally
+        {
+            StorageLog.KeptOriginalOfMove(context.Logger, partition.ToString(), kept);
+        }
+    }
 }

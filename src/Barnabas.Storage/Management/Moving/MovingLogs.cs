@@ -49,8 +49,10 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         {
             foreach (string copy in children.Where(name => name.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal)))
             {
-                string original = copy[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted;
-                if (names.Keys.FirstOrDefault(other => names[other].Contains(original)) is { } source
+                // A start without the copy's disk has made the original a stray.
+                string stem = copy[..^PartitionDirectoryName.Future.Length];
+                string[] originals = [stem + PartitionDirectoryName.Deleted, stem + PartitionDirectoryName.Stray];
+                if (names.Keys.FirstOrDefault(other => names[other].Any(originals.Contains)) is { } source
                     && PartitionDirectoryName.TryParse(copy, PartitionDirectoryName.Future, out TopicPartition partition))
                 {
                     // The broker may have died before it synced the original's rename, which a power loss would then undo.
