@@ -16,6 +16,9 @@ internal sealed class PodRecovery(PodFiles files)
 {
     private const string RequestName = ".recover-quorum";
 
+    /// <summary>For the last blocks of the files, and for what the node writes when it stops.</summary>
+    private const long MarginBytes = 1 << 20;
+
     private long _copiedBytes;
 
     private string Request => Path.Combine(files.Data, RequestName);
@@ -72,7 +75,7 @@ internal sealed class PodRecovery(PodFiles files)
         }
 
         // The new snapshot is no larger than the records that it is made of.
-        long needed = 2 * (_copiedBytes + SizeOf(log, "*.checkpoint"));
+        long needed = (2 * (_copiedBytes + SizeOf(log, "*.checkpoint"))) + MarginBytes;
         if (freeBytes < needed)
         {
             throw new ToolException($"Nothing was changed, because the recovery needs {needed} bytes for a copy of the metadata and a new "

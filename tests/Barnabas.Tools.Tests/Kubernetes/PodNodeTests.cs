@@ -118,9 +118,9 @@ public sealed class PodNodeTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", 16, null)]
-    [InlineData("", 15, "needs 16 bytes")]
-    [InlineData("second", 1000, "Run it again")]
+    [InlineData("", 1_048_592, null)]
+    [InlineData("", 1_048_591, "needs 1048592 bytes")]
+    [InlineData("second", 2_000_000, "Run it again")]
     public void Recovery_is_refused_if_the_log_grows_while_the_command_runs_or_the_volume_is_full(string appended, long free, string? refusal)
     {
         string segment = $"{Files.Data}/__cluster_metadata-0/00000000000000000000.log";
