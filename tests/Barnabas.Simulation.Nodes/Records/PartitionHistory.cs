@@ -40,6 +40,10 @@ internal sealed class PartitionHistory(TopicPlan topic)
             select batch.BaseOffset);
     }
 
+    /// <summary>Whether a replica's compaction has removed or changed every committed batch in a range of offsets.</summary>
+    public bool IsCompacted(long from, long end) =>
+        topic.IsCompacted && Committed.Where(batch => batch.LastOffset >= from && batch.BaseOffset < end).All(batch => _compacted.Contains(batch.BaseOffset));
+
     public void OnAppended(Batch batch) => _sizes[batch.BaseOffset] = Math.Max(batch.Size, _sizes.GetValueOrDefault(batch.BaseOffset));
 
     /// <summary>A replica has a batch below its high watermark. Compaction may change its records, but not its offsets, epoch or producer.</summary>

@@ -108,8 +108,12 @@ internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, Partiti
         // A log without records may end in the middle of a batch, and then starts over at the beginning of that batch.
         long before = _hadRecords ? _lastStable : Math.Min(_lastStable, log.LogStartOffset);
         (_lastStable, _hadRecords) = (log.LastStableOffset, log.LogEndOffset > log.LogStartOffset);
-        return _lastStable < before && !IsHeldByLoadedTransaction(log) ? $"has lowered its last stable offset from {before} to {_lastStable}" : null;
+        bool hasFallen = _lastStable < before && !IsHeldByLoadedTransaction(log) && !HasStartedOverInGap(before);
+        return hasFallen ? $"has lowered its last stable offset from {before} to {_lastStable}" : null;
     }
+
+    /// <summary>A follower starts over if compaction has left its leader no batch by which to compare their logs.</summary>
+    private bool HasStartedOverInGap(long before) => !_hadRecords && !partition.Role.IsLeader && history.IsCompacted(_lastStable, before);
 
     /// <summary>
     /// Whether the last stable offset is at a transaction from before the start that has no marker below the high watermark. Kafka's producer snapshots do not list
