@@ -11,6 +11,9 @@ internal sealed class PartitionHistory(TopicPlan topic)
     /// <summary>The batches that compaction has removed or changed, whose timestamps no longer keep a segment.</summary>
     private readonly HashSet<long> _compacted = [];
 
+    /// <summary>Those of them that compaction has removed whole.</summary>
+    private readonly HashSet<long> _removed = [];
+
     private (long Offset, int LeaderEpoch) _highWatermark;
 
     /// <summary>The highest local start of any replica while it was tiered.</summary>
@@ -38,11 +41,13 @@ internal sealed class PartitionHistory(TopicPlan topic)
             from batch in Committed
             where batch.BaseOffset >= start && batch.LastOffset < end && !intact.Contains((batch.BaseOffset, batch.Crc))
             select batch.BaseOffset);
+        var present = intact.Select(static batch => batch.BaseOffset).ToHashSet();
+        _removed.UnionWith(_compacted.Where(offset => offset >= start && offset < end && !present.Contains(offset)));
     }
 
-    /// <summary>Whether a replica's compaction has removed or changed every committed batch in a range of offsets.</summary>
+    /// <summary>Whether a replica's compaction has removed every committed batch in a range of offsets.</summary>
     public bool IsCompacted(long from, long end) =>
-        topic.IsCompacted && Committed.Where(batch => batch.LastOffset >= from && batch.BaseOffset < end).All(batch => _compacted.Contains(batch.BaseOffset));
+        topic.IsCompacted && Committed.Where(batch => batch.LastOffset >= from && batch.BaseOffset < end).All(batch => _removed.Contains(batch.BaseOffset));
 
     public void OnAppended(Batch batch) => _sizes[batch.BaseOffset] = Math.Max(batch.Size, _sizes.GetValueOrDefault(batch.BaseOffset));
 
