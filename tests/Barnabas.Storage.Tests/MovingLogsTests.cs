@@ -432,8 +432,10 @@ public sealed class MovingLogsTests : IDisposable
         Assert.Equal((10, null), (manager.Get(Partition)?.LogEndOffset, manager.Moving.Unreported.TargetOf(Partition)));
     }
 
-    [Fact]
-    public void Copy_takes_over_if_its_disk_returns_after_the_old_log_has_become_a_stray()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)] // A third directory may have a later log.
+    public void Copy_takes_over_if_its_disk_returns_after_the_old_log_has_become_a_stray(bool areAllOnline)
     {
         Format();
         string future;
@@ -453,9 +455,14 @@ public sealed class MovingLogsTests : IDisposable
         Directory.Delete(_root.Combine("b"), recursive: true);
         Directory.Move(_root.Combine("away"), _root.Combine("b"));
 
-        using LogManager manager = Open();
+        if (!areAllOnline)
+        {
+            File.WriteAllText(_root.Combine("c"), "This is no directory.");
+        }
 
-        Assert.Equal((Other(manager), 10), (manager.Get(Partition)?.Home, manager.Get(Partition)?.LogEndOffset));
+        using LogManager manager = Open(static work => work(), _root.Combine("c"));
+
+        Assert.Equal(areAllOnline ? (Other(manager), 10) : (null, null), (manager.Get(Partition)?.Home, manager.Get(Partition)?.LogEndOffset));
     }
 
     [Fact]
@@ -613,9 +620,9 @@ public sealed class MovingLogsTests : IDisposable
 
     private LogManager Open() => Open(background: static work => work());
 
-    private LogManager Open(Action<Action> background) => LogManager.Open(new LogManagerOptions
+    private LogManager Open(Action<Action> background, params string[] more) => LogManager.Open(new LogManagerOptions
     {
-        LogDirectories = [_root.Combine("a"), _root.Combine("b")],
+        LogDirectories = [_root.Combine("a"), _root.Combine("b"), .. more],
         ConfigOf = static _ => Config,
         Context = new StorageContext(_clock, new Random(7)) { Disk = _disk, Background = background },
     });
