@@ -20,6 +20,9 @@ internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
     /// <summary>The <see cref="EpochSpan.Timestamp"/> of the record's epoch, if it is known.</summary>
     public long? Election { get; init; }
 
+    /// <summary>The epochs of this node's own log.</summary>
+    public Lineage Own { get; init; } = Lineage.None;
+
     /// <summary>Compares the leader's batch that has the same offset.</summary>
     public HistoryMatch MatchBatch(int epoch, long timestamp) =>
         epoch != Epoch ? HistoryMatch.Unknown
@@ -69,8 +72,11 @@ internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
             return HistoryMatch.Same;
         }
 
-        return span?.Epoch <= Epoch ? MatchOrder(span.Timestamp) : HistoryMatch.Inconclusive;
+        return span?.Epoch <= Epoch && !HasElection(span) ? MatchOrder(span.Timestamp) : HistoryMatch.Inconclusive;
     }
+
+    /// <summary>An election that this node has too came before this record, whatever the clocks of the two leaders said.</summary>
+    private bool HasElection(EpochSpan span) => Own.Spans.Any(own => own.Epoch == span.Epoch && own.Timestamp == span.Timestamp);
 
     private static HistoryMatch Verdict(bool isSame) => isSame ? HistoryMatch.Same : HistoryMatch.Different;
 

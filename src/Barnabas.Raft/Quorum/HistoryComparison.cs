@@ -77,7 +77,7 @@ internal sealed class HistoryComparison(MetadataLog log, ILogger logger)
         HistoryMatch MatchAt(long offset)
         {
             long? election = own.Floor(offset) is { } span && offset < span.EndOffset ? span.Timestamp : null;
-            HistoryPoint point = PointAt(outline, offset) with { Election = election };
+            HistoryPoint point = PointAt(outline, offset) with { Election = election, Own = own };
             return point.MatchSnapshot(id, header, isCommitted: offset < outline.KnownCommit);
         }
     }
