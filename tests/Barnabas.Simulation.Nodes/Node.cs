@@ -46,6 +46,7 @@ internal sealed class Node
     private readonly WallClock _clock;
     private readonly Random _random;
     private readonly int _id;
+    private readonly LeftoverStrays _strays = new();
     private PowerCutDisk _disk;
     private NodeMemory? _memory;
     private Process? _process;
@@ -209,7 +210,7 @@ internal sealed class Node
         var options = new BrokerOptions
         {
             Configuration = _configuration.Create(_isMigrated),
-            Logging = new SimulatedLog(_world, Name),
+            Logging = new SimulatedLog(_world, Name) { OnWarning = (text, failure) => _strays.OnWarning(_disk, text, failure) },
             Time = time,
             Threads = process,
             Disk = disk,

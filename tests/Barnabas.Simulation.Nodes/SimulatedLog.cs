@@ -5,6 +5,8 @@ namespace Barnabas.Simulation.Nodes;
 /// <summary>Writes what a node logs into the trace, if that is printed. A logged exception that only a bug can cause fails the run, although the node survives it.</summary>
 internal sealed class SimulatedLog(World world, string node) : ILoggerFactory, ILogger
 {
+    public Action<string, Exception?>? OnWarning { get; init; }
+
     public ILogger CreateLogger(string categoryName) => world.Listeners.GetValueOrDefault(categoryName, this);
 
     public void AddProvider(ILoggerProvider provider)
@@ -21,6 +23,7 @@ internal sealed class SimulatedLog(World world, string node) : ILoggerFactory, I
         if (logLevel >= LogLevel.Warning)
         {
             world.OnWarning?.Invoke(node, formatter(state, exception));
+            OnWarning?.Invoke(formatter(state, exception), exception);
         }
 
         if (logLevel >= LogLevel.Warning && exception?.GetBaseException() is ArgumentException or NullReferenceException or IndexOutOfRangeException or KeyNotFoundException

@@ -1,0 +1,28 @@
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Simulation.Nodes;
+
+/// <summary>
+/// An operator who reads a node's log. If the stray that a reassignment has left keeps the replica from returning, the
+/// operator removes that stray, as the error advises. Every other stray stays.
+/// </summary>
+internal sealed class LeftoverStrays
+{
+    private const string Kept = "is not assigned to this broker: its files are kept in ";
+    private const string Ending = "-stray";
+
+    private readonly List<string> _paths = [];
+
+    public void OnWarning(IDisk disk, string text, Exception? failure)
+    {
+        if (text.Split(Kept) is [_, var rest] && rest.Split(Ending) is [var stem, _, ..])
+        {
+            _paths.Add(stem + Ending);
+        }
+
+        if (failure is IOException { Message: var message } && message.Contains("were set aside in", StringComparison.Ordinal))
+        {
+            _paths.FindAll(path => message.Contains(path, StringComparison.Ordinal) && disk.DirectoryExists(path)).ForEach(disk.DeleteDirectory);
+        }
+    }
+}
