@@ -400,7 +400,7 @@ public sealed class MovingLogsTests : IDisposable
     [InlineData(true, false)]
     [InlineData(false, false)]
     [InlineData(false, true)]
-    public void Old_log_becomes_a_stray_if_the_disk_that_it_has_just_moved_to_is_replaced(bool isFull, bool isOfflineFirst)
+    public void Old_log_is_kept_if_the_disk_that_it_has_just_moved_to_is_replaced(bool isFull, bool isOfflineFirst)
     {
         Format();
         using (LogManager killed = Open())
@@ -426,16 +426,14 @@ public sealed class MovingLogsTests : IDisposable
             replaced.Tick(_clock.GetUtcNow().ToUnixTimeMilliseconds());
         }
 
-        Directory.Move(Assert.Single(Directory.GetDirectories(_root.Combine("a"), "*-stray")), _root.Combine("a", Partition.ToString()));
+        Directory.Move(Assert.Single(Directory.GetDirectories(_root.Combine("a"), "*-delete")), _root.Combine("a", Partition.ToString()));
         using LogManager manager = Open();
 
         Assert.Equal((10, null), (manager.Get(Partition)?.LogEndOffset, manager.Moving.Unreported.TargetOf(Partition)));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)] // A third directory may have a later log.
-    public void Copy_takes_over_if_its_disk_returns_after_the_old_log_has_become_a_stray(bool areAllOnline)
+    [Fact]
+    public void Copy_takes_over_if_its_disk_returns_after_a_start_without_it()
     {
         Format();
         string future;
@@ -451,18 +449,13 @@ public sealed class MovingLogsTests : IDisposable
         Directory.Move(_root.Combine("b", Partition.ToString()), future);
         Directory.Move(_root.Combine("b"), _root.Combine("away"));
         Open().Dispose();
-        Assert.Single(Directory.GetDirectories(_root.Combine("a"), "*-stray"));
+        Assert.Single(Directory.GetDirectories(_root.Combine("a"), "*-delete"));
         Directory.Delete(_root.Combine("b"), recursive: true);
         Directory.Move(_root.Combine("away"), _root.Combine("b"));
 
-        if (!areAllOnline)
-        {
-            File.WriteAllText(_root.Combine("c"), "This is no directory.");
-        }
+        using LogManager manager = Open();
 
-        using LogManager manager = Open(static work => work(), _root.Combine("c"));
-
-        Assert.Equal(areAllOnline ? (Other(manager), 10) : (null, null), (manager.Get(Partition)?.Home, manager.Get(Partition)?.LogEndOffset));
+        Assert.Equal((Other(manager), 10), (manager.Get(Partition)?.Home, manager.Get(Partition)?.LogEndOffset));
     }
 
     [Fact]
@@ -620,9 +613,9 @@ public sealed class MovingLogsTests : IDisposable
 
     private LogManager Open() => Open(background: static work => work());
 
-    private LogManager Open(Action<Action> background, params string[] more) => LogManager.Open(new LogManagerOptions
+    private LogManager Open(Action<Action> background) => LogManager.Open(new LogManagerOptions
     {
-        LogDirectories = [_root.Combine("a"), _root.Combine("b"), .. more],
+        LogDirectories = [_root.Combine("a"), _root.Combine("b")],
         ConfigOf = static _ => Config,
         Context = new StorageContext(_clock, new Random(7)) { Disk = _disk, Background = background },
     });

@@ -100,7 +100,7 @@ internal static partial class StorageLog
         Message = "{Partition} has moved to a log directory that this broker no longer has. Its records from before the move are kept in "
             + "{Directory}. If no other replica has them, stop the broker, and rename that directory to the partition's name. "
             + "If there are several, take the one that ends latest. Before the lost disk returns, move the partition's directories off it. "
-            + "To give the records up instead, move that directory out of log.dirs before any unclean election")]
+            + "Once the partition has a log again, the next start deletes the directory")]
     public static partial void KeptOriginalOfMove(ILogger logger, string partition, string directory);
 
     [LoggerMessage(

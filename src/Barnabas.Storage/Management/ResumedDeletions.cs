@@ -36,7 +36,8 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
         }
         else if (lost is { } partition)
         {
-            SetAside(directory, path, partition);
+            // A stray would keep the partition offline even after an operator has given the records up.
+            StorageLog.KeptOriginalOfMove(context.Logger, partition.ToString(), path);
         }
         else
         {
@@ -66,23 +67,5 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
     {
         directory.Room.WithReserve(() => context.Disk.Open(Path.Combine(path, LastCopyMarker), create: true).Dispose());
         directory.Syncer.SyncDirectory(path);
-    }
-
-    /// <summary>The stray keeps the id, which proves that the copy is complete if the other disk returns.</summary>
-    private void SetAside(LogDirectory directory, string path, TopicPartition partition)
-    {
-        string kept = path;
-        try
-        {
-            string stray = path[..^PartitionDirectoryName.Deleted.Length] + PartitionDirectoryName.Stray;
-            context.Disk.MoveDirectory(path, stray);
-            kept = stray;
-            directory.Syncer.SyncDirectory(directory.DirectoryPath);
-            context.Disk.DeleteFile(Path.Combine(stray, LastCopyMarker));
-        }
-        finally
-        {
-            StorageLog.KeptOriginalOfMove(context.Logger, partition.ToString(), kept);
-        }
     }
 }

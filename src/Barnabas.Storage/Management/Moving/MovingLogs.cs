@@ -45,16 +45,12 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             manager.Guarded(directory, () => names[directory] = context.Disk.Directories(directory.DirectoryPath));
         }
 
-        // A start without the copy's disk has made the original a stray. A directory that is offline may have a later log.
-        string[] endings = manager.Directories.All(static directory => directory.IsOnline)
-            ? [PartitionDirectoryName.Deleted, PartitionDirectoryName.Stray]
-            : [PartitionDirectoryName.Deleted];
         foreach ((LogDirectory directory, string[] children) in names)
         {
             foreach (string copy in children.Where(name => name.EndsWith(PartitionDirectoryName.Future, StringComparison.Ordinal)))
             {
-                string[] originals = Array.ConvertAll(endings, ending => copy[..^PartitionDirectoryName.Future.Length] + ending);
-                if (names.Keys.FirstOrDefault(other => names[other].Any(originals.Contains)) is { } source
+                string original = copy[..^PartitionDirectoryName.Future.Length] + PartitionDirectoryName.Deleted;
+                if (names.Keys.FirstOrDefault(other => names[other].Contains(original)) is { } source
                     && PartitionDirectoryName.TryParse(copy, PartitionDirectoryName.Future, out TopicPartition partition))
                 {
                     // The broker may have died before it synced the original's rename, which a power loss would then undo.
