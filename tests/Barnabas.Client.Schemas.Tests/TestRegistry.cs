@@ -15,6 +15,7 @@ internal sealed class TestRegistry : IAsyncDisposable
 {
     private readonly RegistryApi _api = new("test");
     private readonly HttpListener _listener = new();
+    private readonly CancellationTokenSource _stop = new();
     private readonly Task _serving;
     private RegistryState _state = RegistryState.Empty;
     private volatile int _failure;
@@ -56,8 +57,11 @@ internal sealed class TestRegistry : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        // A GetContextAsync that starts while the listener closes may never complete.
+        await _stop.CancelAsync();
         _listener.Close();
         await _serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        _stop.Dispose();
     }
 
     private RegistryResponse Decide(RegistryRequest request)
@@ -74,7 +78,7 @@ internal sealed class TestRegistry : IAsyncDisposable
     {
         while (true)
         {
-            var call = await _listener.GetContextAsync();
+            var call = await _listener.GetContextAsync().WaitAsync(_stop.Token);
             using MemoryStream body = new();
             await call.Request.InputStream.CopyToAsync(body);
             Requests.Enqueue($"{call.Request.HttpMethod} {call.Request.RawUrl}");
