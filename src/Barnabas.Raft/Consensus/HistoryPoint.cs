@@ -72,7 +72,8 @@ internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
             return HistoryMatch.Same;
         }
 
-        return span?.Epoch <= Epoch && !HasElection(span) ? MatchOrder(span.Timestamp) : HistoryMatch.Inconclusive;
+        // An uncommitted record may come from a leader that the other history has replaced, and whose clock was behind.
+        return isCommitted && span?.Epoch <= Epoch && !HasElection(span) ? MatchOrder(span.Timestamp) : HistoryMatch.Inconclusive;
     }
 
     /// <summary>An election that this node has too came before this record, whatever the clocks of the two leaders said.</summary>

@@ -30,6 +30,8 @@ public sealed class HistoryComparisonTests
     [InlineData("a10 a20 |", "a10 a20 b30", "follows")]
     [InlineData("a10 a20 b30 |", "a10 a20 | b30 c40", "follows")] // The follower has forgotten the epoch before its last record.
     [InlineData("a9010 a9020 . b30", "a9010 a9020 | c9050", "follows")] // The clock of the second leader was hours behind.
+    [InlineData("a10 a20 . c30 c40", "a10 a20 b9000 | d9050", "follows")]
+    [InlineData("a9010 a9020 /0 . b30", "a9010 a9020 | c9050", "follows")]
     [InlineData("a10 a20", "a50 a60 a70", "stops")] // Founded again.
     [InlineData("a10 a20", "a50 a60 a70 |", "stops")]
     [InlineData("a10 a20 |", "a50 a60 a70", "stops")]
