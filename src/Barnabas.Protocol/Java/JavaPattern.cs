@@ -8,19 +8,18 @@ namespace Barnabas.Protocol.Java;
 /// </summary>
 internal sealed class JavaPattern
 {
-    private static readonly TimeSpan MatchTimeout = TimeSpan.FromSeconds(1);
-
     private readonly Regex _part;
     private readonly bool _looksBack;
 
     /// <exception cref="FormatException">The pattern is invalid, or has no exact equivalent. The message is a clause that starts with "it has".</exception>
-    public JavaPattern(string pattern)
+    public JavaPattern(string pattern, int timeoutSeconds = 1)
     {
+        var timeout = TimeSpan.FromSeconds(timeoutSeconds);
         PatternTranslator translation = new(pattern);
         (Groups, _looksBack) = (translation.Groups, translation.LooksBack);
         // After a failure, .NET skips all that a leading loop has consumed, even where a lazy loop in an atomic group would match from a later start.
-        _part = new($"{PatternTranslator.Barrier}(?:{translation.Result})", RegexOptions.CultureInvariant, MatchTimeout);
-        Whole = new($@"\A(?:{translation.Result})\z", RegexOptions.CultureInvariant, MatchTimeout);
+        _part = new($"{PatternTranslator.Barrier}(?:{translation.Result})", RegexOptions.CultureInvariant, timeout);
+        Whole = new($@"\A(?:{translation.Result})\z", RegexOptions.CultureInvariant, timeout);
     }
 
     /// <summary>Group 1 comes first.</summary>
@@ -69,7 +68,7 @@ internal sealed class JavaPattern
         }
         catch (RegexMatchTimeoutException)
         {
-            throw new JavaMatchException($"matching took more than {MatchTimeout.TotalSeconds} s, so simplify the pattern");
+            throw new JavaMatchException($"matching took more than {Whole.MatchTimeout.TotalSeconds} s, so simplify the pattern");
         }
     }
 

@@ -11,6 +11,9 @@ namespace Barnabas.Tools.Topics;
 /// <summary>Finds the topics for a flag that contains names and regular expressions, separated by commas as in Kafka's tools. Stateless.</summary>
 internal static class TopicSelection
 {
+    /// <summary>The limit counts elapsed time. A mirror matches names for months, and must survive a pause of its machine.</summary>
+    private const int MatchTimeoutSeconds = 60;
+
     private static readonly string[] Internal = ["__consumer_offsets", "__transaction_state", "__share_group_state"];
 
     /// <summary>Returns the names in order.</summary>
@@ -33,7 +36,7 @@ internal static class TopicSelection
         string pattern = Bare(text).Replace(',', '|');
         try
         {
-            return new JavaPattern(pattern).Whole;
+            return new JavaPattern(pattern, MatchTimeoutSeconds).Whole;
         }
         catch (FormatException e)
         {
