@@ -1,10 +1,11 @@
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Loading;
 
 namespace Barnabas.Simulation.Nodes;
 
 /// <summary>
 /// An operator who reads a node's log. If the stray that a reassignment has left keeps the replica from returning, the
-/// operator removes that stray, as the error advises. Every other stray stays.
+/// operator removes that stray, as the error advises. Every other stray stays, and so does one that may have committed records.
 /// </summary>
 internal sealed class LeftoverStrays
 {
@@ -22,7 +23,10 @@ internal sealed class LeftoverStrays
 
         if (failure is IOException { Message: var message } && message.Contains("were set aside in", StringComparison.Ordinal))
         {
-            _paths.FindAll(path => message.Contains(path, StringComparison.Ordinal) && disk.DirectoryExists(path)).ForEach(disk.DeleteDirectory);
+            _paths.FindAll(path => message.Contains(path, StringComparison.Ordinal) && IsDispensable(disk, path)).ForEach(disk.DeleteDirectory);
         }
     }
+
+    private static bool IsDispensable(IDisk disk, string path) =>
+        disk.DirectoryExists(path) && !disk.Files(path).Any(static name => name is Salvage.CommittedMarker or Salvage.UncleanMarker);
 }
