@@ -47,6 +47,21 @@ public sealed class OddFileSystemTests : IDisposable
     }
 
     [Fact]
+    public void Start_deletes_the_link_of_a_deleted_log_but_not_its_target()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege.");
+        string target = Directory.CreateDirectory(_root.Combine("elsewhere")).FullName;
+        string link = Path.Combine(Directory.CreateDirectory(_root.Combine("a")).FullName, $"t-0.{Guid.Empty:N}-delete");
+        SharedFile.WriteAllBytes(Path.Combine(target, "kept"), [1]);
+        Directory.CreateSymbolicLink(link, target);
+
+        using LogManager manager = OpenLogs(new LogLines(), "a");
+        manager.Tick(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
+
+        Assert.Equal((false, true), (Directory.Exists(link), File.Exists(Path.Combine(target, "kept"))));
+    }
+
+    [Fact]
     public async Task Directories_that_cannot_be_synced_cause_one_warning()
     {
         const int InvalidArgument = 22;

@@ -20,9 +20,9 @@ public static class DiskExtensions
         new LogSyncer(disk, parent).SyncDirectory(parent);
     }
 
-    /// <summary>Frees the space of a directory, and keeps its name.</summary>
+    /// <summary>Frees the space of a directory, and keeps its name. Like a deletion of the directory, it follows no link.</summary>
     internal static void DeleteFilesIn(this IDisk disk, string directory) =>
-        Array.ForEach(disk.Files(directory), name => disk.DeleteFile(Path.Combine(directory, name)));
+        Array.ForEach(disk.IsLink(directory) ? [] : disk.Files(directory), name => disk.DeleteFile(Path.Combine(directory, name)));
 
     public static byte[] ReadFile(this IDisk disk, string path)
     {

@@ -81,6 +81,8 @@ internal sealed class ReserveDisk(IDisk disk, string favoured, params string[] c
 
     public void DeleteDirectory(string path) => disk.DeleteDirectory(path);
 
+    bool IDisk.IsLink(string directory) => disk.IsLink(directory);
+
     public string[] Files(string directory) => disk.Files(directory);
 
     public string[] Directories(string directory) => disk.Directories(directory);

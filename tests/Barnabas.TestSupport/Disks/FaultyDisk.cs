@@ -158,6 +158,8 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
         _disk.DeleteDirectory(path);
     }
 
+    bool IDisk.IsLink(string directory) => _disk.IsLink(directory);
+
     public string[] Files(string directory) => _disk.Files(directory);
 
     public string[] Directories(string directory) => _disk.Directories(directory);

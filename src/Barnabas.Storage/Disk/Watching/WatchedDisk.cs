@@ -88,6 +88,12 @@ internal sealed class WatchedDisk(IDisk disk, DiskWatch watch) : IDisk
         disk.DeleteDirectory(path);
     }
 
+    bool IDisk.IsLink(string directory)
+    {
+        using DiskActivity.Scope call = Begin(DiskCall.LookUp, directory);
+        return disk.IsLink(directory);
+    }
+
     public string[] Files(string directory)
     {
         using DiskActivity.Scope call = Begin(DiskCall.LookUp, directory);
