@@ -1,25 +1,13 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage.Directories;
-using Barnabas.Storage.Disk;
 using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Tests.Support;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Storage.Tests;
 
-public sealed class MovingLogsTests : IDisposable
+/// <summary>Copies a log to another log directory, and lets the copy take over.</summary>
+public sealed class MovingLogsTests : MoveBench
 {
-    private static readonly TopicPartition Partition = new("t.x-y", 3);
-    private static readonly Guid TopicId = new("01234567-89ab-cdef-0123-456789abcdef");
-    private static readonly LogConfig Config = new() { SegmentBytes = 400, IndexIntervalBytes = 0 };
-
-    private readonly TemporaryDirectory _root = new();
-    private readonly FakeTimeProvider _clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
-    private readonly FaultyDisk _disk = new();
-
-    public void Dispose() => _root.Dispose();
-
     [Fact]
     public void Copy_takes_over_with_everything_that_was_appended_meanwhile()
     {
@@ -37,7 +25,7 @@ public sealed class MovingLogsTests : IDisposable
 
         Assert.Same(copy, replaced);
         Assert.Same(copy, manager.Get(Partition));
-        Assert.Equal(_root.Combine("b", "t.x-y-3"), copy.DirectoryPath);
+        Assert.Equal(Root.Combine("b", "t.x-y-3"), copy.DirectoryPath);
         Assert.Equal((7L, 23L, 23L, TopicId), (copy.LogStartOffset, copy.LogEndOffset, copy.HighWatermark, copy.TopicId));
         Assert.Equal(records, LogFixture.ReadAll(copy));
         Assert.Equal(records, LogFixture.ReadAll(original));
@@ -45,8 +33,8 @@ public sealed class MovingLogsTests : IDisposable
         Assert.Equal(23, copy.AppendAsLeader(Batch.Of(), 0).BaseOffset);
         Assert.Equal(ErrorCode.None, copy.Roll());
 
-        manager.Tick(_clock.GetUtcNow().ToUnixTimeMilliseconds() + 60_000);
-        Assert.Empty(Directory.GetDirectories(_root.Combine("a")));
+        manager.Tick(Clock.GetUtcNow().ToUnixTimeMilliseconds() + 60_000);
+        Assert.Empty(Directory.GetDirectories(Root.Combine("a")));
     }
 
     [Theory]
@@ -109,14 +97,14 @@ public sealed class MovingLogsTests : IDisposable
             PartitionLog original = Fill(manager, 5);
             PartitionLog copy = manager.Moving.Begin(original, Other(manager));
             CopyAll(original, copy);
-            _disk.Syncing = path => RefuseIf(path == _root.Combine("b") && Directory.Exists(_root.Combine("b", "t.x-y-3")));
+            Disk.Syncing = path => RefuseIf(path == Root.Combine("b") && Directory.Exists(Root.Combine("b", "t.x-y-3")));
 
             Assert.Equal((ErrorCode.KafkaStorageError, false), manager.Moving.TryFinish(original, copy, static () => { }));
         }
 
-        _disk.Syncing = null;
+        Disk.Syncing = null;
         using LogManager restarted = Open();
-        Assert.Equal((_root.Combine("b", "t.x-y-3"), 5), (restarted.Get(Partition)!.DirectoryPath, restarted.Get(Partition)!.LogEndOffset));
+        Assert.Equal((Root.Combine("b", "t.x-y-3"), 5), (restarted.Get(Partition)!.DirectoryPath, restarted.Get(Partition)!.LogEndOffset));
     }
 
     [Fact]
@@ -125,9 +113,9 @@ public sealed class MovingLogsTests : IDisposable
         using LogManager manager = Open();
         Fill(manager, 1);
         Assert.Equal(ErrorCode.None, manager.Delete(Partition));
-        _disk.Syncing = path => RefuseIf(path == _root.Combine("a"));
+        Disk.Syncing = path => RefuseIf(path == Root.Combine("a"));
 
-        Assert.Equal(_root.Combine("b", "t.x-y-3"), manager.GetOrCreate(Partition, TopicId, Config, Other(manager)).DirectoryPath);
+        Assert.Equal(Root.Combine("b", "t.x-y-3"), manager.GetOrCreate(Partition, TopicId, Config, Other(manager)).DirectoryPath);
         Assert.Equal([false, true], manager.Directories.Select(static directory => directory.IsOnline));
     }
 
@@ -143,13 +131,13 @@ public sealed class MovingLogsTests : IDisposable
             future = copy.DirectoryPath;
         }
 
-        Directory.Move(_root.Combine("a", "t.x-y-3"), _root.Combine("a", Path.GetFileName(future).Replace("-future", "-delete", StringComparison.Ordinal)));
+        Directory.Move(Root.Combine("a", "t.x-y-3"), Root.Combine("a", Path.GetFileName(future).Replace("-future", "-delete", StringComparison.Ordinal)));
         bool isSyncedInTime = false;
-        _disk.Syncing = path => isSyncedInTime |= path == _root.Combine("a") && Directory.Exists(future);
+        Disk.Syncing = path => isSyncedInTime |= path == Root.Combine("a") && Directory.Exists(future);
 
         using LogManager restarted = Open();
 
-        Assert.Equal((true, _root.Combine("b", "t.x-y-3")), (isSyncedInTime, restarted.Get(Partition)!.DirectoryPath));
+        Assert.Equal((true, Root.Combine("b", "t.x-y-3")), (isSyncedInTime, restarted.Get(Partition)!.DirectoryPath));
     }
 
     [Fact]
@@ -161,20 +149,20 @@ public sealed class MovingLogsTests : IDisposable
             PartitionLog original = Fill(manager, 5);
             PartitionLog copy = manager.Moving.Begin(original, Other(manager));
             CopyAll(original, copy);
-            renamed = _root.Combine("a", Path.GetFileName(copy.DirectoryPath).Replace("-future", "-delete", StringComparison.Ordinal));
+            renamed = Root.Combine("a", Path.GetFileName(copy.DirectoryPath).Replace("-future", "-delete", StringComparison.Ordinal));
         }
 
-        Directory.Move(_root.Combine("a", "t.x-y-3"), renamed);
-        Directory.Move(_root.Combine("b"), _root.Combine("away"));
-        SharedFile.WriteAllBytes(_root.Combine("b"), []);
+        Directory.Move(Root.Combine("a", "t.x-y-3"), renamed);
+        Directory.Move(Root.Combine("b"), Root.Combine("away"));
+        SharedFile.WriteAllBytes(Root.Combine("b"), []);
         using (LogManager manager = Open())
         {
             manager.Tick(Batch.Time);
             Assert.Equal((false, true), (Other(manager).IsOnline, Directory.Exists(renamed)));
         }
 
-        File.Delete(_root.Combine("b"));
-        Directory.Move(_root.Combine("away"), _root.Combine("b"));
+        File.Delete(Root.Combine("b"));
+        Directory.Move(Root.Combine("away"), Root.Combine("b"));
         using LogManager repaired = Open();
         repaired.Tick(Batch.Time);
 
@@ -239,7 +227,7 @@ public sealed class MovingLogsTests : IDisposable
         original = again.Get(Partition)!;
         PartitionLog copy = again.Moving.Find(Partition)!;
         Assert.InRange(copy.LogEndOffset, 1, 9);
-        Assert.Equal(_root.Combine("a", "t.x-y-3"), original.DirectoryPath);
+        Assert.Equal(Root.Combine("a", "t.x-y-3"), original.DirectoryPath);
         Assert.Equal((ErrorCode.None, true), again.Moving.TryFinish(original, copy, static () => { }));
         Assert.Equal(10, again.Get(Partition)!.LogEndOffset);
     }
@@ -254,9 +242,9 @@ public sealed class MovingLogsTests : IDisposable
         manager.Moving.Cancel(Partition);
 
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, manager.Moving.TryFinish(original, copy, static () => { }).Error);
-        Assert.EndsWith("-delete", Assert.Single(Directory.GetDirectories(_root.Combine("b"))));
-        manager.Tick(_clock.GetUtcNow().ToUnixTimeMilliseconds() + 60_000);
-        Assert.Empty(Directory.GetDirectories(_root.Combine("b")));
+        Assert.EndsWith("-delete", Assert.Single(Directory.GetDirectories(Root.Combine("b"))));
+        manager.Tick(Clock.GetUtcNow().ToUnixTimeMilliseconds() + 60_000);
+        Assert.Empty(Directory.GetDirectories(Root.Combine("b")));
         Assert.Equal(10, Fill(manager, 0).LogEndOffset);
     }
 
@@ -266,11 +254,11 @@ public sealed class MovingLogsTests : IDisposable
         using LogManager manager = Open();
         PartitionLog original = Fill(manager, 10);
         PartitionLog copy = manager.Moving.Begin(original, Other(manager));
-        _disk.Free = 50;
+        Disk.Free = 50;
 
         Assert.Equal((ErrorCode.KafkaStorageError, false), manager.Moving.TryFinish(original, copy, static () => { }));
 
-        _disk.Free = long.MaxValue;
+        Disk.Free = long.MaxValue;
         Fill(manager, 1);
         Assert.Equal((ErrorCode.None, true), manager.Moving.TryFinish(original, copy, static () => { }));
         Assert.Equal(11, manager.Get(Partition)!.LogEndOffset);
@@ -282,237 +270,21 @@ public sealed class MovingLogsTests : IDisposable
         using LogManager manager = Open();
         PartitionLog original = Fill(manager, 10);
         PartitionLog copy = manager.Moving.Begin(original, Other(manager));
-        _disk.CreatingDirectory = static path => RefuseIf(path.Contains(MoveGuards.Prefix, StringComparison.Ordinal));
+        Disk.CreatingDirectory = static path => RefuseIf(path.Contains(MoveGuards.Prefix, StringComparison.Ordinal));
 
         Assert.Throws<IOException>(() => manager.Moving.TryFinish(original, copy, static () => { }));
         Assert.Same(original, manager.Get(Partition));
 
-        _disk.CreatingDirectory = null;
+        Disk.CreatingDirectory = null;
         Assert.Equal((ErrorCode.None, true), manager.Moving.TryFinish(original, copy, static () => { }));
     }
 
     /// <summary>The original goes on without the copy, which must not take its place if its disk fails later.</summary>
-    [Theory]
-    [InlineData(true, false)]
-    [InlineData(false, false)]
-    [InlineData(true, true)]
-    [InlineData(false, true)]
-    public void Move_whose_rename_is_refused_does_not_count_as_done(bool isOriginalInUse, bool isFull)
-    {
-        Format();
-        using LogManager manager = Open();
-        PartitionLog original = Fill(manager, 10);
-        PartitionLog copy = manager.Moving.Begin(original, Other(manager));
-        string inUse = (isOriginalInUse ? original : copy).DirectoryPath;
-        _disk.Using = path =>
-        {
-            RefuseIf(isFull && IsMarker(path));
-            _ = path == inUse ? throw new FileInUseException(path, new IOException("It is being scanned.")) : path;
-        };
-
-        Assert.Throws<FileInUseException>(() => manager.Moving.TryFinish(original, copy, static () => { }));
-
-        Assert.Null(manager.Moving.Unreported.TargetOf(Partition));
-        Assert.Empty(Directory.GetFiles(_root.Combine("a"), "*-moved"));
-        _disk.Using = null;
-        Assert.Equal((ErrorCode.None, true), manager.Moving.TryFinish(original, copy, static () => { }));
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Move_from_a_full_disk_leaves_the_log_or_the_new_directory_known_wherever_the_broker_dies(bool isTargetLost)
-    {
-        bool isDone = false;
-        for (int changes = 0; !isDone; changes++)
-        {
-            Format();
-            Guid? target;
-            using (LogManager killed = Open())
-            {
-                PartitionLog original = Fill(killed, 10);
-                original.Flush();
-                target = Other(killed).Meta?.DirectoryId;
-                PartitionLog copy = killed.Moving.Begin(original, Other(killed));
-                CopyAll(original, copy);
-                _disk.Using = static path => RefuseIf(IsMarker(path));
-                _disk.ChangesLeft = changes;
-                isDone = killed.Moving.TryFinish(original, copy, static () => { }).IsDone && _disk.ChangesLeft > 0;
-            }
-
-            _disk.ChangesLeft = int.MaxValue;
-            if (isTargetLost)
-            {
-                Directory.Delete(_root.Combine("b"), recursive: true);
-            }
-
-            using (LogManager manager = Open())
-            {
-                PartitionLog? log = manager.Get(Partition);
-                bool hasLeft = log?.Home != manager.Directories[0];
-                Assert.Equal(hasLeft ? target : null, manager.Moving.Unreported.TargetOf(Partition));
-                Assert.Equal(hasLeft && isTargetLost ? (null, null) : (TopicId, 10), (log?.TopicId, log?.LogEndOffset));
-            }
-
-            Array.ForEach(Directory.GetDirectories(_root.Path), static directory => Directory.Delete(directory, recursive: true));
-        }
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Old_log_on_a_full_disk_frees_its_records_but_keeps_its_name_until_the_move_is_recorded_otherwise(bool isReported)
-    {
-        Format();
-        Guid target;
-        using (LogManager killed = Open())
-        {
-            target = Assert.NotNull(Other(killed).Meta?.DirectoryId);
-            MoveWithoutRoom(killed, Fill(killed, 10), Other(killed));
-            Tick(killed);
-            Assert.Empty(Directory.GetFiles(Assert.Single(Directory.GetDirectories(_root.Combine("a")))));
-
-            if (isReported)
-            {
-                killed.Moving.Unreported.OnAssigned(Partition, target);
-            }
-            else
-            {
-                _disk.Using = null;
-            }
-
-            Tick(killed);
-            Assert.Empty(Directory.GetDirectories(_root.Combine("a")));
-        }
-
-        using LogManager manager = Open();
-
-        Assert.Equal(isReported ? null : target, manager.Moving.Unreported.TargetOf(Partition));
-
-        void Tick(LogManager running)
-        {
-            _clock.Advance(TimeSpan.FromMinutes(1));
-            running.Tick(_clock.GetUtcNow().ToUnixTimeMilliseconds());
-        }
-    }
-
-    [Theory]
-    [InlineData(true, false)]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    public void Old_log_is_kept_if_the_disk_that_it_has_just_moved_to_is_replaced(bool isFull, bool isOfflineFirst)
-    {
-        Format();
-        using (LogManager killed = Open())
-        {
-            PartitionLog original = Fill(killed, 10);
-            PartitionLog copy = killed.Moving.Begin(original, Other(killed));
-            _disk.Using = path => RefuseIf(isFull && IsMarker(path));
-            Assert.Equal((ErrorCode.None, true), killed.Moving.TryFinish(original, copy, static () => { }));
-        }
-
-        if (isOfflineFirst)
-        {
-            _disk.Using = path => _ = path.StartsWith(_root.Combine("b"), StringComparison.Ordinal) ? throw new IOException("Input/output error", 5) : path;
-            using LogManager offline = Open();
-            Assert.False(Other(offline).IsOnline);
-            offline.Moving.Unreported.OnAssigned(Partition, Assert.NotNull(offline.Moving.Unreported.TargetOf(Partition)));
-            _disk.Using = null;
-        }
-
-        Directory.Delete(_root.Combine("b"), recursive: true);
-        using (LogManager replaced = Open())
-        {
-            replaced.Tick(_clock.GetUtcNow().ToUnixTimeMilliseconds());
-        }
-
-        Directory.Move(Assert.Single(Directory.GetDirectories(_root.Combine("a"), "*-delete")), _root.Combine("a", Partition.ToString()));
-        using LogManager manager = Open();
-
-        Assert.Equal((10, null), (manager.Get(Partition)?.LogEndOffset, manager.Moving.Unreported.TargetOf(Partition)));
-    }
-
-    [Fact]
-    public void Copy_takes_over_if_its_disk_returns_after_a_start_without_it()
-    {
-        Format();
-        string future;
-        using (LogManager killed = Open())
-        {
-            PartitionLog original = Fill(killed, 10);
-            PartitionLog copy = killed.Moving.Begin(original, Other(killed));
-            future = copy.DirectoryPath;
-            Assert.Equal((ErrorCode.None, true), killed.Moving.TryFinish(original, copy, static () => { }));
-        }
-
-        // The broker died between the renames.
-        Directory.Move(_root.Combine("b", Partition.ToString()), future);
-        Directory.Move(_root.Combine("b"), _root.Combine("away"));
-        Open().Dispose();
-        Assert.Single(Directory.GetDirectories(_root.Combine("a"), "*-delete"));
-        Directory.Delete(_root.Combine("b"), recursive: true);
-        Directory.Move(_root.Combine("away"), _root.Combine("b"));
-
-        using LogManager manager = Open();
-
-        Assert.Equal((Other(manager), 10), (manager.Get(Partition)?.Home, manager.Get(Partition)?.LogEndOffset));
-    }
-
-    [Fact]
-    public void Start_frees_the_old_log_before_anything_else_needs_the_room()
-    {
-        Format();
-        using (LogManager killed = Open())
-        {
-            MoveWithoutRoom(killed, Fill(killed, 10), Other(killed));
-        }
-
-        using LogManager manager = Open();
-
-        Assert.Empty(Directory.GetFiles(Assert.Single(Directory.GetDirectories(_root.Combine("a")))));
-    }
-
-    [Fact]
-    public void Name_of_an_old_log_does_not_count_once_the_log_has_returned()
-    {
-        Format();
-        using (LogManager killed = Open())
-        {
-            PartitionLog moved = MoveWithoutRoom(killed, Fill(killed, 10), Other(killed));
-            MoveWithoutRoom(killed, moved, killed.Directories[0]);
-        }
-
-        using LogManager manager = Open();
-
-        Assert.Equal(manager.Directories[0].Meta?.DirectoryId, manager.Moving.Unreported.TargetOf(Partition));
-    }
-
-    /// <summary>The broker died before the renames, or a release that does not know the file has moved the log back.</summary>
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Log_that_is_still_in_its_directory_has_not_moved(bool isReadable)
-    {
-        Format();
-        using (LogManager killed = Open())
-        {
-            Fill(killed, 10);
-            killed.Moving.Unreported.TryAdd(Partition, killed.Directories[0], Assert.NotNull(Other(killed).Meta?.DirectoryId));
-            Assert.NotNull(killed.Moving.Unreported.TargetOf(Partition));
-        }
-
-        _disk.Using = path => _ = !isReadable && path.EndsWith(".log", StringComparison.Ordinal) ? throw new IOException("Input/output error", 5) : path;
-        using LogManager manager = Open();
-
-        Assert.Equal((isReadable, null), (manager.Directories[0].IsOnline, manager.Moving.Unreported.TargetOf(Partition)));
-        Assert.Equal(isReadable ? 0 : 1, Directory.GetFiles(_root.Combine("a"), "*-moved").Length);
-    }
-
     [Fact]
     public void Copy_with_a_gap_between_sealed_segments_keeps_all_its_records_if_the_original_is_gone()
     {
         LeaveCopyWithGap(isSealed: true);
-        Directory.Delete(_root.Combine("a"), recursive: true);
+        Directory.Delete(Root.Combine("a"), recursive: true);
 
         using LogManager manager = Open();
 
@@ -523,7 +295,7 @@ public sealed class MovingLogsTests : IDisposable
     public void Copy_that_takes_over_is_cut_at_a_gap_that_compaction_does_not_explain()
     {
         LeaveCopyWithGap();
-        Directory.Delete(_root.Combine("a"), recursive: true);
+        Directory.Delete(Root.Combine("a"), recursive: true);
 
         using LogManager manager = Open();
 
@@ -544,49 +316,6 @@ public sealed class MovingLogsTests : IDisposable
         Assert.Equal(LogFixture.ReadAll(original), LogFixture.ReadAll(copy));
     }
 
-    private static void CopyAll(PartitionLog original, PartitionLog copy)
-    {
-        (ErrorCode Error, int Bytes) step;
-        do
-        {
-            step = LogCopy.Next(original, copy, 300);
-            Assert.Equal(ErrorCode.None, step.Error);
-        }
-        while (step.Bytes > 0);
-    }
-
-    private static PartitionLog Fill(LogManager manager, int records, int epoch = 0)
-    {
-        PartitionLog log = manager.Get(Partition) ?? manager.GetOrCreate(Partition, TopicId, Config, manager.Directories[0]);
-        for (int i = 0; i < records; i++)
-        {
-            Assert.Equal(ErrorCode.None, log.AppendAsLeader(Batch.Of(prefix: $"e{epoch}-{log.LogEndOffset}-"), epoch).ErrorCode);
-        }
-
-        log.UpdateHighWatermark(log.LogEndOffset);
-        return log;
-    }
-
-    private static void RefuseIf(bool isFull)
-    {
-        if (isFull)
-        {
-            throw FaultyDisk.Full();
-        }
-    }
-
-    private static bool IsMarker(string path) => path.EndsWith("-moved", StringComparison.Ordinal);
-
-    private static LogDirectory Other(LogManager manager) => manager.Directories[1];
-
-    private PartitionLog MoveWithoutRoom(LogManager manager, PartitionLog original, LogDirectory target)
-    {
-        PartitionLog copy = manager.Moving.Begin(original, target);
-        _disk.Using = static path => RefuseIf(IsMarker(path));
-        Assert.Equal((ErrorCode.None, true), manager.Moving.TryFinish(original, copy, static () => { }));
-        return copy;
-    }
-
     /// <summary>Kills the broker when the copy is complete, and empties its second segment, as compaction or a loss of power may.</summary>
     private void LeaveCopyWithGap(bool isSealed = false)
     {
@@ -601,22 +330,4 @@ public sealed class MovingLogsTests : IDisposable
 
         SharedFile.WriteAllBytes(Directory.GetFiles(path, "*.log").Order(StringComparer.Ordinal).ElementAt(1), []);
     }
-
-    /// <summary>Gives the log directories ids.</summary>
-    private void Format()
-    {
-        foreach (string name in new[] { "a", "b" })
-        {
-            new MetaProperties("4L6g3nShT-eMCtK--X86sw", 1, Guid.NewGuid()).Write(_disk, Directory.CreateDirectory(_root.Combine(name)).FullName);
-        }
-    }
-
-    private LogManager Open() => Open(background: static work => work());
-
-    private LogManager Open(Action<Action> background) => LogManager.Open(new LogManagerOptions
-    {
-        LogDirectories = [_root.Combine("a"), _root.Combine("b")],
-        ConfigOf = static _ => Config,
-        Context = new StorageContext(_clock, new Random(7)) { Disk = _disk, Background = background },
-    });
 }

@@ -21,7 +21,7 @@ internal sealed class DeletionNotes(LogState state)
     /// <summary>The note of this log's own deletion of uncommitted records, while the log is empty.</summary>
     public LogNote? DroppedEnd => AtEnd(NoteKind.Dropped);
 
-    /// <summary>The epoch of the leader from which this empty log has its end offset.</summary>
+    /// <summary>The leader epoch in which this empty log got its end offset: by starting over, or by losing its last record to retention.</summary>
     public int? EmptiedInEpoch => DroppedEnd is null && (AtEnd(NoteKind.Emptied) ?? AtEnd(NoteKind.Below)) is { Epoch: >= 0 } note
         ? note.Epoch
         : null;

@@ -116,7 +116,7 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
 
     public void Forget(TopicPartition partition) => Remove(partition, static _ => true);
 
-    private static bool HasLeft(ImmutableList<Move> moves, TopicPartition partition, Guid? directoryId) =>
+    private static bool HasLeft(ImmutableList<Move> moves, TopicPartition partition, Guid directoryId) =>
         moves.Exists(move => move.Partition == partition && move.Source.Meta?.DirectoryId == directoryId);
 
     /// <summary>Old logs may name several targets. An empty log must not be created while one of them is missing.</summary>
