@@ -90,8 +90,7 @@ internal static partial class StorageLog
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Directory} is kept, because it may be the last whole log of a move to {Offline}, which is offline. "
-            + "If that disk is lost, stop the broker, and rename the directory to the partition's name. "
-            + "Before such a disk returns, move the partition's directories off it. "
+            + "If that disk is lost, stop the broker, remove the disk from log.dirs, and rename the directory to the partition's name. "
             + "If no move is affected, a start with all log directories online deletes the directory")]
     public static partial void DeletionPostponed(ILogger logger, string directory, string offline);
 
@@ -99,7 +98,7 @@ internal static partial class StorageLog
         Level = LogLevel.Warning,
         Message = "{Partition} has moved to a log directory that this broker no longer has. Its records from before the move are kept in "
             + "{Directory}. If no other replica has them, stop the broker, and rename that directory to the partition's name. "
-            + "If there are several, take the one that ends latest. Before the lost disk returns, move the partition's directories off it. "
+            + "If there are several, take the one that ends latest. "
             + "Once the partition has a log again, the next start deletes the directory")]
     public static partial void KeptOriginalOfMove(ILogger logger, string partition, string directory);
 

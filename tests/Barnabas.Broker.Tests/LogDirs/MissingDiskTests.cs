@@ -19,9 +19,12 @@ public sealed class MissingDiskTests : IAsyncLifetime
     private static readonly string[] ShortSessions = ["broker.session.timeout.ms=1500", Heartbeats];
 
     private readonly MemoryDisk _disk = new(TimeProvider.System);
+    private readonly FaultyDisk _failing;
     private QuorumSite _site = null!;
     private KafkaBroker _broker = null!;
     private int _starts;
+
+    public MissingDiskTests() => _failing = new(_disk);
 
     public async ValueTask InitializeAsync()
     {
@@ -147,6 +150,32 @@ public sealed class MissingDiskTests : IAsyncLifetime
         Assert.Equal(2, await ProduceAsync());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Outdated_log_does_not_lead_while_the_disk_with_the_current_log_is_offline(bool isGivenUp)
+    {
+        Copy("/a/orders-0", "/copy");
+        await MoveAsync();
+        await QuorumSite.UntilAsync(() => !_disk.Files("/a").Any(static name => name.EndsWith("-moved", StringComparison.Ordinal)));
+        Assert.Equal(1, await ProduceAsync());
+        Guid current = _site.PartitionOf(Topic).DirectoryOf(1);
+        await _broker.StopAsync();
+        _disk.MoveDirectory("/copy", "/a/orders-0");
+        _failing.Using = static path => _ = path.StartsWith(Path.GetFullPath("/b"), StringComparison.Ordinal) ? throw new IOException("Input/output error", 5) : path;
+
+        await StartAsync();
+
+        // The report of this partition's directory follows any report of the outdated log.
+        await QuorumSite.CreateTopicAsync(_broker, "later", 1);
+        await QuorumSite.UntilAsync(() => _site.Controller.Image.Cluster.Broker(1)!.Directories.Contains(_site.PartitionOf("later").DirectoryOf(1)));
+        Assert.Equal((-1, current), (_site.PartitionOf(Topic).Leader, _site.PartitionOf(Topic).DirectoryOf(1)));
+        await _broker.StopAsync();
+        _failing.Using = null;
+        await StartAsync(isGivenUp ? "/a" : "/a,/b");
+        Assert.Equal(isGivenUp ? 1 : 2, await ProduceAsync());
+    }
+
     [Fact]
     public async Task No_empty_log_is_created_until_a_stray_with_the_records_is_removed()
     {
@@ -175,7 +204,7 @@ public sealed class MissingDiskTests : IAsyncLifetime
 
     /// <summary>Each start is on another host, so that no request of the last one arrives late.</summary>
     private async Task StartAsync(string directories = "/a,/b") =>
-        _broker = await _site.StartBrokerAsync(1, $"broker-{++_starts}", options => options with { Disk = _disk }, [$"log.dirs={directories}", "metadata.log.dir=/a", Heartbeats]);
+        _broker = await _site.StartBrokerAsync(1, $"broker-{++_starts}", options => options with { Disk = _failing }, [$"log.dirs={directories}", "metadata.log.dir=/a", Heartbeats]);
 
     private async Task RestartWithDiskAsync(string directories = "/a,/b")
     {

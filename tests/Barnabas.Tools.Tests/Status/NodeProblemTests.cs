@@ -73,6 +73,28 @@ public sealed class NodeProblemTests
     }
 
     [Fact]
+    public async Task A_stray_keeps_the_leader_of_a_partition_from_opening_a_log()
+    {
+        var disk = new MemoryDisk(TimeProvider.System);
+        string address = $"127.0.0.1:{Ports.NextRow(1)}";
+        string[] settings = ["node.id=1", $"listeners=PLAINTEXT://{address}", "log.dirs=/data"];
+        string stray = $"orders-0.{Guid.Empty:N}-stray";
+        var person = new OnCall(address);
+        await using (await StartNodeAsync(disk, settings))
+        {
+            await person.RunAsync("topics create orders --partitions 1");
+            await person.RunAsync("producer-perf-test --topic orders --num-records 1 --record-size 1 --throughput -1");
+        }
+
+        disk.MoveDirectory("/data/orders-0", $"/data/{stray}");
+        await using var restarted = await StartNodeAsync(disk, settings);
+
+        await person.SeesAmongOthersAsync("partitions-offline", stray);
+        disk.MoveDirectory($"/data/{stray}", "/elsewhere");
+        await person.SeesNoProblemAsync();
+    }
+
+    [Fact]
     public async Task A_missing_voter_is_added_and_reports_through_the_broker()
     {
         using var files = new TemporaryDirectory();

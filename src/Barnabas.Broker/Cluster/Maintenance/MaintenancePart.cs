@@ -78,9 +78,9 @@ internal sealed class MaintenancePart : BackgroundPart
         Tasks.Try("looking for copies of the metadata", () => _metadata.Source.Copies?.ReleaseDeleted());
         _contact.Check();
         _holds.Check();
-        _replication.Handover.Check(_metadata.Source.Committed.Topics, _replication.Publisher.Waiting);
+        _replication.Handover.Check(_metadata.Source.Committed.Topics, _replication.Publisher.Waiting.Keys);
         _replication.Directories.ReportAll();
-        await _offline.CheckAsync(_replication.Publisher.Waiting).ConfigureAwait(false);
+        await _offline.CheckAsync([.. _replication.Publisher.Waiting.Keys]).ConfigureAwait(false);
         if (_metadata.IsSubscriberBehind || _replication.Publisher.HasDueWork)
         {
             await _metadata.Source.PublishAgainAsync([]).ConfigureAwait(false);

@@ -17,6 +17,9 @@ internal sealed class HostedTopic(string name, Guid id, Partition?[] partitions,
 
     public IEnumerable<Partition> Hosted => partitions.OfType<Partition>();
 
+    /// <summary>The indexes of the partitions whose log was not opened.</summary>
+    public IReadOnlyCollection<int> Unopened => offline;
+
     public int OfflineCount => offline.Count + Hosted.Count(static partition => partition.Log.IsFailed);
 
     public Partition? Find(int index) => (uint)index < (uint)partitions.Length ? partitions[index] : null;

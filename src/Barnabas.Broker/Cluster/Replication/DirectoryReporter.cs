@@ -48,7 +48,7 @@ internal sealed partial class DirectoryReporter(
             foreach (var replica in changes.Leaders.Concat(changes.Followers))
             {
                 var id = new TopicPartition(replica.Topic, replica.Partition);
-                if (DirectoryOf(replica.TopicId, id) is { } directory && directory != replica.New.DirectoryOf(brokerId))
+                if (DirectoryOf(replica.TopicId, id) is { } directory && directory != replica.New.DirectoryOf(brokerId) && !IsDoubted(id, replica))
                 {
                     _unreported.Enqueue((replica.TopicId, id));
                 }
@@ -94,6 +94,10 @@ internal sealed partial class DirectoryReporter(
 
         tasks.Start("reporting the directories of replicas", () => ReportAsync(epoch, replicas));
     }
+
+    /// <summary>A report would make the found log the current one.</summary>
+    private bool IsDoubted(TopicPartition id, LocalReplicaChanges.ChangedReplica replica) =>
+        table.FindTopic(id.Topic, replica.TopicId)?.Find(id.Partition) is null && DoubledLogs.AwaitsComparison(id, replica.New, brokerId, logs);
 
     /// <summary>Only the table still knows the logs of a failed directory, and the controller needs to know about those most of all.</summary>
     private Guid? DirectoryOf(Guid topicId, TopicPartition id)

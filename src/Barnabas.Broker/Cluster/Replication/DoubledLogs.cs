@@ -1,4 +1,6 @@
+using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker.Replication;
@@ -21,6 +23,22 @@ internal static class DoubledLogs
 
         PartitionLog? In(Guid? directoryId) => copies.FirstOrDefault(log => directoryId is not null && logs.DirectoryOf(log).Meta?.DirectoryId == directoryId);
     }
+
+    /// <summary>
+    /// Returns the id of an absent directory that should have a log, if the controller relies on that log and this broker has
+    /// found one elsewhere. The found log may be outdated, or it may have moved without a report.
+    /// </summary>
+    public static Guid? AbsentHomeOf(TopicPartition id, PartitionRegistration assigned, int brokerId, LogManager logs)
+    {
+        Guid named = logs.Moving.Unreported.TargetOf(id) ?? assigned.DirectoryOf(brokerId);
+        bool isAbsent = !KafkaUuid.IsReserved(named) && named != WithdrawnReplicas.NoLogYet
+            && !logs.Directories.Any(directory => directory.IsOnline && directory.Meta?.DirectoryId == named);
+        return isAbsent && logs.Get(id) is not null && IsReliedOn(assigned, brokerId) ? named : null;
+    }
+
+    /// <summary>Whether a log must not be used, because an offline directory may have a later one.</summary>
+    public static bool AwaitsComparison(TopicPartition id, PartitionRegistration assigned, int brokerId, LogManager logs) =>
+        logs.Directories.Any(static directory => !directory.IsOnline) && AbsentHomeOf(id, assigned, brokerId, logs) is not null;
 
     public static PartitionLog Furthest(IReadOnlyList<PartitionLog> copies) => copies.MaxBy(PositionOf)!;
 

@@ -38,16 +38,16 @@ internal sealed partial class PartitionPublisher(
 
     private readonly HashSet<TopicPartition> _reportedMissing = [];
     private readonly StrayLogs _strays = new(context, logs, disk, retained);
-    private volatile ImmutableSortedSet<(Guid TopicId, int Partition)> _waiting = [];
+    private volatile ImmutableSortedDictionary<(Guid TopicId, int Partition), string> _waiting = ImmutableSortedDictionary<(Guid, int), string>.Empty;
     private volatile HeldTopics _appliedHolds = HeldTopics.None;
     private volatile int _appliedPauses;
     private bool _hasMetadata;
 
     /// <summary>
-    /// Partitions whose log could not be created, for example because the disk is full. They stay offline until they are published again
-    /// (<see cref="ControllerLoop.PublishAgainAsync"/>). Readable from any thread.
+    /// Partitions whose log could not be created, for example because the disk is full, each with its last error. They stay offline until they are
+    /// published again (<see cref="ControllerLoop.PublishAgainAsync"/>). Readable from any thread.
     /// </summary>
-    public IReadOnlyCollection<(Guid TopicId, int Partition)> Waiting => _waiting;
+    public IReadOnlyDictionary<(Guid TopicId, int Partition), string> Waiting => _waiting;
 
     /// <summary>Whether a log waits to be deleted or reconfigured at the next change of the metadata. Readable from any thread.</summary>
     public bool HasDueWork => stalled.HasDueDeletions || _appliedHolds != configuration.HeldTopics || _appliedPauses != PauseRevision;
@@ -217,11 +217,12 @@ internal sealed partial class PartitionPublisher(
                 // It must not keep its old role, and the other replicas must get their new ones.
                 Unhost(topicId, [replica.Partition], isDeleted: false);
                 offline.Add(replica.Partition);
-                if (!_waiting.Contains((topicId, replica.Partition)))
+                if (!_waiting.ContainsKey((topicId, replica.Partition)))
                 {
-                    _waiting = _waiting.Add((topicId, replica.Partition));
                     LogPartitionOffline(failure, new(name, replica.Partition));
                 }
+
+                _waiting = _waiting.SetItem((topicId, replica.Partition), failure.Message);
             }
         }
 
@@ -328,7 +329,7 @@ internal sealed partial class PartitionPublisher(
         }
 
         var directory = DirectoryOf(replica);
-        if (IsMissing(replica, directory))
+        if (IsMissing(replica, directory) || IsDoubted(id, replica.New))
         {
             return null;
         }
@@ -431,6 +432,21 @@ internal sealed partial class PartitionPublisher(
         return true;
     }
 
+    /// <summary>With all directories online the log is used, because operators move logs off a disk by hand.</summary>
+    private bool IsDoubted(TopicPartition id, PartitionRegistration assigned)
+    {
+        if (DoubledLogs.AbsentHomeOf(id, assigned, context.BrokerId, logs) is not { } home || logs.Get(id) is not { } found)
+        {
+            return false;
+        }
+
+        bool isDoubted = DoubledLogs.AwaitsComparison(id, assigned, context.BrokerId, logs);
+        context.Report(isDoubted
+            ? new ReplicationEvent.AwaitsComparison(id, KafkaUuid.ToText(home), found.DirectoryPath)
+            : new ReplicationEvent.FoundElsewhere(id, KafkaUuid.ToText(home), found.DirectoryPath));
+        return isDoubted;
+    }
+
     /// <summary>
     /// Whether a missing log may be in a log directory that is not available, because its disk has failed or is not mounted. A new, empty log would look as if
     /// all records were lost, and would be in the way when the directory returns.
@@ -448,7 +464,7 @@ internal sealed partial class PartitionPublisher(
             return true;
         }
 
-        bool isNew = (_hasMetadata && replica.Old?.Replicas.Contains(context.BrokerId) != true) || _waiting.Contains((replica.TopicId, replica.Partition));
+        bool isNew = (_hasMetadata && replica.Old?.Replicas.Contains(context.BrokerId) != true) || _waiting.ContainsKey((replica.TopicId, replica.Partition));
         return !isNew && logs.Directories.Any(static directory => !directory.IsOnline);
     }
 

@@ -22,6 +22,20 @@ internal static class ReplicationEvent
             $"was in several log directories: one of its logs is set aside in {Directory}. Keep that until the partition is online and complete";
     }
 
+    public sealed record AwaitsComparison(TopicPartition Partition, string DirectoryId, string Found) : ReplicaEvent(Partition, LogLevel.Error)
+    {
+        protected override string Predicate =>
+            $"is offline: its log belongs in the log directory with id {DirectoryId}, which is not available, and the log in {Found} may be "
+            + "outdated. Restart with all log directories. To use the log that was found instead, remove the offline directories from log.dirs";
+    }
+
+    public sealed record FoundElsewhere(TopicPartition Partition, string DirectoryId, string Found) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"was in the log directory with id {DirectoryId}, which is gone. The broker now uses the log in {Found}. Unless you have moved "
+            + "the log there, the log may lack records: check that every disk is mounted";
+    }
+
     public sealed record DirectoryMissing(TopicPartition Partition, string DirectoryId) : ReplicaEvent(Partition, LogLevel.Error)
     {
         protected override string Predicate =>

@@ -77,6 +77,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Tasks.Every("handing over stalled replicas", CheckInterval, CheckStalls);
         string? metadataDirectory = node.Configuration.ZooKeeper.HasMetadataLog ? node.Configuration.MetadataLogDir : null;
         node.Checks.Add("its disks", new StorageCheck(storage, Unhealthy, metadataDirectory).RunAsync);
+        node.Checks.AddInstant("the partitions that it leads", new LeadershipCheck(Partitions, Publisher, () => source.Image).Run);
         node.Checks.AddInstant("its traffic", Traffic.Report);
     }
 
