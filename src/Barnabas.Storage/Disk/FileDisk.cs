@@ -40,7 +40,7 @@ public sealed class FileDisk : IDisk
 
     public void DeleteDirectory(string path) => Translated(path, static p => DirectoryRetry.DeleteDirectory(p, () => DeleteTree(p)));
 
-    bool IDisk.IsLink(string directory) => Translated(directory, static d => new DirectoryInfo(d).LinkTarget) is not null;
+    public bool IsLink(string directory) => Translated(directory, static d => new DirectoryInfo(d).LinkTarget) is not null;
 
     public string[] Files(string directory) => Names(Translated(directory, static d => Directory.GetFiles(d)));
 

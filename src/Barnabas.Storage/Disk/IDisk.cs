@@ -28,7 +28,7 @@ public interface IDisk
     bool DirectoryExists(string path);
 
     /// <summary>Whether a directory is a symbolic link or a junction.</summary>
-    internal bool IsLink(string directory) => false;
+    bool IsLink(string directory) => false;
 
     void CreateDirectory(string path);
 

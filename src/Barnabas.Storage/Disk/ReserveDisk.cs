@@ -81,7 +81,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured, params string[] c
 
     public void DeleteDirectory(string path) => disk.DeleteDirectory(path);
 
-    bool IDisk.IsLink(string directory) => disk.IsLink(directory);
+    public bool IsLink(string directory) => disk.IsLink(directory);
 
     public string[] Files(string directory) => disk.Files(directory);
 

@@ -90,7 +90,7 @@ public sealed class TestDisk(IDisk disk) : IDisk
 
     public void DeleteDirectory(string path) => disk.DeleteDirectory(path);
 
-    bool IDisk.IsLink(string directory) => disk.IsLink(directory);
+    public bool IsLink(string directory) => disk.IsLink(directory);
 
     public string[] Files(string directory) => disk.Files(directory);
 

@@ -158,7 +158,7 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
         _disk.DeleteDirectory(path);
     }
 
-    bool IDisk.IsLink(string directory) => _disk.IsLink(directory);
+    public bool IsLink(string directory) => _disk.IsLink(directory);
 
     public string[] Files(string directory) => _disk.Files(directory);
 

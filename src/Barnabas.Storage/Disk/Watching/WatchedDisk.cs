@@ -88,7 +88,7 @@ internal sealed class WatchedDisk(IDisk disk, DiskWatch watch) : IDisk
         disk.DeleteDirectory(path);
     }
 
-    bool IDisk.IsLink(string directory)
+    public bool IsLink(string directory)
     {
         using DiskActivity.Scope call = Begin(DiskCall.LookUp, directory);
         return disk.IsLink(directory);
