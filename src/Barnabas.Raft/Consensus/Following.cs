@@ -19,6 +19,9 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     /// <summary>Whether the log still has records that the leader may lack although they were committed.</summary>
     private bool _isUnproven;
 
+    /// <summary>The offset from which the probe has found records that the leader lacks, until those are gone.</summary>
+    private long _divergence = long.MaxValue;
+
     /// <summary>The time of the first failed request since the leader last responded.</summary>
     private long? _failingSince;
 
@@ -85,6 +88,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         }
         else
         {
+            RequireNoDivergence();
             _isUnproven = false;
             if (fetched.Batches.Count > 0)
             {
@@ -128,6 +132,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
             _snapshot = null;
             effects.Add(new InstallSnapshot(snapshot.Id) { IsUnproven = _isUnproven });
             _isUnproven = false;
+            _divergence = long.MaxValue;
             log.RestartAfter(snapshot.Id);
             Commit(snapshot.Id.Offset);
         }
@@ -142,6 +147,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         {
             _snapshot = probe.RequiredSnapshot is { } required ? (required, 0) : null;
             _isUnproven = !probe.IsProven;
+            _divergence = probe.Divergence;
             _probe = null;
         }
     }
@@ -152,6 +158,18 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         effects.Add(new TruncateLog(endOffset));
         log.Truncate(endOffset);
         voters.Truncate(endOffset);
+    }
+
+    /// <summary>The leader compares only the last epoch and offset. Those agree by chance if another history has repeated the epoch.</summary>
+    private void RequireNoDivergence()
+    {
+        if (log.EndOffset > _divergence)
+        {
+            throw new ConflictingLogException(
+                $"Controller {leader.LeaderId}, which leads epoch {leader.Epoch}, has another history than this node from offset {_divergence} on.");
+        }
+
+        _divergence = long.MaxValue;
     }
 
     private void RequireCommittedBelow(long offset)

@@ -47,6 +47,12 @@ internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
     public HistoryMatch MatchSnapshot(OffsetAndEpoch id, SnapshotHeader header, bool isCommitted)
     {
         EpochSpan? span = header.Lineage.Floor(Offset);
+        if (span is not null && Own.Spans.Any(own => own.Epoch == span.Epoch && own.Timestamp != span.Timestamp))
+        {
+            // One history elects only one leader in an epoch.
+            return HistoryMatch.Different;
+        }
+
         if (Offset < span?.EndOffset)
         {
             if (span.Epoch != Epoch)

@@ -37,6 +37,9 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
     /// <summary>Whether the leader that has passed is known to continue every record that may be committed.</summary>
     public bool IsProven => RequiredSnapshot is null && (_divergence == long.MaxValue || log.KnowsCommit);
 
+    /// <summary>The leader that has passed lacks this node's records from this offset on, if not from an earlier one.</summary>
+    public long Divergence => _divergence;
+
     /// <summary>Whether the leader has failed to serve a request. Its other responses then do not show that it can lead.</summary>
     public bool WasRefused { get; private set; }
 
@@ -99,6 +102,11 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
 
         long next = part.Position + part.Bytes.Length;
         _snapshot = part.Match == HistoryMatch.Unknown && next < part.Size ? (id, next) : null;
+        if (part.Match == HistoryMatch.Same && id.Offset > log.Start.Offset && id.Offset <= log.EndOffset && log.EpochAt(id.Offset - 1) != id.Epoch)
+        {
+            _divergence = Math.Min(_divergence, id.Offset - 1);
+        }
+
         if (part.Match != HistoryMatch.Inconclusive)
         {
             return part.Match == HistoryMatch.Same;

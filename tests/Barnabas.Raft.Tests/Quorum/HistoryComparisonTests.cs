@@ -41,6 +41,10 @@ public sealed class HistoryComparisonTests
     [InlineData("a10 b20 b30 |", "a10 b50 b60 b70 |", "stops")] // Restored from a copy of a stopped node.
     [InlineData("a10 b20 b30", "a10 b11 b12 b13 |", "stops")] // Its clock has gone back too.
     [InlineData("a10 . b20 b30", "a10 b50 b60 b70 |", "stops")]
+    [InlineData("a10 a20 . b25 b30", "a10 a20 b9000 | c9010 c9020", "stops")] // Epoch b has two elections.
+    [InlineData("a10 a20 . a25 b30", "a10 a20 b50 | b60 b70", "stops")]
+    [InlineData("a10 a20 . a25 b30", "a10 a20 b50 b60 b70", "stops")] // The ends agree by chance.
+    [InlineData("a10 a20 . c30 c40", "a10 a20 b9000 | c9050 c9060 c9070", "stops")]
     public void Batches_and_lineages_settle_the_question(string own, string offered, string outcome) =>
         Assert.Equal(outcome, Meet(own, offered));
 
@@ -154,15 +158,26 @@ public sealed class HistoryComparisonTests
                 continue;
             }
 
-            leadership.OnFetch(0, round, (FetchRequest)request);
+            Fetch(round, (FetchRequest)request);
+        }
+
+        QuorumRequest next = following.NextFetch(self, 0);
+        if (next is FetchRequest first)
+        {
+            Fetch(int.MaxValue, first);
+        }
+
+        return next;
+
+        void Fetch(int round, FetchRequest request)
+        {
+            leadership.OnFetch(0, round, request);
             leadership.Tick(0, new PendingRequests(new(), []));
             FetchResponse fetched = answers[^1] is AnswerWithBatches answer
                 ? answer.Response with { Batches = leader.ReadReplicated(answer.Offset, 1) }
                 : (FetchResponse)((Answer)answers[^1]).Response;
             following.OnFetched((FetchResponse)comparison.Compare(follower.Outline(), request, fetched));
         }
-
-        return following.NextFetch(self, 0);
     }
 
     private static MetadataLog Create(string directory, string text)
