@@ -421,7 +421,7 @@ internal sealed class Node
             process.AfterEvent = () => witness.CheckReplicas(broker);
             await broker.Failed;
         }
-        catch (Exception failure) when (process == _replaced && failure.Message.Contains(TakenId, StringComparison.Ordinal))
+        catch (Exception failure) when (process == _replaced && (failure.Message.Contains(TakenId, StringComparison.Ordinal) || IsStopForFailedDisk(failure)))
         {
             Log($"stops the replaced process: {failure.Message}");
             await StopAsync(process, broker!);
@@ -447,6 +447,10 @@ internal sealed class Node
         {
             OnFailure(failure, isExcused: (failure is BrokerStartException && ++_failedStarts < MostFailedStarts) || disk.HasRefused(_settings.MetadataDirectory));
         }
+
+        // A replaced process that is cut off may reach this limit before it learns of its successor.
+        bool IsStopForFailedDisk(Exception failure) => broker is not null && disk.HasFailed && _settings.Has(Features.HungDisks)
+            && failure.Message.Contains("log.dir.failure.timeout.ms", StringComparison.Ordinal);
     }
 
     /// <summary>

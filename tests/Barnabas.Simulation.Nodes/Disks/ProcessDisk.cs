@@ -157,7 +157,9 @@ internal sealed class ProcessDisk(IDisk disk, Process process, DiskFaults faults
     {
         foreach (string name in disk.DirectoryExists(directory) ? disk.Directories(directory) : [])
         {
-            faults.Stranded[name.Split('.')[0]] = directory;
+            // A topic's name may have dots too.
+            bool hasEnding = !char.IsAsciiDigit(name[^1]) && name.Contains('.', StringComparison.Ordinal);
+            faults.Stranded[hasEnding ? name[..name.LastIndexOf('.')] : name] = directory;
         }
     }
 
