@@ -92,6 +92,8 @@ public sealed class KafkaBroker : IAsyncDisposable
 
     internal BrokerSasl Sasl => _parts.List.Parts.OfType<AuthenticationPart>().Single().Sasl;
 
+    internal Storage.LogManager Logs => _parts.List.Parts.OfType<LogDirs.StoragePart>().Single().Logs;
+
     internal NodeTls Tls => _parts.Tls;
 
     /// <summary>Whether shutdown has begun or finished.</summary>

@@ -148,6 +148,37 @@ public sealed class UnreportedMovesTests : MoveBench
         Assert.Equal((10, null), (manager.Get(Partition)?.LogEndOffset, manager.Moving.Unreported.TargetOf(Partition)));
     }
 
+    [Theory]
+    [InlineData(10, 0, null)]
+    [InlineData(10, 3, null)]
+    [InlineData(6, 0, "-delete")]
+    [InlineData(6, 1, "-stray")]
+    [InlineData(6, 9, "-stray")]
+    public void Old_log_is_deleted_only_when_the_new_log_has_its_records(int refilled, int written, string? ending)
+    {
+        Format();
+        using (LogManager killed = Open())
+        {
+            PartitionLog original = Fill(killed, 10);
+            PartitionLog copy = killed.Moving.Begin(original, Other(killed));
+            Assert.Equal((ErrorCode.None, true), killed.Moving.TryFinish(original, copy, static () => { }));
+        }
+
+        Directory.Delete(Root.Combine("b"), recursive: true);
+        using (LogManager replaced = Open())
+        {
+            Fill(replaced, refilled);
+            Fill(replaced, written, epoch: 1);
+        }
+
+        using LogManager manager = Open();
+        manager.Tick(Clock.GetUtcNow().ToUnixTimeMilliseconds());
+
+        string? kept = Directory.GetDirectories(Root.Combine("a")).SingleOrDefault(path => path != manager.Get(Partition)!.DirectoryPath);
+        Assert.Equal(ending, kept?[kept.LastIndexOf('-')..]);
+        Assert.Equal(ending == "-stray", kept is not null && File.Exists(Path.Combine(kept, "unclean")));
+    }
+
     [Fact]
     public void Copy_takes_over_if_its_disk_returns_after_a_start_without_it()
     {

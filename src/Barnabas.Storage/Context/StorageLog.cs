@@ -90,7 +90,8 @@ internal static partial class StorageLog
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Directory} is kept, because it may be the last whole log of a move to {Offline}, which is offline. "
-            + "If that disk is lost, stop the broker, remove the disk from log.dirs, and rename the directory to the partition's name. "
+            + "If that disk is lost, stop the broker, and rename the directory to the partition's name. "
+            + "Before such a disk returns, move the partition's directories off it. "
             + "If no move is affected, a start with all log directories online deletes the directory")]
     public static partial void DeletionPostponed(ILogger logger, string directory, string offline);
 
@@ -98,9 +99,15 @@ internal static partial class StorageLog
         Level = LogLevel.Warning,
         Message = "{Partition} has moved to a log directory that this broker no longer has. Its records from before the move are kept in "
             + "{Directory}. If no other replica has them, stop the broker, and rename that directory to the partition's name. "
-            + "If there are several, take the one that ends latest. "
-            + "Once the partition has a log again, the next start deletes the directory")]
+            + "If there are several, take the one that ends latest. Before the lost disk returns, move the partition's directories off it. "
+            + "Once the partition has these records again, the next start deletes the directory. "
+            + "If the topic is deleted or the replica has moved away, delete the directory yourself")]
     public static partial void KeptOriginalOfMove(ILogger logger, string partition, string directory);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Partition} has gone on without records that it had before a move to a lost disk. They are set aside in {Directory}")]
+    public static partial void OriginalOfMoveSetAside(ILogger logger, string partition, string directory);
 
     [LoggerMessage(
         17,

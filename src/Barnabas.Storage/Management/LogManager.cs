@@ -23,6 +23,7 @@ public sealed class LogManager : IDisposable
     private readonly StorageContext _context;
     private readonly LogDirectory[] _directories;
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = [];
+    private readonly ConcurrentDictionary<TopicPartition, Guid> _wentOffline = [];
     private readonly DeletedLogs _deleted = new();
     private readonly ConcurrentQueue<Action> _releases = new();
     private readonly Lock _creation = new();
@@ -116,6 +117,10 @@ public sealed class LogManager : IDisposable
     }
 
     public PartitionLog? Get(TopicPartition partition) => _logs.GetValueOrDefault(partition);
+
+    /// <summary>Whether a partition has no log because the log's directory has failed since the start.</summary>
+    internal bool WentOffline(TopicPartition partition, Guid topicId) =>
+        Get(partition) is null && _wentOffline.TryGetValue(partition, out Guid owner) && !DirectoryNames.IsAnotherTopic(owner, topicId);
 
     /// <summary>
     /// Returns the log of a partition and applies the settings to it. A new log is created in the given directory or, without one,
@@ -396,6 +401,7 @@ public sealed class LogManager : IDisposable
         }
 
         Moving.Unreported.Forget(partition);
+        _wentOffline.TryRemove(partition, out _);
         directory.CountLogs(1);
         _logs[partition] = log;
         Ends.Track(log);
@@ -426,6 +432,7 @@ public sealed class LogManager : IDisposable
         {
             Moving.Abandon(partition);
             Moving.Unreported.Forget(partition);
+            _wentOffline.TryRemove(partition, out _);
             if (!_logs.TryRemove(partition, out PartitionLog? log))
             {
                 return ErrorCode.UnknownTopicOrPartition;
@@ -519,6 +526,7 @@ public sealed class LogManager : IDisposable
             if (Path.GetDirectoryName(log.DirectoryPath) == path)
             {
                 TakeOffline(log);
+                _wentOffline[partition] = log.TopicId;
                 _logs.TryRemove(partition, out _);
             }
         }

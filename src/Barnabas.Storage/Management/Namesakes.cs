@@ -14,6 +14,8 @@ internal sealed class Namesakes(LogManager manager, ConcurrentDictionary<TopicPa
 
     public ImmutableList<PartitionLog> All => Volatile.Read(ref _logs);
 
+    public bool Has(TopicPartition partition) => All.Exists(log => log.TopicPartition == partition);
+
     /// <summary>Returns false unless the metadata can decide between the log and all others of its name.</summary>
     public bool TryAdd(PartitionLog log)
     {

@@ -1,6 +1,7 @@
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Loading;
 
 namespace Barnabas.Storage.Management;
 
@@ -24,7 +25,7 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
         TopicPartition? lost = files.Length > 0 ? LostByMove(path, files) : null;
         if (lost is not null)
         {
-            manager.Guarded(directory, () => Mark(directory, path));
+            manager.Guarded(directory, () => Mark(directory, path, LastCopyMarker));
         }
 
         if (manager.Directories.FirstOrDefault(static other => !other.IsOnline) is { } offline)
@@ -36,8 +37,7 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
         }
         else if (lost is { } partition)
         {
-            // A stray would keep the partition offline even after an operator has given the records up.
-            StorageLog.KeptOriginalOfMove(context.Logger, partition.ToString(), path);
+            Keep(directory, path, partition);
         }
         else
         {
@@ -49,13 +49,19 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
         }
     });
 
-    /// <summary>Returns the directory's partition if that has moved to a disk that is not here, and has no log now.</summary>
+    /// <summary>Returns the directory's partition if that has moved to a disk that is not here, and lacks the records now.</summary>
     private TopicPartition? LostByMove(string path, string[] files)
     {
-        if (!PartitionDirectoryName.TryParse(Path.GetFileName(path), PartitionDirectoryName.Deleted, out TopicPartition partition)
-            || manager.Get(partition) is not null)
+        if (!PartitionDirectoryName.TryParse(Path.GetFileName(path), PartitionDirectoryName.Deleted, out TopicPartition partition))
         {
             return null;
+        }
+
+        if (manager.Get(partition) is { } log)
+        {
+            // Only the metadata tells which of several logs will stay.
+            bool isNeeded = files.Contains(LastCopyMarker) && (manager.Namesakes.Has(partition) || Lacks(log, path));
+            return isNeeded ? partition : null;
         }
 
         bool isTargetMissing = manager.Moving.Unreported.TargetOf(partition) is { } target
@@ -63,9 +69,43 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
         return isTargetMissing || files.Contains(LastCopyMarker) ? partition : null;
     }
 
-    private void Mark(LogDirectory directory, string path)
+    private bool Lacks(PartitionLog log, string path) => IsOfTopic(path, log) && LastRecord.In(context.Disk, path)?.IsCoveredBy(log) == false;
+
+    private bool IsOfTopic(string path, PartitionLog log)
     {
-        directory.Room.WithReserve(() => context.Disk.Open(Path.Combine(path, LastCopyMarker), create: true).Dispose());
+        try
+        {
+            return !DirectoryNames.IsAnotherTopic(PartitionMetadataFile.Read(context.Disk, path), log.TopicId);
+        }
+        catch (InvalidDataException)
+        {
+            // A damaged id is no reason to delete records.
+            return true;
+        }
+    }
+
+    /// <summary>A stray has to wait until the partition has gone on, because a stray keeps an only replica from starting empty.</summary>
+    private void Keep(LogDirectory directory, string path, TopicPartition partition)
+    {
+        bool isPassedOver = manager.Get(partition) is { } log
+            && !manager.Namesakes.Has(partition)
+            && LastRecord.In(context.Disk, path)?.IsContradictedBy(log) == true;
+        if (!isPassedOver || !manager.Moving.Unreported.TryRelease(path))
+        {
+            StorageLog.KeptOriginalOfMove(context.Logger, partition.ToString(), path);
+            return;
+        }
+
+        string stray = Path.Combine(directory.DirectoryPath, PartitionDirectoryName.Of(partition, context.NewId(), PartitionDirectoryName.Stray));
+        Mark(directory, path, Salvage.UncleanMarker);
+        context.Disk.MoveDirectory(path, stray);
+        directory.Syncer.SyncDirectory(directory.DirectoryPath);
+        StorageLog.OriginalOfMoveSetAside(context.Logger, partition.ToString(), stray);
+    }
+
+    private void Mark(LogDirectory directory, string path, string marker)
+    {
+        directory.Room.WithReserve(() => context.Disk.Open(Path.Combine(path, marker), create: true).Dispose());
         directory.Syncer.SyncDirectory(path);
     }
 }

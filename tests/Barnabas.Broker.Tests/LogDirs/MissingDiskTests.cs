@@ -32,7 +32,7 @@ public sealed class MissingDiskTests : IAsyncLifetime
         await StartAsync();
         await QuorumSite.CreateTopicAsync(_broker, Topic, 1);
         Assert.Equal(0, await ProduceAsync());
-        await QuorumSite.UntilAsync(() => _site.Controller.Image.Cluster.Broker(1)!.Directories.Contains(_site.PartitionOf(Topic).DirectoryOf(1)));
+        await UntilReportedAsync(Topic);
     }
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();
@@ -69,8 +69,7 @@ public sealed class MissingDiskTests : IAsyncLifetime
     [Fact]
     public async Task Topic_that_was_created_again_meanwhile_keeps_its_new_log_when_the_disk_returns()
     {
-        await MoveAsync();
-        await QuorumSite.UntilAsync(() => !_disk.Files("/a").Any(static name => name.EndsWith("-moved", StringComparison.Ordinal)));
+        await MoveAndReportAsync();
         await ProduceAsync();
         await _broker.StopAsync();
         _disk.MoveDirectory("/b", "/hidden");
@@ -94,8 +93,7 @@ public sealed class MissingDiskTests : IAsyncLifetime
     [InlineData("/b,/a")]
     public async Task Log_that_was_given_up_is_set_aside_when_its_disk_returns(string directories)
     {
-        await MoveAsync();
-        await QuorumSite.UntilAsync(() => !_disk.Files("/a").Any(static name => name.EndsWith("-moved", StringComparison.Ordinal)));
+        await MoveAndReportAsync();
         await ProduceAsync();
         await _broker.StopAsync();
         _disk.MoveDirectory("/b", "/hidden");
@@ -155,25 +153,46 @@ public sealed class MissingDiskTests : IAsyncLifetime
     [InlineData(true)]
     public async Task Outdated_log_does_not_lead_while_the_disk_with_the_current_log_is_offline(bool isGivenUp)
     {
-        Copy("/a/orders-0", "/copy");
-        await MoveAsync();
-        await QuorumSite.UntilAsync(() => !_disk.Files("/a").Any(static name => name.EndsWith("-moved", StringComparison.Ordinal)));
-        Assert.Equal(1, await ProduceAsync());
+        await LeaveOutdatedLogAsync();
         Guid current = _site.PartitionOf(Topic).DirectoryOf(1);
-        await _broker.StopAsync();
-        _disk.MoveDirectory("/copy", "/a/orders-0");
-        _failing.Using = static path => _ = path.StartsWith(Path.GetFullPath("/b"), StringComparison.Ordinal) ? throw new IOException("Input/output error", 5) : path;
+        FailSecondDisk();
 
         await StartAsync();
 
         // The report of this partition's directory follows any report of the outdated log.
         await QuorumSite.CreateTopicAsync(_broker, "later", 1);
-        await QuorumSite.UntilAsync(() => _site.Controller.Image.Cluster.Broker(1)!.Directories.Contains(_site.PartitionOf("later").DirectoryOf(1)));
+        await UntilReportedAsync("later");
         Assert.Equal((-1, current), (_site.PartitionOf(Topic).Leader, _site.PartitionOf(Topic).DirectoryOf(1)));
         await _broker.StopAsync();
         _failing.Using = null;
         await StartAsync(isGivenUp ? "/a" : "/a,/b");
         Assert.Equal(isGivenUp ? 1 : 2, await ProduceAsync());
+    }
+
+    [Fact]
+    public async Task Current_log_is_reported_as_set_aside_if_an_outdated_one_has_led_while_its_disk_was_not_mounted()
+    {
+        await LeaveOutdatedLogAsync();
+        _disk.MoveDirectory("/b", "/hidden");
+        await StartAsync();
+        Assert.Equal(1, await ProduceAsync());
+
+        await RestartWithDiskAsync();
+
+        Assert.Contains("unclean", _disk.Files($"/b/{Assert.Single(StraysIn("/b"))}"));
+    }
+
+    [Fact]
+    public async Task Log_that_was_moved_off_a_failing_disk_by_hand_is_used()
+    {
+        await MoveAndReportAsync();
+        await _broker.StopAsync();
+        _disk.MoveDirectory("/b/orders-0", "/a/orders-0");
+        FailSecondDisk();
+
+        await StartAsync();
+
+        Assert.Equal(1, await ProduceAsync());
     }
 
     [Fact]
@@ -189,6 +208,27 @@ public sealed class MissingDiskTests : IAsyncLifetime
         _disk.MoveDirectory(stray, "/hidden");
         Assert.Equal(0, await ProduceAsync());
     }
+
+    /// <summary>Stops the broker with two records in /b. The directory /a is as it was before the log moved, with one record.</summary>
+    private async Task LeaveOutdatedLogAsync()
+    {
+        const string Checkpoint = "/a/replication-offset-checkpoint";
+        await _broker.StopAsync();
+        Copy("/a/orders-0", "/copy");
+        byte[] listing = _disk.ReadFile(Checkpoint);
+        await StartAsync();
+        await MoveAndReportAsync();
+        Assert.Equal(1, await ProduceAsync());
+        await _broker.StopAsync();
+        _disk.MoveDirectory("/copy", "/a/orders-0");
+        _disk.ReplaceFile(Checkpoint, listing);
+    }
+
+    private void FailSecondDisk() => _failing.Using =
+        static path => _ = path.StartsWith(Path.GetFullPath("/b"), StringComparison.Ordinal) ? throw new IOException("Input/output error", 5) : path;
+
+    private Task UntilReportedAsync(string topic) =>
+        QuorumSite.UntilAsync(() => _site.Controller.Image.Cluster.Broker(1)!.Directories.Contains(_site.PartitionOf(topic).DirectoryOf(1)));
 
     private IEnumerable<string> StraysIn(string directory) =>
         _disk.Directories(directory).Where(static name => name.EndsWith("-stray", StringComparison.Ordinal));
@@ -224,6 +264,12 @@ public sealed class MissingDiskTests : IAsyncLifetime
         var request = new AlterReplicaLogDirsRequest { Dirs = [new() { Path = Path.GetFullPath("/b"), Topics = [new() { Name = Topic, Partitions = [0] }] }] };
         Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(_broker, request, 2)).Results[0].Partitions[0].ErrorCode);
         await QuorumSite.UntilAsync(() => _disk.DirectoryExists("/b/orders-0"));
+    }
+
+    private async Task MoveAndReportAsync()
+    {
+        await MoveAsync();
+        await QuorumSite.UntilAsync(() => !_disk.Files("/a").Any(static name => name.EndsWith("-moved", StringComparison.Ordinal)));
     }
 
     private Task<long> ProduceAsync() => ZooKeeperSite.ProduceAsync(_broker, Topic);

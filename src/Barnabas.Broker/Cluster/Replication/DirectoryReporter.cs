@@ -105,7 +105,8 @@ internal sealed partial class DirectoryReporter(
         var log = logs.Get(id) ?? table.FindTopic(id.Topic, topicId)?.Find(id.Partition)?.Log;
         if (withdrawn.Contains(id))
         {
-            return log is null && !withdrawn.Tiered.Contains(id) ? WithdrawnReplicas.NoLogYet : KafkaUuid.LostDirectory;
+            bool hasNoLogYet = log is null && !logs.WentOffline(id, topicId) && !withdrawn.Tiered.Contains(id);
+            return hasNoLogYet ? WithdrawnReplicas.NoLogYet : KafkaUuid.LostDirectory;
         }
 
         return log is null ? logs.Moving.Unreported.TargetOf(id) : logs.DirectoryOf(log).Meta?.DirectoryId;

@@ -36,9 +36,14 @@ internal static class DoubledLogs
         return isAbsent && logs.Get(id) is not null && IsReliedOn(assigned, brokerId) ? named : null;
     }
 
-    /// <summary>Whether a log must not be used, because an offline directory may have a later one.</summary>
+    /// <summary>
+    /// Whether a log must not be used, because an offline directory may have a later one. A log that the checkpoint of its own
+    /// directory does not list was put there by an operator.
+    /// </summary>
     public static bool AwaitsComparison(TopicPartition id, PartitionRegistration assigned, int brokerId, LogManager logs) =>
-        logs.Directories.Any(static directory => !directory.IsOnline) && AbsentHomeOf(id, assigned, brokerId, logs) is not null;
+        logs.Directories.Any(static directory => !directory.IsOnline)
+        && logs.HighWatermarks.ContainsKey(id)
+        && AbsentHomeOf(id, assigned, brokerId, logs) is not null;
 
     public static PartitionLog Furthest(IReadOnlyList<PartitionLog> copies) => copies.MaxBy(PositionOf)!;
 

@@ -207,7 +207,10 @@ internal sealed partial class PartitionPublisher(
                 else
                 {
                     offline.Add(replica.Partition);
-                    continue;
+                    if (!logs.WentOffline(new(name, replica.Partition), topicId))
+                    {
+                        continue;
+                    }
                 }
 
                 _waiting = _waiting.Remove((topicId, replica.Partition));
@@ -432,7 +435,7 @@ internal sealed partial class PartitionPublisher(
         return true;
     }
 
-    /// <summary>With all directories online the log is used, because operators move logs off a disk by hand.</summary>
+    /// <summary>Reports a log that is not where the metadata says. Returns true if the log must not be used.</summary>
     private bool IsDoubted(TopicPartition id, PartitionRegistration assigned)
     {
         if (DoubledLogs.AbsentHomeOf(id, assigned, context.BrokerId, logs) is not { } home || logs.Get(id) is not { } found)
@@ -464,7 +467,10 @@ internal sealed partial class PartitionPublisher(
             return true;
         }
 
-        bool isNew = (_hasMetadata && replica.Old?.Replicas.Contains(context.BrokerId) != true) || _waiting.ContainsKey((replica.TopicId, replica.Partition));
+        // A replica also waits for a log that it has, if the log's disk hangs.
+        bool awaitsCreation = _waiting.ContainsKey((replica.TopicId, replica.Partition))
+            && !logs.WentOffline(new(replica.Topic, replica.Partition), replica.TopicId);
+        bool isNew = (_hasMetadata && replica.Old?.Replicas.Contains(context.BrokerId) != true) || awaitsCreation;
         return !isNew && logs.Directories.Any(static directory => !directory.IsOnline);
     }
 

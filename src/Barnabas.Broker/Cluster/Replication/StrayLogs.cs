@@ -7,6 +7,7 @@ using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Loading;
+using Barnabas.Storage.Management;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Broker.Replication;
@@ -131,11 +132,16 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
             return false;
         }
 
+        Mark(log, reason);
+        return true;
+    }
+
+    private void Mark(PartitionLog log, SalvageReason reason)
+    {
         LogDirectory home = logs.DirectoryOf(log);
         string marker = Path.Combine(log.DirectoryPath, Salvage.MarkerOf(reason)!);
         logs.Guarded(home, () => home.Room.WithReserve(() => disk.Open(marker, create: true).Dispose()));
         logs.Salvages.Add(reason);
-        return true;
     }
 
     /// <summary>Leaves each partition that is in several log directories its current log, or none if that is not certain.</summary>
@@ -160,6 +166,10 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
                 }
 
                 outdated.UnionWith(copies.Except([current]));
+                foreach (PartitionLog passedOver in copies.Where(log => LastRecord.Of(log)?.IsContradictedBy(current) == true))
+                {
+                    Mark(passedOver, SalvageReason.Unclean);
+                }
             }
         }
 

@@ -28,7 +28,7 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
                 && Guid.TryParseExact(name[(name.LastIndexOf('.') + 1)..^Ending.Length], "N", out Guid target))
             {
                 Remember(new(partition, directory, target));
-                if (manager.Get(partition) is { } log && manager.DirectoryOf(log) == directory && !IsDoubled(partition))
+                if (manager.Get(partition) is { } log && manager.DirectoryOf(log) == directory && !manager.Namesakes.Has(partition))
                 {
                     OnPresent(partition, directory);
                 }
@@ -40,7 +40,7 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
             // Unlike a file, such a name outlasts the report, so a log that is here, or a second log anywhere, may be the later one.
             if (MoveNames.Parse(name, PartitionDirectoryName.Deleted) is var (partition, target)
                 && !disk.DirectoryExists(Path.Combine(directory.DirectoryPath, partition.ToString()))
-                && !IsDoubled(partition))
+                && !manager.Namesakes.Has(partition))
             {
                 Remember(new(partition, directory, target) { OldLog = Path.Combine(directory.DirectoryPath, name) });
             }
@@ -127,8 +127,6 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
 
         bool IsOnline(Guid id) => manager.Directories.Any(directory => directory.IsOnline && directory.Meta?.DirectoryId == id);
     }
-
-    private bool IsDoubled(TopicPartition partition) => manager.Namesakes.All.Exists(other => other.TopicPartition == partition);
 
     private void Remember(Move move)
     {
