@@ -92,6 +92,12 @@ internal sealed class BrokerLogs(SimulatedBroker broker, SimulatedCluster cluste
         Disk.Files.MakeRoom();
         foreach (var (index, log) in _logs)
         {
+            if (Disk.Checkpoints.TryGetValue(index, out var checkpoint))
+            {
+                // A real log directory lowers its entry before a truncated log drops the note that corrects the entry.
+                Disk.Checkpoints[index] = checkpoint with { RecoveryPoint = Math.Min(checkpoint.RecoveryPoint, log.RecoveryPoint) };
+            }
+
             int end = cluster.Ledgers[index].EndAfterPowerCut(broker, log.RecoveryPoint, random);
             if (cluster.Settings.Has(Situations.TornWrites) && end > log.LogStartOffset)
             {
