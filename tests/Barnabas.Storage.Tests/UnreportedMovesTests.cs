@@ -149,12 +149,12 @@ public sealed class UnreportedMovesTests : MoveBench
     }
 
     [Theory]
-    [InlineData(10, 0, null)]
-    [InlineData(10, 3, null)]
-    [InlineData(6, 0, "-delete")]
-    [InlineData(6, 1, "-stray")]
-    [InlineData(6, 9, "-stray")]
-    public void Old_log_is_deleted_only_when_the_new_log_has_its_records(int refilled, int written, string? ending)
+    [InlineData(10, 0, false)]
+    [InlineData(10, 3, false)]
+    [InlineData(6, 0, true)]
+    [InlineData(6, 1, true)]
+    [InlineData(6, 9, true)]
+    public void Old_log_is_deleted_only_when_the_new_log_has_its_records(int refilled, int written, bool isKept)
     {
         Format();
         using (LogManager killed = Open())
@@ -174,9 +174,7 @@ public sealed class UnreportedMovesTests : MoveBench
         using LogManager manager = Open();
         manager.Tick(Clock.GetUtcNow().ToUnixTimeMilliseconds());
 
-        string? kept = Directory.GetDirectories(Root.Combine("a")).SingleOrDefault(path => path != manager.Get(Partition)!.DirectoryPath);
-        Assert.Equal(ending, kept?[kept.LastIndexOf('-')..]);
-        Assert.Equal(ending == "-stray", kept is not null && File.Exists(Path.Combine(kept, "unclean")));
+        Assert.Equal(isKept, Directory.GetDirectories(Root.Combine("a"), "*-delete").Length == 1);
     }
 
     [Fact]

@@ -106,8 +106,9 @@ internal static partial class StorageLog
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Partition} has gone on without records that it had before a move to a lost disk. They are set aside in {Directory}")]
-    public static partial void OriginalOfMoveSetAside(ILogger logger, string partition, string directory);
+        Message = "{Directory} is kept, because it may have records of {Partition} that were lost with a disk. If barnabas cluster status "
+            + "reports records-set-aside, see docs/operate/salvage.md. Do not rename the directory: the partition has another log now")]
+    public static partial void OriginalOfMoveHasMore(ILogger logger, string partition, string directory);
 
     [LoggerMessage(
         17,

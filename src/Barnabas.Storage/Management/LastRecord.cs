@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Segments;
 
@@ -8,9 +9,8 @@ internal readonly record struct LastRecord(long Offset, int Epoch)
 {
     private const int BufferBytes = 64 * 1024;
 
-    /// <summary>Returns null for an empty log.</summary>
-    public static LastRecord? Of(PartitionLog log) =>
-        log.LogEndOffset > log.LogStartOffset ? new(log.LogEndOffset - 1, log.Epochs.EpochOf(log.LogEndOffset - 1)) : null;
+    /// <summary>The last record below an offset. Returns null if the log has none.</summary>
+    public static LastRecord? Below(long end, PartitionLog log) => end > log.LogStartOffset ? new(end - 1, log.Epochs.EpochOf(end - 1)) : null;
 
     /// <summary>Reads the segments of a log that is not open. Returns null if they have no batch.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
@@ -24,8 +24,28 @@ internal readonly record struct LastRecord(long Offset, int Epoch)
     public bool IsCoveredBy(PartitionLog log) => Offset < log.LogEndOffset && !IsContradictedBy(log);
 
     /// <summary>Whether a log has gone on without this record. A log that is only behind may still get the record.</summary>
-    public bool IsContradictedBy(PartitionLog log) =>
-        Offset >= log.LogStartOffset && (Offset < log.LogEndOffset ? log.Epochs.EpochOf(Offset) != Epoch : log.Epochs.LatestEpoch > Epoch);
+    public bool IsContradictedBy(PartitionLog log)
+    {
+        if (Offset < log.LogStartOffset)
+        {
+            return false;
+        }
+
+        int epoch = log.Epochs.EpochOf(Offset);
+
+        // A copy of a compacted log lacks the epochs whose records are gone, so a lower epoch counts only with a batch.
+        return Offset >= log.LogEndOffset ? log.Epochs.LatestEpoch > Epoch : epoch > Epoch || (epoch < Epoch && !IsInGapOf(log));
+    }
+
+    private bool IsInGapOf(PartitionLog log)
+    {
+        var (error, memory, length) = log.ReadToMemory(Offset, maxBytes: 1, minOneMessage: true, long.MaxValue);
+        using (memory)
+        {
+            return error == ErrorCode.None
+                && (memory is null || (BatchFrame.TryParse(memory.Memory.Span[..length], out BatchFrame batch) && batch.BaseOffset > Offset));
+        }
+    }
 
     private static LastRecord? InSegment(IDisk disk, string path)
     {

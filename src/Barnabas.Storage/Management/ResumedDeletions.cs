@@ -1,7 +1,7 @@
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Loading;
+using Barnabas.Storage.Management.Moving;
 
 namespace Barnabas.Storage.Management;
 
@@ -22,22 +22,28 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
     public void Resume(LogDirectory directory, string path) => manager.Guarded(directory, () =>
     {
         string[] files = directory.IsOnline ? context.Disk.Files(path) : [];
-        TopicPartition? lost = files.Length > 0 ? LostByMove(path, files) : null;
-        if (lost is not null)
+        KeptOriginal? kept = files.Length > 0 ? LostByMove(path, files) : null;
+        if (kept is not null)
         {
-            manager.Guarded(directory, () => Mark(directory, path, LastCopyMarker));
+            manager.Moving.Kept.Add(kept);
+            manager.Guarded(directory, () => Mark(directory, path));
         }
 
-        if (manager.Directories.FirstOrDefault(static other => !other.IsOnline) is { } offline)
+        if (kept is not null && manager.Get(kept.Partition) is not null)
+        {
+            StorageLog.OriginalOfMoveHasMore(context.Logger, kept.Partition.ToString(), path);
+        }
+        else if (manager.Directories.FirstOrDefault(static other => !other.IsOnline) is { } offline)
         {
             if (files.Length > 0)
             {
                 StorageLog.DeletionPostponed(context.Logger, path, offline.DirectoryPath);
             }
         }
-        else if (lost is { } partition)
+        else if (kept is not null)
         {
-            Keep(directory, path, partition);
+            // A stray would keep the partition offline even after an operator has given the records up.
+            StorageLog.KeptOriginalOfMove(context.Logger, kept.Partition.ToString(), path);
         }
         else
         {
@@ -49,63 +55,30 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
         }
     });
 
-    /// <summary>Returns the directory's partition if that has moved to a disk that is not here, and lacks the records now.</summary>
-    private TopicPartition? LostByMove(string path, string[] files)
+    /// <summary>Returns null unless the directory's partition has moved to a disk that is not here, and may lack the records now.</summary>
+    private KeptOriginal? LostByMove(string path, string[] files)
     {
         if (!PartitionDirectoryName.TryParse(Path.GetFileName(path), PartitionDirectoryName.Deleted, out TopicPartition partition))
         {
             return null;
         }
 
-        if (manager.Get(partition) is { } log)
-        {
-            // Only the metadata tells which of several logs will stay.
-            bool isNeeded = files.Contains(LastCopyMarker) && (manager.Namesakes.Has(partition) || Lacks(log, path));
-            return isNeeded ? partition : null;
-        }
-
-        bool isTargetMissing = manager.Moving.Unreported.TargetOf(partition) is { } target
+        PartitionLog? log = manager.Get(partition);
+        bool isTargetMissing = log is null && manager.Moving.Unreported.TargetOf(partition) is { } target
             && !manager.Directories.Any(directory => directory.IsOnline && directory.Meta?.DirectoryId == target);
-        return isTargetMissing || files.Contains(LastCopyMarker) ? partition : null;
-    }
-
-    private bool Lacks(PartitionLog log, string path) => IsOfTopic(path, log) && LastRecord.In(context.Disk, path)?.IsCoveredBy(log) == false;
-
-    private bool IsOfTopic(string path, PartitionLog log)
-    {
-        try
+        if (!isTargetMissing && !files.Contains(LastCopyMarker))
         {
-            return !DirectoryNames.IsAnotherTopic(PartitionMetadataFile.Read(context.Disk, path), log.TopicId);
-        }
-        catch (InvalidDataException)
-        {
-            // A damaged id is no reason to delete records.
-            return true;
-        }
-    }
-
-    /// <summary>A stray has to wait until the partition has gone on, because a stray keeps an only replica from starting empty.</summary>
-    private void Keep(LogDirectory directory, string path, TopicPartition partition)
-    {
-        bool isPassedOver = manager.Get(partition) is { } log
-            && !manager.Namesakes.Has(partition)
-            && LastRecord.In(context.Disk, path)?.IsContradictedBy(log) == true;
-        if (!isPassedOver || !manager.Moving.Unreported.TryRelease(path))
-        {
-            StorageLog.KeptOriginalOfMove(context.Logger, partition.ToString(), path);
-            return;
+            return null;
         }
 
-        string stray = Path.Combine(directory.DirectoryPath, PartitionDirectoryName.Of(partition, context.NewId(), PartitionDirectoryName.Stray));
-        Mark(directory, path, Salvage.UncleanMarker);
-        context.Disk.MoveDirectory(path, stray);
-        directory.Syncer.SyncDirectory(directory.DirectoryPath);
-        StorageLog.OriginalOfMoveSetAside(context.Logger, partition.ToString(), stray);
+        // Only the metadata tells which of several logs will stay.
+        var original = KeptOriginal.Read(context.Disk, path, partition);
+        return log is null || manager.Namesakes.Has(partition) || original.IsLackedBy(log) ? original : null;
     }
 
-    private void Mark(LogDirectory directory, string path, string marker)
+    private void Mark(LogDirectory directory, string path)
     {
-        directory.Room.WithReserve(() => context.Disk.Open(Path.Combine(path, marker), create: true).Dispose());
+        directory.Room.WithReserve(() => context.Disk.Open(Path.Combine(path, LastCopyMarker), create: true).Dispose());
         directory.Syncer.SyncDirectory(path);
     }
 }

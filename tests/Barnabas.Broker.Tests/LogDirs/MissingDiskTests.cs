@@ -13,6 +13,7 @@ namespace Barnabas.Broker.Tests.LogDirs;
 public sealed class MissingDiskTests : IAsyncLifetime
 {
     private const string Topic = "orders";
+    private const string Checkpoint = "/a/replication-offset-checkpoint";
     private const string Heartbeats = "broker.heartbeat.interval.ms=100";
 
     /// <summary>Only for the controller. A broker would also give up on forwarded requests after that time.</summary>
@@ -149,11 +150,17 @@ public sealed class MissingDiskTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Outdated_log_does_not_lead_while_the_disk_with_the_current_log_is_offline(bool isGivenUp)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Outdated_log_does_not_lead_while_the_disk_with_the_current_log_is_offline(bool isGivenUp, bool isCheckpointLost)
     {
         await LeaveOutdatedLogAsync();
+        if (isCheckpointLost)
+        {
+            _disk.ReplaceFile(Checkpoint, "");
+        }
+
         Guid current = _site.PartitionOf(Topic).DirectoryOf(1);
         FailSecondDisk();
 
@@ -212,7 +219,6 @@ public sealed class MissingDiskTests : IAsyncLifetime
     /// <summary>Stops the broker with two records in /b. The directory /a is as it was before the log moved, with one record.</summary>
     private async Task LeaveOutdatedLogAsync()
     {
-        const string Checkpoint = "/a/replication-offset-checkpoint";
         await _broker.StopAsync();
         Copy("/a/orders-0", "/copy");
         byte[] listing = _disk.ReadFile(Checkpoint);

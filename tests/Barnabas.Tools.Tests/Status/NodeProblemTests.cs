@@ -95,6 +95,29 @@ public sealed class NodeProblemTests
     }
 
     [Fact]
+    public async Task The_kept_log_of_a_move_has_records_that_the_partition_lacks()
+    {
+        var disk = new MemoryDisk(TimeProvider.System);
+        string address = $"127.0.0.1:{Ports.NextRow(1)}";
+        string[] settings = ["node.id=1", $"listeners=PLAINTEXT://{address}", "log.dirs=/data"];
+        string kept = $"orders-0.{Guid.Empty:N}-delete";
+        var person = new OnCall(address);
+        await using (await StartNodeAsync(disk, settings))
+        {
+            await person.RunAsync("topics create orders --partitions 1");
+            await person.RunAsync("producer-perf-test --topic orders --num-records 1 --record-size 1 --throughput -1");
+        }
+
+        disk.MoveDirectory("/data/orders-0", $"/data/{kept}");
+        disk.ReplaceFile($"/data/{kept}/last-copy.deleted", "");
+        await using var restarted = await StartNodeAsync(disk, settings);
+
+        await person.SeesAmongOthersAsync("records-set-aside", kept);
+        disk.DeleteDirectory($"/data/{kept}");
+        await person.SeesNoProblemAsync();
+    }
+
+    [Fact]
     public async Task A_missing_voter_is_added_and_reports_through_the_broker()
     {
         using var files = new TemporaryDirectory();

@@ -36,14 +36,11 @@ internal static class DoubledLogs
         return isAbsent && logs.Get(id) is not null && IsReliedOn(assigned, brokerId) ? named : null;
     }
 
-    /// <summary>
-    /// Whether a log must not be used, because an offline directory may have a later one. A log that the checkpoint of its own
-    /// directory does not list was put there by an operator.
-    /// </summary>
+    /// <summary>Whether a log must not be used, because an offline directory may have a later one.</summary>
     public static bool AwaitsComparison(TopicPartition id, PartitionRegistration assigned, int brokerId, LogManager logs) =>
         logs.Directories.Any(static directory => !directory.IsOnline)
-        && logs.HighWatermarks.ContainsKey(id)
-        && AbsentHomeOf(id, assigned, brokerId, logs) is not null;
+        && AbsentHomeOf(id, assigned, brokerId, logs) is not null
+        && !WasMovedByHand(id, logs);
 
     public static PartitionLog Furthest(IReadOnlyList<PartitionLog> copies) => copies.MaxBy(PositionOf)!;
 
@@ -51,6 +48,10 @@ internal static class DoubledLogs
     public static bool IsReliedOn(PartitionRegistration assigned, int brokerId) => assigned.Isr.Contains(brokerId)
         || assigned.EligibleLeaderReplicas.Contains(brokerId)
         || assigned.LastKnownElr.Contains(brokerId);
+
+    /// <summary>The checkpoint of a directory lists every log that the broker has had there.</summary>
+    private static bool WasMovedByHand(TopicPartition id, LogManager logs) =>
+        !logs.HighWatermarks.ContainsKey(id) && logs.Get(id) is { } log && !logs.DirectoryOf(log).Checkpoints.LostHighWatermarks;
 
     private static (int Epoch, long End) PositionOf(PartitionLog log) => (log.Epochs.LatestEpoch, log.LogEndOffset);
 }

@@ -76,7 +76,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
         Tasks.Every("handing over stalled replicas", CheckInterval, CheckStalls);
         string? metadataDirectory = node.Configuration.ZooKeeper.HasMetadataLog ? node.Configuration.MetadataLogDir : null;
-        node.Checks.Add("its disks", new StorageCheck(storage, Unhealthy, metadataDirectory).RunAsync);
+        node.Checks.Add("its disks", new StorageCheck(storage, Unhealthy, () => source.Image, metadataDirectory).RunAsync);
         node.Checks.AddInstant("the partitions that it leads", new LeadershipCheck(Partitions, Publisher, () => source.Image).Run);
         node.Checks.AddInstant("its traffic", Traffic.Report);
     }

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Checks;
 using Barnabas.Broker.LogDirs;
+using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Status;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
@@ -11,14 +12,18 @@ namespace Barnabas.Broker.Replication;
 /// <summary>Reports the problems of this node's disks and of the logs on them. Thread-safe.</summary>
 /// <param name="storage">The log directories.</param>
 /// <param name="unhealthy">Knows the damaged replicas.</param>
+/// <param name="metadata">The current metadata.</param>
 /// <param name="metadataDirectory">Null if the node has no metadata log.</param>
-internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unhealthy, string? metadataDirectory)
+internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unhealthy, Func<MetadataImage> metadata, string? metadataDirectory)
 {
     private const string CommittedRecords =
         "Committed records were set aside, because a new leader lacked them. Consumers can no longer read these records.";
 
     private const string DoubtfulRecords =
         "Records were set aside after an unclean election. They may include committed records that consumers can no longer read.";
+
+    private const string RecordsOfMove =
+        "A partition lacks records that it had before a move to a lost disk. They may include committed records.";
 
     private IDisk Disk => storage.Context.Disk;
 
@@ -44,6 +49,15 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
     });
 
     private static PartitionName NameOf(TopicPartition id) => new(id.Topic, id.Partition);
+
+    private static Problem SetAside(int node, string directory, TopicPartition partition, string text)
+    {
+        Problem problem = ProblemKind.RecordsSetAside.Of(
+            text,
+            "Read the segments with `barnabas dump-log --print-data-log --files FILE`, and produce again the records that "
+            + "you need. For group offsets, see docs/operate/salvage.md. Then delete that directory, or move it out of log.dirs.");
+        return problem with { Nodes = [node], Partitions = [NameOf(partition)], Details = [$"Broker {node} keeps them in {directory}"] };
+    }
 
     private void CheckReplicas(Inspection inspection)
     {
@@ -89,6 +103,16 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
             CheckStray(inspection, stray, partition, Salvage.CommittedMarker, CommittedRecords);
             CheckStray(inspection, stray, partition, Salvage.UncleanMarker, DoubtfulRecords);
         }
+
+        foreach (var kept in storage.Logs.Moving.Kept.Where(kept => Path.GetDirectoryName(kept.DirectoryPath) == path))
+        {
+            // A replica that is not in sync may still be copying the records.
+            bool isInSync = metadata().Topics.Partition(kept.Partition.Topic, kept.Partition.Partition)?.Isr.Contains(node) == true;
+            if (isInSync && storage.Logs.Get(kept.Partition) is { } log && Disk.DirectoryExists(kept.DirectoryPath) && kept.IsLackedBy(log))
+            {
+                inspection.Report(SetAside(node, kept.DirectoryPath, kept.Partition, RecordsOfMove));
+            }
+        }
     }
 
     private void CheckStray(Inspection inspection, string stray, TopicPartition partition, string markerName, string text)
@@ -96,17 +120,7 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
         string marker = Path.Combine(stray, markerName);
         if (Disk.FileExists(marker))
         {
-            Problem problem = ProblemKind.RecordsSetAside.Of(
-                text,
-                "Read the segments with `barnabas dump-log --print-data-log --files FILE`, and produce again the records that "
-                + "you need. For group offsets, see docs/operate/salvage.md. Then delete the -stray directory, or move it out of log.dirs.");
-            inspection.Report(problem with
-            {
-                Nodes = [inspection.NodeId],
-                Partitions = [NameOf(partition)],
-                SinceMs = Disk.LastModified(marker),
-                Details = [$"Broker {inspection.NodeId} keeps them in {stray}"],
-            });
+            inspection.Report(SetAside(inspection.NodeId, stray, partition, text) with { SinceMs = Disk.LastModified(marker) });
         }
     }
 }

@@ -166,7 +166,7 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
                 }
 
                 outdated.UnionWith(copies.Except([current]));
-                foreach (PartitionLog passedOver in copies.Where(log => LastRecord.Of(log)?.IsContradictedBy(current) == true))
+                foreach (PartitionLog passedOver in copies.Where(log => LastCommitted(log, assigned)?.IsContradictedBy(current) == true))
                 {
                     Mark(passedOver, SalvageReason.Unclean);
                 }
@@ -187,6 +187,13 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         {
             logs.Moving.Unreported.OnPresent(log.TopicPartition, logs.DirectoryOf(log));
         }
+    }
+
+    /// <summary>A leader whose disk fails under load usually has further records that nobody has acknowledged.</summary>
+    private LastRecord? LastCommitted(PartitionLog log, PartitionRegistration assigned)
+    {
+        bool mayAllBeCommitted = assigned.Replicas.Length == 1 || assigned.Unclean.HasPassedOver(context.BrokerId, log.AlignedEpoch);
+        return LastRecord.Below(mayAllBeCommitted ? log.LogEndOffset : log.HighWatermark, log);
     }
 
     private void OnSetAside(PartitionLog log, string directory, bool isDoubled)

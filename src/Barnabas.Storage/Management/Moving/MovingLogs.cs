@@ -27,6 +27,9 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
     public UnreportedMoves Unreported { get; } = new(manager, context.Disk);
 
+    /// <summary>Only the start adds to this list.</summary>
+    public List<KeptOriginal> Kept { get; } = [];
+
     public bool IsEmpty => _copies.IsEmpty;
 
     public ICollection<PartitionLog> All => _copies.Values;

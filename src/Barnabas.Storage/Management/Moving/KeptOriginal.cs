@@ -1,0 +1,27 @@
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
+
+namespace Barnabas.Storage.Management.Moving;
+
+/// <summary>The old log of a move whose new disk is lost. It stays until the partition has its records again. Immutable.</summary>
+internal sealed record KeptOriginal(string DirectoryPath, TopicPartition Partition, Guid TopicId, LastRecord? Last)
+{
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static KeptOriginal Read(IDisk disk, string path, TopicPartition partition) =>
+        new(path, partition, TopicIdIn(disk, path), LastRecord.In(disk, path));
+
+    public bool IsLackedBy(PartitionLog log) => !DirectoryNames.IsAnotherTopic(TopicId, log.TopicId) && Last?.IsCoveredBy(log) == false;
+
+    private static Guid TopicIdIn(IDisk disk, string path)
+    {
+        try
+        {
+            return PartitionMetadataFile.Read(disk, path);
+        }
+        catch (InvalidDataException)
+        {
+            // A damaged id is no reason to delete records. The empty id matches any topic.
+            return Guid.Empty;
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
+using Barnabas.Storage.Management;
+
+namespace Barnabas.Storage.Tests;
+
+public sealed class LastRecordTests
+{
+    /// <summary>The log has offset 2 in epoch 1 and offset 6 in epoch 4. Compaction has removed the others.</summary>
+    [Theory]
+    [InlineData(2, 1, false)]
+    [InlineData(2, 0, true)]
+    [InlineData(2, 2, true)]
+    [InlineData(1, 0, false)]
+    [InlineData(4, 3, false)]
+    [InlineData(4, 0, true)]
+    [InlineData(9, 4, false)]
+    [InlineData(9, 3, true)]
+    public void Gap_of_a_compacted_log_contradicts_only_earlier_epochs(long offset, int epoch, bool isContradicted)
+    {
+        using var root = new TemporaryDirectory();
+        var storage = new StorageContext(TimeProvider.System, new Random(1));
+        using var logs = LogManager.Open(new LogManagerOptions { LogDirectories = [root.Combine("a")], Context = storage });
+        PartitionLog log = logs.GetOrCreate(new TopicPartition("t", 0), Guid.AllBitsSet, new LogConfig { CleanupPolicy = CleanupPolicy.Compact });
+        foreach (var (baseOffset, leaderEpoch) in new[] { (2, 1), (6, 4) })
+        {
+            using var batch = new RecordBatchBuilder(new RecordBatchOptions { BaseOffset = baseOffset, PartitionLeaderEpoch = leaderEpoch });
+            batch.Append(1, new byte[1], new byte[1]);
+            Assert.Equal(ErrorCode.None, log.AppendAsFollower(batch.ToArray()).ErrorCode);
+        }
+
+        Assert.Equal(isContradicted, new LastRecord(offset, epoch).IsContradictedBy(log));
+    }
+}
