@@ -154,7 +154,9 @@ public sealed class UnreportedMovesTests : MoveBench
     [InlineData(6, 0, true)]
     [InlineData(6, 1, true)]
     [InlineData(6, 9, true)]
-    public void Old_log_is_deleted_only_when_the_new_log_has_its_records(int refilled, int written, bool isKept)
+    [InlineData(6, 9, true, 12)]
+    [InlineData(10, 3, false, 12)]
+    public void Old_log_is_deleted_only_when_the_new_log_has_its_records(int refilled, int written, bool isKept, long deletedBelow = 0)
     {
         Format();
         using (LogManager killed = Open())
@@ -168,7 +170,11 @@ public sealed class UnreportedMovesTests : MoveBench
         using (LogManager replaced = Open())
         {
             Fill(replaced, refilled);
-            Fill(replaced, written, epoch: 1);
+            PartitionLog log = Fill(replaced, written, epoch: 1);
+            replaced.Tick(Clock.GetUtcNow().ToUnixTimeMilliseconds());
+            Assert.Equal(ErrorCode.None, log.DeleteRecords(deletedBelow));
+            replaced.CheckpointLogStartOffsets();
+            Assert.Equal(deletedBelow, log.LogStartOffset);
         }
 
         using LogManager manager = Open();

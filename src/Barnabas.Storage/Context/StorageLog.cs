@@ -98,7 +98,8 @@ internal static partial class StorageLog
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Partition} has moved to a log directory that this broker no longer has. Its records from before the move are kept in "
-            + "{Directory}. If no other replica has them, stop the broker, and rename that directory to the partition's name. "
+            + "{Directory}. If the partition stays offline, stop the broker, and rename that directory to the partition's name. "
+            + "If a directory has that name by then, see docs/operate/salvage.md instead. "
             + "If there are several, take the one that ends latest. Before the lost disk returns, move the partition's directories off it. "
             + "Once the partition has these records again, the next start deletes the directory. "
             + "If the topic is deleted or the replica has moved away, delete the directory yourself")]
@@ -107,7 +108,7 @@ internal static partial class StorageLog
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Directory} is kept, because it may have records of {Partition} that were lost with a disk. If barnabas cluster status "
-            + "reports records-set-aside, see docs/operate/salvage.md. Do not rename the directory: the partition has another log now")]
+            + "reports records-set-aside, see docs/operate/salvage.md. Do not rename the directory: the partition has had another log since")]
     public static partial void OriginalOfMoveHasMore(ILogger logger, string partition, string directory);
 
     [LoggerMessage(

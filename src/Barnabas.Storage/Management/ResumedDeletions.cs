@@ -1,6 +1,7 @@
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Loading;
 using Barnabas.Storage.Management.Moving;
 
 namespace Barnabas.Storage.Management;
@@ -29,7 +30,7 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
             manager.Guarded(directory, () => Mark(directory, path));
         }
 
-        if (kept is not null && manager.Get(kept.Partition) is not null)
+        if (kept is not null && (manager.Get(kept.Partition) is not null || files.Contains(Salvage.UncleanMarker)))
         {
             StorageLog.OriginalOfMoveHasMore(context.Logger, kept.Partition.ToString(), path);
         }
@@ -73,7 +74,7 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
 
         // Only the metadata tells which of several logs will stay.
         var original = KeptOriginal.Read(context.Disk, path, partition);
-        return log is null || manager.Namesakes.Has(partition) || original.IsLackedBy(log) ? original : null;
+        return log is null || manager.Namesakes.Has(partition) || original.IsPassedOver(context.Disk) || original.IsLackedBy(log) ? original : null;
     }
 
     private void Mark(LogDirectory directory, string path)

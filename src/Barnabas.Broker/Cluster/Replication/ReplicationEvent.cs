@@ -22,6 +22,13 @@ internal static class ReplicationEvent
             $"was in several log directories: one of its logs is set aside in {Directory}. Keep that until the partition is online and complete";
     }
 
+    public sealed record DoubledHasMore(TopicPartition Partition, long First, long Last) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"has gone on without records that its other log has among the offsets {First} to {Last}. They were not committed, unless an "
+            + "election was unclean since. In that case, recover them from the stray as docs/operate/salvage.md describes";
+    }
+
     public sealed record AwaitsComparison(TopicPartition Partition, string DirectoryId, string Found) : ReplicaEvent(Partition, LogLevel.Error)
     {
         protected override string Predicate =>

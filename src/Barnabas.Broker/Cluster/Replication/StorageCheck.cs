@@ -104,11 +104,15 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
             CheckStray(inspection, stray, partition, Salvage.UncleanMarker, DoubtfulRecords);
         }
 
-        foreach (var kept in storage.Logs.Moving.Kept.Where(kept => Path.GetDirectoryName(kept.DirectoryPath) == path))
+        foreach (var kept in storage.Logs.Moving.KeptIn(path))
         {
             // A replica that is not in sync may still be copying the records.
             bool isInSync = metadata().Topics.Partition(kept.Partition.Topic, kept.Partition.Partition)?.Isr.Contains(node) == true;
-            if (isInSync && storage.Logs.Get(kept.Partition) is { } log && Disk.DirectoryExists(kept.DirectoryPath) && kept.IsLackedBy(log))
+            if (kept.IsPassedOver(Disk))
+            {
+                CheckStray(inspection, kept.DirectoryPath, kept.Partition, Salvage.UncleanMarker, RecordsOfMove);
+            }
+            else if (isInSync && storage.Logs.Get(kept.Partition) is { } log && Disk.DirectoryExists(kept.DirectoryPath) && kept.IsLackedBy(log))
             {
                 inspection.Report(SetAside(node, kept.DirectoryPath, kept.Partition, RecordsOfMove));
             }

@@ -166,9 +166,9 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
                 }
 
                 outdated.UnionWith(copies.Except([current]));
-                foreach (PartitionLog passedOver in copies.Where(log => LastCommitted(log, assigned)?.IsContradictedBy(current) == true))
+                foreach (PartitionLog other in copies.Except([current]))
                 {
-                    Mark(passedOver, SalvageReason.Unclean);
+                    Compare(other, current, assigned);
                 }
             }
         }
@@ -189,11 +189,27 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         }
     }
 
-    /// <summary>A leader whose disk fails under load usually has further records that nobody has acknowledged.</summary>
-    private LastRecord? LastCommitted(PartitionLog log, PartitionRegistration assigned)
+    /// <summary>
+    /// A leader whose disk fails under load usually has further records that nobody has acknowledged. Those cause only a
+    /// warning. They may be committed all the same, because the checkpoint lags and the metadata forgets unclean elections.
+    /// </summary>
+    private void Compare(PartitionLog other, PartitionLog current, PartitionRegistration assigned)
     {
-        bool mayAllBeCommitted = assigned.Replicas.Length == 1 || assigned.Unclean.HasPassedOver(context.BrokerId, log.AlignedEpoch);
-        return LastRecord.Below(mayAllBeCommitted ? log.LogEndOffset : log.HighWatermark, log);
+        if (LastRecord.Below(other.LogEndOffset, other)?.IsContradictedBy(current) != true)
+        {
+            return;
+        }
+
+        if (assigned.Replicas.Length == 1
+            || assigned.Unclean.HasPassedOver(context.BrokerId, other.AlignedEpoch)
+            || LastRecord.Below(other.HighWatermark, other)?.IsContradictedBy(current) == true)
+        {
+            Mark(other, SalvageReason.Unclean);
+        }
+        else
+        {
+            context.Report(new ReplicationEvent.DoubledHasMore(other.TopicPartition, other.HighWatermark, other.LogEndOffset - 1));
+        }
     }
 
     private void OnSetAside(PartitionLog log, string directory, bool isDoubled)

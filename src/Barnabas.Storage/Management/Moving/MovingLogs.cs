@@ -37,6 +37,8 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
     /// <summary>Whether the name of a partition is short enough for a copy of its log.</summary>
     public static bool CanMove(TopicPartition partition) => PartitionDirectoryName.Fits(partition);
 
+    public IEnumerable<KeptOriginal> KeptIn(string directory) => Kept.Where(kept => Path.GetDirectoryName(kept.DirectoryPath) == directory);
+
     public PartitionLog? Find(TopicPartition partition) => _copies.GetValueOrDefault(partition);
 
     /// <summary>Gives copies that were complete when the broker died their final name. Call it before the logs are loaded.</summary>
