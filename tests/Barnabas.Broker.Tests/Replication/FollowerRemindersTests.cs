@@ -1,5 +1,7 @@
 using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
@@ -48,5 +50,25 @@ public sealed class FollowerRemindersTests
         Assert.Equal([Silent, Silent], hurried);
 
         static void Fetch(Partition partition) => Assert.True(partition.OnFollowerFetch(new(Silent, Follower.Unknown, 0, 0), 0));
+    }
+
+    [Fact]
+    public void Follower_is_reminded_of_records_whose_commit_nobody_waits_for()
+    {
+        var time = new FakeTimeProvider();
+        List<int> hurried = [];
+        using var reminders = new FollowerReminders(hurried.Add, time);
+        using var logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(time, new Random(1)) { Disk = new MemoryDisk(time) } });
+        var context = StandaloneReplication.Of(1, time, Threads.System) with { Remind = reminders.Add };
+        PartitionLog log = logs.GetOrCreate(new("orders", 0), Guid.AllBitsSet, LogConfig.Default);
+        var partition = new Partition(log.TopicPartition, log.TopicId, log, 0, context);
+        partition.Lead(Replicated);
+        using var batch = new RecordBatchBuilder(new RecordBatchOptions());
+        batch.Append(time.GetUtcNow().ToUnixTimeMilliseconds(), null, new byte[1]);
+        Assert.Empty(hurried);
+
+        Assert.Equal(ErrorCode.None, partition.AppendAsCoordinator(batch.ToArray(), leaderEpoch: 0).ErrorCode);
+
+        Assert.Equal([Silent], hurried);
     }
 }

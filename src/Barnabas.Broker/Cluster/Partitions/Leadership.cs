@@ -125,6 +125,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     {
         Effects effects = default;
         long readable = bytes;
+        int[] unheard = [];
         lock (_gate)
         {
             if (_leading is { } leading && leaderEpoch >= _leadsSince)
@@ -141,10 +142,14 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
                 RequestCheckIfUnsettled(leading);
                 Commit(leading, context.Time.MonotonicMs, ref effects);
                 CheckInvariants();
+                unheard = [.. leading.Unheard];
             }
         }
 
         partition.OnReadableByFollowers(readable);
+
+        // With acks=1 nobody waits for the commit, but until then the records have one copy and no readers.
+        Remind(unheard);
         CarryOut(effects);
     }
 
@@ -172,11 +177,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             unheard = [.. _leading.Unheard];
         }
 
-        foreach (int follower in unheard)
-        {
-            context.Remind(follower, this);
-        }
-
+        Remind(unheard);
         return new(ended);
     }
 
@@ -367,6 +368,14 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         lock (_gate)
         {
             partition.Log.UpdateHighWatermark(_highWatermark);
+        }
+    }
+
+    private void Remind(int[] followers)
+    {
+        foreach (int follower in followers)
+        {
+            context.Remind(follower, this);
         }
     }
 
