@@ -158,15 +158,7 @@ public sealed class UnreportedMovesTests : MoveBench
     [InlineData(10, 3, false, 12)]
     public void Old_log_is_deleted_only_when_the_new_log_has_its_records(int refilled, int written, bool isKept, long deletedBelow = 0)
     {
-        Format();
-        using (LogManager killed = Open())
-        {
-            PartitionLog original = Fill(killed, 10);
-            PartitionLog copy = killed.Moving.Begin(original, Other(killed));
-            Assert.Equal((ErrorCode.None, true), killed.Moving.TryFinish(original, copy, static () => { }));
-        }
-
-        Directory.Delete(Root.Combine("b"), recursive: true);
+        MoveAndLoseTarget();
         using (LogManager replaced = Open())
         {
             Fill(replaced, refilled);
@@ -181,6 +173,19 @@ public sealed class UnreportedMovesTests : MoveBench
         manager.Tick(Clock.GetUtcNow().ToUnixTimeMilliseconds());
 
         Assert.Equal(isKept, Directory.GetDirectories(Root.Combine("a"), "*-delete").Length == 1);
+    }
+
+    [Fact]
+    public void Old_log_that_an_operator_has_removed_does_not_take_its_disk_offline()
+    {
+        MoveAndLoseTarget();
+        using LogManager manager = Open();
+        Directory.Delete(Assert.Single(Directory.GetDirectories(Root.Combine("a"), "*-delete")), recursive: true);
+
+        Fill(manager, 10);
+        manager.Tick(Clock.GetUtcNow().ToUnixTimeMilliseconds());
+
+        Assert.True(manager.Directories[0].IsOnline);
     }
 
     [Fact]
@@ -260,6 +265,19 @@ public sealed class UnreportedMovesTests : MoveBench
     }
 
     private static bool IsMarker(string path) => path.EndsWith("-moved", StringComparison.Ordinal);
+
+    private void MoveAndLoseTarget()
+    {
+        Format();
+        using (LogManager killed = Open())
+        {
+            PartitionLog original = Fill(killed, 10);
+            PartitionLog copy = killed.Moving.Begin(original, Other(killed));
+            Assert.Equal((ErrorCode.None, true), killed.Moving.TryFinish(original, copy, static () => { }));
+        }
+
+        Directory.Delete(Root.Combine("b"), recursive: true);
+    }
 
     private PartitionLog MoveWithoutRoom(LogManager manager, PartitionLog original, LogDirectory target)
     {

@@ -99,16 +99,15 @@ internal static partial class StorageLog
         Level = LogLevel.Warning,
         Message = "{Partition} has moved to a log directory that this broker no longer has. Its records from before the move are kept in "
             + "{Directory}. If the partition stays offline, stop the broker, and rename that directory to the partition's name. "
-            + "If a directory has that name by then, see docs/operate/salvage.md instead. "
-            + "If there are several, take the one that ends latest. Before the lost disk returns, move the partition's directories off it. "
-            + "Once the partition has these records again, the next start deletes the directory. "
-            + "If the topic is deleted or the replica has moved away, delete the directory yourself")]
+            + "If several are kept, take the one that ends latest. Before the lost disk returns, move the partition's directories off it. "
+            + "If the partition goes on, do not rename: see docs/operate/salvage.md. "
+            + "The broker deletes the directory once its replica has these records again. If the topic is deleted, delete the directory yourself")]
     public static partial void KeptOriginalOfMove(ILogger logger, string partition, string directory);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Directory} is kept, because it may have records of {Partition} that were lost with a disk. If barnabas cluster status "
-            + "reports records-set-aside, see docs/operate/salvage.md. Do not rename the directory: the partition has had another log since")]
+            + "reports records-set-aside, see docs/operate/salvage.md. Do not rename the directory: the partition has another log now")]
     public static partial void OriginalOfMoveHasMore(ILogger logger, string partition, string directory);
 
     [LoggerMessage(

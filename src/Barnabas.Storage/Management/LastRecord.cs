@@ -20,8 +20,8 @@ internal readonly record struct LastRecord(long Offset, int Epoch)
         .Select(name => InSegment(disk, Path.Combine(directory, name)))
         .FirstOrDefault(static last => last is not null);
 
-    /// <summary>Whether a log has this record, or has deleted its offset.</summary>
-    public bool IsCoveredBy(PartitionLog log) => Offset < log.LogEndOffset && !IsContradictedBy(log);
+    /// <summary>Whether a log has this record, or had it before a compaction. A deleted offset may have had another record.</summary>
+    public bool IsIn(PartitionLog log) => Offset < log.LogEndOffset && !IsContradictedBy(log) && Offset >= log.LogStartOffset;
 
     /// <summary>Whether a log has gone on without this record. A log that is only behind may still get the record.</summary>
     public bool IsContradictedBy(PartitionLog log)

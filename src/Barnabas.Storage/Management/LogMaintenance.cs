@@ -53,7 +53,7 @@ internal sealed class LogMaintenance(
         bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime);
         bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || expiration;
         Try("Checking the free space", directory.Room.Check);
-        Try("Comparing the kept logs of moves", CompareKeptOriginals);
+        Try("Comparing the kept logs of moves", () => manager.Moving.Kept.DeleteUnneededIn(directory.DirectoryPath));
 
         if (retention)
         {
@@ -168,24 +168,6 @@ internal sealed class LogMaintenance(
         for (int step = 0; step < maxSteps && context.Uptime < deadline && queue.Take(uptime, delayMs) is { } work; step++)
         {
             Try(task, work);
-        }
-    }
-
-    private void CompareKeptOriginals()
-    {
-        foreach (var kept in manager.Moving.KeptIn(directory.DirectoryPath))
-        {
-            try
-            {
-                if (!manager.Namesakes.Has(kept.Partition) && manager.Get(kept.Partition) is { Activity.IsStalled: false } log)
-                {
-                    kept.MarkIfPassedOver(context.Disk, directory, log);
-                }
-            }
-            catch (DirectoryNotFoundException)
-            {
-                // An operator has just removed the directory, which must not take the disk offline.
-            }
         }
     }
 

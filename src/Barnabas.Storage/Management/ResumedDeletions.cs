@@ -1,7 +1,6 @@
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Loading;
 using Barnabas.Storage.Management.Moving;
 
 namespace Barnabas.Storage.Management;
@@ -30,7 +29,7 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
             manager.Guarded(directory, () => Mark(directory, path));
         }
 
-        if (kept is not null && (manager.Get(kept.Partition) is not null || files.Contains(Salvage.UncleanMarker)))
+        if (kept is not null && manager.Get(kept.Partition) is not null)
         {
             StorageLog.OriginalOfMoveHasMore(context.Logger, kept.Partition.ToString(), path);
         }
@@ -64,17 +63,15 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
             return null;
         }
 
-        PartitionLog? log = manager.Get(partition);
-        bool isTargetMissing = log is null && manager.Moving.Unreported.TargetOf(partition) is { } target
+        bool isTargetMissing = manager.Get(partition) is null && manager.Moving.Unreported.TargetOf(partition) is { } target
             && !manager.Directories.Any(directory => directory.IsOnline && directory.Meta?.DirectoryId == target);
         if (!isTargetMissing && !files.Contains(LastCopyMarker))
         {
             return null;
         }
 
-        // Only the metadata tells which of several logs will stay.
         var original = KeptOriginal.Read(context.Disk, path, partition);
-        return log is null || manager.Namesakes.Has(partition) || original.IsPassedOver(context.Disk) || original.IsLackedBy(log) ? original : null;
+        return manager.Moving.Kept.IsNeeded(original) ? original : null;
     }
 
     private void Mark(LogDirectory directory, string path)

@@ -6,6 +6,7 @@ using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Loading;
+using Barnabas.Storage.Management.Moving;
 
 namespace Barnabas.Broker.Replication;
 
@@ -23,7 +24,7 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
         "Records were set aside after an unclean election. They may include committed records that consumers can no longer read.";
 
     private const string RecordsOfMove =
-        "A partition lacks records that it had before a move to a lost disk. They may include committed records.";
+        "A partition may lack records that it had before a move to a lost disk. They may include committed records.";
 
     private IDisk Disk => storage.Context.Disk;
 
@@ -104,20 +105,20 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
             CheckStray(inspection, stray, partition, Salvage.UncleanMarker, DoubtfulRecords);
         }
 
-        foreach (var kept in storage.Logs.Moving.KeptIn(path))
+        foreach (var kept in storage.Logs.Moving.Kept.In(path).Where(kept => MayBeLacking(kept, node) && Disk.DirectoryExists(kept.DirectoryPath)))
         {
-            // A replica that is not in sync may still be copying the records.
-            bool isInSync = metadata().Topics.Partition(kept.Partition.Topic, kept.Partition.Partition)?.Isr.Contains(node) == true;
-            if (kept.IsPassedOver(Disk))
-            {
-                CheckStray(inspection, kept.DirectoryPath, kept.Partition, Salvage.UncleanMarker, RecordsOfMove);
-            }
-            else if (isInSync && storage.Logs.Get(kept.Partition) is { } log && Disk.DirectoryExists(kept.DirectoryPath) && kept.IsLackedBy(log))
-            {
-                inspection.Report(SetAside(node, kept.DirectoryPath, kept.Partition, RecordsOfMove));
-            }
+            inspection.Report(SetAside(node, kept.DirectoryPath, kept.Partition, RecordsOfMove));
         }
     }
+
+    /// <summary>A replica that is not in sync may still be copying the records. One that has moved away can no longer compare them.</summary>
+    private bool MayBeLacking(KeptOriginal kept, int node) =>
+        kept.Last is not null
+        && metadata().Topics.Find(kept.Partition.Topic) is { } topic
+        && !DirectoryNames.IsAnotherTopic(kept.TopicId, topic.Id)
+        && topic.Partition(kept.Partition.Partition) is { } state
+        && (!state.Replicas.Contains(node)
+            || (state.Isr.Contains(node) && storage.Logs.Get(kept.Partition) is not null && storage.Logs.Moving.Kept.IsNeeded(kept)));
 
     private void CheckStray(Inspection inspection, string stray, TopicPartition partition, string markerName, string text)
     {

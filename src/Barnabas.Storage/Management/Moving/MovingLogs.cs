@@ -27,8 +27,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
     public UnreportedMoves Unreported { get; } = new(manager, context.Disk);
 
-    /// <summary>Only the start adds to this list.</summary>
-    public List<KeptOriginal> Kept { get; } = [];
+    public KeptOriginals Kept { get; } = new(manager, deleted, context.Disk);
 
     public bool IsEmpty => _copies.IsEmpty;
 
@@ -36,8 +35,6 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
 
     /// <summary>Whether the name of a partition is short enough for a copy of its log.</summary>
     public static bool CanMove(TopicPartition partition) => PartitionDirectoryName.Fits(partition);
-
-    public IEnumerable<KeptOriginal> KeptIn(string directory) => Kept.Where(kept => Path.GetDirectoryName(kept.DirectoryPath) == directory);
 
     public PartitionLog? Find(TopicPartition partition) => _copies.GetValueOrDefault(partition);
 
