@@ -42,7 +42,8 @@ public sealed class StrayLogsTests
         var replica = new LocalReplicaChanges.ChangedReplica("orders", log.TopicId, 0, before, assigned);
 
         Exception? refusal = Xunit.Record.Exception(() => strays.RequireNone(replica));
+        Exception? refusalOfRetry = Xunit.Record.Exception(() => strays.RequireNone(replica with { Old = assigned }));
 
-        Assert.Equal(getsLog ? null : typeof(IOException), refusal?.GetType());
+        Assert.All([refusal, refusalOfRetry], failure => Assert.Equal(getsLog ? null : typeof(IOException), failure?.GetType()));
     }
 }

@@ -220,7 +220,7 @@ internal sealed partial class PartitionPublisher(
                 // It must not keep its old role, and the other replicas must get their new ones.
                 Unhost(topicId, [replica.Partition], isDeleted: false);
                 offline.Add(replica.Partition);
-                if (!_waiting.ContainsKey((topicId, replica.Partition)))
+                if (_waiting.GetValueOrDefault((topicId, replica.Partition)) != failure.Message)
                 {
                     LogPartitionOffline(failure, new(name, replica.Partition));
                 }

@@ -18,6 +18,9 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
     /// <summary>The paths by the part of their name that tells the partition.</summary>
     private readonly Dictionary<string, HashSet<string>> _paths = [];
 
+    /// <summary>The replicas that may get a log beside their strays. A full disk can delay that log until the leader is lost.</summary>
+    private readonly HashSet<(Guid TopicId, int Partition)> _admitted = [];
+
     /// <summary>An empty log must not stand in for records that were set aside, unless a leader will refill it or an unclean election has given them up.</summary>
     /// <exception cref="IOException">The replica must not get a new log.</exception>
     public void RequireNone(LocalReplicaChanges.ChangedReplica replica)
@@ -32,11 +35,16 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         bool isGivenUp = replica.New.Replicas.Length > 1
             && replica.New.Leader == context.BrokerId
             && replica.New.LeaderRecoveryState == PartitionRegistration.Recovering;
-        if (!isRefilled && !isGivenUp && WithRecordsOf(id, replica.TopicId) is [_, ..] paths)
+        if (!isRefilled && !isGivenUp && !_admitted.Contains((replica.TopicId, replica.Partition)) && WithRecordsOf(id, replica.TopicId) is [_, ..] paths)
         {
             throw new IOException(
                 $"Records of {id} were set aside in {string.Join(" and ", paths)}. Stop the broker, and rename the current log to {id}. To start the "
                 + "partition empty instead, move what was set aside out of the log directories.");
+        }
+
+        if (_paths.ContainsKey(KeyOf(id)))
+        {
+            _admitted.Add((replica.TopicId, replica.Partition));
         }
     }
 
@@ -215,6 +223,7 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
     private void OnSetAside(PartitionLog log, string directory, bool isDoubled)
     {
         Add(directory);
+        _admitted.Remove((log.TopicId, log.TopicPartition.Partition));
         context.Report(isDoubled
             ? new ReplicationEvent.Doubled(log.TopicPartition, directory)
             : new ReplicationEvent.Stray(log.TopicPartition, KafkaUuid.ToText(log.TopicId), directory));
@@ -246,9 +255,11 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="InvalidDataException">The topic id of one cannot be read.</exception>
     private string[] WithRecordsOf(TopicPartition partition, Guid topicId) =>
-        _paths.TryGetValue(KeyOf(PartitionDirectoryName.Of(partition, Guid.Empty, PartitionDirectoryName.Stray)), out var paths)
+        _paths.TryGetValue(KeyOf(partition), out var paths)
             ? [.. paths.Where(path => IsOnline(path) && (HasRecords(logs.Removals.CurrentPathOf(path), topicId) || HasRecords(path, topicId))).Order(StringComparer.Ordinal)]
             : [];
+
+    private static string KeyOf(TopicPartition id) => KeyOf(PartitionDirectoryName.Of(id, Guid.Empty, PartitionDirectoryName.Stray));
 
     private static string KeyOf(string name) => name[..name.LastIndexOf('.')];
 
