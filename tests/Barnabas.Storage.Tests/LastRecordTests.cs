@@ -8,7 +8,8 @@ public sealed class LastRecordTests
 {
     /// <summary>The log has offset 2 in epoch 1 and offset 6 in epoch 4. Compaction has removed the others.</summary>
     [Theory]
-    [InlineData(2, 1, false)]
+    [InlineData(2, 1, false, true)]
+    [InlineData(4, 1, false)]
     [InlineData(2, 0, true)]
     [InlineData(2, 2, true)]
     [InlineData(1, 0, false)]
@@ -16,7 +17,7 @@ public sealed class LastRecordTests
     [InlineData(4, 0, true)]
     [InlineData(9, 4, false)]
     [InlineData(9, 3, true)]
-    public void Gap_of_a_compacted_log_contradicts_only_earlier_epochs(long offset, int epoch, bool isContradicted)
+    public void Gap_of_a_compacted_log_proves_no_record_and_contradicts_only_earlier_epochs(long offset, int epoch, bool isContradicted, bool isIn = false)
     {
         using var root = new TemporaryDirectory();
         var storage = new StorageContext(TimeProvider.System, new Random(1));
@@ -29,6 +30,7 @@ public sealed class LastRecordTests
             Assert.Equal(ErrorCode.None, log.AppendAsFollower(batch.ToArray()).ErrorCode);
         }
 
-        Assert.Equal(isContradicted, new LastRecord(offset, epoch).IsContradictedBy(log));
+        var last = new LastRecord(offset, epoch);
+        Assert.Equal((isContradicted, isIn), (last.IsContradictedBy(log), last.IsIn(log)));
     }
 }

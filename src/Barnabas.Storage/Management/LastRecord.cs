@@ -20,8 +20,9 @@ internal readonly record struct LastRecord(long Offset, int Epoch)
         .Select(name => InSegment(disk, Path.Combine(directory, name)))
         .FirstOrDefault(static last => last is not null);
 
-    /// <summary>Whether a log has this record, or had it before a compaction. A deleted offset may have had another record.</summary>
-    public bool IsIn(PartitionLog log) => Offset < log.LogEndOffset && !IsContradictedBy(log) && Offset >= log.LogStartOffset;
+    /// <summary>Whether a batch of a log has this offset and epoch. An offset that is deleted or compacted may have had another record.</summary>
+    public bool IsIn(PartitionLog log) =>
+        Offset < log.LogEndOffset && TryReadBatch(log, out BatchFrame? next) && next is { } batch && batch.BaseOffset <= Offset && batch.LeaderEpoch == Epoch;
 
     /// <summary>Whether a log has gone on without this record. A log that is only behind may still get the record.</summary>
     public bool IsContradictedBy(PartitionLog log)
@@ -37,13 +38,16 @@ internal readonly record struct LastRecord(long Offset, int Epoch)
         return Offset >= log.LogEndOffset ? log.Epochs.LatestEpoch > Epoch : epoch > Epoch || (epoch < Epoch && !IsInGapOf(log));
     }
 
-    private bool IsInGapOf(PartitionLog log)
+    private bool IsInGapOf(PartitionLog log) => TryReadBatch(log, out BatchFrame? next) && (next is not { } batch || batch.BaseOffset > Offset);
+
+    /// <summary>Reads the batch that has this offset, or else the next one, if there is any.</summary>
+    private bool TryReadBatch(PartitionLog log, out BatchFrame? next)
     {
         var (error, memory, length) = log.ReadToMemory(Offset, maxBytes: 1, minOneMessage: true, long.MaxValue);
         using (memory)
         {
-            return error == ErrorCode.None
-                && (memory is null || (BatchFrame.TryParse(memory.Memory.Span[..length], out BatchFrame batch) && batch.BaseOffset > Offset));
+            next = memory is not null && BatchFrame.TryParse(memory.Memory.Span[..length], out BatchFrame batch) ? batch : null;
+            return error == ErrorCode.None;
         }
     }
 

@@ -119,6 +119,7 @@ internal sealed partial class PartitionPublisher(
                 var id = new TopicPartition(replica.Topic, replica.Partition);
                 _waiting = _waiting.Remove((replica.TopicId, replica.Partition));
                 _unchecked.Remove((replica.TopicId, replica.Partition));
+                _strays.EndAdmission(replica.TopicId, replica.Partition);
                 withdrawn.RemoveTiered(id);
 
                 PartitionRegistration? state = image.Topics.Partition(replica.TopicId, replica.Partition);
@@ -351,6 +352,7 @@ internal sealed partial class PartitionPublisher(
 
         directory = stalled.DirectoryFor(id, directory);
         var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory);
+        _strays.EndAdmission(replica.TopicId, replica.Partition);
         if (isNew && topic.IsTiered && replica.New is { LeaderEpoch: > 0, PartitionEpoch: > 0 })
         {
             opened.NoteLost(true);

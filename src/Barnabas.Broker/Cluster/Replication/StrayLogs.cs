@@ -48,6 +48,9 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         }
     }
 
+    /// <summary>Called when a replica has got its log or is removed. A later log needs a new decision.</summary>
+    public void EndAdmission(Guid topicId, int partition) => _admitted.Remove((topicId, partition));
+
     /// <summary>
     /// Sets aside logs on disk that do not belong on this broker, because their topic was deleted or moved away while the broker was down. Otherwise a new
     /// topic of the same name would find them. A log without a topic id (after a crash right after its creation) belongs to the topic of its name.
@@ -223,7 +226,6 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
     private void OnSetAside(PartitionLog log, string directory, bool isDoubled)
     {
         Add(directory);
-        _admitted.Remove((log.TopicId, log.TopicPartition.Partition));
         context.Report(isDoubled
             ? new ReplicationEvent.Doubled(log.TopicPartition, directory)
             : new ReplicationEvent.Stray(log.TopicPartition, KafkaUuid.ToText(log.TopicId), directory));

@@ -10,8 +10,8 @@ internal sealed record KeptOriginal(string DirectoryPath, TopicPartition Partiti
     public static KeptOriginal Read(IDisk disk, string path, TopicPartition partition) =>
         new(path, partition, TopicIdIn(disk, path), LastRecord.In(disk, path));
 
-    /// <summary>Whether a log has these records, or belongs to a later topic of the same name.</summary>
-    public bool IsSupersededBy(PartitionLog log) => DirectoryNames.IsAnotherTopic(TopicId, log.TopicId) || Last?.IsIn(log) != false;
+    /// <summary>Whether a log has these records. A log of another topic proves nothing, because that topic may be the earlier one.</summary>
+    public bool IsSupersededBy(PartitionLog log) => !DirectoryNames.IsAnotherTopic(TopicId, log.TopicId) && Last?.IsIn(log) != false;
 
     private static Guid TopicIdIn(IDisk disk, string path)
     {
