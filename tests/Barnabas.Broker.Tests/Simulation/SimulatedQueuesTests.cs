@@ -10,6 +10,9 @@ public sealed class SimulatedQueuesTests
     /// <summary>A mistake must be noticed within this many seeds. The first one usually does it.</summary>
     private const int SeedsToNotice = 10;
 
+    /// <summary>About one seed in seven notices skipped holes, and every change of timing draws other runs.</summary>
+    private const int SeedsToNoticeHoles = 40;
+
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(1, 2, 30))];
 
     [Theory]
@@ -36,7 +39,7 @@ public sealed class SimulatedQueuesTests
     {
         Tier.RequireAll();
         Assert.Contains(
-            Enumerable.Range(1, SeedsToNotice),
+            Enumerable.Range(1, mistake == nameof(QueueMistake.SkipsHoles) ? SeedsToNoticeHoles : SeedsToNotice),
             seed => QueueRun.Run(seed, Enum.Parse<QueueMistake>(mistake)).Failure?.Contains($"{anomaly}:", StringComparison.Ordinal) == true);
     }
 }

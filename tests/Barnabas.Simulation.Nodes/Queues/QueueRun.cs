@@ -35,6 +35,12 @@ internal sealed class QueueRun
         var random = new Random(seed);
         (_world, _mistake) = (new World(new Trace(log)), mistake);
         _settings = Settings.Of(random, FeaturesOf(seed, mistake, draw)) with { Decorate = Decorate };
+        if (mistake == QueueMistake.SkipsHoles)
+        {
+            // A new leader has to load the state while a record is held below a settled one, and few faults lead to that.
+            _settings = _settings with { BetweenFaults = TimeSpan.FromMilliseconds(500) };
+        }
+
         QueuePlan.DrawProperties(_settings.Properties, random);
         QueuePlan[] plans = mistake == QueueMistake.None
             ? [.. new[] { "mailers", "billers" }.Take(random.Next(1, 3)).Select(group => QueuePlan.Draw(group, random))]
