@@ -12,7 +12,13 @@ internal sealed class JavaPattern
     private readonly bool _looksBack;
 
     /// <exception cref="FormatException">The pattern is invalid, or has no exact equivalent. The message is a clause that starts with "it has".</exception>
-    public JavaPattern(string pattern, int timeoutSeconds = 1)
+    public JavaPattern(string pattern)
+        : this(pattern, timeoutSeconds: 1)
+    {
+    }
+
+    /// <inheritdoc cref="JavaPattern(string)"/>
+    public JavaPattern(string pattern, int timeoutSeconds)
     {
         var timeout = TimeSpan.FromSeconds(timeoutSeconds);
         PatternTranslator translation = new(pattern);
