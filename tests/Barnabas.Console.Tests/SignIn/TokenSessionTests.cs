@@ -64,6 +64,12 @@ public sealed class TokenSessionTests
         await bench.Log.LineAsync("has refreshed the token of User:alice");
         bench.Time.Advance(MostOfALifetime);
 
+        // The first jump makes background requests due, and the second may time one out. Its connection then backs off.
+        await Wait.UntilAsync(async () =>
+        {
+            using var response = await bench.Site.OpenAsync("GET topics");
+            return response.StatusCode != HttpStatusCode.ServiceUnavailable;
+        });
         await bench.Site.CallAsync("GET topics");
         await bench.SignInAsync();
     }
