@@ -37,6 +37,9 @@ internal sealed class CopyBatches(long expectedEnd, long position) : IDisposable
     /// <summary>At or below the first offset that the source lacks, or null if it has all. Aborted batches are no gap.</summary>
     public long? FirstGap { get; private set; }
 
+    /// <summary>Called with the first and last offset of each marker and each aborted batch, in order.</summary>
+    public Action<long, long>? OnWithoutRecords { get; init; }
+
     /// <summary>Adds a partition's part of the response to a fetch with <c>read_committed</c>. An incomplete last batch is left out.</summary>
     /// <returns>Null, or a sentence about a damaged batch. The batches before that one are added.</returns>
     public string? AddFetched(ReadOnlyMemory<byte> records, IEnumerable<FetchResponse.AbortedTransaction>? aborted)
@@ -173,6 +176,11 @@ internal sealed class CopyBatches(long expectedEnd, long position) : IDisposable
         if (!isAborted)
         {
             Write(header.BaseOffset < Position ? From(Position, batch) : batch.Span, expectedBytes);
+        }
+
+        if (isAborted || header.Attributes.IsControl)
+        {
+            OnWithoutRecords?.Invoke(header.BaseOffset, header.LastOffset);
         }
 
         if (header.BaseOffset > Position || header.RecordCount <= header.LastOffsetDelta)

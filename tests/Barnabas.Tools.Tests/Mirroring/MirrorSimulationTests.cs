@@ -36,6 +36,10 @@ public sealed class MirrorSimulationTests(ITestOutputHelper output)
     [Fact]
     public void A_failback_notices_a_tombstone_that_expires_by_the_other_clusters_delete_horizon() => Assert.Null(Run(513, Mistake.None).Failure);
 
+    [Fact]
+    public void A_compacted_source_that_was_cut_back_is_noticed_if_its_new_records_there_were_aborted() =>
+        Assert.Null(Run(500508398, Mistake.None).Failure);
+
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void A_deliberate_mistake_is_found(string name)

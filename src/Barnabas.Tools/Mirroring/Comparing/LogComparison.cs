@@ -130,7 +130,7 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
         {
             return null;
         }
-        else if (!isCompacted)
+        else if (!isCompacted || pairs.IsOfAnotherHistory)
         {
             return Lacks(pairs.Source is null ? "source" : "copy", pairs.Offset);
         }

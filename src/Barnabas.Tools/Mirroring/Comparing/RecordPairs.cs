@@ -29,6 +29,9 @@ internal sealed class RecordPairs(RecordScan source, RecordScan copy) : IDisposa
         && one.ValueSpan.SequenceEqual(other.ValueSpan)
         && one.EncodedHeaders.SequenceEqual(other.EncodedHeaders);
 
+    /// <summary>Whether the side without a record has a marker or an aborted batch here, so that compaction is no explanation.</summary>
+    public bool IsOfAnotherHistory => (Source is null && source.NeverHad(Offset)) || (Copy is null && copy.NeverHad(Offset));
+
     public async ValueTask<bool> MoveNextAsync()
     {
         if (!_hasBegun || Source is not null)

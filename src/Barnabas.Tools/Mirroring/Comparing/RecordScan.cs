@@ -13,6 +13,10 @@ internal sealed class RecordScan(LogSide side, long from, long to) : IDisposable
     private const int FetchBytes = 4 << 20;
     private const int PinnedFetchBytes = 128 << 10;
 
+    /// <summary>The markers and aborted batches after the record that was returned before the current one.</summary>
+    private readonly Queue<(long First, long Last)> _withoutRecords = new();
+
+    private long _returned = -1;
     private Leader _leader = side.Topic.Leaders[side.Index];
     private CopyBatches _fetched = new(from, from);
     private ReadOnlyMemory<byte> _rest;
@@ -29,10 +33,12 @@ internal sealed class RecordScan(LogSide side, long from, long to) : IDisposable
     /// <exception cref="KafkaException">The records cannot be read.</exception>
     public async ValueTask<Record?> NextAsync()
     {
+        ForgetBelow(_returned);
         while (true)
         {
             if (NextFetched() is { } record)
             {
+                _returned = record.Offset;
                 return record.Offset < to ? record : null;
             }
 
@@ -45,11 +51,29 @@ internal sealed class RecordScan(LogSide side, long from, long to) : IDisposable
         }
     }
 
+    /// <summary>
+    /// Whether an offset that the last step has passed belongs to a marker or an aborted batch. Unlike a gap that compaction
+    /// has left, such an offset never had a committed record. Ask in rising order.
+    /// </summary>
+    public bool NeverHad(long offset)
+    {
+        ForgetBelow(offset);
+        return _withoutRecords.TryPeek(out var next) && next.First <= offset;
+    }
+
     public void Dispose()
     {
         _batch?.Dispose();
         _batch = null;
         _fetched.Dispose();
+    }
+
+    private void ForgetBelow(long offset)
+    {
+        while (_withoutRecords.TryPeek(out var next) && next.Last < offset)
+        {
+            _withoutRecords.Dequeue();
+        }
     }
 
     private Record? NextFetched()
@@ -155,7 +179,7 @@ internal sealed class RecordScan(LogSide side, long from, long to) : IDisposable
     private void Restart(long position)
     {
         _fetched.Dispose();
-        _fetched = new CopyBatches(position, position);
+        _fetched = new CopyBatches(position, position) { OnWithoutRecords = (first, last) => _withoutRecords.Enqueue((first, last)) };
     }
 
     private KafkaException Error(ErrorCode code, string? message) => side.Cluster.ReadError(side.Topic.Name, code, message);
