@@ -33,4 +33,23 @@ public sealed class LastRecordTests
         var last = new LastRecord(offset, epoch);
         Assert.Equal((isContradicted, isIn), (last.IsContradictedBy(log), last.IsIn(log)));
     }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(0xFF, false)]
+    public void Only_zeros_may_follow_the_last_readable_batch_of_a_log_that_is_given_up(byte filler, bool isProven)
+    {
+        using var root = new TemporaryDirectory();
+        var storage = new StorageContext(TimeProvider.System, new Random(1));
+        using var logs = LogManager.Open(new LogManagerOptions { LogDirectories = [root.Combine("a")], Context = storage });
+        PartitionLog log = logs.GetOrCreate(new TopicPartition("t", 0), Guid.AllBitsSet, new LogConfig());
+        using var batch = new RecordBatchBuilder(new RecordBatchOptions { BaseOffset = 0, PartitionLeaderEpoch = 1 });
+        batch.Append(1, new byte[1], new byte[1]);
+        byte[] bytes = batch.ToArray();
+        Assert.Equal(ErrorCode.None, log.AppendAsFollower(bytes).ErrorCode);
+        string kept = Directory.CreateDirectory(root.Combine("kept")).FullName;
+        File.WriteAllBytes(Path.Combine(kept, "00000000000000000000.log"), [.. bytes, .. new byte[100_000], filler]);
+
+        Assert.Equal(isProven, LastRecord.In(storage.Disk, kept)!.Value.IsIn(log));
+    }
 }

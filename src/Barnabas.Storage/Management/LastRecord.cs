@@ -9,6 +9,9 @@ internal readonly record struct LastRecord(long Offset, int Epoch)
 {
     private const int BufferBytes = 64 * 1024;
 
+    /// <summary>Stands for the records that may follow a damaged batch. No log is known to have them.</summary>
+    private static readonly LastRecord Unreadable = new(long.MaxValue, int.MaxValue);
+
     /// <summary>The last record below an offset. Returns null if the log has none.</summary>
     public static LastRecord? Below(long end, PartitionLog log) => end > log.LogStartOffset ? new(end - 1, log.Epochs.EpochOf(end - 1)) : null;
 
@@ -54,13 +57,28 @@ internal readonly record struct LastRecord(long Offset, int Epoch)
     private static LastRecord? InSegment(IDisk disk, string path)
     {
         using IDiskFile file = disk.Open(path, create: false);
-        var reader = new BatchFrameReader(file, 0, file.Length, new byte[BufferBytes]);
+        byte[] buffer = new byte[BufferBytes];
+        var reader = new BatchFrameReader(file, 0, file.Length, buffer);
         LastRecord? last = null;
         while (reader.MoveNext())
         {
             last = new(reader.Current.LastOffset, reader.Current.LeaderEpoch);
         }
 
-        return last;
+        return HasOnlyZeros(file, reader.NextPosition, buffer) ? last : Unreadable;
+    }
+
+    /// <summary>A preallocated segment ends in zeros.</summary>
+    private static bool HasOnlyZeros(IDiskFile file, long position, Span<byte> buffer)
+    {
+        for (int read; (read = file.Read(buffer, position)) > 0; position += read)
+        {
+            if (buffer[..read].ContainsAnyExcept((byte)0))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 }
