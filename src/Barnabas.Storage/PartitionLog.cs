@@ -99,6 +99,8 @@ public sealed class PartitionLog
     /// <inheritdoc cref="PartitionLogOptions.Home"/>
     internal LogDirectory? Home => _state.Home;
 
+    internal LogHome NotedHome => new(_state);
+
     /// <summary>Whether the load found records missing that had been flushed.</summary>
     internal bool WasDamaged { get; }
 

@@ -51,12 +51,12 @@ public sealed record PartitionRegistration
     internal RecordDeletion? MissedDeletion { get; init; }
 
     /// <summary>
-    /// Unlike <see cref="Recovering"/>, this lasts until the other replicas are back. Other software's snapshots and znodes do not keep it.
+    /// Unlike <see cref="Recovering"/>, this outlasts the recovery of the leader. Other software's snapshots and znodes do not keep it.
     /// </summary>
     internal UncleanElection Unclean { get; init; } = UncleanElection.None;
 
     /// <summary>Whether <see cref="Unclean"/> has to be stored. Without it, a recovering leader implies an unclean election.</summary>
-    internal bool StoresUnclean => Unclean.IsOpen || (IsRecovering(Leader, LeaderRecoveryState) && Replicas.Length > 1);
+    internal bool StoresUnclean => Unclean.Epoch >= 0 || (IsRecovering(Leader, LeaderRecoveryState) && Replicas.Length > 1);
 
     /// <summary>
     /// Whether the last in-sync replica may have lost records. Without eligible replicas the ISR cannot be empty, so the
@@ -138,12 +138,14 @@ public sealed record PartitionRegistration
     };
 
     /// <summary>Returns <see cref="Unclean"/> as it is after the unclean election of a leader.</summary>
-    internal UncleanElection UncleanAfter(int leader) => Unclean.FollowedBy(LeaderEpoch + 1, Replicas).Without([leader]);
+    internal UncleanElection UncleanAfter(int leader) =>
+        Unclean.FollowedBy(LeaderEpoch + 1, Replicas).Without([leader]) is { IsOpen: true } after ? after : Unclean.Without([leader]);
 
     /// <summary>Sets <see cref="Unclean"/> of a partition that was just read. Null means that the writer has not stored it.</summary>
     internal PartitionRegistration WithStored(UncleanElection? unclean)
     {
-        unclean ??= IsRecovering(Leader, LeaderRecoveryState) ? new UncleanElection(LeaderEpoch, Replicas).Without(Isr) : null;
+        bool isImplied = IsRecovering(Leader, LeaderRecoveryState) && Replicas.Length > 1;
+        unclean ??= isImplied ? new UncleanElection(LeaderEpoch, Replicas).Without(Isr) : null;
         return unclean is null ? this : this with { Unclean = unclean };
     }
 

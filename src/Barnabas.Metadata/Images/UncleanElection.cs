@@ -5,7 +5,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Metadata.Images;
 
 /// <summary>The last election of a partition that may have left committed records behind on other replicas. Immutable.</summary>
-/// <param name="Epoch">The leader epoch that the election began.</param>
+/// <param name="Epoch">The leader epoch that the election began. It is kept for good, because a disk with an earlier log may return.</param>
 /// <param name="PassedOver">The replicas at this or an earlier such election that have not been in sync since, even if they were removed.</param>
 internal sealed record UncleanElection(int Epoch, ImmutableArray<int> PassedOver)
 {
@@ -33,14 +33,17 @@ internal sealed record UncleanElection(int Epoch, ImmutableArray<int> PassedOver
         int ValueAt(int index) => BinaryPrimitives.ReadInt32BigEndian(data.Span[(index * sizeof(int))..]);
     }
 
-    public static UncleanElection Of(int epoch, ImmutableArray<int> passedOver) => passedOver.IsEmpty ? None : new(epoch, passedOver);
+    public static UncleanElection Of(int epoch, ImmutableArray<int> passedOver) => epoch < 0 ? None : new(epoch, passedOver);
 
     public UncleanElection FollowedBy(int epoch, IEnumerable<int> replicas) => new(epoch, [.. PassedOver.Union(replicas)]);
 
     public UncleanElection Without(IEnumerable<int>? inSync) => IsOpen && inSync is not null ? Of(Epoch, PassedOver.RemoveRange(inSync)) : this;
 
+    /// <summary>Whether the election came after the last leader that had all records of a log.</summary>
+    public bool IsAfter(int alignedEpoch) => alignedEpoch < Epoch;
+
     /// <summary>Whether a broker's log may have such records.</summary>
-    public bool HasPassedOver(int brokerId, int alignedEpoch) => alignedEpoch < Epoch && PassedOver.Contains(brokerId);
+    public bool HasPassedOver(int brokerId, int alignedEpoch) => IsAfter(alignedEpoch) && PassedOver.Contains(brokerId);
 
     /// <summary>Apache Kafka and earlier releases ignore this field. The other fields must have lower tags.</summary>
     public List<RawTaggedField> ToFields(List<RawTaggedField>? others)

@@ -25,9 +25,6 @@ internal sealed class DirectoryCheckpoints(string directory, LogSyncer syncer, S
     /// <summary>Whether a start has found the recovery points missing or damaged.</summary>
     public bool LackedRecoveryPoints { get; private set; }
 
-    /// <summary>Whether the start has found the high watermarks damaged or without content. A new directory has no such file.</summary>
-    public bool LostHighWatermarks { get; private set; }
-
     /// <summary>Held during each write, so that the last one has the latest offsets. Only background work waits for it.</summary>
     public Lock Writing { get; } = new();
 
@@ -38,8 +35,6 @@ internal sealed class DirectoryCheckpoints(string directory, LogSyncer syncer, S
         {
             Dictionary<TopicPartition, long> offsets = CheckpointFile.ReadOffsets(context.Disk, Path.Combine(directory, name));
             LackedRecoveryPoints |= name == LogDirectory.RecoveryPointFile && offsets.Count == 0 && !HasContent(name);
-            LostHighWatermarks |= name == LogDirectory.HighWatermarkFile && offsets.Count == 0
-                && context.Disk.FileExists(Path.Combine(directory, name)) && !HasContent(name);
             lock (_gate)
             {
                 _entries[name] = new(offsets);
@@ -51,7 +46,6 @@ internal sealed class DirectoryCheckpoints(string directory, LogSyncer syncer, S
         {
             StorageLog.CorruptCheckpoint(context.Logger, name, exception.Message);
             LackedRecoveryPoints |= name == LogDirectory.RecoveryPointFile;
-            LostHighWatermarks |= name == LogDirectory.HighWatermarkFile;
             return [];
         }
     }

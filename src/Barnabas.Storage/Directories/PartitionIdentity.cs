@@ -24,7 +24,7 @@ internal sealed class PartitionIdentity
         _disk = disk;
         _directory = directory;
         _notes = notes;
-        Guid? noted = notes.Find(IsOfTopic)?.TopicId;
+        Guid? noted = notes.Find(IsOfTopic)?.Id;
         TopicId = noted ?? (hasMetadata ? PartitionMetadataFile.Read(disk, directory) : Guid.Empty);
         _isWritten = noted is null || (hasMetadata && PartitionMetadataFile.Holds(disk, directory, TopicId));
     }

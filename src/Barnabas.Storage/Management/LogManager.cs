@@ -199,6 +199,9 @@ public sealed class LogManager : IDisposable
             ?? throw new ArgumentException($"{log.DirectoryPath} is in none of the log directories.", nameof(log));
     }
 
+    internal LogDirectory? FindOnline(Guid directoryId) =>
+        Array.Find(_directories, directory => directory.IsOnline && directory.Meta?.DirectoryId == directoryId);
+
     /// <summary>
     /// Runs the tasks that are due: retention, flushing by time, delayed deletions, checkpoints, and the expiry of producers. Call it about once a second.
     /// </summary>

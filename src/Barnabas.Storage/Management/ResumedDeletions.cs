@@ -2,6 +2,7 @@ using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Management.Moving;
+using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Management;
 
@@ -26,7 +27,7 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
         if (kept is not null)
         {
             manager.Moving.Kept.Add(kept);
-            manager.Guarded(directory, () => Mark(directory, path));
+            manager.Guarded(directory, () => Mark(directory, path, files));
         }
 
         if (kept is not null && manager.Get(kept.Partition) is not null)
@@ -64,7 +65,7 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
         }
 
         bool isTargetMissing = manager.Get(partition) is null && manager.Moving.Unreported.TargetOf(partition) is { } target
-            && !manager.Directories.Any(directory => directory.IsOnline && directory.Meta?.DirectoryId == target);
+            && manager.FindOnline(target) is null;
         if (!isTargetMissing && !files.Contains(LastCopyMarker))
         {
             return null;
@@ -74,8 +75,14 @@ internal sealed class ResumedDeletions(LogManager manager, DeletedLogs deleted, 
         return manager.Moving.Kept.IsNeeded(original) ? original : null;
     }
 
-    private void Mark(LogDirectory directory, string path)
+    private void Mark(LogDirectory directory, string path, string[] files)
     {
+        // An operator who renames the log back has decided to use it, so it must not count as replaced.
+        foreach (string name in files.Where(static name => LogNote.Parse(name)?.Kind == NoteKind.Home))
+        {
+            context.Disk.DeleteFile(Path.Combine(path, name));
+        }
+
         directory.Room.WithReserve(() => context.Disk.Open(Path.Combine(path, LastCopyMarker), create: true).Dispose());
         directory.Syncer.SyncDirectory(path);
     }

@@ -7,9 +7,10 @@ namespace Barnabas.Storage.Segments;
 /// remove the file, and it cannot outlive a run of software that does not keep it true.
 /// </summary>
 internal readonly record struct LogNote(
-    NoteKind Kind, long Offset, long Bytes = 0, Guid TopicId = default, long From = 0, int Epoch = 0, bool IsSuspect = false)
+    NoteKind Kind, long Offset, long Bytes = 0, Guid Id = default, long From = 0, int Epoch = 0, bool IsSuspect = false)
 {
     private const string TopicPrefix = "topic-";
+    private const string HomePrefix = "home-";
     private const string AfterPrefix = "after-";
     private const string HolePrefix = "hole-";
     private const string ChainPrefix = "chain-";
@@ -21,7 +22,8 @@ internal readonly record struct LogNote(
 
     public string FileName => Kind switch
     {
-        NoteKind.Topic => $"{TopicPrefix}{TopicId:N}",
+        NoteKind.Topic => $"{TopicPrefix}{Id:N}",
+        NoteKind.Home => $"{HomePrefix}{Id:N}",
         NoteKind.After => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{AfterPrefix}{Bytes}")),
         NoteKind.Hole => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{HolePrefix}{From}")),
         NoteKind.Chain => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{ChainPrefix}{From}-{Bytes}")),
@@ -49,7 +51,9 @@ internal readonly record struct LogNote(
     /// <summary>Whether this tells how the log came to start at the offset. It counts only while the log starts there.</summary>
     public bool IsOfStart => Kind is NoteKind.Dropped or NoteKind.Emptied;
 
-    public static LogNote OfTopic(Guid topicId) => new(NoteKind.Topic, 0, TopicId: topicId);
+    public static LogNote OfTopic(Guid topicId) => new(NoteKind.Topic, 0, Id: topicId);
+
+    public static LogNote OfHome(Guid directoryId) => new(NoteKind.Home, 0, Id: directoryId);
 
     /// <summary>Says that the unchecked records of a segment were found damaged. It is removed with the segment's other note of that kind.</summary>
     public static LogNote OfSuspect(long baseOffset) => new(NoteKind.Unchecked, baseOffset, IsSuspect: true);
@@ -66,6 +70,11 @@ internal readonly record struct LogNote(
         if (text.StartsWith(TopicPrefix, StringComparison.Ordinal))
         {
             return Guid.TryParseExact(text[TopicPrefix.Length..], "N", out Guid topicId) ? OfTopic(topicId) : null;
+        }
+
+        if (text.StartsWith(HomePrefix, StringComparison.Ordinal))
+        {
+            return Guid.TryParseExact(text[HomePrefix.Length..], "N", out Guid directoryId) ? OfHome(directoryId) : null;
         }
 
         if (!LogFileNames.TryParseOffset(name, out long offset))

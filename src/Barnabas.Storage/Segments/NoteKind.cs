@@ -68,4 +68,7 @@ internal enum NoteKind
 
     /// <summary><c>N.aligned.deleted</c>: the leader of epoch N has continued this log, so no earlier election left records behind here.</summary>
     Aligned,
+
+    /// <summary><c>home-ID.deleted</c>: the log directory in which the broker has created this log, or the metadata last had it.</summary>
+    Home,
 }

@@ -3,6 +3,7 @@ using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing.Disks;
 
@@ -13,7 +14,6 @@ namespace Barnabas.Broker.Tests.LogDirs;
 public sealed class MissingDiskTests : IAsyncLifetime
 {
     private const string Topic = "orders";
-    private const string Checkpoint = "/a/replication-offset-checkpoint";
     private const string Heartbeats = "broker.heartbeat.interval.ms=100";
 
     /// <summary>Only for the controller. A broker would also give up on forwarded requests after that time.</summary>
@@ -55,8 +55,7 @@ public sealed class MissingDiskTests : IAsyncLifetime
             && !_broker.Image.Cluster.Broker(1)!.Directories.Contains(partition.DirectoryOf(1)));
         if (isGivenUp)
         {
-            await using var admin = ZooKeeperSite.AdminOf(_broker);
-            (await admin.ElectLeadersAsync(ElectionType.Unclean, [new(Topic, 0)])).EnsureSuccess();
+            await ElectUncleanlyAsync(_broker, Topic);
         }
         else
         {
@@ -99,11 +98,7 @@ public sealed class MissingDiskTests : IAsyncLifetime
         await _broker.StopAsync();
         _disk.MoveDirectory("/b", "/hidden");
         await StartAsync("/a");
-        await using (var admin = ZooKeeperSite.AdminOf(_broker))
-        {
-            (await admin.ElectLeadersAsync(ElectionType.Unclean, [new(Topic, 0)])).EnsureSuccess();
-        }
-
+        await ElectUncleanlyAsync(_broker, Topic);
         Assert.Equal(0, await ProduceAsync());
 
         await RestartWithDiskAsync(directories);
@@ -153,16 +148,19 @@ public sealed class MissingDiskTests : IAsyncLifetime
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public async Task Outdated_log_does_not_lead_while_the_disk_with_the_current_log_is_offline(bool isGivenUp, bool isCheckpointLost)
+    [InlineData(true, true)]
+    public async Task Outdated_log_does_not_lead_while_the_disk_with_the_current_log_is_missing(bool isGivenUp, bool isUnmounted)
     {
         await LeaveOutdatedLogAsync();
-        if (isCheckpointLost)
-        {
-            _disk.ReplaceFile(Checkpoint, "");
-        }
-
         Guid current = _site.PartitionOf(Topic).DirectoryOf(1);
-        FailSecondDisk();
+        if (isUnmounted)
+        {
+            _disk.MoveDirectory("/b", "/hidden");
+        }
+        else
+        {
+            FailSecondDisk();
+        }
 
         await StartAsync();
 
@@ -170,18 +168,31 @@ public sealed class MissingDiskTests : IAsyncLifetime
         await QuorumSite.CreateTopicAsync(_broker, "later", 1);
         await UntilReportedAsync("later");
         Assert.Equal((-1, current), (_site.PartitionOf(Topic).Leader, _site.PartitionOf(Topic).DirectoryOf(1)));
-        await _broker.StopAsync();
-        _failing.Using = null;
-        await StartAsync(isGivenUp ? "/a" : "/a,/b");
+        if (isGivenUp)
+        {
+            await ElectUncleanlyAsync(_broker, Topic);
+        }
+        else if (isUnmounted)
+        {
+            await RestartWithDiskAsync();
+        }
+        else
+        {
+            await _broker.StopAsync();
+            _failing.Using = null;
+            await StartAsync();
+        }
+
         Assert.Equal(isGivenUp ? 1 : 2, await ProduceAsync());
     }
 
     [Fact]
-    public async Task Current_log_is_reported_as_set_aside_if_an_outdated_one_has_led_while_its_disk_was_not_mounted()
+    public async Task Current_log_is_reported_as_set_aside_if_it_returns_after_an_outdated_one_was_elected()
     {
         await LeaveOutdatedLogAsync();
         _disk.MoveDirectory("/b", "/hidden");
         await StartAsync();
+        await ElectUncleanlyAsync(_broker, Topic);
         Assert.Equal(1, await ProduceAsync());
 
         await RestartWithDiskAsync();
@@ -189,17 +200,86 @@ public sealed class MissingDiskTests : IAsyncLifetime
         Assert.Contains("unclean", _disk.Files($"/b/{Assert.Single(StraysIn("/b"))}"));
     }
 
-    [Fact]
-    public async Task Log_that_was_moved_off_a_failing_disk_by_hand_is_used()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Log_that_was_copied_off_a_failing_disk_by_hand_is_used(bool isOverOutdatedLog)
     {
-        await MoveAndReportAsync();
+        await LeaveOutdatedLogAsync();
+        if (!isOverOutdatedLog)
+        {
+            _disk.DeleteDirectory("/a/orders-0");
+        }
+
+        Copy("/b/orders-0", "/a/orders-0");
+        FailSecondDisk();
+
+        await StartAsync();
+
+        Assert.Equal(2, await ProduceAsync());
+    }
+
+    [Fact]
+    public async Task Directory_with_a_new_id_is_used_while_another_directory_is_offline()
+    {
         await _broker.StopAsync();
-        _disk.MoveDirectory("/b/orders-0", "/a/orders-0");
+        (MetaProperties.Read(_disk, "/a")! with { DirectoryId = Guid.NewGuid() }).Write(_disk, "/a");
         FailSecondDisk();
 
         await StartAsync();
 
         Assert.Equal(1, await ProduceAsync());
+    }
+
+    [Fact]
+    public async Task Old_log_of_a_move_to_a_lost_disk_is_used_when_it_is_renamed_back()
+    {
+        _site.Network.CutOff($"broker-{_starts}");
+        await MoveAsync();
+        await _broker.KillAsync();
+        _disk.MoveDirectory("/b", "/hidden");
+        Guid source = _site.PartitionOf(Topic).DirectoryOf(1);
+        await StartAsync();
+        await QuorumSite.UntilAsync(() => _site.PartitionOf(Topic).DirectoryOf(1) != source);
+        await _broker.StopAsync();
+        string kept = Assert.Single(_disk.Directories("/a"), static name => name.EndsWith("-delete", StringComparison.Ordinal));
+        _disk.MoveDirectory($"/a/{kept}", "/a/orders-0");
+
+        await StartAsync();
+
+        Assert.Equal(1, await ProduceAsync());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Records_that_an_unclean_election_gave_up_are_reported_when_their_disk_returns_after_the_replica_has_healed(bool isContinued)
+    {
+        const string Pair = "pair";
+        KafkaBroker second = await _site.StartBrokerAsync(2, "second", adjust: null, Heartbeats);
+        await QuorumSite.CreateTopicAsync(_broker, Pair, 1, 2);
+        await UntilReportedAsync(Pair);
+        await second.StopAsync();
+        await QuorumSite.UntilAsync(() => _site.PartitionOf(Pair).Isr is [1]);
+        await ZooKeeperSite.ProduceAsync(_broker, Pair);
+        await _broker.KillAsync();
+        _disk.DeleteFile("/b/replication-offset-checkpoint");
+        _disk.MoveDirectory("/b", "/hidden");
+        second = await _site.StartBrokerAsync(2, "second-again", adjust: null, Heartbeats);
+        await QuorumSite.UntilAsync(() => _site.PartitionOf(Pair).Leader < 0);
+        await ElectUncleanlyAsync(second, Pair);
+        if (isContinued)
+        {
+            Assert.Equal(0, await ZooKeeperSite.ProduceAsync(second, Pair));
+        }
+
+        await StartAsync("/a");
+        await QuorumSite.UntilAsync(() => _site.PartitionOf(Pair).Isr.Length == 2);
+        await UntilReportedAsync(Pair);
+
+        await RestartWithDiskAsync();
+
+        Assert.Contains("unclean", _disk.Files($"/b/{Assert.Single(StraysIn("/b"))}"));
     }
 
     [Fact]
@@ -216,18 +296,22 @@ public sealed class MissingDiskTests : IAsyncLifetime
         Assert.Equal(0, await ProduceAsync());
     }
 
+    private static async Task ElectUncleanlyAsync(KafkaBroker broker, string topic)
+    {
+        await using var admin = ZooKeeperSite.AdminOf(broker);
+        (await admin.ElectLeadersAsync(ElectionType.Unclean, [new(topic, 0)])).EnsureSuccess();
+    }
+
     /// <summary>Stops the broker with two records in /b. The directory /a is as it was before the log moved, with one record.</summary>
     private async Task LeaveOutdatedLogAsync()
     {
         await _broker.StopAsync();
         Copy("/a/orders-0", "/copy");
-        byte[] listing = _disk.ReadFile(Checkpoint);
         await StartAsync();
         await MoveAndReportAsync();
         Assert.Equal(1, await ProduceAsync());
         await _broker.StopAsync();
         _disk.MoveDirectory("/copy", "/a/orders-0");
-        _disk.ReplaceFile(Checkpoint, listing);
     }
 
     private void FailSecondDisk() => _failing.Using =

@@ -20,7 +20,7 @@ public sealed class DirectoryReporterTests
         logs.GetOrCreate(new("orders", 0), Guid.NewGuid(), LogConfig.Default);
         var controller = new InMemoryController();
         var log = new LogLines();
-        controller.Published = new DirectoryReporter(InMemoryController.NodeId, () => controller.Image.Cluster.Broker(InMemoryController.NodeId)!.Epoch, new(), new(), logs, controller, TestTasks.On(TimeProvider.System), log).OnMetadataChange;
+        controller.Published = new DirectoryReporter(InMemoryController.NodeId, () => controller.Image.Cluster.Broker(InMemoryController.NodeId)!.Epoch, new(), new(), logs, new(InMemoryController.NodeId, logs, static _ => { }), controller, TestTasks.On(TimeProvider.System), log).OnMetadataChange;
 
         controller.IsUnavailable = true;
         controller.Create("orders");

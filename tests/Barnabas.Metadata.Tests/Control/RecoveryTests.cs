@@ -109,8 +109,9 @@ public sealed class RecoveryTests
         Assert.Equal(Partition.LeaderEpoch, ThroughSnapshot(later).Unclean.Epoch);
         Assert.Equal(1, Assert.Single(ThroughSnapshot(later).Unclean.PassedOver));
 
-        PartitionRegistration healed = later.Merge(new PartitionChangeRecord { Isr = [1, 2, 3] });
-        Assert.Null(healed.ToRecord(Guid.Empty, 0, MetadataVersion.Latest).UnknownTaggedFields);
+        PartitionRegistration healed = ThroughSnapshot(later.Merge(new PartitionChangeRecord { Isr = [1, 2, 3] }));
+        Assert.Empty(healed.Unclean.PassedOver);
+        Assert.Equal(Partition.LeaderEpoch, healed.Unclean.Epoch);
     }
 
     [Theory]

@@ -24,6 +24,7 @@ internal sealed partial class DirectoryReporter(
     PartitionTable table,
     WithdrawnReplicas withdrawn,
     LogManager logs,
+    ReplicaHomes homes,
     IClusterController controller,
     NodeTasks tasks,
     ILogger logger) : IMetadataPublisher
@@ -97,7 +98,7 @@ internal sealed partial class DirectoryReporter(
 
     /// <summary>A report would make the found log the current one.</summary>
     private bool IsDoubted(TopicPartition id, LocalReplicaChanges.ChangedReplica replica) =>
-        table.FindTopic(id.Topic, replica.TopicId)?.Find(id.Partition) is null && DoubledLogs.AwaitsComparison(id, replica.New, brokerId, logs);
+        table.FindTopic(id.Topic, replica.TopicId)?.Find(id.Partition) is null && homes.MayBeOutdated(id, replica.New);
 
     /// <summary>Only the table still knows the logs of a failed directory, and the controller needs to know about those most of all.</summary>
     private Guid? DirectoryOf(Guid topicId, TopicPartition id)

@@ -1,6 +1,4 @@
-using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
-using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker.Replication;
@@ -24,34 +22,12 @@ internal static class DoubledLogs
         PartitionLog? In(Guid? directoryId) => copies.FirstOrDefault(log => directoryId is not null && logs.DirectoryOf(log).Meta?.DirectoryId == directoryId);
     }
 
-    /// <summary>
-    /// Returns the id of an absent directory that should have a log, if the controller relies on that log and this broker has
-    /// found one elsewhere. The found log may be outdated, or it may have moved without a report.
-    /// </summary>
-    public static Guid? AbsentHomeOf(TopicPartition id, PartitionRegistration assigned, int brokerId, LogManager logs)
-    {
-        Guid named = logs.Moving.Unreported.TargetOf(id) ?? assigned.DirectoryOf(brokerId);
-        bool isAbsent = !KafkaUuid.IsReserved(named) && named != WithdrawnReplicas.NoLogYet
-            && !logs.Directories.Any(directory => directory.IsOnline && directory.Meta?.DirectoryId == named);
-        return isAbsent && logs.Get(id) is not null && IsReliedOn(assigned, brokerId) ? named : null;
-    }
-
-    /// <summary>Whether a log must not be used, because an offline directory may have a later one.</summary>
-    public static bool AwaitsComparison(TopicPartition id, PartitionRegistration assigned, int brokerId, LogManager logs) =>
-        logs.Directories.Any(static directory => !directory.IsOnline)
-        && AbsentHomeOf(id, assigned, brokerId, logs) is not null
-        && !WasMovedByHand(id, logs);
-
     public static PartitionLog Furthest(IReadOnlyList<PartitionLog> copies) => copies.MaxBy(PositionOf)!;
 
     /// <summary>Whether the controller may elect the replica in the belief that it has all committed records.</summary>
     public static bool IsReliedOn(PartitionRegistration assigned, int brokerId) => assigned.Isr.Contains(brokerId)
         || assigned.EligibleLeaderReplicas.Contains(brokerId)
         || assigned.LastKnownElr.Contains(brokerId);
-
-    /// <summary>The checkpoint of a directory lists every log that the broker has had there.</summary>
-    private static bool WasMovedByHand(TopicPartition id, LogManager logs) =>
-        !logs.HighWatermarks.ContainsKey(id) && logs.Get(id) is { } log && !logs.DirectoryOf(log).Checkpoints.LostHighWatermarks;
 
     private static (int Epoch, long End) PositionOf(PartitionLog log) => (log.Epochs.LatestEpoch, log.LogEndOffset);
 }

@@ -4,10 +4,8 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
-using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
-using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging;
 
@@ -22,6 +20,7 @@ internal sealed partial class PartitionPublisher(
     PartitionTable table,
     WithdrawnReplicas withdrawn,
     LogManager logs,
+    ReplicaHomes homes,
     StalledReplicas stalled,
     IDisk disk,
     ReplicaFetchers fetchers,
@@ -198,6 +197,7 @@ internal sealed partial class PartitionPublisher(
 
                 if (known is not null)
                 {
+                    homes.Note(known.Log, replica.New, isCreated: false);
                     Assign(known, replica.New, image);
                 }
                 else if (Open(replica, topic, image.Topics) is { } partition)
@@ -332,8 +332,8 @@ internal sealed partial class PartitionPublisher(
             }
         }
 
-        var directory = DirectoryOf(replica);
-        if (IsMissing(replica, directory) || IsDoubted(id, replica.New))
+        var directory = homes.DirectoryOf(id, replica.New);
+        if (homes.MustWait(id, replica.New, IsNew(replica)))
         {
             return null;
         }
@@ -351,7 +351,9 @@ internal sealed partial class PartitionPublisher(
         }
 
         directory = stalled.DirectoryFor(id, directory);
+        bool isCreated = logs.Get(id) is null;
         var opened = logs.GetOrCreate(id, replica.TopicId, topic.Log, directory);
+        homes.Note(opened, replica.New, isCreated);
         _strays.EndAdmission(replica.TopicId, replica.Partition);
         if (isNew && topic.IsTiered && replica.New is { LeaderEpoch: > 0, PartitionEpoch: > 0 })
         {
@@ -395,85 +397,20 @@ internal sealed partial class PartitionPublisher(
         && known.Log is { IsFailed: false, Config.IsCompacted: true, LogEndOffset: > 0 }
         && TombstoneHolds.MayBeOutdated(context.BrokerId, replica.New, replica.Old);
 
-    /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>
-    private Guid DirectoryIdOf(LocalReplicaChanges.ChangedReplica replica) =>
-        logs.Moving.Unreported.TargetOf(new(replica.Topic, replica.Partition)) ?? replica.New.DirectoryOf(context.BrokerId);
-
-    /// <summary>The directory that should have the log, if it is available.</summary>
-    private LogDirectory? DirectoryOf(LocalReplicaChanges.ChangedReplica replica)
-    {
-        var assigned = DirectoryIdOf(replica);
-        return logs.Directories.FirstOrDefault(directory => directory.IsOnline && directory.Meta?.DirectoryId == assigned);
-    }
-
     /// <summary>Whether an operator's unclean election has given up the log in a failed directory, and has moved the replica to one that is online.</summary>
     private bool StartsOver(Partition known, LocalReplicaChanges.ChangedReplica replica) =>
         known.Log.IsFailed && replica is { Old.Leader: PartitionRegistration.NoLeader, New.LeaderRecoveryState: PartitionRegistration.Recovering }
         && replica.New.Leader == context.BrokerId && replica.Old.DirectoryOf(context.BrokerId) == logs.DirectoryOf(known.Log).Meta?.DirectoryId
-        && replica.Old.DirectoryOf(context.BrokerId) != replica.New.DirectoryOf(context.BrokerId) && DirectoryOf(replica) is not null;
+        && replica.Old.DirectoryOf(context.BrokerId) != replica.New.DirectoryOf(context.BrokerId)
+        && homes.DirectoryOf(known.Id, replica.New) is not null;
 
-    private bool IsMissing(LocalReplicaChanges.ChangedReplica replica, LogDirectory? directory)
+    /// <summary>Whether this broker has had no log of a replica yet.</summary>
+    private bool IsNew(LocalReplicaChanges.ChangedReplica replica)
     {
-        var id = new TopicPartition(replica.Topic, replica.Partition);
-        Guid assigned = DirectoryIdOf(replica);
-        if (logs.Get(id) is not null || directory is not null || !MayBeElsewhere(replica, assigned))
-        {
-            return false;
-        }
-
-        if (replica.New.Replicas.Length == 1)
-        {
-            context.Report(new ReplicationEvent.OnlyReplicaMissing(id, KafkaUuid.ToText(assigned)));
-        }
-        else if (logs.Directories.All(static other => other.IsOnline))
-        {
-            context.Report(new ReplicationEvent.AwaitsLeader(id, KafkaUuid.ToText(assigned)));
-        }
-        else
-        {
-            context.Report(new ReplicationEvent.DirectoryMissing(id, KafkaUuid.ToText(assigned)));
-        }
-
-        return true;
-    }
-
-    /// <summary>Reports a log that is not where the metadata says. Returns true if the log must not be used.</summary>
-    private bool IsDoubted(TopicPartition id, PartitionRegistration assigned)
-    {
-        if (DoubledLogs.AbsentHomeOf(id, assigned, context.BrokerId, logs) is not { } home || logs.Get(id) is not { } found)
-        {
-            return false;
-        }
-
-        bool isDoubted = DoubledLogs.AwaitsComparison(id, assigned, context.BrokerId, logs);
-        context.Report(isDoubted
-            ? new ReplicationEvent.AwaitsComparison(id, KafkaUuid.ToText(home), found.DirectoryPath)
-            : new ReplicationEvent.FoundElsewhere(id, KafkaUuid.ToText(home), found.DirectoryPath));
-        return isDoubted;
-    }
-
-    /// <summary>
-    /// Whether a missing log may be in a log directory that is not available, because its disk has failed or is not mounted. A new, empty log would look as if
-    /// all records were lost, and would be in the way when the directory returns.
-    /// </summary>
-    private bool MayBeElsewhere(LocalReplicaChanges.ChangedReplica replica, Guid assigned)
-    {
-        if (replica.New.Leader >= 0 && replica.New.Leader != context.BrokerId && logs.Directories.All(static directory => directory.IsOnline))
-        {
-            // The disk was replaced. Another broker has the records, and this one copies them.
-            return false;
-        }
-
-        if (assigned != KafkaUuid.UnassignedDirectory && assigned != KafkaUuid.MigratingDirectory && assigned != WithdrawnReplicas.NoLogYet)
-        {
-            return true;
-        }
-
         // A replica also waits for a log that it has, if the log's disk hangs.
         bool awaitsCreation = _waiting.ContainsKey((replica.TopicId, replica.Partition))
             && !logs.WentOffline(new(replica.Topic, replica.Partition), replica.TopicId);
-        bool isNew = (_hasMetadata && replica.Old?.Replicas.Contains(context.BrokerId) != true) || awaitsCreation;
-        return !isNew && logs.Directories.Any(static directory => !directory.IsOnline);
+        return awaitsCreation || (_hasMetadata && replica.Old?.Replicas.Contains(context.BrokerId) != true);
     }
 
     private void Reconfigure(Func<string, bool> isChanged, MetadataImage image)

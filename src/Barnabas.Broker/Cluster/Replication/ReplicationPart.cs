@@ -53,7 +53,8 @@ internal sealed partial class ReplicationPart : BackgroundPart
         _fetchers = new(FetcherOptions(links), Tasks, node.NewRandom(), _logger);
         Followers = new(ActiveEpochOf);
         _reminders = new(Followers.Hurry, node.Time);
-        Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, source.ActiveController, Tasks, _logger);
+        var homes = new ReplicaHomes(node.Id, logs, Report);
+        Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, homes, source.ActiveController, Tasks, _logger);
         var disks = new FullDisks(logs);
         Unhealthy = new(Partitions, logs, storage.Context.Watch, node.Configuration.LogDirFailureTimeoutMs);
         Handover = new(
@@ -71,7 +72,8 @@ internal sealed partial class ReplicationPart : BackgroundPart
         var stalled = new StalledReplicas(logs, storage.Context.Watch);
         var catchUps = new StoreCatchUps(source.PublishAgainAsync, storage.Context.Threads, Tasks);
         Publisher = new(
-            ContextOfReplicas(disks), Partitions, withdrawn, logs, stalled, storage.Context.Disk, _fetchers, catchUps, node.Current, source.RetainedLogs, _logger);
+            ContextOfReplicas(disks), Partitions, withdrawn, logs, homes, stalled, storage.Context.Disk, _fetchers, catchUps, node.Current,
+            source.RetainedLogs, _logger);
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, Tasks, Report, _logger);
         Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
         Tasks.Every("handing over stalled replicas", CheckInterval, CheckStalls);

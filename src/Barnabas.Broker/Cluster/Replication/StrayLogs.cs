@@ -202,18 +202,19 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
 
     /// <summary>
     /// A leader whose disk fails under load usually has further records that nobody has acknowledged. Those cause only a
-    /// warning. They may be committed all the same, because the checkpoint lags and the metadata forgets unclean elections.
+    /// warning. They may be committed all the same if other software has made an unclean election, which leaves no record.
     /// </summary>
     private void Compare(PartitionLog other, PartitionLog current, PartitionRegistration assigned)
     {
-        if (LastRecord.Below(other.LogEndOffset, other)?.IsContradictedBy(current) != true)
+        // The leader of an unclean election may not have written anything yet.
+        bool isGivenUp = assigned.Unclean.IsAfter(other.AlignedEpoch);
+        if (LastRecord.Below(other.LogEndOffset, other) is not { } last
+            || !(last.IsContradictedBy(current) || (isGivenUp && last.Offset >= current.LogEndOffset)))
         {
             return;
         }
 
-        if (assigned.Replicas.Length == 1
-            || assigned.Unclean.HasPassedOver(context.BrokerId, other.AlignedEpoch)
-            || LastRecord.Below(other.HighWatermark, other)?.IsContradictedBy(current) == true)
+        if (isGivenUp || assigned.Replicas.Length == 1 || LastRecord.Below(other.HighWatermark, other)?.IsContradictedBy(current) == true)
         {
             Mark(other, SalvageReason.Unclean);
         }

@@ -120,6 +120,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                 Home = target,
                 TopicId = original.TopicId,
             });
+            copy.NotedHome.Renew();
             target.CountLogs(1);
             _copies[copy.TopicPartition] = copy;
             return copy;

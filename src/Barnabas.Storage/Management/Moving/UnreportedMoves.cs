@@ -123,9 +123,7 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
     private Guid? LastTarget(ImmutableList<Move> moves, TopicPartition partition)
     {
         ImmutableList<Move> last = moves.FindAll(move => move.Partition == partition && !HasLeft(moves, partition, move.Target));
-        return (last.Find(move => !IsOnline(move.Target)) ?? last.FirstOrDefault())?.Target;
-
-        bool IsOnline(Guid id) => manager.Directories.Any(directory => directory.IsOnline && directory.Meta?.DirectoryId == id);
+        return (last.Find(move => manager.FindOnline(move.Target) is null) ?? last.FirstOrDefault())?.Target;
     }
 
     private void Remember(Move move)

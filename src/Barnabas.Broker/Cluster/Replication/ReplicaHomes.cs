@@ -1,0 +1,111 @@
+using Barnabas.Broker.Partitions;
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Wire;
+using Barnabas.Storage;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Directories;
+
+namespace Barnabas.Broker.Replication;
+
+/// <summary>
+/// Decides which log directory should have a replica's log, and whether the replica has to wait for a directory that is not
+/// available. Has no state. For the metadata loop.
+/// </summary>
+internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<ReplicaEvent> report)
+{
+    private bool AreAllOnline => logs.Directories.All(static directory => directory.IsOnline);
+
+    /// <summary>The directory that should have the log, if it is available.</summary>
+    public LogDirectory? DirectoryOf(TopicPartition id, PartitionRegistration assigned) => logs.FindOnline(DirectoryIdOf(id, assigned));
+
+    /// <summary>Returns true, and reports why, if a replica must stay offline because its log may be on a disk that is missing.</summary>
+    /// <param name="id">The partition.</param>
+    /// <param name="assigned">Its state.</param>
+    /// <param name="isNew">Whether this broker is known to have had no log of the replica yet.</param>
+    public bool MustWait(TopicPartition id, PartitionRegistration assigned, bool isNew)
+    {
+        if (DirectoryOf(id, assigned) is not null)
+        {
+            return false;
+        }
+
+        Guid home = DirectoryIdOf(id, assigned);
+        if (logs.Get(id) is not { } found)
+        {
+            return MustWaitWithoutLog(id, assigned, home, isNew);
+        }
+
+        bool isOutdated = MayBeOutdated(id, assigned);
+        if (isOutdated)
+        {
+            report(new ReplicationEvent.AwaitsComparison(id, KafkaUuid.ToText(home), found.DirectoryPath));
+        }
+        else if (IsDirectory(home) && DoubledLogs.IsReliedOn(assigned, brokerId))
+        {
+            report(new ReplicationEvent.FoundElsewhere(id, KafkaUuid.ToText(home), found.DirectoryPath));
+        }
+
+        return isOutdated;
+    }
+
+    /// <summary>
+    /// Whether the controller relies on a log in a directory that is not available, and the log that was found instead has
+    /// never been there. A log that an operator has moved, or whose directory has a new id, still names that directory.
+    /// </summary>
+    public bool MayBeOutdated(TopicPartition id, PartitionRegistration assigned)
+    {
+        Guid home = DirectoryIdOf(id, assigned);
+        return IsDirectory(home)
+            && logs.FindOnline(home) is null
+            && logs.Get(id) is { NotedHome.IsNoted: true } found
+            && !found.NotedHome.WasIn(home)
+            && DoubledLogs.IsReliedOn(assigned, brokerId)
+            && !IsRefilled(assigned);
+    }
+
+    /// <summary>Updates the note of a log that is in use. A log that was moved by hand keeps its note until the metadata has the move.</summary>
+    public void Note(PartitionLog log, PartitionRegistration assigned, bool isCreated)
+    {
+        if ((isCreated || log.Home?.Meta?.DirectoryId == assigned.DirectoryOf(brokerId)) && !log.Activity.IsOverdue)
+        {
+            log.NotedHome.Renew();
+        }
+    }
+
+    private static bool IsDirectory(Guid id) => !KafkaUuid.IsReserved(id) && id != WithdrawnReplicas.NoLogYet;
+
+    /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>
+    private Guid DirectoryIdOf(TopicPartition id, PartitionRegistration assigned) =>
+        logs.Moving.Unreported.TargetOf(id) ?? assigned.DirectoryOf(brokerId);
+
+    /// <summary>Whether the disk counts as replaced: another broker has the records, and this one copies them.</summary>
+    private bool IsRefilled(PartitionRegistration assigned) => assigned.Leader >= 0 && assigned.Leader != brokerId && AreAllOnline;
+
+    /// <summary>
+    /// A disk may have failed or not be mounted. A new, empty log would look as if all records were lost, and would be in the
+    /// way when the directory returns.
+    /// </summary>
+    private bool MustWaitWithoutLog(TopicPartition id, PartitionRegistration assigned, Guid home, bool isNew)
+    {
+        bool isUnknown = home == KafkaUuid.UnassignedDirectory || home == KafkaUuid.MigratingDirectory || home == WithdrawnReplicas.NoLogYet;
+        if (IsRefilled(assigned) || (isUnknown && (isNew || AreAllOnline)))
+        {
+            return false;
+        }
+
+        if (assigned.Replicas.Length == 1)
+        {
+            report(new ReplicationEvent.OnlyReplicaMissing(id, KafkaUuid.ToText(home)));
+        }
+        else if (AreAllOnline)
+        {
+            report(new ReplicationEvent.AwaitsLeader(id, KafkaUuid.ToText(home)));
+        }
+        else
+        {
+            report(new ReplicationEvent.DirectoryMissing(id, KafkaUuid.ToText(home)));
+        }
+
+        return true;
+    }
+}

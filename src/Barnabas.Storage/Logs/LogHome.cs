@@ -1,0 +1,43 @@
+using Barnabas.Storage.Segments;
+
+namespace Barnabas.Storage.Logs;
+
+/// <summary>
+/// Remembers in which log directory the metadata has a log. The note travels with the log's files, so it tells a log that an
+/// operator has moved from one that the broker has since replaced on another disk. Thread-safe.
+/// </summary>
+internal readonly struct LogHome(LogState state)
+{
+    public bool IsNoted => state.Notes.Of(NoteKind.Home) is not null;
+
+    /// <summary>A log that an operator has copied over an older one has the notes of both.</summary>
+    public bool WasIn(Guid directoryId) => state.Notes.All.Contains(LogNote.OfHome(directoryId));
+
+    /// <summary>Notes the directory that the log is in now. Touches the disk only if that is a change.</summary>
+    public void Renew()
+    {
+        if (state.Home?.Meta?.DirectoryId is not { } id)
+        {
+            return;
+        }
+
+        LogNotes notes = state.Notes;
+        LogNote current = LogNote.OfHome(id);
+        if (notes.All.Contains(current) && notes.Find(IsOutdated) is null)
+        {
+            return;
+        }
+
+        lock (state.AppendLock)
+        {
+            // A failed disk goes offline. After a full disk, the next change of the partition repeats the call.
+            state.Change(() =>
+            {
+                notes.Add(current);
+                notes.Remove(IsOutdated);
+            });
+        }
+
+        bool IsOutdated(LogNote note) => note.Kind == NoteKind.Home && note != current;
+    }
+}
