@@ -56,7 +56,7 @@ public sealed record PartitionRegistration
     internal UncleanElection Unclean { get; init; } = UncleanElection.None;
 
     /// <summary>Whether <see cref="Unclean"/> has to be stored. Without it, a recovering leader implies an unclean election.</summary>
-    internal bool StoresUnclean => Unclean.Epoch >= 0 || (IsRecovering(Leader, LeaderRecoveryState) && Replicas.Length > 1);
+    internal bool StoresUnclean => Unclean.IsOpen || (IsRecovering(Leader, LeaderRecoveryState) && Replicas.Length > 1);
 
     /// <summary>
     /// Whether the last in-sync replica may have lost records. Without eligible replicas the ISR cannot be empty, so the
@@ -134,7 +134,8 @@ public sealed record PartitionRegistration
         // Kafka writes these fields as absent rather than empty.
         EligibleLeaderReplicas = version.SupportsEligibleLeaderReplicas && !EligibleLeaderReplicas.IsEmpty ? [.. EligibleLeaderReplicas] : null,
         LastKnownElr = version.SupportsEligibleLeaderReplicas && !LastKnownElr.IsEmpty ? [.. LastKnownElr] : null,
-        UnknownTaggedFields = StoresUnclean ? Unclean.ToFields(MissedDeletion?.ToFields()) : MissedDeletion?.ToFields(),
+        // The epoch alone matters only for a second log of a replica, which ZooKeeper mode does not allow.
+        UnknownTaggedFields = StoresUnclean || Unclean.Epoch >= 0 ? Unclean.ToFields(MissedDeletion?.ToFields()) : MissedDeletion?.ToFields(),
     };
 
     /// <summary>Returns <see cref="Unclean"/> as it is after the unclean election of a leader.</summary>

@@ -5,7 +5,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Metadata.Images;
 
 /// <summary>The last election of a partition that may have left committed records behind on other replicas. Immutable.</summary>
-/// <param name="Epoch">The leader epoch that the election began. It is kept for good, because a disk with an earlier log may return.</param>
+/// <param name="Epoch">The leader epoch that the election began. KRaft keeps it for good, because a disk with an earlier log may return.</param>
 /// <param name="PassedOver">The replicas at this or an earlier such election that have not been in sync since, even if they were removed.</param>
 internal sealed record UncleanElection(int Epoch, ImmutableArray<int> PassedOver)
 {
