@@ -14,7 +14,7 @@ internal sealed class Drift(Rules rules, Workload workload)
     public async Task CauseAsync()
     {
         var (source, destination) = (rules.Source, rules.Destination);
-        int choice = rules.World.Random.Next(10);
+        int choice = rules.World.Random.Next(11);
         rules.World.Trace($"drift {choice}");
         switch (choice)
         {
@@ -49,6 +49,9 @@ internal sealed class Drift(Rules rules, Workload workload)
                 break;
             case 9:
                 await workload.ExpireTombstonesAsync();
+                break;
+            case 10:
+                workload.CutBackAndCompact();
                 break;
         }
     }

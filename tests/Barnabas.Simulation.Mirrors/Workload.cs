@@ -44,6 +44,30 @@ internal sealed class Workload(Rules rules)
         Clean(topic, topic.Logs[0]);
     }
 
+    /// <summary>
+    /// Loses the last records of a compacted partition, and compacts away what takes their offsets. A run may append to the
+    /// lost records, because only a comparison of the keys can tell.
+    /// </summary>
+    public void CutBackAndCompact()
+    {
+        rules.IsDisturbed = true;
+        ModelTopic topic = Cluster.Topics["state"];
+        ModelLog log = topic.Logs[0];
+        long end = log.End;
+        log.Tip?.History().ToList().ForEach(static entry => entry.IsSaved = true);
+        log.Truncate(World.Random.Next(1, 5));
+        log.Epoch++;
+        long producer = rules.Entries.Count;
+        while (log.End < end)
+        {
+            Write(topic, log, producer);
+        }
+
+        log.EndTransaction(producer, commits: false);
+        Write(topic, log, producer: -1);
+        Clean(topic, log);
+    }
+
     public void OpenTransaction() => Write(Cluster.Topics[Output.Topic], Cluster.Find(Output)!, producer: rules.Entries.Count);
 
     /// <summary>Does one thing that clients and brokers do every day.</summary>

@@ -37,7 +37,7 @@ internal sealed class CopyBatches(long expectedEnd, long position) : IDisposable
     /// <summary>At or below the first offset that the source lacks, or null if it has all. Aborted batches are no gap.</summary>
     public long? FirstGap { get; private set; }
 
-    /// <summary>Called with the first and last offset of each marker and each aborted batch, in order.</summary>
+    /// <summary>Called with the first and last offset of each transaction marker and each aborted batch, in order.</summary>
     public Action<long, long>? OnWithoutRecords { get; init; }
 
     /// <summary>Adds a partition's part of the response to a fetch with <c>read_committed</c>. An incomplete last batch is left out.</summary>
@@ -178,7 +178,7 @@ internal sealed class CopyBatches(long expectedEnd, long position) : IDisposable
             Write(header.BaseOffset < Position ? From(Position, batch) : batch.Span, expectedBytes);
         }
 
-        if (isAborted || header.Attributes.IsControl)
+        if (isAborted || (header.Attributes.IsControl && !CopyEnvelope.IsFiller(header)))
         {
             OnWithoutRecords?.Invoke(header.BaseOffset, header.LastOffset);
         }

@@ -50,6 +50,9 @@ internal static class CopyEnvelope
         return builder.ToArray();
     }
 
+    /// <summary>Whether a control batch is a <see cref="Marker"/>. Another replica of the source may have a record at its offset.</summary>
+    public static bool IsFiller(RecordBatchHeader control) => control.MaxTimestamp < 0;
+
     /// <summary>The tagged field of an ApiVersions request that asks whether the broker takes copies, and of the response that says so.</summary>
     public static List<RawTaggedField> SupportField() => [new RawTaggedField(SupportTag, default)];
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Barnabas.Client.Copying;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
@@ -26,6 +27,18 @@ public sealed class CopyBatchesTests
         Assert.Equal(["2", "m3", "4", "m5", "m6"], Show(copy.Bytes));
         Assert.Equal((7L, 7L, 2L), (copy.End, copy.Position, copy.Records));
         Assert.Null(copy.FirstGap);
+    }
+
+    [Fact]
+    public void Aborted_batches_and_markers_rule_out_records_but_the_filler_of_a_gap_does_not()
+    {
+        List<(long, long)> ruledOut = [];
+        using var copy = new CopyBatches(0, 0) { OnWithoutRecords = (first, last) => ruledOut.Add((first, last)) };
+        byte[] fetched = Join(CopyEnvelope.Marker(0), InTransaction(5, 2, 3), End(5, ControlRecordType.Abort, 4), At(5));
+
+        Assert.Null(copy.AddFetched(fetched, [Aborted(5, 2)]));
+
+        Assert.Equal([(2, 3), (4, 4)], ruledOut);
     }
 
     [Fact]

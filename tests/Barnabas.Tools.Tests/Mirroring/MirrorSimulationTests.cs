@@ -9,18 +9,18 @@ public sealed class MirrorSimulationTests(ITestOutputHelper output)
     private static readonly Dictionary<Mistake, int> KnownSeeds = new()
     {
         [Mistake.ForgottenDifferences] = 17,
-        [Mistake.NoOffsetsAge] = 35,
+        [Mistake.NoOffsetsAge] = 21,
         [Mistake.NoRetention] = 4,
-        [Mistake.NoReplicas] = 21,
+        [Mistake.NoReplicas] = 91,
         [Mistake.NoTrials] = 17,
         [Mistake.SameConnection] = 18,
         [Mistake.NoLeaderEpoch] = 341,
-        [Mistake.SameIds] = 2,
+        [Mistake.SameIds] = 13,
         [Mistake.NoAbortedList] = 1,
         [Mistake.EndsBeforeGroups] = 14,
         [Mistake.NoExpectedEnd] = 1,
         [Mistake.ForgottenHolds] = 26,
-        [Mistake.EternalTombstones] = 27,
+        [Mistake.EternalTombstones] = 687,
         [Mistake.NoSync] = 1,
     };
 
@@ -39,6 +39,9 @@ public sealed class MirrorSimulationTests(ITestOutputHelper output)
     [Fact]
     public void A_compacted_source_that_was_cut_back_is_noticed_if_its_new_records_there_were_aborted() =>
         Assert.Null(Run(500508398, Mistake.None).Failure);
+
+    [Fact]
+    public void A_source_that_was_cut_back_and_compacted_since_is_noticed_by_its_keys() => Assert.Null(Run(232, Mistake.None).Failure);
 
     [Theory]
     [MemberData(nameof(Mistakes))]

@@ -14,11 +14,14 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
     /// <summary>The factor by which a range of offsets grows until it has a record.</summary>
     private const int Widening = 16;
 
+    /// <summary>How many offsets beyond the range are searched without <see cref="ReadsAhead"/>. The mirror's loop waits for that.</summary>
+    private const int MaxLookAhead = 10_000;
+
     private readonly Dictionary<UInt128, KeyHistory> _keys = [];
 
     /// <summary>
-    /// Whether to read the rest of a compacted source for the keys that only the copy has. Otherwise they are taken to have
-    /// later records there.
+    /// Whether to read the rest of a compacted source for the keys that only the copy has. Otherwise such keys only set
+    /// <see cref="HasDoubtfulKeys"/>.
     /// </summary>
     public bool ReadsAhead { get; init; }
 
@@ -27,6 +30,9 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
 
     /// <summary>How many records both sides have.</summary>
     public long Shared { get; private set; }
+
+    /// <summary>Whether only one side has a key's last record, and only a comparison of all keys can tell if that matters.</summary>
+    public bool HasDoubtfulKeys { get; private set; }
 
     /// <summary>Returns a clause that describes a difference, or null if there is none.</summary>
     public async Task<string?> FindDifferenceAsync(long from, long to)
@@ -47,7 +53,16 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
             return Lacks("copy", lacked.OfSource);
         }
 
-        var surplus = _keys.Where(key => ReadsAhead && key.Value is { IsLive: true } last && last.OfCopy > last.OfSource).ToDictionary();
+        if (!ReadsAhead)
+        {
+            // A tombstone that one side lacks may have expired, or may be of another history.
+            var unmatched = _keys.Where(static key => key.Value.OfCopy > key.Value.OfSource).ToDictionary();
+            HasDoubtfulKeys = _keys.Values.Any(static last => !last.IsLive && last.OfSource > last.OfCopy)
+                || await FindLeftAsync(unmatched, source, to, limit: to + MaxLookAhead).ConfigureAwait(false) is not null;
+            return null;
+        }
+
+        var surplus = _keys.Where(static key => key.Value is { IsLive: true } last && last.OfCopy > last.OfSource).ToDictionary();
         await FindLeftAsync(surplus, source, to).ConfigureAwait(false);
 
         // A tombstone beyond the range may have been copied, and then removed in the source.
@@ -99,14 +114,14 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
     private static string Lacks(string side, long offset) => $"the {side} lacks the record at offset {offset}";
 
     /// <summary>Removes the keys that a side has from an offset on, and returns one of the others.</summary>
-    private static async Task<KeyHistory?> FindLeftAsync(Dictionary<UInt128, KeyHistory> keys, LogSide side, long from)
+    private static async Task<KeyHistory?> FindLeftAsync(Dictionary<UInt128, KeyHistory> keys, LogSide side, long from, long limit = long.MaxValue)
     {
         if (keys.Count == 0)
         {
             return null;
         }
 
-        using var rest = new RecordScan(side, from, await side.BoundAsync(LogBound.StableEnd).ConfigureAwait(false));
+        using var rest = new RecordScan(side, from, Math.Min(limit, await side.BoundAsync(LogBound.StableEnd).ConfigureAwait(false)));
         while (keys.Count > 0 && await rest.NextAsync().ConfigureAwait(false) is { } record)
         {
             keys.Remove(XxHash128.HashToUInt128(record.KeySpan));

@@ -33,6 +33,9 @@ internal sealed record PartitionCheck(PartitionCopy Copy, Moment At, Leader Lead
     /// <summary>Whether both sides have a record that could be compared.</summary>
     public bool SharesRecord { get; init; }
 
+    /// <inheritdoc cref="LogComparison.HasDoubtfulKeys"/>
+    public bool HasDoubtfulKeys { get; init; }
+
     /// <summary>Returns the checks that could be made. The other partitions are told why not.</summary>
     public static async Task<PartitionCheck[]> MakeAsync(MirrorSession session, IMirrorSource source, IReadOnlyList<PartitionCopy> copies)
     {
@@ -128,6 +131,6 @@ internal sealed record PartitionCheck(PartitionCopy Copy, Moment At, Leader Lead
         long to = Math.Min(SourceStableEnd, CopyEnd);
         var comparison = new LogComparison(there, here, plan.IsCompacted);
         string? difference = await comparison.FindNewestDifferenceAsync(floor, to).ConfigureAwait(false);
-        return this with { Difference = difference, SharesRecord = comparison.Shared > 0 };
+        return this with { Difference = difference, SharesRecord = comparison.Shared > 0, HasDoubtfulKeys = comparison.HasDoubtfulKeys };
     }
 }

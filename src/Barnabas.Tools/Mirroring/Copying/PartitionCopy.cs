@@ -97,7 +97,7 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
             }
             else
             {
-                HoldFor($"it has missed a tombstone that the source removed after delete.retention.ms: {difference}");
+                HoldFor($"it has missed a tombstone that the source removed after delete.retention.ms, or the source has lost records: {difference}");
             }
         }
     }
@@ -180,6 +180,12 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
             if ((keepsGap || check.CopyEnd > check.RecordedEnd) && MayLackTombstones(check.At))
             {
                 RequireKeyComparison(Math.Max(check.CopyEnd, check.SourceStart));
+            }
+
+            // The source may have been cut back and compacted since, so an earlier comparison up to the copy's end does not count.
+            if (check.HasDoubtfulKeys)
+            {
+                RequireKeyComparison(check.CopyEnd + 1);
             }
 
             _progress = _progress with { End = check.CopyEnd };
