@@ -42,8 +42,9 @@ internal sealed record UncleanElection(int Epoch, ImmutableArray<int> PassedOver
     /// <summary>Whether the election came after the last leader that had all records of a log.</summary>
     public bool IsAfter(int alignedEpoch) => alignedEpoch < Epoch;
 
-    /// <summary>Whether a broker's log may have such records.</summary>
-    public bool HasPassedOver(int brokerId, int alignedEpoch) => IsAfter(alignedEpoch) && PassedOver.Contains(brokerId);
+    /// <summary>Whether a broker's log may have such records. A replica that has been in sync since may be back on an earlier disk.</summary>
+    public bool HasPassedOver(int brokerId, int alignedEpoch, bool hasRecords) =>
+        IsAfter(alignedEpoch) && (hasRecords || PassedOver.Contains(brokerId));
 
     /// <summary>Apache Kafka and earlier releases ignore this field. The other fields must have lower tags.</summary>
     public List<RawTaggedField> ToFields(List<RawTaggedField>? others)

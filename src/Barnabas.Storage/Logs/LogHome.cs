@@ -30,10 +30,10 @@ internal readonly struct LogHome(LogState state)
 
         lock (state.AppendLock)
         {
-            // A failed disk goes offline. After a full disk, the next change of the partition repeats the call.
+            // A failed disk goes offline. On a full disk, the note holds until the log is closed.
             state.Change(() =>
             {
-                notes.Add(current);
+                notes.Keep(current);
                 notes.Remove(IsOutdated);
             });
         }

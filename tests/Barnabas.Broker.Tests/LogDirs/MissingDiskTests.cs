@@ -14,16 +14,20 @@ namespace Barnabas.Broker.Tests.LogDirs;
 public sealed class MissingDiskTests : IAsyncLifetime
 {
     private const string Topic = "orders";
+    private const string Pair = "pair";
+    private const string Checkpoint = "/a/replication-offset-checkpoint";
     private const string Heartbeats = "broker.heartbeat.interval.ms=100";
 
     /// <summary>Only for the controller. A broker would also give up on forwarded requests after that time.</summary>
     private static readonly string[] ShortSessions = ["broker.session.timeout.ms=1500", Heartbeats];
 
     private readonly MemoryDisk _disk = new(TimeProvider.System);
+    private readonly MemoryDisk _diskOfSecond = new(TimeProvider.System);
     private readonly FaultyDisk _failing;
     private QuorumSite _site = null!;
     private KafkaBroker _broker = null!;
     private int _starts;
+    private int _startsOfSecond;
 
     public MissingDiskTests() => _failing = new(_disk);
 
@@ -149,9 +153,15 @@ public sealed class MissingDiskTests : IAsyncLifetime
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]
-    public async Task Outdated_log_does_not_lead_while_the_disk_with_the_current_log_is_missing(bool isGivenUp, bool isUnmounted)
+    [InlineData(false, true, false)]
+    public async Task Outdated_log_does_not_lead_while_the_disk_with_the_current_log_is_missing(bool isGivenUp, bool isUnmounted, bool hasNote = true)
     {
         await LeaveOutdatedLogAsync();
+        if (!hasNote)
+        {
+            RemoveNotes("/a/orders-0");
+        }
+
         Guid current = _site.PartitionOf(Topic).DirectoryOf(1);
         if (isUnmounted)
         {
@@ -219,10 +229,18 @@ public sealed class MissingDiskTests : IAsyncLifetime
         Assert.Equal(2, await ProduceAsync());
     }
 
-    [Fact]
-    public async Task Directory_with_a_new_id_is_used_while_another_directory_is_offline()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Directory_with_a_new_id_is_used_while_another_directory_is_offline(bool hasNote)
     {
         await _broker.StopAsync();
+        if (!hasNote)
+        {
+            RemoveNotes("/a/orders-0");
+            await QuorumSite.UntilAsync(() => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() > _disk.LastModified(Checkpoint));
+        }
+
         (MetaProperties.Read(_disk, "/a")! with { DirectoryId = Guid.NewGuid() }).Write(_disk, "/a");
         FailSecondDisk();
 
@@ -251,21 +269,20 @@ public sealed class MissingDiskTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Records_that_an_unclean_election_gave_up_are_reported_when_their_disk_returns_after_the_replica_has_healed(bool isContinued)
+    [InlineData("/a", false)]
+    [InlineData("/a", true)]
+    [InlineData("/a,/b", true)] // The replica heals on the empty mount point, which the returning disk hides.
+    public async Task Records_that_an_unclean_election_gave_up_are_reported_when_their_disk_returns_after_the_replica_has_healed(
+        string directories, bool isContinued)
     {
-        const string Pair = "pair";
-        KafkaBroker second = await _site.StartBrokerAsync(2, "second", adjust: null, Heartbeats);
-        await QuorumSite.CreateTopicAsync(_broker, Pair, 1, 2);
-        await UntilReportedAsync(Pair);
+        KafkaBroker second = await CreatePairAsync();
         await second.StopAsync();
         await QuorumSite.UntilAsync(() => _site.PartitionOf(Pair).Isr is [1]);
         await ZooKeeperSite.ProduceAsync(_broker, Pair);
         await _broker.KillAsync();
         _disk.DeleteFile("/b/replication-offset-checkpoint");
         _disk.MoveDirectory("/b", "/hidden");
-        second = await _site.StartBrokerAsync(2, "second-again", adjust: null, Heartbeats);
+        second = await StartSecondAsync();
         await QuorumSite.UntilAsync(() => _site.PartitionOf(Pair).Leader < 0);
         await ElectUncleanlyAsync(second, Pair);
         if (isContinued)
@@ -273,13 +290,33 @@ public sealed class MissingDiskTests : IAsyncLifetime
             Assert.Equal(0, await ZooKeeperSite.ProduceAsync(second, Pair));
         }
 
-        await StartAsync("/a");
-        await QuorumSite.UntilAsync(() => _site.PartitionOf(Pair).Isr.Length == 2);
-        await UntilReportedAsync(Pair);
+        await HealPairAsync(directories);
 
         await RestartWithDiskAsync();
 
+        await QuorumSite.UntilAsync(() => _site.PartitionOf(Pair).Isr.Length == 2);
         Assert.Contains("unclean", _disk.Files($"/b/{Assert.Single(StraysIn("/b"))}"));
+    }
+
+    [Fact]
+    public async Task Outdated_log_of_a_replica_that_is_out_of_sync_takes_no_part_in_an_election()
+    {
+        KafkaBroker second = await CreatePairAsync();
+        await _broker.StopAsync();
+        _disk.MoveDirectory("/b", "/hidden");
+        await HealPairAsync("/a");
+        Guid current = _site.PartitionOf(Pair).DirectoryOf(1);
+        await _broker.StopAsync();
+        await second.StopAsync();
+        _disk.MoveDirectory("/hidden", "/b");
+
+        await StartAsync("/b");
+
+        await QuorumSite.CreateTopicAsync(_broker, "later", 1);
+        await UntilReportedAsync("later");
+        Assert.Equal(current, _site.PartitionOf(Pair).DirectoryOf(1));
+        await StartSecondAsync();
+        await QuorumSite.UntilAsync(() => _site.PartitionOf(Pair).Isr.Length == 2);
     }
 
     [Fact]
@@ -307,11 +344,33 @@ public sealed class MissingDiskTests : IAsyncLifetime
     {
         await _broker.StopAsync();
         Copy("/a/orders-0", "/copy");
+        byte[] listing = _disk.ReadFile(Checkpoint);
         await StartAsync();
         await MoveAndReportAsync();
         Assert.Equal(1, await ProduceAsync());
         await _broker.StopAsync();
         _disk.MoveDirectory("/copy", "/a/orders-0");
+        _disk.ReplaceFile(Checkpoint, listing);
+    }
+
+    /// <summary>Apache Kafka and earlier releases do this when they load a log.</summary>
+    private void RemoveNotes(string log) =>
+        Array.ForEach(Array.FindAll(_disk.Files(log), static name => name.EndsWith(".deleted", StringComparison.Ordinal)), name => _disk.DeleteFile($"{log}/{name}"));
+
+    /// <summary>Returns the second broker. The first broker's log is in /b.</summary>
+    private async Task<KafkaBroker> CreatePairAsync()
+    {
+        KafkaBroker second = await StartSecondAsync();
+        await QuorumSite.CreateTopicAsync(_broker, Pair, 1, 2);
+        await UntilReportedAsync(Pair);
+        return second;
+    }
+
+    private async Task HealPairAsync(string directories)
+    {
+        await StartAsync(directories);
+        await QuorumSite.UntilAsync(() => _site.PartitionOf(Pair).Isr.Length == 2);
+        await UntilReportedAsync(Pair);
     }
 
     private void FailSecondDisk() => _failing.Using =
@@ -335,6 +394,9 @@ public sealed class MissingDiskTests : IAsyncLifetime
     /// <summary>Each start is on another host, so that no request of the last one arrives late.</summary>
     private async Task StartAsync(string directories = "/a,/b") =>
         _broker = await _site.StartBrokerAsync(1, $"broker-{++_starts}", options => options with { Disk = _failing }, [$"log.dirs={directories}", "metadata.log.dir=/a", Heartbeats]);
+
+    private Task<KafkaBroker> StartSecondAsync() =>
+        _site.StartBrokerAsync(2, $"second-{++_startsOfSecond}", options => options with { Disk = _diskOfSecond }, Heartbeats);
 
     private async Task RestartWithDiskAsync(string directories = "/a,/b")
     {

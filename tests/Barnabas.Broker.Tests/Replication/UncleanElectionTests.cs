@@ -29,7 +29,7 @@ public sealed class UncleanElectionTests : ReplicaBench
     [Theory]
     [InlineData(1, 2, 0)]
     [InlineData(2, 2, 1)]
-    [InlineData(2, 3, 0)] // The replica was added after the election.
+    [InlineData(2, 3, 1)] // The replica was in sync after the election, but with another disk.
     public void Outdated_compacted_log_is_kept_after_the_unclean_leader_has_recovered(int uncleanEpoch, int passedOver, int strays)
     {
         var state = State(leader: 1, Epoch, isr: [1]) with { Unclean = new(uncleanEpoch, [passedOver]) };
@@ -38,6 +38,21 @@ public sealed class UncleanElectionTests : ReplicaBench
 
         Assert.Equal(strays, Strays.Length);
         Assert.All(Strays, stray => Assert.Contains("unclean", Disk.Files(stray)));
+    }
+
+    [Theory]
+    [InlineData(1)] // The replica was added after the election.
+    [InlineData(2)] // The replica is the election's leader.
+    public void Log_that_was_in_use_after_an_unclean_election_is_no_last_copy_even_without_new_records(int leader)
+    {
+        var state = State(leader, Epoch, isr: [leader]) with { Unclean = new(Epoch, [3]) };
+        Assign(state);
+        if (leader == 1)
+        {
+            Assert.Equal(ErrorCode.None, Respond(leaderStart: 0));
+        }
+
+        Assert.False(NewStrayLogs().MayBeLastCopy(Logs.Get(Id), state));
     }
 
     [Theory]

@@ -24,7 +24,8 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     public bool HasRefusedRecords => _hasRefusedRecords;
 
     /// <summary>Whether the log may have committed records that an unclean election has left behind.</summary>
-    public bool IsPassedOver => _unclean.IsOpen && _unclean.HasPassedOver(context.BrokerId, Log.AlignedEpoch);
+    public bool IsPassedOver =>
+        _unclean.Epoch >= 0 && _unclean.HasPassedOver(context.BrokerId, Log.AlignedEpoch, Log.LocalLogStartOffset < Log.LogEndOffset);
 
     private PartitionLog Log => partition.Log;
 
@@ -47,7 +48,10 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// Called when the leader of an epoch is known to continue this log. Until the log has a record from after an unclean
     /// election, its epochs look like those of a log that was left behind.
     /// </summary>
-    public ErrorCode OnAligned(int leaderEpoch) => IsPassedOver ? Log.Note(NoteKind.Aligned, leaderEpoch) : ErrorCode.None;
+    public ErrorCode OnAligned(int leaderEpoch) => NoteAligned(_unclean, leaderEpoch);
+
+    /// <summary>A leader continues its own log. If the note fails, the disk goes offline.</summary>
+    public void OnLeading(PartitionRegistration elected) => NoteAligned(elected.Unclean, elected.LeaderEpoch);
 
     /// <summary>Appends the records from the leader of an epoch, and adopts its high watermark and log start offset.</summary>
     public ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch, long highWatermark, long logStart)
@@ -193,6 +197,9 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// <exception cref="InvalidDataException">The end state is damaged.</exception>
     public ErrorCode Restart(RemoteSegment segment, SegmentEndState endState, long logStart, int leaderEpoch) =>
         KeepIfHeld(leaderEpoch) ?? Truncated(Log.Tiering.RestartAfter(segment, endState, logStart, leaderEpoch));
+
+    private ErrorCode NoteAligned(UncleanElection unclean, int leaderEpoch) =>
+        unclean.Epoch >= 0 && unclean.IsAfter(Log.AlignedEpoch) ? Log.Note(NoteKind.Aligned, leaderEpoch) : ErrorCode.None;
 
     /// <summary>Whether this leader is directly succeeded by a member of its ISR, which has all that it has committed.</summary>
     private bool IsHandover(PartitionRegistration elected) =>

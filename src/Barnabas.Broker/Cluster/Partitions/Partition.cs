@@ -372,6 +372,7 @@ public sealed partial class Partition
     private void LeadAmong(PartitionRegistration partition, int replicas)
     {
         Volatile.Write(ref _replicas, replicas);
+        AsFollower.OnLeading(partition);
         if (_leadership.Lead(partition, replicas))
         {
             EndPolls();

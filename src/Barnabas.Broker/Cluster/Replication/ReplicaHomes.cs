@@ -40,7 +40,7 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
         {
             report(new ReplicationEvent.AwaitsComparison(id, KafkaUuid.ToText(home), found.DirectoryPath));
         }
-        else if (IsDirectory(home) && DoubledLogs.IsReliedOn(assigned, brokerId))
+        else if (IsDirectory(home) && MayBeElected(assigned))
         {
             report(new ReplicationEvent.FoundElsewhere(id, KafkaUuid.ToText(home), found.DirectoryPath));
         }
@@ -49,8 +49,8 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
     }
 
     /// <summary>
-    /// Whether the controller relies on a log in a directory that is not available, and the log that was found instead has
-    /// never been there. A log that an operator has moved, or whose directory has a new id, still names that directory.
+    /// Whether the metadata has a log in a directory that is not available, and the log that was found instead has never
+    /// been there. A log that an operator has moved, or whose directory has a new id, still names that directory.
     /// </summary>
     public bool MayBeOutdated(TopicPartition id, PartitionRegistration assigned)
     {
@@ -59,7 +59,7 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
             && logs.FindOnline(home) is null
             && logs.Get(id) is { NotedHome.IsNoted: true } found
             && !found.NotedHome.WasIn(home)
-            && DoubledLogs.IsReliedOn(assigned, brokerId)
+            && MayBeElected(assigned)
             && !IsRefilled(assigned);
     }
 
@@ -77,6 +77,9 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
     /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>
     private Guid DirectoryIdOf(TopicPartition id, PartitionRegistration assigned) =>
         logs.Moving.Unreported.TargetOf(id) ?? assigned.DirectoryOf(brokerId);
+
+    /// <summary>An election without a leader also takes the log of a replica that is not in sync as all that the replica has.</summary>
+    private bool MayBeElected(PartitionRegistration assigned) => assigned.Leader < 0 || DoubledLogs.IsReliedOn(assigned, brokerId);
 
     /// <summary>Whether the disk counts as replaced: another broker has the records, and this one copies them.</summary>
     private bool IsRefilled(PartitionRegistration assigned) => assigned.Leader >= 0 && assigned.Leader != brokerId && AreAllOnline;

@@ -33,8 +33,9 @@ internal static class ReplicationEvent
     {
         protected override string Predicate =>
             $"is offline: its log belongs in the log directory with id {DirectoryId}, which is not available, and the log in {Found} may be "
-            + "outdated. Check that every disk is mounted, and restart with all log directories. If that disk is lost and no other replica "
-            + "can lead, go on with the log that was found: run barnabas leader-election --election-type unclean for this partition";
+            + "outdated. Check that every disk is mounted, and restart with all log directories. If that disk is lost, start the other replicas. "
+            + "If they are lost too, unregister their brokers, and go on with the log that was found: run barnabas leader-election "
+            + "--election-type unclean for this partition";
     }
 
     public sealed record FoundElsewhere(TopicPartition Partition, string DirectoryId, string Found) : ReplicaEvent(Partition, LogLevel.Warning)

@@ -132,7 +132,7 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
             return SalvageReason.Committed;
         }
 
-        return state.Unclean.HasPassedOver(context.BrokerId, log.AlignedEpoch) ? SalvageReason.Unclean : null;
+        return state.Unclean.IsAfter(log.AlignedEpoch) ? SalvageReason.Unclean : null;
     }
 
     /// <summary>The marker comes before the rename, so that a crash in between cannot leave a stray that the status overlooks.</summary>
@@ -206,10 +206,9 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
     /// </summary>
     private void Compare(PartitionLog other, PartitionLog current, PartitionRegistration assigned)
     {
-        // The leader of an unclean election may not have written anything yet.
+        // After an unclean election, the current log may end below the other's last record, or have deleted that offset.
         bool isGivenUp = assigned.Unclean.IsAfter(other.AlignedEpoch);
-        if (LastRecord.Below(other.LogEndOffset, other) is not { } last
-            || !(last.IsContradictedBy(current) || (isGivenUp && last.Offset >= current.LogEndOffset)))
+        if (LastRecord.Below(other.LogEndOffset, other) is not { } last || (isGivenUp ? last.IsIn(current) : !last.IsContradictedBy(current)))
         {
             return;
         }
