@@ -58,7 +58,6 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
                 }
             }
 
-            NoteHomes(directory, checkpoint);
             _recoveryPoints[directory] = loader.RecoveryPoints;
             loader.Deleted.ForEach(path => _toDelete.Enqueue((directory, path)));
         }
@@ -67,26 +66,6 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
             // Applies to a full disk too, because a directory that was not loaded must not be mistaken for one without these logs.
             manager.OnFailure(directory.DirectoryPath, exception);
         }
-    }
-
-    /// <summary>
-    /// Other software removes the notes. Its checkpoint lists the logs that it has had in a directory, so any other log was
-    /// moved there by hand. A checkpoint from before <c>meta.properties</c> may be of a directory with another id.
-    /// </summary>
-    private void NoteHomes(LogDirectory directory, Dictionary<TopicPartition, long> checkpoint)
-    {
-        PartitionLog[] unnoted =
-            [.. _loaded.Where(log => log.Home == directory && !log.NotedHome.IsNoted && checkpoint.ContainsKey(log.TopicPartition))];
-        if (unnoted.Length > 0 && directory.Meta is not null && WrittenAt(MetaProperties.FileName) <= WrittenAt(LogDirectory.HighWatermarkFile))
-        {
-            // In a fixed order, for the simulations.
-            foreach (PartitionLog log in unnoted.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal))
-            {
-                log.NotedHome.Renew();
-            }
-        }
-
-        long WrittenAt(string name) => context.Disk.LastModified(Path.Combine(directory.DirectoryPath, name));
     }
 
     private void ResumeDeletions()

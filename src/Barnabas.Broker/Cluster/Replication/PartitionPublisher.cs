@@ -57,6 +57,7 @@ internal sealed partial class PartitionPublisher(
     {
         if (!_hasMetadata)
         {
+            homes.RestoreNotes(change.Image.Topics);
             _strays.SetAsideAll(change.Image.Topics);
             logs.RestoreHighWatermarks();
         }

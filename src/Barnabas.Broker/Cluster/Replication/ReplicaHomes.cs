@@ -4,6 +4,7 @@ using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Segments;
 
 namespace Barnabas.Broker.Replication;
 
@@ -17,6 +18,32 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
 
     /// <summary>The directory that should have the log, if it is available.</summary>
     public LogDirectory? DirectoryOf(TopicPartition id, PartitionRegistration assigned) => logs.FindOnline(DirectoryIdOf(id, assigned));
+
+    /// <summary>Restores the notes of the logs that other software has opened last. Call it with the first metadata, before any log is used.</summary>
+    public void RestoreNotes(TopicsImage topics)
+    {
+        // In a fixed order, for the simulations.
+        foreach (PartitionLog log in logs.Logs.Where(static log => !log.NotedHome.IsNoted && !log.Activity.IsOverdue)
+            .OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal))
+        {
+            if (topics.Partition(log.TopicId, log.TopicPartition.Partition) is not { } state)
+            {
+                continue;
+            }
+
+            Guid home = state.Replicas.Contains(brokerId) ? DirectoryIdOf(log.TopicPartition, state) : KafkaUuid.UnassignedDirectory;
+            bool isElsewhere = IsDirectory(home) && home != log.Home?.Meta?.DirectoryId;
+            if (isElsewhere && SeemsLeftBehind(log))
+            {
+                log.NotedHome.Renew();
+            }
+            else if (!isElsewhere && state.Unclean.IsAfter(log.AlignedEpoch) && !state.Unclean.PassedOver.Contains(brokerId))
+            {
+                // The replica has been in sync since the election, or was added later.
+                log.Note(NoteKind.Aligned, state.Unclean.Epoch);
+            }
+        }
+    }
 
     /// <summary>Returns true, and reports why, if a replica must stay offline because its log may be on a disk that is missing.</summary>
     /// <param name="id">The partition.</param>
@@ -77,6 +104,14 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
     /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>
     private Guid DirectoryIdOf(TopicPartition id, PartitionRegistration assigned) =>
         logs.Moving.Unreported.TargetOf(id) ?? assigned.DirectoryOf(brokerId);
+
+    /// <summary>
+    /// Without a note, a log counts as moved by hand unless two facts speak against that: its directory has had it before,
+    /// and another directory has failed or is unused, as a mount point without its disk is.
+    /// </summary>
+    private bool SeemsLeftBehind(PartitionLog log) => log.Home is { WasInUse: true }
+        && logs.HighWatermarks.ContainsKey(log.TopicPartition)
+        && logs.Directories.Any(static directory => !directory.IsOnline || !directory.WasInUse);
 
     /// <summary>An election without a leader also takes the log of a replica that is not in sync as all that the replica has.</summary>
     private bool MayBeElected(PartitionRegistration assigned) => assigned.Leader < 0 || DoubledLogs.IsReliedOn(assigned, brokerId);
