@@ -14,6 +14,7 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public static readonly ProblemKind RecordsSetAside = Critical("records-set-aside");
     public static readonly ProblemKind TransactionStuck = Critical("transaction-stuck");
     public static readonly ProblemKind MetadataUnverified = Warning("metadata-unverified");
+    public static readonly ProblemKind LogsUnverified = Warning("logs-unverified");
     public static readonly ProblemKind BrokerDown = Warning("broker-down");
     public static readonly ProblemKind NodeUnreachable = Warning("node-unreachable");
     public static readonly ProblemKind VoterLagging = Warning("voter-lagging");

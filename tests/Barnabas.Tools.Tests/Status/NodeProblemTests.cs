@@ -4,6 +4,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Client;
 using Barnabas.Client.Producing;
+using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing;
 using Barnabas.Testing.Disks;
@@ -114,6 +115,33 @@ public sealed class NodeProblemTests
 
         await person.SeesAmongOthersAsync("records-set-aside", kept);
         disk.DeleteDirectory($"/data/{kept}");
+        await person.SeesNoProblemAsync();
+    }
+
+    [Fact]
+    public async Task Logs_of_other_software_are_unverified_on_a_new_disk_until_the_next_restart()
+    {
+        var disk = new MemoryDisk(TimeProvider.System);
+        string address = $"127.0.0.1:{Ports.NextRow(1)}";
+        string[] settings = ["node.id=1", $"listeners=PLAINTEXT://{address}", "log.dirs=/data", "metadata.log.dir=/metadata"];
+        const string Checkpoint = "/data/replication-offset-checkpoint";
+        var person = new OnCall(address);
+        await using (await StartNodeAsync(disk, settings))
+        {
+            await person.RunAsync("topics create orders --partitions 1");
+            await person.RunAsync("producer-perf-test --topic orders --num-records 1 --record-size 1 --throughput -1");
+        }
+
+        disk.DeleteFile($"/data/orders-0/{disk.Files("/data/orders-0").Single(static name => name.StartsWith("home-", StringComparison.Ordinal))}");
+        (MetaProperties.Read(disk, "/data")! with { DirectoryId = Guid.NewGuid() }).Write(disk, "/data");
+        disk.ReplaceFile(Checkpoint, disk.ReadFile(Checkpoint));
+        await using (await StartNodeAsync(disk, settings))
+        {
+            await person.RunAsync("producer-perf-test --topic orders --num-records 1 --record-size 1 --throughput -1");
+            await person.SeesAmongOthersAsync("logs-unverified", "may be outdated");
+        }
+
+        await using var restarted = await StartNodeAsync(disk, settings);
         await person.SeesNoProblemAsync();
     }
 

@@ -121,7 +121,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
             QuorumDirectory.RemoveMark(storage.Disk, _metadataDirectory);
         }
 
-        FormatEmpty(facts);
+        bool hasFormatted = FormatEmpty(facts);
         if (StartRules.HasLostLog(facts))
         {
             ReplacementMark.Save(storage.Disk, _metadataDirectory, Replacement.Refilling);
@@ -141,6 +141,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         return new PreparedNode(identity, meta.DirectoryId ?? Guid.Empty, FirstRecords(bootstrap), voters)
         {
             BootstrapRefusal = StartRules.WhyNoNewCluster(facts) ?? options.BootstrapRefusal,
+            HasFormatted = hasFormatted,
         };
     }
 
@@ -184,12 +185,13 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         }
     }
 
-    private void FormatEmpty(StartFacts facts)
+    /// <summary>Returns whether there was an empty directory.</summary>
+    private bool FormatEmpty(StartFacts facts)
     {
         DirectoryContents[] readable = [.. facts.Directories.Where(static directory => !directory.IsUnreadable)];
         if (readable.All(static directory => directory.ClusterId is not null))
         {
-            return;
+            return false;
         }
 
         IReadOnlyList<string> formatted = _formatter.Format(new FormatOptions
@@ -205,6 +207,8 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         {
             LogFormatted(directory);
         }
+
+        return true;
     }
 
     /// <summary>Without this record, a node that has lost its metadata log and has no partitions would look newly formatted.</summary>

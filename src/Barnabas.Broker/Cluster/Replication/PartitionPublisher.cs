@@ -21,6 +21,7 @@ internal sealed partial class PartitionPublisher(
     WithdrawnReplicas withdrawn,
     LogManager logs,
     ReplicaHomes homes,
+    ForeignLogs foreign,
     StalledReplicas stalled,
     IDisk disk,
     ReplicaFetchers fetchers,
@@ -57,7 +58,7 @@ internal sealed partial class PartitionPublisher(
     {
         if (!_hasMetadata)
         {
-            homes.RestoreNotes(change.Image.Topics);
+            foreign.RestoreNotes(change.Image.Topics);
             _strays.SetAsideAll(change.Image.Topics);
             logs.RestoreHighWatermarks();
         }

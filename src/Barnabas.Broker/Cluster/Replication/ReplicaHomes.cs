@@ -4,7 +4,6 @@ using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
-using Barnabas.Storage.Segments;
 
 namespace Barnabas.Broker.Replication;
 
@@ -19,31 +18,13 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
     /// <summary>The directory that should have the log, if it is available.</summary>
     public LogDirectory? DirectoryOf(TopicPartition id, PartitionRegistration assigned) => logs.FindOnline(DirectoryIdOf(id, assigned));
 
-    /// <summary>Restores the notes of the logs that other software has opened last. Call it with the first metadata, before any log is used.</summary>
-    public void RestoreNotes(TopicsImage topics)
-    {
-        // In a fixed order, for the simulations.
-        foreach (PartitionLog log in logs.Logs.Where(static log => !log.NotedHome.IsNoted && !log.Activity.IsOverdue)
-            .OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal))
-        {
-            if (topics.Partition(log.TopicId, log.TopicPartition.Partition) is not { } state)
-            {
-                continue;
-            }
+    /// <summary>Whether the metadata has a replica of this broker in another directory than this log is in.</summary>
+    public bool IsElsewhere(PartitionLog log, PartitionRegistration assigned) =>
+        DirectoryIdOf(log.TopicPartition, assigned) is var home && IsDirectory(home) && home != log.Home?.Meta?.DirectoryId;
 
-            Guid home = state.Replicas.Contains(brokerId) ? DirectoryIdOf(log.TopicPartition, state) : KafkaUuid.UnassignedDirectory;
-            bool isElsewhere = IsDirectory(home) && home != log.Home?.Meta?.DirectoryId;
-            if (isElsewhere && SeemsLeftBehind(log))
-            {
-                log.NotedHome.Renew();
-            }
-            else if (!isElsewhere && state.Unclean.IsAfter(log.AlignedEpoch) && !state.Unclean.PassedOver.Contains(brokerId))
-            {
-                // The replica has been in sync since the election, or was added later.
-                log.Note(NoteKind.Aligned, state.Unclean.Epoch);
-            }
-        }
-    }
+    /// <summary>Whether a replica could be elected while the directory that the metadata has for it is not available.</summary>
+    public bool IsAtStake(TopicPartition id, PartitionRegistration assigned) =>
+        DirectoryIdOf(id, assigned) is var home && IsDirectory(home) && logs.FindOnline(home) is null && MayBeElected(assigned) && !IsRefilled(assigned);
 
     /// <summary>Returns true, and reports why, if a replica must stay offline because its log may be on a disk that is missing.</summary>
     /// <param name="id">The partition.</param>
@@ -79,16 +60,8 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
     /// Whether the metadata has a log in a directory that is not available, and the log that was found instead has never
     /// been there. A log that an operator has moved, or whose directory has a new id, still names that directory.
     /// </summary>
-    public bool MayBeOutdated(TopicPartition id, PartitionRegistration assigned)
-    {
-        Guid home = DirectoryIdOf(id, assigned);
-        return IsDirectory(home)
-            && logs.FindOnline(home) is null
-            && logs.Get(id) is { NotedHome.IsNoted: true } found
-            && !found.NotedHome.WasIn(home)
-            && MayBeElected(assigned)
-            && !IsRefilled(assigned);
-    }
+    public bool MayBeOutdated(TopicPartition id, PartitionRegistration assigned) =>
+        IsAtStake(id, assigned) && logs.Get(id) is { NotedHome.IsNoted: true } found && !found.NotedHome.WasIn(DirectoryIdOf(id, assigned));
 
     /// <summary>Updates the note of a log that is in use. A log that was moved by hand keeps its note until the metadata has the move.</summary>
     public void Note(PartitionLog log, PartitionRegistration assigned, bool isCreated)
@@ -104,14 +77,6 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
     /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>
     private Guid DirectoryIdOf(TopicPartition id, PartitionRegistration assigned) =>
         logs.Moving.Unreported.TargetOf(id) ?? assigned.DirectoryOf(brokerId);
-
-    /// <summary>
-    /// Without a note, a log counts as moved by hand unless two facts speak against that: its directory has had it before,
-    /// and another directory has failed or is unused, as a mount point without its disk is.
-    /// </summary>
-    private bool SeemsLeftBehind(PartitionLog log) => log.Home is { WasInUse: true }
-        && logs.HighWatermarks.ContainsKey(log.TopicPartition)
-        && logs.Directories.Any(static directory => !directory.IsOnline || !directory.WasInUse);
 
     /// <summary>An election without a leader also takes the log of a replica that is not in sync as all that the replica has.</summary>
     private bool MayBeElected(PartitionRegistration assigned) => assigned.Leader < 0 || DoubledLogs.IsReliedOn(assigned, brokerId);

@@ -54,6 +54,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Followers = new(ActiveEpochOf);
         _reminders = new(Followers.Hurry, node.Time);
         var homes = new ReplicaHomes(node.Id, logs, Report);
+        var foreign = new ForeignLogs(node.Id, logs, homes, node.HasFormatted);
         Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, homes, source.ActiveController, Tasks, _logger);
         var disks = new FullDisks(logs);
         Unhealthy = new(Partitions, logs, storage.Context.Watch, node.Configuration.LogDirFailureTimeoutMs);
@@ -72,7 +73,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         var stalled = new StalledReplicas(logs, storage.Context.Watch);
         var catchUps = new StoreCatchUps(source.PublishAgainAsync, storage.Context.Threads, Tasks);
         Publisher = new(
-            ContextOfReplicas(disks), Partitions, withdrawn, logs, homes, stalled, storage.Context.Disk, _fetchers, catchUps, node.Current,
+            ContextOfReplicas(disks), Partitions, withdrawn, logs, homes, foreign, stalled, storage.Context.Disk, _fetchers, catchUps, node.Current,
             source.RetainedLogs, _logger);
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, Tasks, Report, _logger);
         Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
@@ -80,6 +81,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         string? metadataDirectory = node.Configuration.ZooKeeper.HasMetadataLog ? node.Configuration.MetadataLogDir : null;
         node.Checks.Add("its disks", new StorageCheck(storage, Unhealthy, () => source.Image, metadataDirectory).RunAsync);
         node.Checks.AddInstant("the partitions that it leads", new LeadershipCheck(Partitions, Publisher, () => source.Image).Run);
+        node.Checks.AddInstant("the logs of other software", foreign.Report);
         node.Checks.AddInstant("its traffic", Traffic.Report);
     }
 
