@@ -75,12 +75,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
                 options.Threads.Pool("disk sync", () => current.Value.BackgroundThreads)),
         };
         prepared ??= await new LogDirectoryPreparation(options, storage, new Random(random.Next()), logger).PrepareAsync(cancellation).ConfigureAwait(false);
-        var node = new NodeContext(options, current, prepared.Identity, history, random)
-        {
-            DiskThreads = diskThreads,
-            Memory = memory,
-            HasFormatted = prepared.HasFormatted,
-        };
+        var node = new NodeContext(options, current, prepared.Identity, history, random) { DiskThreads = diskThreads, Memory = memory };
         return new(node, tls, links, disk, storage, prepared);
     }
 

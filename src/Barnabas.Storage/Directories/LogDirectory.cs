@@ -52,9 +52,6 @@ public sealed class LogDirectory
     /// <summary>Whether the last broker that used this directory shut down cleanly.</summary>
     public bool HadCleanShutdown { get; private set; }
 
-    /// <summary>Whether an earlier run has written a checkpoint here since the directory got its id.</summary>
-    internal bool WasInUse { get; private set; }
-
     /// <summary>The epoch of the broker that last shut down cleanly, or -1 if unknown.</summary>
     public long PreviousBrokerEpoch { get; private set; } = -1;
 
@@ -112,10 +109,6 @@ public sealed class LogDirectory
             ?? throw new DirectoryInUseException($"Another process uses the log directory {DirectoryPath}: its {LockFile} file is locked.");
         IgnoresCase = disk.FileExists(Path.Combine(DirectoryPath, LockFile.ToUpperInvariant()));
         Meta = MetaProperties.Read(disk, DirectoryPath);
-        string checkpoint = Path.Combine(DirectoryPath, HighWatermarkFile);
-        WasInUse = Meta is not null
-            && disk.FileExists(checkpoint)
-            && disk.LastModified(checkpoint) >= disk.LastModified(Path.Combine(DirectoryPath, MetaProperties.FileName));
         HadCleanShutdown = CleanShutdownFile.Exists(disk, DirectoryPath);
         if (HadCleanShutdown)
         {

@@ -22,15 +22,9 @@ public sealed class OutdatedLogTests : TwoDisksBench
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]
-    [InlineData(false, true, false)]
-    public async Task Outdated_log_does_not_lead_while_the_disk_with_the_current_log_is_missing(bool isGivenUp, bool isUnmounted, bool hasNote = true)
+    public async Task Outdated_log_does_not_lead_while_the_disk_with_the_current_log_is_missing(bool isGivenUp, bool isUnmounted)
     {
         await LeaveOutdatedLogAsync();
-        if (!hasNote)
-        {
-            RemoveNotes("/a/orders-0");
-        }
-
         Guid current = Site.PartitionOf(Topic).DirectoryOf(1);
         if (isUnmounted)
         {
@@ -107,7 +101,6 @@ public sealed class OutdatedLogTests : TwoDisksBench
         if (!hasNote)
         {
             RemoveNotes("/a/orders-0");
-            await QuorumSite.UntilAsync(() => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() > Disk.LastModified(Checkpoint));
         }
 
         (MetaProperties.Read(Disk, "/a")! with { DirectoryId = Guid.NewGuid() }).Write(Disk, "/a");
@@ -119,16 +112,21 @@ public sealed class OutdatedLogTests : TwoDisksBench
     }
 
     [Fact]
-    public async Task Files_of_other_software_are_used_on_a_new_disk_that_was_formatted_beforehand()
+    public async Task Outdated_log_of_other_software_is_listed_as_unverified_until_the_missing_disk_returns()
     {
-        await Node.StopAsync();
+        await LeaveOutdatedLogAsync();
         RemoveNotes("/a/orders-0");
-        (MetaProperties.Read(Disk, "/a")! with { DirectoryId = Guid.NewGuid() }).Write(Disk, "/a");
-        Disk.ReplaceFile(Checkpoint, Disk.ReadFile(Checkpoint));
+        Disk.MoveDirectory("/b", "/hidden");
 
         await StartAsync();
-
         Assert.Equal(1, await ProduceAsync());
+        await Node.StopAsync();
+        await StartAsync();
+
+        Assert.Equal(["orders-0"], Assert.Single(UnverifiedLogs.In(Disk, "/a")).Read(Disk));
+        await RestartWithDiskAsync();
+        Assert.Empty(UnverifiedLogs.In(Disk, "/a"));
+        Assert.Contains("unclean", Disk.Files($"/b/{Assert.Single(StraysIn("/b"))}"));
     }
 
     [Fact]

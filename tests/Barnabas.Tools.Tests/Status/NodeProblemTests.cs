@@ -119,12 +119,11 @@ public sealed class NodeProblemTests
     }
 
     [Fact]
-    public async Task Logs_of_other_software_are_unverified_on_a_new_disk_until_the_next_restart()
+    public async Task Logs_of_other_software_are_unverified_on_a_new_disk_until_their_list_is_deleted()
     {
         var disk = new MemoryDisk(TimeProvider.System);
         string address = $"127.0.0.1:{Ports.NextRow(1)}";
         string[] settings = ["node.id=1", $"listeners=PLAINTEXT://{address}", "log.dirs=/data", "metadata.log.dir=/metadata"];
-        const string Checkpoint = "/data/replication-offset-checkpoint";
         var person = new OnCall(address);
         await using (await StartNodeAsync(disk, settings))
         {
@@ -134,14 +133,11 @@ public sealed class NodeProblemTests
 
         disk.DeleteFile($"/data/orders-0/{disk.Files("/data/orders-0").Single(static name => name.StartsWith("home-", StringComparison.Ordinal))}");
         (MetaProperties.Read(disk, "/data")! with { DirectoryId = Guid.NewGuid() }).Write(disk, "/data");
-        disk.ReplaceFile(Checkpoint, disk.ReadFile(Checkpoint));
-        await using (await StartNodeAsync(disk, settings))
-        {
-            await person.RunAsync("producer-perf-test --topic orders --num-records 1 --record-size 1 --throughput -1");
-            await person.SeesAmongOthersAsync("logs-unverified", "may be outdated");
-        }
-
         await using var restarted = await StartNodeAsync(disk, settings);
+
+        string list = Assert.Single(disk.Files("/data"), static name => name.StartsWith("unverified-logs-", StringComparison.Ordinal));
+        await person.SeesAmongOthersAsync("logs-unverified", list);
+        disk.DeleteFile($"/data/{list}");
         await person.SeesNoProblemAsync();
     }
 

@@ -121,7 +121,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
             QuorumDirectory.RemoveMark(storage.Disk, _metadataDirectory);
         }
 
-        bool hasFormatted = FormatEmpty(facts);
+        FormatEmpty(facts);
         if (StartRules.HasLostLog(facts))
         {
             ReplacementMark.Save(storage.Disk, _metadataDirectory, Replacement.Refilling);
@@ -141,7 +141,6 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         return new PreparedNode(identity, meta.DirectoryId ?? Guid.Empty, FirstRecords(bootstrap), voters)
         {
             BootstrapRefusal = StartRules.WhyNoNewCluster(facts) ?? options.BootstrapRefusal,
-            HasFormatted = hasFormatted,
         };
     }
 
@@ -185,13 +184,12 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         }
     }
 
-    /// <summary>Returns whether there was an empty directory.</summary>
-    private bool FormatEmpty(StartFacts facts)
+    private void FormatEmpty(StartFacts facts)
     {
         DirectoryContents[] readable = [.. facts.Directories.Where(static directory => !directory.IsUnreadable)];
         if (readable.All(static directory => directory.ClusterId is not null))
         {
-            return false;
+            return;
         }
 
         IReadOnlyList<string> formatted = _formatter.Format(new FormatOptions
@@ -207,8 +205,6 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         {
             LogFormatted(directory);
         }
-
-        return true;
     }
 
     /// <summary>Without this record, a node that has lost its metadata log and has no partitions would look newly formatted.</summary>

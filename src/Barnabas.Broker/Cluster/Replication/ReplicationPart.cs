@@ -54,7 +54,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Followers = new(ActiveEpochOf);
         _reminders = new(Followers.Hurry, node.Time);
         var homes = new ReplicaHomes(node.Id, logs, Report);
-        var foreign = new ForeignLogs(node.Id, logs, homes, node.HasFormatted);
+        var foreign = new ForeignLogs(node.Id, logs, homes, storage.Context.Disk);
         Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, homes, source.ActiveController, Tasks, _logger);
         var disks = new FullDisks(logs);
         Unhealthy = new(Partitions, logs, storage.Context.Watch, node.Configuration.LogDirFailureTimeoutMs);
@@ -81,7 +81,6 @@ internal sealed partial class ReplicationPart : BackgroundPart
         string? metadataDirectory = node.Configuration.ZooKeeper.HasMetadataLog ? node.Configuration.MetadataLogDir : null;
         node.Checks.Add("its disks", new StorageCheck(storage, Unhealthy, () => source.Image, metadataDirectory).RunAsync);
         node.Checks.AddInstant("the partitions that it leads", new LeadershipCheck(Partitions, Publisher, () => source.Image).Run);
-        node.Checks.AddInstant("the logs of other software", foreign.Report);
         node.Checks.AddInstant("its traffic", Traffic.Report);
     }
 

@@ -105,6 +105,11 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
             CheckStray(inspection, stray, partition, Salvage.UncleanMarker, DoubtfulRecords);
         }
 
+        foreach (UnverifiedLogs list in UnverifiedLogs.In(Disk, path))
+        {
+            CheckUnverified(inspection, list);
+        }
+
         foreach (var kept in storage.Logs.Moving.Kept.In(path).Where(kept => MayBeLacking(kept, node) && Disk.DirectoryExists(kept.DirectoryPath)))
         {
             inspection.Report(SetAside(node, kept.DirectoryPath, kept.Partition, RecordsOfMove));
@@ -119,6 +124,22 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
         && topic.Partition(kept.Partition.Partition) is { } state
         && (!state.Replicas.Contains(node)
             || (state.Isr.Contains(node) && storage.Logs.Get(kept.Partition) is not null && storage.Logs.Moving.Kept.IsNeeded(kept)));
+
+    private void CheckUnverified(Inspection inspection, UnverifiedLogs list)
+    {
+        HashSet<string> names = list.Read(Disk);
+        PartitionName[] partitions = [.. storage.Logs.Logs.Select(static log => log.TopicPartition).Where(id => names.Contains(id.ToString())).Select(NameOf)];
+        if (partitions is [])
+        {
+            return;
+        }
+
+        Problem problem = ProblemKind.LogsUnverified.Of(
+            $"Broker {inspection.NodeId} uses logs that may be outdated, because the metadata had them in a log directory that is missing.",
+            "Restart the broker with the missing disk mounted and in log.dirs. If you have copied that directory's files to another "
+            + "disk, or the disk is lost, delete the list of these logs instead.");
+        inspection.Report(problem with { Nodes = [inspection.NodeId], Partitions = partitions, Details = [$"The list is in {list.FilePath}"] });
+    }
 
     private void CheckStray(Inspection inspection, string stray, TopicPartition partition, string markerName, string text)
     {

@@ -12,7 +12,4 @@ internal sealed record PreparedNode(BrokerIdentity Identity, Guid MetadataDirect
 {
     /// <summary>Why the node must not write <see cref="Bootstrap"/> if it is elected with an empty log; null if it may.</summary>
     public string? BootstrapRefusal { get; init; }
-
-    /// <summary>Whether this start has found a directory empty, which may be a mount point without its disk.</summary>
-    public bool HasFormatted { get; init; }
 }

@@ -45,9 +45,6 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
     /// <summary>The same threads, for pools that work for all log directories.</summary>
     public required ThreadsWithSpares DiskThreads { get; init; }
 
-    /// <summary>Whether this start has found a log directory empty.</summary>
-    public bool HasFormatted { get; init; }
-
     public TimeProvider Time => options.Time;
 
     public required MemoryBudget Memory { get; init; }
