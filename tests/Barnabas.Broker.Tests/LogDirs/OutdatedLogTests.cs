@@ -112,7 +112,7 @@ public sealed class OutdatedLogTests : TwoDisksBench
     }
 
     [Fact]
-    public async Task Outdated_log_of_other_software_is_listed_as_unverified_until_the_missing_disk_returns()
+    public async Task Outdated_log_of_other_software_is_used_and_stays_listed_as_unverified()
     {
         await LeaveOutdatedLogAsync();
         RemoveNotes("/a/orders-0");
@@ -120,12 +120,9 @@ public sealed class OutdatedLogTests : TwoDisksBench
 
         await StartAsync();
         Assert.Equal(1, await ProduceAsync());
-        await Node.StopAsync();
-        await StartAsync();
-
-        Assert.Equal(["orders-0"], Assert.Single(UnverifiedLogs.In(Disk, "/a")).Read(Disk));
         await RestartWithDiskAsync();
-        Assert.Empty(UnverifiedLogs.In(Disk, "/a"));
+
+        Assert.Equal([new(Topic, 0)], UnverifiedLogs.In(Disk, "/a"));
         Assert.Contains("unclean", Disk.Files($"/b/{Assert.Single(StraysIn("/b"))}"));
     }
 

@@ -135,9 +135,8 @@ public sealed class NodeProblemTests
         (MetaProperties.Read(disk, "/data")! with { DirectoryId = Guid.NewGuid() }).Write(disk, "/data");
         await using var restarted = await StartNodeAsync(disk, settings);
 
-        string list = Assert.Single(disk.Files("/data"), static name => name.StartsWith("unverified-logs-", StringComparison.Ordinal));
-        await person.SeesAmongOthersAsync("logs-unverified", list);
-        disk.DeleteFile($"/data/{list}");
+        await person.SeesAmongOthersAsync("logs-unverified", "unverified-logs");
+        disk.DeleteFile("/data/unverified-logs");
         await person.SeesNoProblemAsync();
     }
 

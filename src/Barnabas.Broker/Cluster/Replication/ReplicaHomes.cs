@@ -15,10 +15,6 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
 {
     private bool AreAllOnline => logs.Directories.All(static directory => directory.IsOnline);
 
-    /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>
-    public Guid DirectoryIdOf(TopicPartition id, PartitionRegistration assigned) =>
-        logs.Moving.Unreported.TargetOf(id) ?? assigned.DirectoryOf(brokerId);
-
     /// <summary>The directory that should have the log, if it is available.</summary>
     public LogDirectory? DirectoryOf(TopicPartition id, PartitionRegistration assigned) => logs.FindOnline(DirectoryIdOf(id, assigned));
 
@@ -77,6 +73,10 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
     }
 
     private static bool IsDirectory(Guid id) => !KafkaUuid.IsReserved(id) && id != WithdrawnReplicas.NoLogYet;
+
+    /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>
+    private Guid DirectoryIdOf(TopicPartition id, PartitionRegistration assigned) =>
+        logs.Moving.Unreported.TargetOf(id) ?? assigned.DirectoryOf(brokerId);
 
     /// <summary>An election without a leader also takes the log of a replica that is not in sync as all that the replica has.</summary>
     private bool MayBeElected(PartitionRegistration assigned) => assigned.Leader < 0 || DoubledLogs.IsReliedOn(assigned, brokerId);

@@ -105,11 +105,7 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
             CheckStray(inspection, stray, partition, Salvage.UncleanMarker, DoubtfulRecords);
         }
 
-        foreach (UnverifiedLogs list in UnverifiedLogs.In(Disk, path))
-        {
-            CheckUnverified(inspection, list);
-        }
-
+        CheckUnverified(inspection, path);
         foreach (var kept in storage.Logs.Moving.Kept.In(path).Where(kept => MayBeLacking(kept, node) && Disk.DirectoryExists(kept.DirectoryPath)))
         {
             inspection.Report(SetAside(node, kept.DirectoryPath, kept.Partition, RecordsOfMove));
@@ -125,20 +121,22 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
         && (!state.Replicas.Contains(node)
             || (state.Isr.Contains(node) && storage.Logs.Get(kept.Partition) is not null && storage.Logs.Moving.Kept.IsNeeded(kept)));
 
-    private void CheckUnverified(Inspection inspection, UnverifiedLogs list)
+    /// <summary>A partition that has moved away has taken the doubt along.</summary>
+    private void CheckUnverified(Inspection inspection, string directory)
     {
-        HashSet<string> names = list.Read(Disk);
-        PartitionName[] partitions = [.. storage.Logs.Logs.Select(static log => log.TopicPartition).Where(id => names.Contains(id.ToString())).Select(NameOf)];
+        TopicsImage topics = metadata().Topics;
+        PartitionName[] partitions = [.. UnverifiedLogs.In(Disk, directory).Where(id => topics.Partition(id.Topic, id.Partition) is not null).Select(NameOf)];
         if (partitions is [])
         {
             return;
         }
 
         Problem problem = ProblemKind.LogsUnverified.Of(
-            $"Broker {inspection.NodeId} uses logs that may be outdated, because the metadata had them in a log directory that is missing.",
-            "Restart the broker with the missing disk mounted and in log.dirs. If you have copied that directory's files to another "
-            + "disk, or the disk is lost, delete the list of these logs instead.");
-        inspection.Report(problem with { Nodes = [inspection.NodeId], Partitions = partitions, Details = [$"The list is in {list.FilePath}"] });
+            $"Broker {inspection.NodeId} has used logs that may be outdated, because the metadata had them in a log directory that was missing.",
+            "Unless you have moved those logs yourself, restart the broker with the missing disk in log.dirs, and recover the records "
+            + "from that disk's strays as docs/operate/salvage.md describes. Then delete the list of these logs.");
+        string list = $"The list is in {UnverifiedLogs.PathIn(directory)}";
+        inspection.Report(problem with { Nodes = [inspection.NodeId], Partitions = partitions, Details = [list] });
     }
 
     private void CheckStray(Inspection inspection, string stray, TopicPartition partition, string markerName, string text)
