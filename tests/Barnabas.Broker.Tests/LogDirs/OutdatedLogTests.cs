@@ -122,7 +122,7 @@ public sealed class OutdatedLogTests : TwoDisksBench
         Assert.Equal(1, await ProduceAsync());
         await RestartWithDiskAsync();
 
-        Assert.Equal([new(Topic, 0)], UnverifiedLogs.In(Disk, "/a"));
+        Assert.Equal((new(Topic, 0), Node.Image.Topics.Find(Topic)!.Id), Assert.Single(UnverifiedLogs.In(Disk, "/a")));
         Assert.Contains("unclean", Disk.Files($"/b/{Assert.Single(StraysIn("/b"))}"));
     }
 

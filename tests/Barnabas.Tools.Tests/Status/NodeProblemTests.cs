@@ -136,7 +136,7 @@ public sealed class NodeProblemTests
         await using var restarted = await StartNodeAsync(disk, settings);
 
         await person.SeesAmongOthersAsync("logs-unverified", "unverified-logs");
-        disk.DeleteFile("/data/unverified-logs");
+        disk.DeleteFile("/metadata/unverified-logs");
         await person.SeesNoProblemAsync();
     }
 

@@ -7,12 +7,13 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Broker.Replication;
 
 /// <summary>Decides about the logs that Apache Kafka or an earlier release has opened last, and that therefore have no notes. For the metadata loop.</summary>
-internal sealed class ForeignLogs(int brokerId, LogManager logs, ReplicaHomes homes, IDisk disk)
+internal sealed class ForeignLogs(int brokerId, LogManager logs, ReplicaHomes homes, IDisk disk, string? metadataDirectory)
 {
     /// <summary>Call it with the first metadata, before any log is used or set aside.</summary>
+    /// <exception cref="IOException">The list of unverified logs cannot be written, so those logs must not be used.</exception>
     public void Adopt(TopicsImage topics)
     {
-        List<PartitionLog> unverified = [];
+        List<(TopicPartition Id, Guid TopicId)> unverified = [];
         bool wereStoppedTogether = logs.Directories.Select(static directory => directory.PreviousBrokerEpoch).Distinct().ToArray() is [>= 0];
 
         // In a fixed order, for the simulations.
@@ -33,14 +34,14 @@ internal sealed class ForeignLogs(int brokerId, LogManager logs, ReplicaHomes ho
             }
             else if (isAssigned && homes.IsAtStake(id, state))
             {
-                unverified.Add(log);
+                unverified.Add((id, log.TopicId));
             }
         }
 
-        foreach (var together in unverified.GroupBy(logs.DirectoryOf, static log => log.TopicPartition))
+        // Without a metadata log, the cluster is in ZooKeeper mode, which records no directories.
+        if (unverified.Count > 0 && metadataDirectory is not null)
         {
-            LogDirectory home = together.Key;
-            logs.Guarded(home, () => home.Room.WithReserve(() => UnverifiedLogs.Add(disk, home.DirectoryPath, together)));
+            UnverifiedLogs.Add(disk, metadataDirectory, unverified);
         }
     }
 

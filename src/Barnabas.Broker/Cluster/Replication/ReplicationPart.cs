@@ -54,7 +54,8 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Followers = new(ActiveEpochOf);
         _reminders = new(Followers.Hurry, node.Time);
         var homes = new ReplicaHomes(node.Id, logs, Report);
-        var foreign = new ForeignLogs(node.Id, logs, homes, storage.Context.Disk);
+        string? metadataDirectory = node.Configuration.ZooKeeper.HasMetadataLog ? node.Configuration.MetadataLogDir : null;
+        var foreign = new ForeignLogs(node.Id, logs, homes, storage.Context.Disk, metadataDirectory);
         Directories = new(node.Id, Epoch, Partitions, withdrawn, logs, homes, source.ActiveController, Tasks, _logger);
         var disks = new FullDisks(logs);
         Unhealthy = new(Partitions, logs, storage.Context.Watch, node.Configuration.LogDirFailureTimeoutMs);
@@ -78,7 +79,6 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, Tasks, Report, _logger);
         Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
         Tasks.Every("handing over stalled replicas", CheckInterval, CheckStalls);
-        string? metadataDirectory = node.Configuration.ZooKeeper.HasMetadataLog ? node.Configuration.MetadataLogDir : null;
         node.Checks.Add("its disks", new StorageCheck(storage, Unhealthy, () => source.Image, metadataDirectory).RunAsync);
         node.Checks.AddInstant("the partitions that it leads", new LeadershipCheck(Partitions, Publisher, () => source.Image).Run);
         node.Checks.AddInstant("its traffic", Traffic.Report);

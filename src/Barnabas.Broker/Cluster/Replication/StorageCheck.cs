@@ -125,7 +125,8 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
     private void CheckUnverified(Inspection inspection, string directory)
     {
         TopicsImage topics = metadata().Topics;
-        PartitionName[] partitions = [.. UnverifiedLogs.In(Disk, directory).Where(id => topics.Partition(id.Topic, id.Partition) is not null).Select(NameOf)];
+        PartitionName[] partitions =
+            [.. UnverifiedLogs.In(Disk, directory).Where(one => topics.Find(one.TopicId) is not null).Select(static one => NameOf(one.Id))];
         if (partitions is [])
         {
             return;
@@ -133,8 +134,8 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
 
         Problem problem = ProblemKind.LogsUnverified.Of(
             $"Broker {inspection.NodeId} has used logs that may be outdated, because the metadata had them in a log directory that was missing.",
-            "Unless you have moved those logs yourself, restart the broker with the missing disk in log.dirs, and recover the records "
-            + "from that disk's strays as docs/operate/salvage.md describes. Then delete the list of these logs.");
+            "If you have moved the current logs yourself, delete the list of these logs. Otherwise keep every stray, and follow the "
+            + "steps under logs-unverified in docs/reference/problems.md.");
         string list = $"The list is in {UnverifiedLogs.PathIn(directory)}";
         inspection.Report(problem with { Nodes = [inspection.NodeId], Partitions = partitions, Details = [list] });
     }
