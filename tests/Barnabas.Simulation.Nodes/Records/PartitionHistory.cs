@@ -25,6 +25,9 @@ internal sealed class PartitionHistory(TopicPlan topic)
     /// <summary>The records below this offset may be gone.</summary>
     public long MayStartAt { get; private set; }
 
+    /// <summary>The latest epoch in which a replica of an unclean topic has led.</summary>
+    public int LatestLedEpoch { get; set; } = -1;
+
     public void OnDeletionRequested(long offset) => MayStartAt = Math.Max(MayStartAt, offset);
 
     /// <summary>A replica whose tiering is switched off gives up what it has only in the store.</summary>

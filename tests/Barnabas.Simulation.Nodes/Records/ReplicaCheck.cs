@@ -11,7 +11,7 @@ namespace Barnabas.Simulation.Nodes.Records;
 internal sealed class ReplicaCheck(Partition partition, TopicPlan topic, PartitionHistory history, Process process, WallClock clock, CheckpointCheck checkpoints)
 {
     private readonly long _loadedEnd = partition.Log.LogEndOffset;
-    private readonly UploadedRecordsCheck _uploaded = new(partition, clock);
+    private readonly UploadedRecordsCheck _uploaded = new(partition, history, clock);
     private PartitionLog? _log;
     private IReadOnlyList<EpochEntry>? _epochs;
     private long _checkedEnd;

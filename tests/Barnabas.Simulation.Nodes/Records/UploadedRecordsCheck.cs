@@ -5,7 +5,7 @@ using Barnabas.Storage.Tiering.Catalog;
 namespace Barnabas.Simulation.Nodes.Records;
 
 /// <summary>Even an unclean leader keeps the uploaded records that its broker knew of, unless the store made it wait too long.</summary>
-internal sealed class UploadedRecordsCheck(Partition partition, WallClock clock)
+internal sealed class UploadedRecordsCheck(Partition partition, PartitionHistory history, WallClock clock)
 {
     private const long MaxWaitMs = 25_000;
 
@@ -21,7 +21,10 @@ internal sealed class UploadedRecordsCheck(Partition partition, WallClock clock)
             _knownAtMs = clock.LatestMs;
         }
 
-        if (!role.IsLeader || _known is not { } segment)
+        history.LatestLedEpoch = Math.Max(history.LatestLedEpoch, role.IsLeader ? role.LeaderEpoch : -1);
+
+        // A frozen process may learn of its election after a later leader has committed and uploaded more.
+        if (!role.IsLeader || role.LeaderEpoch < history.LatestLedEpoch || _known is not { } segment)
         {
             return null;
         }
