@@ -53,7 +53,8 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         var watch = new DiskWatch(options.Disk, directories, options.Threads, options.Time);
         var diskThreads = new ThreadsWithSpares(options.Threads, watch);
         string metadataLog = MetadataLog.PathIn(LogDirectory.FullPath(configuration.MetadataLogDir));
-        var disk = new ReserveDisk(new WatchedDisk(options.Disk, watch), metadataLog, MembershipFile.FileName, ReplacementMark.FileName);
+        var disk = new ReserveDisk(
+            new WatchedDisk(options.Disk, watch), metadataLog, MembershipFile.FileName, ReplacementMark.FileName, UnverifiedLogs.FileName);
         var memory = MemoryBudget.OfHeap(options.HeapBytes, options.Threads, options.Time);
         var storage = new StorageContext(options.Time, new Random(random.Next()))
         {

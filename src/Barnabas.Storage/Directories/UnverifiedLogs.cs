@@ -9,7 +9,9 @@ namespace Barnabas.Storage.Directories;
 /// </summary>
 internal static class UnverifiedLogs
 {
-    public static string PathIn(string directory) => Path.Combine(directory, "unverified-logs");
+    public const string FileName = "unverified-logs";
+
+    public static string PathIn(string directory) => Path.Combine(directory, FileName);
 
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public static void Add(IDisk disk, string directory, IEnumerable<(TopicPartition Id, Guid TopicId)> partitions)

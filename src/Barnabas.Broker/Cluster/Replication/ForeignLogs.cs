@@ -41,7 +41,7 @@ internal sealed class ForeignLogs(int brokerId, LogManager logs, ReplicaHomes ho
         // Without a metadata log, the cluster is in ZooKeeper mode, which records no directories.
         if (unverified.Count > 0 && metadataDirectory is not null)
         {
-            UnverifiedLogs.Add(disk, metadataDirectory, unverified);
+            UnverifiedLogs.Add(disk, LogDirectory.FullPath(metadataDirectory), unverified);
         }
     }
 
