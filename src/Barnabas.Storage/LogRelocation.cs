@@ -12,6 +12,12 @@ namespace Barnabas.Storage;
 /// </summary>
 internal sealed class LogRelocation(LogState state, LogWriter writer, LogRetention retention, LogCompaction compaction)
 {
+    /// <summary>How often compaction has replaced segments since the log was opened.</summary>
+    public int Compactions => compaction.Swaps;
+
+    /// <summary>For a copy: the original's <see cref="Compactions"/> when the copy began. Null if the copy was loaded from disk.</summary>
+    public int? CompactionsOfOriginal { get; set; }
+
     /// <summary>Runs an action while no other thread appends, cuts, flushes or deletes segments. Reads go on, and so do changes in memory, such as of the role.</summary>
     public T WhileMoving<T>(Func<T> action)
     {

@@ -20,6 +20,11 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher, RemoteHi
     /// <summary>The value of <see cref="LogState.Truncations"/> when a run met damage. A repair cuts the log, so runs resume after it.</summary>
     private volatile int _damagedAt = -1;
 
+    private int _swaps;
+
+    /// <summary>How often segments were replaced since the log was opened.</summary>
+    public int Swaps => Volatile.Read(ref _swaps);
+
     /// <summary>Returns the range that is worth compacting, or null if there is none or the log must not be compacted.</summary>
     public DirtyRange? Dirty(long now)
     {
@@ -292,6 +297,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher, RemoteHi
                 throw new IOException($"{cleaned[0].Log.Path} could not replace the segments that it was compacted from: {exception.Message}", exception);
             }
 
+            Interlocked.Increment(ref _swaps);
             state.Segments = segments.Replace(at, old.Length, cleaned);
             flusher.OnNamesChanged();
             Retire(old);

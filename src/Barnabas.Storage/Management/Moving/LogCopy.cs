@@ -16,14 +16,15 @@ internal static class LogCopy
         // A copy that was loaded from disk does not know yet whether the offsets below its segments are remote or deleted.
         to.UpdateConfig(from.Config);
         int truncations = from.Truncations;
-        ErrorCode error;
-        for (bool isAligned = false; !isAligned;)
+        ErrorCode error = StartOverIfCompacted(from, to);
+        for (bool isAligned = false; error == ErrorCode.None && !isAligned;)
         {
             (error, isAligned) = Align(from, to);
-            if (error != ErrorCode.None)
-            {
-                return (error, 0);
-            }
+        }
+
+        if (error != ErrorCode.None)
+        {
+            return (error, 0);
         }
 
         (error, IMemoryOwner<byte>? memory, int length) = from.ReadToMemory(to.LogEndOffset, maxBytes, minOneMessage: true, long.MaxValue);
@@ -53,6 +54,23 @@ internal static class LogCopy
             AppendResult appended = error == ErrorCode.None ? to.AppendAsFollower(batches) : AppendResult.Failed(error, "");
             return (appended.ErrorCode, appended.SizeInBytes);
         }
+    }
+
+    /// <summary>
+    /// Empties a copy whose original may have been compacted since the copy began, such as while the copy's disk was offline.
+    /// The copy could otherwise keep a record whose tombstone or abort marker the original no longer has.
+    /// </summary>
+    private static ErrorCode StartOverIfCompacted(PartitionLog from, PartitionLog to)
+    {
+        int compactions = from.Relocation.Compactions;
+        bool isOutdated = to.Relocation.CompactionsOfOriginal is { } seen ? seen != compactions : from.Config.IsCompacted || from.CleanedUpTo > 0;
+        ErrorCode error = isOutdated && to.LogEndOffset > to.LocalLogStartOffset ? to.TruncateFullyAndStartAt(from.LogStartOffset) : ErrorCode.None;
+        if (error == ErrorCode.None)
+        {
+            to.Relocation.CompactionsOfOriginal = compactions;
+        }
+
+        return error;
     }
 
     /// <summary>Makes the copy begin where the original's segments do. The original has the epochs and producers up to there, so no store is needed.</summary>
