@@ -3,6 +3,8 @@ using Barnabas.Broker.Offsets;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Producing;
 using Barnabas.Broker.Requests;
+using Barnabas.Memory;
+using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
@@ -34,7 +36,15 @@ internal sealed class RequestHandlers
         var throttle = new ReplicationThrottle(new(samples: 11, sampleMs: 1000), storage.Time);
         var converter = new FetchDownConverter(NullLogger<FetchDownConverter>.Instance);
         _fetch = new(new(table), sessions, converter, new(broker.ActiveEpochOf), throttle, new(() => broker.Image), int.MaxValue, storage.Time);
-        (_produce, _offsets, Witness) = (new(table), new(table), new(broker, cluster, sessions));
+        _produce = new(
+            table,
+            static (_, _) => throw new InvariantException("a produce request has transactional records"),
+            static (_, _, _) => throw new InvariantException("a topic has schemas"),
+            new(static () => MetadataImage.Empty),
+            new StalledAppends(new OneThread(broker.Post), storage.Time, queuedRequests: int.MaxValue, queuedBytes: -1),
+            new RefusedSequences(MemoryBudget.Unlimited()),
+            static (_, _) => true);
+        (_offsets, Witness) = (new(table), new(broker, cluster, sessions));
     }
 
     public FetchWitness Witness { get; }

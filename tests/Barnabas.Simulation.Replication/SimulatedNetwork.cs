@@ -4,7 +4,6 @@ namespace Barnabas.Simulation.Replication;
 internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Trace trace, Random random)
 {
     private readonly HashSet<(int From, int To)> _cut = [];
-    private readonly int _thread = Environment.CurrentManagedThreadId;
 
     /// <summary>No more loss, doubling or cut links.</summary>
     public bool IsHealed { get; private set; }
@@ -68,11 +67,7 @@ internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Tra
 
     private void Deliver(SimulatedProcess from, SimulatedProcess to, Action arrival)
     {
-        if (Environment.CurrentManagedThreadId != _thread)
-        {
-            throw new InvariantException("something happens on another thread, so that the seed does not decide when");
-        }
-
+        events.RequireOwnThread();
         bool isLost = !IsHealed && random.NextDouble() < settings.Loss;
         // Most messages take about the average, and a few take many times as long.
         long delay = (long)(-Math.Log(1 - random.NextDouble()) * settings.MeanDelay);

@@ -46,11 +46,12 @@ internal abstract class SimulatedProcess(int id, EventQueue events)
         Check();
     }
 
-    /// <summary>
-    /// Does something right after what the process is doing. Nothing comes in between: if several callers waited for the same task, the runtime would continue all but one of
-    /// them on other threads.
-    /// </summary>
-    public void Post(Action work) => _posted.Enqueue(work);
+    /// <summary>Does something right after what the process is doing. Nothing comes in between.</summary>
+    public void Post(Action work)
+    {
+        Events.RequireOwnThread();
+        _posted.Enqueue(work);
+    }
 
     /// <summary>Does something later, if the process still lives then.</summary>
     public void In(long delay, Action action)

@@ -4,12 +4,25 @@ namespace Barnabas.Simulation;
 internal sealed class EventQueue
 {
     private readonly PriorityQueue<Action, (long Time, long Number)> _events = new();
+    private readonly int _thread = Environment.CurrentManagedThreadId;
     private long _planned;
 
     /// <summary>The simulated time in ms.</summary>
     public long Now { get; private set; }
 
-    public void In(long delay, Action action) => _events.Enqueue(action, (Now + Math.Max(0, delay), _planned++));
+    public void In(long delay, Action action)
+    {
+        RequireOwnThread();
+        _events.Enqueue(action, (Now + Math.Max(0, delay), _planned++));
+    }
+
+    public void RequireOwnThread()
+    {
+        if (Environment.CurrentManagedThreadId != _thread)
+        {
+            throw new InvariantException("something happens on another thread, so that the seed does not decide when");
+        }
+    }
 
     /// <summary>Runs everything up to a time.</summary>
     public void RunUntil(long time)

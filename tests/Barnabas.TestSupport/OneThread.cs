@@ -29,6 +29,10 @@ internal sealed class OneThread(Action<Action> post) : Threads
 
     public override ValueTask Yield() => ValueTask.CompletedTask;
 
+    public override Task<T> Share<T>(Task<T> task) => task.WaitAsync(new CancellationTokenSource().Token);
+
+    public override Task Share(Task task) => task.WaitAsync(new CancellationTokenSource().Token);
+
     public override Task Delay(TimeSpan delay, TimeProvider time, CancellationToken cancellation) => Task.Delay(delay, time, cancellation);
 
     public override Task CancelAsync(CancellationTokenSource source)
