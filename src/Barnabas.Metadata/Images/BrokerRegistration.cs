@@ -32,6 +32,9 @@ public sealed record BrokerRegistration(
     /// <summary>A feature that is never finalized. A broker offers level 1 if it has a remote store, and otherwise only 0.</summary>
     internal const string StoreFeature = "barnabas.remote.storage";
 
+    /// <summary>Only in memory: the epoch of the registration that this one has replaced. Null if that was not replayed.</summary>
+    internal long? PreviousEpoch { get; init; }
+
     /// <summary>Null for brokers that do not say: those of Apache Kafka and of earlier releases.</summary>
     internal bool? HasStore => SupportedFeatures.TryGetValue(StoreFeature, out VersionRange range) ? range.Max > 0 : null;
 

@@ -14,7 +14,12 @@ public sealed partial class ClusterDelta(ClusterImage image)
     /// <summary>New registrations by broker id; null if the broker was unregistered.</summary>
     public IReadOnlyDictionary<int, BrokerRegistration?> ChangedBrokers => _brokers;
 
-    internal void Replay(RegisterBrokerRecord record) => _brokers[record.BrokerId] = BrokerRegistration.FromRecord(record);
+    internal void Replay(RegisterBrokerRecord record)
+    {
+        BrokerRegistration? replaced = Current(record.BrokerId);
+        long? previousEpoch = replaced?.Epoch == record.BrokerEpoch ? replaced.PreviousEpoch : replaced?.Epoch;
+        _brokers[record.BrokerId] = BrokerRegistration.FromRecord(record) with { PreviousEpoch = previousEpoch };
+    }
 
     internal void Replay(UnregisterBrokerRecord record)
     {
@@ -66,9 +71,11 @@ public sealed partial class ClusterDelta(ClusterImage image)
         return nodes.ToImmutable();
     }
 
+    private BrokerRegistration? Current(int id) => _brokers.TryGetValue(id, out var changed) ? changed : image.Broker(id);
+
     private BrokerRegistration Require(int id, long epoch, string record)
     {
-        BrokerRegistration? broker = _brokers.TryGetValue(id, out var changed) ? changed : image.Broker(id);
+        BrokerRegistration? broker = Current(id);
         if (broker is null)
         {
             throw new MetadataRecordException($"A {record} names broker {id}, which is not registered.");

@@ -134,7 +134,7 @@ public sealed record PartitionRegistration
         // Kafka writes these fields as absent rather than empty.
         EligibleLeaderReplicas = version.SupportsEligibleLeaderReplicas && !EligibleLeaderReplicas.IsEmpty ? [.. EligibleLeaderReplicas] : null,
         LastKnownElr = version.SupportsEligibleLeaderReplicas && !LastKnownElr.IsEmpty ? [.. LastKnownElr] : null,
-        // The epoch alone matters only for a second log of a replica, which ZooKeeper mode does not allow.
+        // The epoch alone matters only for an earlier log on a disk that returns. ZooKeeper mode records no directories.
         UnknownTaggedFields = StoresUnclean || Unclean.Epoch >= 0 ? Unclean.ToFields(MissedDeletion?.ToFields()) : MissedDeletion?.ToFields(),
     };
 

@@ -11,24 +11,23 @@ internal sealed class ForeignLogs(int brokerId, LogManager logs, ReplicaHomes ho
 {
     /// <summary>Call it with the first metadata, before any log is used or set aside.</summary>
     /// <exception cref="IOException">The list of unverified logs cannot be written, so those logs must not be used.</exception>
-    public void Adopt(TopicsImage topics)
+    public void Adopt(MetadataImage image)
     {
         List<(TopicPartition Id, Guid TopicId)> unverified = [];
-        bool wereStoppedTogether = logs.Directories.Select(static directory => directory.PreviousBrokerEpoch).Distinct().ToArray() is [>= 0];
+        bool wereInLastRun = logs.PreviousBrokerEpoch is >= 0 and var epoch && epoch == image.Cluster.Broker(brokerId)?.PreviousEpoch;
 
         // In a fixed order, for the simulations.
-        foreach (PartitionLog log in logs.Logs.Where(static log => !log.NotedHome.IsNoted && !log.Activity.IsOverdue)
-            .OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal))
+        foreach (PartitionLog log in logs.Logs.Where(static log => !log.NotedHome.IsNoted).OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal))
         {
             TopicPartition id = log.TopicPartition;
-            if (topics.Partition(log.TopicId, id.Partition) is not { } state)
+            if (image.Topics.Partition(log.TopicId, id.Partition) is not { } state)
             {
                 continue;
             }
 
-            // A removed replica has no directory in the metadata. Its log counts as current if all directories were stopped together.
+            // A removed replica has no directory in the metadata. Its log is current if the broker last ran with these directories.
             bool isAssigned = state.Replicas.Contains(brokerId);
-            if (isAssigned ? !homes.IsElsewhere(log, state) : wereStoppedTogether)
+            if (isAssigned ? !homes.IsElsewhere(log, state) : wereInLastRun)
             {
                 NoteIfHealed(log, state.Unclean);
             }
@@ -48,7 +47,7 @@ internal sealed class ForeignLogs(int brokerId, LogManager logs, ReplicaHomes ho
     /// <summary>A replica that is not listed has been in sync since the election, or was added later.</summary>
     private void NoteIfHealed(PartitionLog log, UncleanElection unclean)
     {
-        if (unclean.IsAfter(log.AlignedEpoch) && !unclean.PassedOver.Contains(brokerId))
+        if (unclean.IsAfter(log.AlignedEpoch) && !unclean.PassedOver.Contains(brokerId) && !log.Activity.IsOverdue)
         {
             log.Note(NoteKind.Aligned, unclean.Epoch);
         }

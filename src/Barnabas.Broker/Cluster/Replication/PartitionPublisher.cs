@@ -58,7 +58,7 @@ internal sealed partial class PartitionPublisher(
     {
         if (!_hasMetadata)
         {
-            foreign.Adopt(change.Image.Topics);
+            foreign.Adopt(change.Image);
             _strays.SetAsideAll(change.Image.Topics);
             logs.RestoreHighWatermarks();
         }
