@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
@@ -12,6 +13,19 @@ internal readonly struct LogHome(LogState state)
 
     /// <summary>A log that an operator has copied over an older one has the notes of both.</summary>
     public bool WasIn(Guid directoryId) => state.Notes.All.Contains(LogNote.OfHome(directoryId));
+
+    /// <summary>Whether this log has replaced its original while the broker led in an epoch.</summary>
+    public bool WasMovedIn(int leaderEpoch) => state.Notes.Of(NoteKind.Moved)?.Offset == leaderEpoch;
+
+    /// <summary>Call it for a copy that has its original's role and is about to take over. A full disk leaves no note.</summary>
+    public ErrorCode NoteMove()
+    {
+        lock (state.AppendLock)
+        {
+            LogState log = state;
+            return log.Role is { IsLeader: true } role ? log.Change(() => log.Notes.TryMove(NoteKind.Moved, role.Epoch)) : ErrorCode.None;
+        }
+    }
 
     /// <summary>Notes the directory that the log is in now. Touches the disk only if that is a change.</summary>
     public void Renew()
@@ -38,6 +52,6 @@ internal readonly struct LogHome(LogState state)
             });
         }
 
-        bool IsOutdated(LogNote note) => note.Kind == NoteKind.Home && note != current;
+        bool IsOutdated(LogNote note) => note.Kind is NoteKind.Home or NoteKind.Moved && note != current;
     }
 }

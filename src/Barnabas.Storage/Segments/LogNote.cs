@@ -41,6 +41,7 @@ internal readonly record struct LogNote(
         NoteKind.Emptied => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{EmptiedPrefix}{From}-{Epoch}")),
         NoteKind.Handover => LogFileNames.Of(Offset, ".handover"),
         NoteKind.Aligned => LogFileNames.Of(Offset, ".aligned"),
+        NoteKind.Moved => LogFileNames.Of(Offset, ".moved"),
         NoteKind.Lost => LogFileNames.Of(Offset, ".lost"),
         _ => LogFileNames.Of(Offset, ".flushed"),
     } + LogFileNames.Deleted;
@@ -140,6 +141,7 @@ internal readonly record struct LogNote(
             "committed" => new LogNote(NoteKind.Committed, offset),
             "handover" => new LogNote(NoteKind.Handover, offset),
             "aligned" => new LogNote(NoteKind.Aligned, offset),
+            "moved" => new LogNote(NoteKind.Moved, offset),
             "lost" => new LogNote(NoteKind.Lost, offset),
             _ => null,
         };

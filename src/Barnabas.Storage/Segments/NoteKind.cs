@@ -71,4 +71,7 @@ internal enum NoteKind
 
     /// <summary><c>home-ID.deleted</c>: the log directory in which the broker has created this log, or the metadata last had it.</summary>
     Home,
+
+    /// <summary><c>N.moved.deleted</c>: this log has replaced its original while the broker led in epoch N. The metadata may not have that move.</summary>
+    Moved,
 }

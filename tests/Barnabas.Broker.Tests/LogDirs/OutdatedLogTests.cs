@@ -59,6 +59,44 @@ public sealed class OutdatedLogTests : TwoDisksBench
         Assert.Equal(isGivenUp ? 1 : 2, await ProduceAsync());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Log_whose_move_was_not_reported_leads_without_its_source_disk_unless_another_log_has_led_since(bool hasOtherLed)
+    {
+        await MoveAndReportAsync();
+        Copy("/b/orders-0", "/original");
+        Guid source = Site.PartitionOf(Topic).DirectoryOf(1);
+        Site.Network.CutOff($"broker-{Starts}");
+        await MoveAsync("/b", "/a");
+        await Node.KillAsync();
+        if (hasOtherLed)
+        {
+            Disk.MoveDirectory("/a/orders-0", "/moved");
+            Disk.MoveDirectory("/original", "/b/orders-0");
+            await StartAsync();
+            Assert.Equal(1, await ProduceAsync());
+            await Node.StopAsync();
+            Disk.MoveDirectory("/moved", "/a/orders-0");
+        }
+
+        FailSecondDisk();
+
+        await StartAsync();
+
+        if (hasOtherLed)
+        {
+            await QuorumSite.CreateTopicAsync(Node, "later", 1);
+            await UntilReportedAsync("later");
+            Assert.Equal((-1, source), (Site.PartitionOf(Topic).Leader, Site.PartitionOf(Topic).DirectoryOf(1)));
+        }
+        else
+        {
+            Assert.Equal(1, await ProduceAsync());
+            await QuorumSite.UntilAsync(() => !Disk.Files("/a/orders-0").Any(static name => name.Contains(".moved", StringComparison.Ordinal)));
+        }
+    }
+
     [Fact]
     public async Task Current_log_is_reported_as_set_aside_if_it_returns_after_an_outdated_one_was_elected()
     {
@@ -139,15 +177,31 @@ public sealed class OutdatedLogTests : TwoDisksBench
         await HealPairAsync("/a,/b");
         await Node.StopAsync();
         RemoveNotes("/b/pair-0");
-        await using (var admin = ZooKeeperSite.AdminOf(second))
-        {
-            var targets = new Dictionary<Client.TopicPartition, ImmutableArray<int>?> { [new(Pair, 0)] = [2] };
-            (await admin.AlterPartitionReassignmentsAsync(targets)).EnsureSuccess();
-        }
+        await RemoveFirstReplicaAsync(second);
 
         await StartAsync();
 
         Assert.DoesNotContain("unclean", Disk.Files($"/b/{Assert.Single(StraysIn("/b"))}"));
+    }
+
+    [Fact]
+    public async Task Log_of_other_software_that_missed_the_last_run_is_reported_after_its_replica_was_removed()
+    {
+        KafkaBroker second = await CreatePairAsync();
+        await second.StopAsync();
+        await QuorumSite.UntilAsync(() => Site.PartitionOf(Pair).Isr is [1]);
+        await ZooKeeperSite.ProduceAsync(Node, Pair);
+        await Node.StopAsync();
+        RemoveNotes("/b/pair-0");
+        Disk.MoveDirectory("/b", "/hidden");
+        second = await StartSecondAsync();
+        await ElectUncleanlyAsync(second, Pair);
+        await HealPairAsync("/a");
+        await RemoveFirstReplicaAsync(second);
+
+        await RestartWithDiskAsync("/b");
+
+        Assert.Contains("unclean", Disk.Files($"/b/{Assert.Single(StraysIn("/b"))}"));
     }
 
     [Theory]
@@ -199,6 +253,13 @@ public sealed class OutdatedLogTests : TwoDisksBench
         Assert.Equal(current, Site.PartitionOf(Pair).DirectoryOf(1));
         await StartSecondAsync();
         await QuorumSite.UntilAsync(() => Site.PartitionOf(Pair).Isr.Length == 2);
+    }
+
+    private static async Task RemoveFirstReplicaAsync(KafkaBroker second)
+    {
+        await using var admin = ZooKeeperSite.AdminOf(second);
+        var targets = new Dictionary<Client.TopicPartition, ImmutableArray<int>?> { [new(Pair, 0)] = [2] };
+        (await admin.AlterPartitionReassignmentsAsync(targets)).EnsureSuccess();
     }
 
     /// <summary>Stops the broker with two records in /b. The directory /a is as it was before the log moved, with one record.</summary>

@@ -81,12 +81,12 @@ public abstract class TwoDisksBench : IAsyncLifetime
         await StartAsync(directories);
     }
 
-    private protected async Task MoveAsync()
+    private protected async Task MoveAsync(string from = "/a", string to = "/b")
     {
-        Assert.True(Disk.DirectoryExists("/a/orders-0"));
-        var request = new AlterReplicaLogDirsRequest { Dirs = [new() { Path = Path.GetFullPath("/b"), Topics = [new() { Name = Topic, Partitions = [0] }] }] };
+        Assert.True(Disk.DirectoryExists($"{from}/orders-0"));
+        var request = new AlterReplicaLogDirsRequest { Dirs = [new() { Path = Path.GetFullPath(to), Topics = [new() { Name = Topic, Partitions = [0] }] }] };
         Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(Node, request, 2)).Results[0].Partitions[0].ErrorCode);
-        await QuorumSite.UntilAsync(() => Disk.DirectoryExists("/b/orders-0"));
+        await QuorumSite.UntilAsync(() => Disk.DirectoryExists($"{to}/orders-0"));
     }
 
     private protected async Task MoveAndReportAsync()

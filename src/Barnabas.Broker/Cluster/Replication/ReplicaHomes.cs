@@ -61,7 +61,8 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
     /// been there. A log that an operator has moved, or whose directory has a new id, still names that directory.
     /// </summary>
     public bool MayBeOutdated(TopicPartition id, PartitionRegistration assigned) =>
-        IsAtStake(id, assigned) && logs.Get(id) is { NotedHome.IsNoted: true } found && !found.NotedHome.WasIn(DirectoryIdOf(id, assigned));
+        IsAtStake(id, assigned) && logs.Get(id) is { NotedHome.IsNoted: true } found
+        && !found.NotedHome.WasIn(DirectoryIdOf(id, assigned)) && !HasLedLast(found, assigned);
 
     /// <summary>Updates the note of a log that is in use. A log that was moved by hand keeps its note until the metadata has the move.</summary>
     public void Note(PartitionLog log, PartitionRegistration assigned, bool isCreated)
@@ -73,6 +74,10 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
     }
 
     private static bool IsDirectory(Guid id) => !KafkaUuid.IsReserved(id) && id != WithdrawnReplicas.NoLogYet;
+
+    /// <summary>Whether the log was moved here during the last epoch that had a leader. No other log can have accepted records since.</summary>
+    private static bool HasLedLast(PartitionLog log, PartitionRegistration assigned) =>
+        assigned.Leader < 0 && log.NotedHome.WasMovedIn(assigned.LeaderEpoch - 1);
 
     /// <summary>The id of the directory that the metadata names, unless the log has moved on from there.</summary>
     private Guid DirectoryIdOf(TopicPartition id, PartitionRegistration assigned) =>

@@ -230,7 +230,8 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                 if (error == ErrorCode.None)
                 {
                     original.Relocation.PassStateTo(copy.Relocation);
-                    error = copy.Flush();
+                    error = copy.NotedHome.NoteMove();
+                    error = error != ErrorCode.None ? error : copy.Flush();
                 }
 
                 isEqual = error == ErrorCode.None;
