@@ -7,7 +7,6 @@ namespace Barnabas.Simulation.Mirrors;
 internal sealed class Drift(Rules rules, Workload workload)
 {
     private static readonly TopicPartition Orders = new("orders", 0);
-    private static readonly TopicPartition State = new("state", 0);
 
     /// <summary>The operator's flags for <c>run</c>.</summary>
     public string Flags { get; private set; } = "";
@@ -15,7 +14,7 @@ internal sealed class Drift(Rules rules, Workload workload)
     public async Task CauseAsync()
     {
         var (source, destination) = (rules.Source, rules.Destination);
-        int choice = rules.World.Random.Next(11);
+        int choice = rules.World.Random.Next(12);
         rules.World.Trace($"drift {choice}");
         switch (choice)
         {
@@ -51,8 +50,11 @@ internal sealed class Drift(Rules rules, Workload workload)
             case 9:
                 await workload.ExpireTombstonesAsync();
                 break;
-            case 10 when HasCopied(State):
+            case 10:
                 workload.CutBackAndCompact();
+                break;
+            case 11:
+                workload.CompactAndCutBack().Epoch++;
                 break;
         }
     }
@@ -98,11 +100,4 @@ internal sealed class Drift(Rules rules, Workload workload)
 
         return null;
     }
-
-    /// <summary>
-    /// If the source loses a record that was never copied, the copy may keep an older one that this record had replaced. The
-    /// copy's history is still the source's, so only <c>verify</c> can find that.
-    /// </summary>
-    private bool HasCopied(TopicPartition partition) =>
-        rules.Destination.Find(partition) is { } copy && rules.Source.Find(partition)!.Committed.All(entry => entry.Offset < copy.End);
 }

@@ -23,6 +23,11 @@ internal sealed class Entry(long serial, long offset, Entry? parent)
 
     public bool IsSaved { get; set; }
 
+    public bool IsCopied { get; set; }
+
+    /// <summary>Whether compaction has removed this tombstone for its age, and with it the last trace of its key.</summary>
+    public bool IsPurged { get; set; }
+
     /// <summary>When compaction first passed this tombstone.</summary>
     public long? CleanedMs { get; set; }
 

@@ -28,6 +28,9 @@ internal sealed class ModelLog
     /// <summary>Set after a truncation, until a run has recorded a hold. Nothing can tell a cut whose traces are gone.</summary>
     public bool KeepsEvidence { get; set; }
 
+    /// <summary>How often a reader has begun at the first offset.</summary>
+    public int Scans { get; private set; }
+
     public IReadOnlyList<long> OpenProducers => [.. _open.Keys];
 
     public IEnumerable<Entry> Committed => _batches.SelectMany(static batch => batch.Entries).Where(entry => entry.IsCommitted && entry.Offset >= Start);
@@ -109,6 +112,7 @@ internal sealed class ModelLog
         {
             Entry[] kept = Array.FindAll(
                 batch.Entries, entry => newest.Contains(entry) && !(entry.IsTombstone && nowMs - (entry.CleanedMs ??= nowMs) > tombstoneMs));
+            batch.Entries.Except(kept).Where(newest.Contains).ToList().ForEach(static entry => entry.IsPurged = true);
             int index = _batches.IndexOf(batch);
             _batches.RemoveAt(index);
             _batches.InsertRange(index, kept.Length == 0 ? [] : [batch with { Entries = kept }]);
@@ -117,6 +121,7 @@ internal sealed class ModelLog
 
     public void Read(FetchResponse.PartitionData data, long offset, int maxBatches, bool isUncommitted)
     {
+        Scans += offset == 0 ? 1 : 0;
         long limit = isUncommitted ? End : StableEnd;
         Batch[] batches = [.. _batches.Where(batch => batch.Last >= offset && batch.Last < limit).Take(maxBatches)];
         data.HighWatermark = End;

@@ -50,6 +50,7 @@ internal sealed class Rules(World world, List<Entry> entries, ModelCluster sourc
             Entry entry = entries[(int)record.Timestamp];
             world.Require(entry.Offset == record.Offset, $"{partition} gets {entry} at offset {record.Offset}");
             world.Require(entry.IsCommitted, $"{partition} gets {entry}, which is not committed");
+            entry.IsCopied = true;
             copied.Add(entry);
         }
 
@@ -119,7 +120,8 @@ internal sealed class Rules(World world, List<Entry> entries, ModelCluster sourc
         if (progress.LastingHold is { } hold)
         {
             _held.Add(partition);
-            world.Require(IsDisturbed || hold.Contains("tombstone"), $"{partition} is held without cause: {hold}");
+            bool hasMissed = source.Find(partition)?.Tip?.History().Any(static entry => entry is { IsPurged: true, IsCopied: false }) == true;
+            world.Require(IsDisturbed || (hasMissed && hold.Contains("tombstone")), $"{partition} is held without cause: {hold}");
             source.Find(partition)?.KeepsEvidence = false;
         }
 

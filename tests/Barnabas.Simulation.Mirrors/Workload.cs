@@ -68,6 +68,27 @@ internal sealed class Workload(Rules rules)
         Clean(topic, log);
     }
 
+    /// <summary>
+    /// Writes records, compacts away those that they replace, and loses them again. The log then ends as it did before.
+    /// Returns it, for the caller to change its leader's epoch or process.
+    /// </summary>
+    public ModelLog CompactAndCutBack()
+    {
+        const int Batches = 4;
+        rules.IsDisturbed = true;
+        ModelLog log = WriteState(Batches);
+        log.Compact(World.NowMs, TombstoneMs);
+        log.Truncate(Batches);
+        return log;
+    }
+
+    public ModelLog WriteState(int batches)
+    {
+        ModelTopic topic = Cluster.Topics["state"];
+        Enumerable.Range(0, batches).ToList().ForEach(_ => Write(topic, topic.Logs[0], producer: -1));
+        return topic.Logs[0];
+    }
+
     public void OpenTransaction() => Write(Cluster.Topics[Output.Topic], Cluster.Find(Output)!, producer: rules.Entries.Count);
 
     /// <summary>Does one thing that clients and brokers do every day.</summary>

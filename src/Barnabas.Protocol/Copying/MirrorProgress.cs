@@ -63,10 +63,27 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
     /// <summary>Below this offset, each key's last record has been compared with the source.</summary>
     public long VerifiedEnd { get; init; }
 
+    /// <summary>The epoch of the source's leader at the last check; -1 if unknown.</summary>
+    public int SourceEpoch { get; init; } = -1;
+
+    /// <summary>The highest end that the source was seen to have since <see cref="Doubt"/> last rose.</summary>
+    public long SourceEnd { get; init; }
+
+    /// <summary>
+    /// Rises whenever the source may have lost records that its compaction had already acted on. It is no offset, because
+    /// such a loss changes old keys without moving the copy's end.
+    /// </summary>
+    public long Doubt { get; init; }
+
+    /// <summary>What <see cref="Doubt"/> was at the start of the last comparison that found equal keys.</summary>
+    public long ClearedDoubt { get; init; }
+
     /// <summary>The keys that <c>--config</c> has set, separated by commas. They do not follow the source.</summary>
     public string Overridden { get; init; } = "";
 
-    public bool NeedsKeyComparison => Math.Min(UncertainEnd, End) > VerifiedEnd;
+    public bool MayLackTombstones => Math.Min(UncertainEnd, End) > VerifiedEnd;
+
+    public bool NeedsKeyComparison => MayLackTombstones || Doubt > ClearedDoubt;
 
     /// <summary>The oldest of the times of the records, the group offsets and the comparison; 0 if one is unknown.</summary>
     public long CurrentMs => OffsetsMs is { } offsetsMs ? Math.Min(SinceMs, Math.Min(offsetsMs, ComparedMs)) : SinceMs;
@@ -110,6 +127,9 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
         }
 
         MirrorProgress newer = other.ComparedMs > ComparedMs ? other : this;
+
+        // What was seen of the source before a doubt may be of a history that is lost.
+        MirrorProgress[] current = Array.FindAll([this, other], one => one.Doubt == Math.Max(Doubt, other.Doubt));
         return this with
         {
             SinceMs = Math.Max(SinceMs, other.SinceMs),
@@ -124,6 +144,10 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
             Overridden = newer.Overridden,
             UncertainEnd = Math.Max(UncertainEnd, other.UncertainEnd),
             VerifiedEnd = Math.Max(VerifiedEnd, other.VerifiedEnd),
+            SourceEpoch = current.Max(static one => one.SourceEpoch),
+            SourceEnd = current.Max(static one => one.SourceEnd),
+            Doubt = current[0].Doubt,
+            ClearedDoubt = Math.Max(ClearedDoubt, other.ClearedDoubt),
         };
     }
 
@@ -140,7 +164,10 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
         text = text[..Math.Min(text.Length, MaxTextLength)].Replace('\n', ' ');
         if (OffsetsMs is not null)
         {
-            text += string.Create(CultureInfo.InvariantCulture, $"{Extension}{OffsetsMs} {ComparedMs} {UncertainEnd} {VerifiedEnd}\t{Overridden}");
+            text += string.Create(CultureInfo.InvariantCulture, $"{Extension}{OffsetsMs} {ComparedMs} {UncertainEnd} {VerifiedEnd}");
+
+            // The numbers have no sign.
+            text += string.Create(CultureInfo.InvariantCulture, $" {SourceEpoch + 1L} {SourceEnd} {Doubt} {ClearedDoubt}\t{Overridden}");
             text += string.Concat(Differences.Select(static difference => $"\n{difference}"));
         }
 
@@ -176,6 +203,10 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
             ComparedMs = numbers[1],
             UncertainEnd = numbers[2],
             VerifiedEnd = numbers[3],
+            SourceEpoch = (int)(numbers.ElementAtOrDefault(4) - 1),
+            SourceEnd = numbers.ElementAtOrDefault(5),
+            Doubt = numbers.ElementAtOrDefault(6),
+            ClearedDoubt = numbers.ElementAtOrDefault(7),
             Overridden = overridden,
             Differences = [.. lines.Skip(1).Select(MirrorDifference.Parse).OfType<MirrorDifference>()],
         };

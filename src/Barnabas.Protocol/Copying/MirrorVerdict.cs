@@ -44,8 +44,8 @@ internal static class MirrorVerdict
         return (MirrorAge.Of(partitions, nowMs).Milliseconds / 1000) switch
         {
             _ when recordSeconds > maxSeconds => $"{topic} was last complete {recordSeconds} s ago.",
-            _ when partitions.Any(static progress => progress!.NeedsKeyComparison) =>
-                $"{topic} may lack tombstones, and its keys have not been compared with the source yet.",
+            _ when partitions.Any(static progress => progress is { NeedsKeyComparison: true, Hold: null }) =>
+                $"{topic} may have other keys than the source, and they have not been compared yet.",
             null => $"The group offsets of {topic} have not been copied and checked yet.",
             var seconds when seconds > maxSeconds => $"The group offsets of {topic} were last copied and checked {seconds} s ago.",
             _ => null,

@@ -15,6 +15,9 @@ internal sealed record MirrorTiming
     /// <summary>How long the source may end below the copy, as it does while a new leader's high watermark catches up.</summary>
     public int MaxShortMs { get; init; } = 30_000;
 
+    /// <summary>How long ago a compacted copy may have been complete, for a run to follow a new leader without comparing the keys.</summary>
+    public int MaxUnwatchedMs { get; init; } = 60_000;
+
     /// <summary>How long the ends must stand still to show that the writers have stopped.</summary>
     public int StandstillMs { get; init; } = 10_000;
 

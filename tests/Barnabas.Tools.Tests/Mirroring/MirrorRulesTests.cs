@@ -99,6 +99,18 @@ public sealed class MirrorRulesTests
     }
 
     [Fact]
+    public void A_doubt_is_recorded_and_replaces_what_was_seen_of_the_source_before_it()
+    {
+        var before = new MirrorProgress(Guid.NewGuid(), 1, 2) { OffsetsMs = 3, SourceEpoch = 7, SourceEnd = 20, Doubt = 4, ClearedDoubt = 4 };
+        MirrorProgress after = MirrorProgress.Parse($"{before with { SourceEpoch = -1, SourceEnd = 10, Doubt = 5 }}")!;
+        Assert.All([before.Merge(after), after.Merge(before)], static merged =>
+            Assert.True(merged is { SourceEpoch: -1, SourceEnd: 10, ClearedDoubt: 4, NeedsKeyComparison: true }));
+
+        MirrorProgress earlier = MirrorProgress.Parse($"{before}".Replace(" 8 20 4 4\t", "\t"))!;
+        Assert.True(earlier is { OffsetsMs: 3, SourceEpoch: -1, NeedsKeyComparison: false });
+    }
+
+    [Fact]
     public void More_differences_than_fit_into_the_progress_still_fail_the_checks_of_every_topic()
     {
         MirrorDifference[] missing = [.. Enumerable.Range(0, 1000).Select(static n => new MirrorDifference(DifferenceKind.Missing, $"t{n}", "It is | missing."))];

@@ -143,6 +143,12 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
         }
         else if (pairs.IsBelowStart && !(IncludesOlderKeys && pairs.Source is null))
         {
+            // Retention may overtake the scan, and delete the record that explains why one side lacked an earlier one.
+            if (_keys.Count > 0 && (pairs.Source ?? pairs.Copy) is { HasKey: true } deleted)
+            {
+                _keys.Remove(XxHash128.HashToUInt128(deleted.KeySpan));
+            }
+
             return null;
         }
         else if (!isCompacted || pairs.IsOfAnotherHistory)

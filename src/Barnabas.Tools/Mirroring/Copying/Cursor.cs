@@ -22,6 +22,17 @@ internal sealed class Cursor(PartitionCopy copy, Leader leader, long connection,
     public long LastTurn { get; set; }
 }
 
+/// <summary>
+/// The time in which a partition has one leader, reached over one connection. The source can lose records only between two
+/// terms. Compared by identity, because a leader without epochs may come back.
+/// </summary>
+internal sealed class SourceTerm(Leader leader, long connection)
+{
+    public Leader Leader => leader;
+
+    public long Connection => connection;
+}
+
 /// <summary>Batches to append, and what the source said about its log when it sent them. Its receiver disposes of the batches.</summary>
 internal sealed record CopyStep(Cursor Cursor, CopyBatches Batches, Moment Asked, long SourceStart, long SourceStableEnd, long SourceEnd)
 {

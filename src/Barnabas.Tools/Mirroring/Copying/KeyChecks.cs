@@ -6,7 +6,7 @@ using Barnabas.Tools.Mirroring.Comparing;
 namespace Barnabas.Tools.Mirroring.Copying;
 
 /// <summary>
-/// Compares each key's last record in the partitions that may lack a tombstone. That reads both logs, so it happens in the
+/// Compares each key's last record in the partitions whose keys are in doubt. That reads both logs, so it happens in the
 /// background, for one partition at a time. Owned by the mirror's loop.
 /// </summary>
 internal sealed class KeyChecks(MirrorSession session, IMirrorSource source, ReadThrottle throttle) : IAsyncDisposable
@@ -17,6 +17,11 @@ internal sealed class KeyChecks(MirrorSession session, IMirrorSource source, Rea
 
     /// <summary>How much has been read.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
+
+    /// <summary>Whether every compacted partition is compared once in each term, even if nothing suggests a difference.</summary>
+    public bool ComparesAll { get; init; }
+
+    public bool IsDue(PartitionCopy copy) => copy.Report() is { NeedsKeyComparison: true } || (ComparesAll && copy.HasUncomparedKeys);
 
     public async Task StartDueAsync(IReadOnlyList<PartitionCopy> copies)
     {
@@ -47,7 +52,8 @@ internal sealed class KeyChecks(MirrorSession session, IMirrorSource source, Rea
     {
         foreach (PartitionCopy copy in copies)
         {
-            if (!copy.IsTrusted || copy.Report() is not MirrorProgress { NeedsKeyComparison: true, WasComplete: true } progress)
+            SourceTerm? term = copy.Term;
+            if (!copy.IsTrusted || !IsDue(copy) || copy.Report() is not MirrorProgress { WasComplete: true } progress)
             {
                 continue;
             }
@@ -56,8 +62,14 @@ internal sealed class KeyChecks(MirrorSession session, IMirrorSource source, Rea
             {
                 var there = new LogSide(reading, source, copy.Plan.Source!, copy.Partition.Partition);
                 var here = there with { Cluster = session.Destination, Topic = copy.Plan.Copy! };
-                var comparison = new LogComparison(there, here, isCompacted: true) { ReadsAhead = true, IncludesOlderKeys = !here.Topic.AllowsDeletion };
-                copy.OnKeysCompared(progress, await comparison.FindDifferenceAsync(0, progress.End).ConfigureAwait(false));
+                var comparison = new LogComparison(there, here, isCompacted: true)
+                {
+                    ReadsAhead = true,
+
+                    // Unless a tombstone may be missing, keys below the source's start are only history that the copy keeps longer.
+                    IncludesOlderKeys = progress.MayLackTombstones && !here.Topic.AllowsDeletion,
+                };
+                copy.OnKeysCompared(progress, term, await comparison.FindDifferenceAsync(0, progress.End).ConfigureAwait(false));
             }
             catch (KafkaException e)
             {

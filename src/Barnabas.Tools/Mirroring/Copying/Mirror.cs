@@ -33,7 +33,7 @@ internal sealed class Mirror : IAsyncDisposable
 
     /// <param name="session">The destination and the topics.</param>
     /// <param name="source">The cluster to copy.</param>
-    /// <param name="flags">Those of <c>run</c>; null to create no topics and change no settings.</param>
+    /// <param name="flags">Those of <c>run</c>; null for <c>finish</c>, which creates no topics, changes no settings, and compares all keys.</param>
     /// <param name="bytesPerSecond">The throttle, if any.</param>
     public Mirror(MirrorSession session, IMirrorSource source, SettingFlags? flags, long? bytesPerSecond)
     {
@@ -45,7 +45,7 @@ internal sealed class Mirror : IAsyncDisposable
         _comparison = new MirrorComparison(session, source) { IsForStandby = true };
         var throttle = new ReadThrottle(session.Clock, bytesPerSecond);
         _lanes = new Lanes(session, source, () => Topics.Copies, throttle);
-        KeyChecks = new KeyChecks(session, source, throttle);
+        KeyChecks = new KeyChecks(session, source, throttle) { ComparesAll = flags is null };
     }
 
     public TopicCopy Topics { get; }
@@ -306,7 +306,7 @@ internal sealed class Mirror : IAsyncDisposable
         var ends = await _source.OffsetsAsync(Array.ConvertAll(led, static copy => copy.Partition), LogBound.End).ConfigureAwait(false);
         foreach (PartitionCopy copy in copies.Where(copy => ends.GetValueOrDefault(copy.Partition) is { IsSuccess: true }))
         {
-            copy.ListedEnd = ends[copy.Partition].Value;
+            copy.OnEndListed(ends[copy.Partition].Value);
         }
 
         // The output for these offsets may be in a topic or partition that has no copy yet.

@@ -13,6 +13,9 @@ internal enum ComparedRecords
     /// <summary>For a caller that copies, and so makes its own <see cref="PartitionCheck"/>.</summary>
     None,
     Newest,
+
+    /// <summary>Also all records of compacted mirror topics, in which any key may differ although the newest records agree.</summary>
+    NewestAndKeys,
     All,
 }
 
@@ -72,7 +75,7 @@ internal sealed class MirrorComparison(MirrorSession session, IMirrorSource sour
     }
 
     private static bool ScansAll(PartitionPair pair, ComparedRecords depth) => depth == ComparedRecords.All
-        || (depth == ComparedRecords.Newest && pair is { Plan.Action: TopicAction.Copy, Progress: { NeedsKeyComparison: true, Hold: null } });
+        || (depth == ComparedRecords.NewestAndKeys && pair.Plan is { Action: TopicAction.Copy, IsCompacted: true } && pair.Progress?.Hold is null);
 
     private async Task<ComparedLog> CompareAsync(PartitionPair pair, ComparedRecords depth)
     {
@@ -94,7 +97,7 @@ internal sealed class MirrorComparison(MirrorSession session, IMirrorSource sour
             found.Add(MirrorDifference.Held(plan.Name, partition.Partition, hold));
         }
 
-        if (depth == ComparedRecords.All || (depth == ComparedRecords.Newest && isMirrored))
+        if (depth == ComparedRecords.All || (depth != ComparedRecords.None && isMirrored))
         {
             long from = Math.Max(there.Start, here.Start);
             long to = Math.Min(there.StableEnd, here.StableEnd);

@@ -17,6 +17,9 @@ internal sealed record PartitionCheck(PartitionCopy Copy, Moment At, Leader Lead
     /// <summary>Where the copy was known to end before the check.</summary>
     public long RecordedEnd { get; init; }
 
+    /// <summary>Where the source was known to end before the check.</summary>
+    public long RecordedSourceEnd { get; init; }
+
     public long CopyStart { get; init; }
 
     public long CopyEnd { get; init; }
@@ -93,7 +96,11 @@ internal sealed record PartitionCheck(PartitionCopy Copy, Moment At, Leader Lead
                 long connection = led.Key >= 0
                     ? await source.ConnectAsync(led.Key).ConfigureAwait(false)
                     : throw source.NoLeader(led.First().Partition);
-                return led.Select(copy => new PartitionCheck(copy, at, copy.SourceLeader, connection) { RecordedEnd = copy.Report()?.End ?? 0 });
+                return led.Select(copy => new PartitionCheck(copy, at, copy.SourceLeader, connection)
+                {
+                    RecordedEnd = copy.Report()?.End ?? 0,
+                    RecordedSourceEnd = copy.Report()?.SourceEnd ?? 0,
+                });
             }
             catch (KafkaException e)
             {

@@ -28,6 +28,10 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
     private long _emptyAtMs;
     private long? _openTransaction;
 
+    /// <summary>That of the last accepted check.</summary>
+    private volatile SourceTerm? _term;
+    private volatile SourceTerm? _comparedTerm;
+
     /// <summary>An end that the source had, and when. Under steady writes the newest end is never reached, but this one is.</summary>
     private (long End, long WallMs)? _goal;
 
@@ -52,7 +56,13 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
     public bool IsTrusted => Hold is null && EndIfReached(0, afterMs: -1) is not null;
 
     /// <summary>The source's end when it was last listed.</summary>
-    public long? ListedEnd { get; set; }
+    public long? ListedEnd { get; private set; }
+
+    /// <summary>Null before the first check.</summary>
+    public SourceTerm? Term => _term;
+
+    /// <summary>Whether this process has yet to compare the keys in the present term. Only that rules out every loss.</summary>
+    public bool HasUncomparedKeys => Plan.IsCompacted && _comparedTerm != _term;
 
     public CopyAppend Append(CopyBatches? batches) => new(partition, Plan.Copy!.Id, Plan.Copy.Mirror!, batches);
 
@@ -81,8 +91,17 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
         }
     }
 
-    /// <summary>Takes the result of comparing the keys below the end that <paramref name="before"/> has.</summary>
-    public void OnKeysCompared(MirrorProgress before, string? difference)
+    public void OnEndListed(long end)
+    {
+        lock (_gate)
+        {
+            ListedEnd = end;
+            _progress = _progress is null ? null : _progress with { SourceEnd = Math.Max(_progress.SourceEnd, end) };
+        }
+    }
+
+    /// <summary>Takes the result of comparing the keys, with the progress and the term at the comparison's start.</summary>
+    public void OnKeysCompared(MirrorProgress before, SourceTerm? term, string? difference)
     {
         lock (_gate)
         {
@@ -93,7 +112,12 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
 
             if (difference is null)
             {
-                _progress = _progress with { VerifiedEnd = Math.Max(_progress.VerifiedEnd, before.End) };
+                _comparedTerm = term;
+                _progress = _progress with
+                {
+                    VerifiedEnd = Math.Max(_progress.VerifiedEnd, before.MayLackTombstones ? before.End : 0),
+                    ClearedDoubt = Math.Max(_progress.ClearedDoubt, before.Doubt),
+                };
             }
             else
             {
@@ -182,10 +206,9 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
                 RequireKeyComparison(Math.Max(check.CopyEnd, check.SourceStart));
             }
 
-            // The source may have been cut back and compacted since, so an earlier comparison up to the copy's end does not count.
-            if (check.HasDoubtfulKeys)
+            if (_term is null || _term.Leader != check.Leader || _term.Connection != check.Connection)
             {
-                RequireKeyComparison(check.CopyEnd + 1);
+                BeginTerm(check);
             }
 
             _progress = _progress with { End = check.CopyEnd };
@@ -333,6 +356,32 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
 
     private void RequireKeyComparison(long end) => _progress = _progress! with { UncertainEnd = Math.Max(_progress.UncertainEnd, end) };
 
+    private void BeginTerm(PartitionCheck check)
+    {
+        MirrorProgress progress = _progress!;
+        if (Plan.IsCompacted && check.CopyEnd > 0 && MayHaveLostRecords(check, progress))
+        {
+            // The time keeps apart the doubts of runs that have not read each other's progress.
+            progress = progress with { Doubt = Math.Max(progress.Doubt + 1, check.At.WallMs), SourceEnd = check.SourceEnd };
+        }
+
+        _progress = progress with { SourceEpoch = check.Leader.Epoch };
+        _term = new SourceTerm(check.Leader, check.Connection);
+    }
+
+    /// <summary>
+    /// A lost record may have made compaction remove any older one, and only reading the whole log shows that. So a new term
+    /// is trusted if the source had hardly any time to write, compact and lose a record unseen. <c>finish</c> trusts none.
+    /// </summary>
+    private bool MayHaveLostRecords(PartitionCheck check, MirrorProgress progress)
+    {
+        // A process that has just started has watched nothing, and can tell a new term only by the epoch.
+        bool isUnwatched = _term is null
+            ? check.Leader.Epoch != progress.SourceEpoch
+            : !progress.WasComplete || check.At.WallMs - progress.SinceMs > timing.MaxUnwatchedMs;
+        return isUnwatched || check.SourceEnd < check.RecordedSourceEnd || check.HasDoubtfulKeys;
+    }
+
     private string? FindHold(PartitionCheck check, bool isUnrecorded)
     {
         if (check.Difference is not null)
@@ -394,7 +443,7 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
             _goal ??= (step.SourceEnd, step.Asked.WallMs);
         }
 
-        _progress = progress with { End = Math.Max(progress.End, _end) };
+        _progress = progress with { End = Math.Max(progress.End, _end), SourceEnd = Math.Max(progress.SourceEnd, step.SourceEnd) };
     }
 
     private void HoldFor(string clause)

@@ -21,7 +21,7 @@ internal sealed class FinishRules(MirrorTiming timing, long startedMs)
     {
         List<string> obstacles = [.. mirror.Troubles];
         PartitionCopy[] copies = [.. mirror.Topics.Copies.Where(static copy => copy.Plan.Action == TopicAction.Copy)];
-        obstacles.AddRange(copies.Where(static copy => copy.Report() is { NeedsKeyComparison: true })
+        obstacles.AddRange(copies.Where(mirror.KeyChecks.IsDue)
             .Select(static copy => $"The keys of {copy.Partition} are being compared with the source."));
         if (mirror.KeyChecks.Bytes > _comparedBytes && mirror.Written?.TakenMs - _stillSinceMs >= timing.StandstillMs && !mirror.Troubles.Any())
         {

@@ -43,7 +43,10 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
         await session.Destination.RequireSupportAsync().ConfigureAwait(false);
         var plans = (await Survey.TakeAsync(session, source, flags: null).ConfigureAwait(false)).RequireTopics(source).Plans;
         var comparison = new MirrorComparison(session, source);
-        var before = await comparison.CompareAsync(plans, ComparedRecords.Newest).ConfigureAwait(false);
+
+        // With --execute, the mirror's loop compares the keys, because it notices if the source changes afterwards.
+        ComparedRecords depth = run.Has(Execute) ? ComparedRecords.Newest : ComparedRecords.NewestAndKeys;
+        var before = await comparison.CompareAsync(plans, depth).ConfigureAwait(false);
         if (!run.Has(Execute))
         {
             Preview(run, before);

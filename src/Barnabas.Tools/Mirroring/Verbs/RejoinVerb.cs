@@ -263,6 +263,7 @@ internal sealed class RejoinVerb : MirrorVerb
                 {
                     End = verdict.End,
                     OffsetsMs = 0,
+                    SourceEpoch = plan.Source!.Leaders[verdict.Partition.Partition].Epoch,
                     Overridden = stored.GetValueOrDefault(verdict.Partition)?.Overridden ?? "",
 
                     // The tombstones for keys that only this side has may be about to expire in the source.

@@ -11,7 +11,8 @@ internal sealed class StatusVerb(MirrorEnvironment environment) : MirrorVerb(env
 {
     internal override string Name => "status";
 
-    internal override string Summary => "Shows how far behind each mirror topic is. Exits with 1 if the destination differs from the source.";
+    internal override string Summary => "Shows how far behind each mirror topic is. Exits with 1 if 'run' has recorded a difference "
+        + "from the source. It reads no records: 'verify' compares those.";
 
     internal override string[] Examples => ["--bootstrap-server new:9092 --max-age-seconds 60"];
 
@@ -47,6 +48,11 @@ internal sealed class StatusVerb(MirrorEnvironment environment) : MirrorVerb(env
             var age = MirrorAge.Of(partitions, session.Clock.Now.WallMs);
             int noted = Array.FindIndex(partitions, progress => (age.Hold is null ? progress?.Note : progress?.Hold) is not null);
             string? note = noted < 0 ? null : $"partition {noted}: {age.Hold ?? partitions[noted]!.Note}";
+            if (Array.FindIndex(partitions, static progress => progress is { NeedsKeyComparison: true }) is >= 0 and var doubted)
+            {
+                note ??= $"partition {doubted}: the keys have not been compared with the source yet";
+            }
+
             string phase = partitions.All(static progress => progress is { WasComplete: true }) ? "following" : "first copy";
             var lag = partitions.Total(static progress => progress?.Lag);
             listing.Add(topic.Name, age.Hold is null ? phase : "held", partitions.Length, lag, age.Milliseconds / 1000, missed, note);
