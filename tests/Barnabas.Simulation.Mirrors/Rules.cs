@@ -161,11 +161,13 @@ internal sealed class Rules(World world, List<Entry> entries, ModelCluster sourc
                 world.Require(differing.Count == 0, $"only one side of {partition} has {differing.FirstOrDefault()}");
             }
 
-            // After a rejoin, the copy may start later than the source.
             IEnumerable<Entry> Content(ModelLog log) => topic.IsCompacted
-                ? log.Committed.Where(entry => entry.Offset >= original.Start).GroupBy(static entry => entry.Key).Select(static key => key.Last())
-                    .Where(static entry => !entry.IsTombstone)
-                : log.Committed.Where(entry => entry.Offset >= original.Start && !(IsDisturbed && entry.Offset < copy.Start));
+                ? Shared(log).GroupBy(static entry => entry.Key).Select(static key => key.Last()).Where(static entry => !entry.IsTombstone)
+                : Shared(log);
+
+            // After a rejoin, the copy may start later than the source. The operator has accepted that with --accept records.
+            IEnumerable<Entry> Shared(ModelLog log) =>
+                log.Committed.Where(entry => entry.Offset >= original.Start && !(IsDisturbed && entry.Offset < copy.Start));
         }
 
         foreach (var (group, partition, offset) in source.Groups.SelectMany(static group => group.Value.Select(pair => (group.Key, pair.Key, pair.Value))))
