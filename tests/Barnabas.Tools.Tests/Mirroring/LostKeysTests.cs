@@ -121,6 +121,22 @@ public sealed class LostKeysTests
     });
 
     [Fact]
+    public void A_key_differs_if_the_source_has_lost_its_tombstone_and_still_has_its_value() => Play(static async stage =>
+    {
+        const byte Deleted = 200, Other = 201;
+        stage.Write(Deleted);
+        stage.Write(Deleted, isTombstone: true);
+        await stage.WaitAsync(seconds: 10);
+        await stage.StopAsync();
+        stage.CutBack(batches: 1);
+        stage.Write(Other);
+        stage.Write(Other);
+        stage.Write(Other);
+        stage.Log.Compact(nowMs: 0, tombstoneMs: long.MaxValue);
+        Assert.False(await stage.PassesAsync("finish"));
+    });
+
+    [Fact]
     public void Ordinary_elections_and_restarts_cause_no_comparison_and_no_alarm() => Play(static async stage =>
     {
         int scans = stage.Log.Scans;
@@ -233,12 +249,12 @@ public sealed class LostKeysTests
             return Log;
         }
 
-        public void Write(byte key, long producer = -1)
+        public void Write(byte key, long producer = -1, bool isTombstone = false)
         {
             var entry = new Entry(rules.Entries.Count, Log.End, Log.Tip)
             {
                 Key = key,
-                IsTombstone = false,
+                IsTombstone = isTombstone,
                 WrittenMs = rules.World.NowMs,
                 IsCommitted = producer < 0,
             };

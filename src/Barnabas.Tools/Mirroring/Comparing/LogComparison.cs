@@ -17,7 +17,10 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
     /// <summary>How many offsets beyond the range are searched without <see cref="ReadsAhead"/>. The mirror's loop waits for that.</summary>
     private const int MaxLookAhead = 10_000;
 
+    /// <summary>The keys whose last record so far is on one side only. Equal logs therefore need no memory, however many keys they have.</summary>
     private readonly Dictionary<UInt128, KeyHistory> _keys = [];
+
+    private long _firstShared = long.MaxValue;
 
     /// <summary>
     /// Whether to read the rest of a compacted source for the keys that only the copy has. Otherwise such keys only set
@@ -45,6 +48,9 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
                 return difference;
             }
         }
+
+        await ReadDeletedValuesAsync(copy, to).ConfigureAwait(false);
+        await ReadDeletedValuesAsync(source, to).ConfigureAwait(false);
 
         // A side may have compacted a record away because of one beyond the range, even during the comparison.
         var missing = _keys.Where(static key => key.Value is { IsLive: true } last && last.OfSource > last.OfCopy).ToDictionary();
@@ -130,8 +136,39 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
         return keys.Count > 0 ? keys.Values.MinBy(static key => Math.Max(key.OfSource, key.OfCopy)) : null;
     }
 
+    /// <summary>Finds out whether a side still has a value for the keys of which only the other side has a tombstone.</summary>
+    private async Task ReadDeletedValuesAsync(LogSide side, long to)
+    {
+        bool isCopy = ReferenceEquals(side, copy);
+        if (_firstShared >= to || !_keys.Values.Any(last => !last.IsLive && IsUnread(last)))
+        {
+            return;
+        }
+
+        using var scan = new RecordScan(side, _firstShared, to);
+        while (await scan.NextAsync().ConfigureAwait(false) is { } record)
+        {
+            UInt128 key = XxHash128.HashToUInt128(record.KeySpan);
+            if (record.HasKey && _keys.TryGetValue(key, out KeyHistory last) && IsUnread(last))
+            {
+                _keys[key] = isCopy ? last with { HasValueInCopy = record.HasValue } : last with { HasValueInSource = record.HasValue };
+            }
+        }
+
+        bool IsUnread(KeyHistory last) => (isCopy ? last.OfCopy : last.OfSource) < 0;
+    }
+
+    private void Forget(Record record)
+    {
+        if (_keys.Count > 0 && record.HasKey)
+        {
+            _keys.Remove(XxHash128.HashToUInt128(record.KeySpan));
+        }
+    }
+
     private string? Add(RecordPairs pairs)
     {
+        Record record = (pairs.Source ?? pairs.Copy)!.Value;
         if (pairs is { Source: not null, Copy: not null })
         {
             if (!pairs.IsEqual)
@@ -140,24 +177,24 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
             }
 
             Shared++;
-        }
-        else if (pairs.IsBelowStart && !(IncludesOlderKeys && pairs.Source is null))
-        {
-            // Retention may overtake the scan, and delete the record that explains why one side lacked an earlier one.
-            if (_keys.Count > 0 && (pairs.Source ?? pairs.Copy) is { HasKey: true } deleted)
-            {
-                _keys.Remove(XxHash128.HashToUInt128(deleted.KeySpan));
-            }
-
+            _firstShared = Math.Min(_firstShared, pairs.Offset);
+            Forget(record);
             return null;
         }
-        else if (!isCompacted || pairs.IsOfAnotherHistory)
+
+        if (pairs.IsBelowStart && !(IncludesOlderKeys && pairs.Source is null))
+        {
+            // Retention may overtake the scan, and delete the record that explains why one side lacked an earlier one.
+            Forget(record);
+            return null;
+        }
+
+        if (!isCompacted || pairs.IsOfAnotherHistory)
         {
             return Lacks(pairs.Source is null ? "source" : "copy", pairs.Offset);
         }
 
-        Record record = (pairs.Source ?? pairs.Copy)!.Value;
-        if (isCompacted && record.HasKey)
+        if (record.HasKey)
         {
             ref KeyHistory key = ref CollectionsMarshal.GetValueRefOrAddDefault(_keys, XxHash128.HashToUInt128(record.KeySpan), out bool exists);
             key = exists ? key : new KeyHistory(-1, -1, false, false);
@@ -168,7 +205,7 @@ internal sealed class LogComparison(LogSide source, LogSide copy, bool isCompact
         return null;
     }
 
-    /// <summary>The offsets of a key's last records, or -1, and whether they are more than tombstones.</summary>
+    /// <summary>The offsets of a key's last records since the last shared one, or -1, and whether they are more than tombstones.</summary>
     private readonly record struct KeyHistory(long OfSource, long OfCopy, bool HasValueInSource, bool HasValueInCopy)
     {
         public bool IsLive => HasValueInSource || HasValueInCopy;
