@@ -164,8 +164,10 @@ public sealed class OutdatedLogTests : TwoDisksBench
         Assert.Contains("unclean", Disk.Files($"/b/{Assert.Single(StraysIn("/b"))}"));
     }
 
-    [Fact]
-    public async Task Log_that_other_software_has_healed_after_an_unclean_election_is_not_taken_for_a_last_copy()
+    [Theory]
+    [InlineData("/a,/b")]
+    [InlineData("/a,/b,/new")]
+    public async Task Log_that_other_software_has_healed_after_an_unclean_election_is_not_taken_for_a_last_copy(string directories)
     {
         KafkaBroker second = await CreatePairAsync();
         await ZooKeeperSite.ProduceAsync(Node, Pair);
@@ -179,7 +181,7 @@ public sealed class OutdatedLogTests : TwoDisksBench
         RemoveNotes("/b/pair-0");
         await RemoveFirstReplicaAsync(second);
 
-        await StartAsync();
+        await StartAsync(directories);
 
         Assert.DoesNotContain("unclean", Disk.Files($"/b/{Assert.Single(StraysIn("/b"))}"));
     }

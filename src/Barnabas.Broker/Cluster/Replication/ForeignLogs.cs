@@ -14,7 +14,7 @@ internal sealed class ForeignLogs(int brokerId, LogManager logs, ReplicaHomes ho
     public void Adopt(MetadataImage image)
     {
         List<(TopicPartition Id, Guid TopicId)> unverified = [];
-        bool wereInLastRun = logs.PreviousBrokerEpoch is >= 0 and var epoch && epoch == image.Cluster.Broker(brokerId)?.PreviousEpoch;
+        long? lastRun = image.Cluster.Broker(brokerId)?.PreviousEpoch;
 
         // In a fixed order, for the simulations.
         foreach (PartitionLog log in logs.Logs.Where(static log => !log.NotedHome.IsNoted).OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal))
@@ -25,9 +25,9 @@ internal sealed class ForeignLogs(int brokerId, LogManager logs, ReplicaHomes ho
                 continue;
             }
 
-            // A removed replica has no directory in the metadata. Its log is current if the broker last ran with these directories.
+            // A removed replica has no directory in the metadata. Its log is current if its disk was in the broker's last run.
             bool isAssigned = state.Replicas.Contains(brokerId);
-            if (isAssigned ? !homes.IsElsewhere(log, state) : wereInLastRun)
+            if (isAssigned ? !homes.IsElsewhere(log, state) : logs.DirectoryOf(log).PreviousBrokerEpoch == lastRun)
             {
                 NoteIfHealed(log, state.Unclean);
             }
