@@ -108,6 +108,53 @@ public sealed class MovingLogsTests : MoveBench
     }
 
     [Fact]
+    public void Original_takes_no_records_if_the_target_fails_after_the_copy_has_got_the_name()
+    {
+        using LogManager manager = Open();
+        PartitionLog original = Fill(manager, 5);
+        PartitionLog copy = manager.Moving.Begin(original, Other(manager));
+        Disk.Syncing = path =>
+        {
+            if (path == Root.Combine("b") && Directory.Exists(Root.Combine("b", "t.x-y-3")))
+            {
+                manager.OnFailure(path, new IOException("Another log has found the disk broken."));
+            }
+        };
+
+        Assert.False(manager.Moving.TryFinish(original, copy, static () => { }).IsDone);
+
+        Assert.Equal(ErrorCode.KafkaStorageError, original.AppendAsLeader(Batch.Of(), 0).ErrorCode);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Copy_claims_to_have_led_only_if_its_rename_has_reported_success(bool reportsFailure)
+    {
+        using (LogManager manager = Open())
+        {
+            PartitionLog original = Fill(manager, 5);
+            Assert.Equal(ErrorCode.None, original.BeginLeaderEpoch(3));
+            PartitionLog copy = manager.Moving.Begin(original, Other(manager));
+            Disk.Using = path =>
+            {
+                if (reportsFailure && path == copy.DirectoryPath && !Directory.Exists(Root.Combine("a", "t.x-y-3")))
+                {
+                    Directory.Move(path, Root.Combine("b", "t.x-y-3"));
+                    throw new IOException("Input/output error", 5);
+                }
+            };
+
+            Assert.Equal(!reportsFailure, manager.Moving.TryFinish(original, copy, static () => { }).IsDone);
+        }
+
+        Disk.Using = null;
+        Directory.Delete(Root.Combine("a"), recursive: true);
+        using LogManager restarted = Open();
+        Assert.Equal(!reportsFailure, restarted.Get(Partition)!.NotedHome.WasMovedIn(3));
+    }
+
+    [Fact]
     public void Removal_that_cannot_be_synced_takes_only_its_own_directory_offline()
     {
         using LogManager manager = Open();

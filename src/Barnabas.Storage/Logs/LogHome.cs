@@ -1,4 +1,3 @@
-using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
@@ -17,13 +16,16 @@ internal readonly struct LogHome(LogState state)
     /// <summary>Whether this log has replaced its original while the broker led in an epoch.</summary>
     public bool WasMovedIn(int leaderEpoch) => state.Notes.Of(NoteKind.Moved)?.Offset == leaderEpoch;
 
-    /// <summary>Call it for a copy that has its original's role and is about to take over. A full disk leaves no note.</summary>
-    public ErrorCode NoteMove()
+    /// <summary>Call it for a copy that has its original's role and name. A full disk leaves no note.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void NoteMove()
     {
         lock (state.AppendLock)
         {
-            LogState log = state;
-            return log.Role is { IsLeader: true } role ? log.Change(() => log.Notes.TryMove(NoteKind.Moved, role.Epoch)) : ErrorCode.None;
+            if (state.Role is { IsLeader: true } role)
+            {
+                state.Notes.TryMove(NoteKind.Moved, role.Epoch);
+            }
         }
     }
 

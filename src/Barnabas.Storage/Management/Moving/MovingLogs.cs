@@ -230,8 +230,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
                 if (error == ErrorCode.None)
                 {
                     original.Relocation.PassStateTo(copy.Relocation);
-                    error = copy.NotedHome.NoteMove();
-                    error = error != ErrorCode.None ? error : copy.Flush();
+                    error = copy.Flush();
                 }
 
                 isEqual = error == ErrorCode.None;
@@ -298,6 +297,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         ErrorCode error = Promote(original, copy, () => MoveBack(original, source, path));
         if (error == ErrorCode.None && !TryWhileCurrent(original, copy, Replace))
         {
+            TakeOffline(original);
             error = ErrorCode.UnknownTopicOrPartition;
         }
 
@@ -381,7 +381,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
         }
     }
 
-    /// <summary>Gives the copy the partition's name. The original returns only while that rename has certainly not happened, because a start refuses two logs.</summary>
+    /// <summary>Gives the copy the partition's name. The original returns only if that rename has not succeeded.</summary>
     private ErrorCode Promote(PartitionLog original, PartitionLog copy, Action moveBack)
     {
         LogDirectory target = manager.DirectoryOf(copy);
@@ -391,6 +391,8 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             isRenamed = TryWhileCurrent(original, copy, () => copy.MoveTo(Path.Combine(target.DirectoryPath, copy.TopicPartition.ToString())));
             if (isRenamed)
             {
+                // Not earlier: a rename that fails may still reach the disk, and the original then goes on in the same epoch.
+                copy.NotedHome.NoteMove();
                 target.Syncer.SyncNames();
                 return ErrorCode.None;
             }
@@ -409,14 +411,23 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
             {
                 moveBack();
             }
-            else if (logs.TryRemove(KeyValuePair.Create(original.TopicPartition, original)))
+            else
             {
-                manager.DirectoryOf(original).CountLogs(-1);
-                manager.TakeOffline(original);
+                TakeOffline(original);
             }
 
             manager.OnFailure(target.DirectoryPath, failure);
             return ErrorCode.KafkaStorageError;
+        }
+    }
+
+    /// <summary>For an original whose copy has the partition's name on a disk that has failed. The next start uses that copy.</summary>
+    private void TakeOffline(PartitionLog original)
+    {
+        if (logs.TryRemove(KeyValuePair.Create(original.TopicPartition, original)))
+        {
+            manager.DirectoryOf(original).CountLogs(-1);
+            manager.TakeOffline(original);
         }
     }
 
