@@ -23,6 +23,7 @@ internal sealed class Command : MirrorClock
         _world.Trace($"{_name} starts: {arguments}, to {rules.Destination.Name}");
         var environment = new MirrorEnvironment(rules.Sync)
         {
+            Timing = new MirrorTiming { MaxDifferingKeys = _world.MaxDifferingKeys },
             Clock = this,
             Source = new ModelClient(rules, this, rules.Source),
             Destination = new ModelClient(rules, this, rules.Destination),

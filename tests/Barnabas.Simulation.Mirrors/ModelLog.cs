@@ -31,6 +31,9 @@ internal sealed class ModelLog
     /// <summary>How often a reader has begun at the first offset.</summary>
     public int Scans { get; private set; }
 
+    /// <summary>Called after each read, with the offset that follows it.</summary>
+    public Action<long>? HasRead { get; set; }
+
     public IReadOnlyList<long> OpenProducers => [.. _open.Keys];
 
     public IEnumerable<Entry> Committed => _batches.SelectMany(static batch => batch.Entries).Where(entry => entry.IsCommitted && entry.Offset >= Start);
@@ -133,6 +136,7 @@ internal sealed class ModelLog
             .. _aborted.Where(transaction => transaction.Marker >= offset)
                 .Select(static transaction => new FetchResponse.AbortedTransaction { ProducerId = transaction.Producer, FirstOffset = transaction.First }),
         ];
+        HasRead?.Invoke(batches is [.., var last] ? last.Last + 1 : offset);
     }
 
     private void Add(Batch batch)

@@ -11,6 +11,9 @@ internal sealed class World(int seed, Mistake mistake, TextWriter trace) : TimeP
 
     public Random Random { get; } = new(seed);
 
+    /// <summary>Every fourth seed has so little memory that a comparison of keys takes several passes.</summary>
+    public int MaxDifferingKeys => seed % 4 == 0 ? 2 : 1000;
+
     public Mistake Mistake => mistake;
 
     public long NowMs { get; private set; } = StartMs;

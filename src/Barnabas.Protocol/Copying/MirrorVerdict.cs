@@ -26,7 +26,10 @@ internal static class MirrorVerdict
         if (maxAgeSeconds is { } max && FindStaleness(topic, partitions, nowMs, max) is { } sentence)
         {
             string? note = partitions.Select(static progress => progress?.Note).FirstOrDefault(static note => note is not null);
-            string advice = note is null ? "Check that 'barnabas mirror run' is running." : $"Last report: {note.TrimEnd('.')}.";
+            string advice = note is not null ? $"Last report: {note.TrimEnd('.')}."
+                : partitions.Any(static progress => progress is { NeedsKeyComparison: true })
+                    ? "Check that 'barnabas mirror run' is running, and let it read the whole topic to compare the keys."
+                    : "Check that 'barnabas mirror run' is running.";
             differences.Add(new MirrorDifference(DifferenceKind.Stale, topic, $"{sentence} {advice}"));
         }
 

@@ -1,6 +1,8 @@
+using Barnabas.Memory;
+
 namespace Barnabas.Tools.Mirroring;
 
-/// <summary>The intervals of the commands, which only tests shorten. Immutable.</summary>
+/// <summary>The intervals and limits of the commands, which only tests lower. Immutable.</summary>
 internal sealed record MirrorTiming
 {
     /// <summary>How often a command that waits looks again.</summary>
@@ -17,6 +19,9 @@ internal sealed record MirrorTiming
 
     /// <summary>How long ago a compacted copy may have been complete, for a run to follow a new leader without comparing the keys.</summary>
     public int MaxUnwatchedMs { get; init; } = 60_000;
+
+    /// <summary>How many keys a comparison remembers at once. Four comparisons then need at most about a third of the heap.</summary>
+    public int MaxDifferingKeys { get; init; } = (int)Math.Min(MemoryBudget.HeapOfProcess / 2048, 20_000_000);
 
     /// <summary>How long the ends must stand still to show that the writers have stopped.</summary>
     public int StandstillMs { get; init; } = 10_000;

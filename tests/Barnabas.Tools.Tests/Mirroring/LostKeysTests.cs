@@ -137,6 +137,60 @@ public sealed class LostKeysTests
     });
 
     [Fact]
+    public void A_key_does_not_differ_if_compaction_overtakes_the_comparison() => Play(static async stage =>
+    {
+        const byte Deleted = 200;
+        long value = stage.Log.End;
+        stage.Write(Deleted);
+
+        // More than one fetch returns.
+        stage.Workload.WriteState(batches: 60);
+        stage.Write(Deleted, isTombstone: true);
+        stage.Write(key: 0);
+        await stage.WaitAsync(seconds: 10);
+        await stage.StopAsync();
+        RemoveTombstones(stage.Copy);
+        int scans = stage.Log.Scans;
+        stage.Log.HasRead = next =>
+        {
+            if (stage.Log.Scans > scans && next > value)
+            {
+                RemoveTombstones(stage.Log);
+            }
+        };
+
+        Assert.True(await stage.PassesAsync("finish --execute"));
+
+        static void RemoveTombstones(ModelLog log) => log.Compact(nowMs: 0, tombstoneMs: -1);
+    });
+
+    [Fact]
+    public void A_comparison_that_takes_several_passes_finds_each_lost_key()
+    {
+        const int WithLittleMemory = 4;
+        for (byte lost = 100; lost < 110; lost++)
+        {
+            Play(stage => LoseOneOfManyAsync(stage, lost), seed: WithLittleMemory);
+        }
+
+        static async Task LoseOneOfManyAsync(Stage stage, byte lost)
+        {
+            for (int write = 0; write < 20; write++)
+            {
+                stage.Write((byte)(100 + (write % 10)));
+            }
+
+            stage.Write(key: 0);
+            await stage.WaitAsync(seconds: 10);
+            await stage.StopAsync();
+            stage.Log.Compact(nowMs: 0, tombstoneMs: long.MaxValue);
+            Assert.True(await stage.PassesAsync("finish"));
+            stage.Lose(lost);
+            Assert.False(await stage.PassesAsync("finish"));
+        }
+    }
+
+    [Fact]
     public void Ordinary_elections_and_restarts_cause_no_comparison_and_no_alarm() => Play(static async stage =>
     {
         int scans = stage.Log.Scans;
@@ -187,9 +241,9 @@ public sealed class LostKeysTests
     });
 
     /// <summary>Plays a script that begins with a complete copy and a run that follows the source.</summary>
-    private static void Play(Func<Stage, Task> script, Action<Stage>? prepare = null)
+    private static void Play(Func<Stage, Task> script, Action<Stage>? prepare = null, int seed = 1)
     {
-        var world = new World(1, Mistake.None, TextWriter.Null);
+        var world = new World(seed, Mistake.None, TextWriter.Null);
         SynchronizationContext? context = SynchronizationContext.Current;
         try
         {
@@ -224,6 +278,8 @@ public sealed class LostKeysTests
 
         public ModelLog Log => Source.Topics["state"].Logs[0];
 
+        public ModelLog Copy => rules.Destination.Topics["state"].Logs[0];
+
         public MirrorProgress Progress => MirrorProgress.Parse(rules.Destination.Progress[new TopicPartition("state", 0)])!;
 
         public bool IsHeld => Progress.LastingHold?.Contains("the source lacks the record") == true;
@@ -235,17 +291,17 @@ public sealed class LostKeysTests
         }
 
         /// <summary>Loses the key with the oldest value, so that the check of the newest records finds nothing.</summary>
-        public ModelLog LoseKeys()
-        {
-            Entry oldest = Log.Committed.GroupBy(static entry => entry.Key).Select(static key => key.Last())
-                .Where(static entry => !entry.IsTombstone).MinBy(static entry => entry.Offset)!;
+        public ModelLog LoseKeys() => Lose(Log.Committed.GroupBy(static entry => entry.Key).Select(static key => key.Last())
+            .Where(static entry => !entry.IsTombstone).MinBy(static entry => entry.Offset)!.Key);
 
+        public ModelLog Lose(byte key)
+        {
             // The last batch is never compacted.
-            Write(oldest.Key);
-            Write(oldest.Key);
+            Write(key);
+            Write(key);
             Log.Compact(rules.World.NowMs, tombstoneMs: long.MaxValue);
             CutBack(batches: 2);
-            Assert.DoesNotContain(Log.Committed, entry => entry.Key == oldest.Key);
+            Assert.DoesNotContain(Log.Committed, entry => entry.Key == key);
             return Log;
         }
 

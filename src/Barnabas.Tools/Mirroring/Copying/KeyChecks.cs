@@ -34,8 +34,7 @@ internal sealed class KeyChecks(MirrorSession session, IMirrorSource source, Rea
         Task CountAsync(int bytes)
         {
             Interlocked.Add(ref _bytes, bytes);
-            throttle.Count(bytes, session.Clock.Now);
-            return throttle.WaitAsync(_stop.Token);
+            return throttle.PayAsync(bytes, _stop.Token);
         }
     }
 

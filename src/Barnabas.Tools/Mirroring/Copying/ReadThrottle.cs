@@ -16,6 +16,13 @@ internal sealed class ReadThrottle(MirrorClock clock, long? bytesPerSecond)
         }
     }
 
+    /// <summary>Counts bytes that have just been read, and waits until more may be read.</summary>
+    public Task PayAsync(long bytes, CancellationToken cancellation)
+    {
+        Count(bytes, clock.Now);
+        return WaitAsync(cancellation);
+    }
+
     public Task WaitAsync(CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Barnabas.Client;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
+using Barnabas.Tools.Balancing;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Mirroring.Clusters;
 using Barnabas.Tools.Mirroring.Copying;
@@ -26,7 +27,7 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
 
     internal override string[] Examples => ["--bootstrap-server new:9092 --source old.properties --topics '.*' --execute"];
 
-    internal override IEnumerable<Option> Options => [.. BothFlags, Accept, UseSourceOffsets, Execute];
+    internal override IEnumerable<Option> Options => [.. BothFlags, Accept, UseSourceOffsets, Throttle, Execute];
 
     private Option<bool> Execute { get; } = Flags.Switch("--execute", "Completes mirroring, and opens the topics to producers. "
         + "Without this flag, only the plan is shown.");
@@ -39,10 +40,11 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
 
     protected override async Task<int> RunAsync(Invocation run, MirrorSession session)
     {
+        var throttle = new ReadThrottle(session.Clock, Quantities.Rate(run, Throttle));
         await using IMirrorSource source = await OpenSourceAsync(run).ConfigureAwait(false);
         await session.Destination.RequireSupportAsync().ConfigureAwait(false);
         var plans = (await Survey.TakeAsync(session, source, flags: null).ConfigureAwait(false)).RequireTopics(source).Plans;
-        var comparison = new MirrorComparison(session, source);
+        var comparison = new MirrorComparison(session with { OnRead = bytes => throttle.PayAsync(bytes, session.Stop) }, source);
 
         // With --execute, the mirror's loop compares the keys, because it notices if the source changes afterwards.
         ComparedRecords depth = run.Has(Execute) ? ComparedRecords.Newest : ComparedRecords.NewestAndKeys;
@@ -139,7 +141,7 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
     {
         MirrorTiming timing = session.Timing;
         timing = timing with { RoundMs = Math.Max(timing.TickMs, Math.Min(timing.RoundMs, timing.StandstillMs / RoundsPerStandstill)) };
-        await using var mirror = new Mirror(session with { Timing = timing }, source, flags: null, bytesPerSecond: null);
+        await using var mirror = new Mirror(session with { Timing = timing }, source, flags: null, Quantities.Rate(run, Throttle));
         await mirror.StartAsync().ConfigureAwait(false);
         var rules = new FinishRules(timing, session.Clock.Now.ElapsedMs);
         HashSet<string> told = [];

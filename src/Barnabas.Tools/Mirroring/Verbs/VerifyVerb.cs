@@ -56,8 +56,7 @@ internal sealed class VerifyVerb(MirrorEnvironment environment) : MirrorVerb(env
                 }
             }
 
-            throttle.Count(bytes, now);
-            return throttle.WaitAsync(session.Stop);
+            return throttle.PayAsync(bytes, session.Stop);
         }
     }
 }
