@@ -36,6 +36,26 @@ public sealed class MissingDiskTests : TwoDisksBench
     }
 
     [Fact]
+    public async Task Partition_has_no_leader_if_the_target_of_its_move_fails_after_the_last_rename()
+    {
+        Failing.Syncing = path =>
+        {
+            if (path == Path.GetFullPath("/b") && Disk.DirectoryExists("/b/orders-0"))
+            {
+                throw new IOException("Input/output error", 5);
+            }
+        };
+
+        await MoveAsync();
+
+        await QuorumSite.UntilAsync(() => Site.PartitionOf(Topic).Leader < 0);
+        await Node.StopAsync();
+        Failing.Syncing = null;
+        await StartAsync();
+        Assert.Equal(1, await ProduceAsync());
+    }
+
+    [Fact]
     public async Task Topic_that_was_created_again_meanwhile_keeps_its_new_log_when_the_disk_returns()
     {
         await MoveAndReportAsync();

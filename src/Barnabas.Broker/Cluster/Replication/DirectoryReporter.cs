@@ -110,7 +110,10 @@ internal sealed partial class DirectoryReporter(
             return hasNoLogYet ? WithdrawnReplicas.NoLogYet : KafkaUuid.LostDirectory;
         }
 
-        return log is null ? logs.Moving.Unreported.TargetOf(id) : logs.DirectoryOf(log).Meta?.DirectoryId;
+        // A failed log in a sound directory is the original of a move whose target has failed after the last rename.
+        bool hasLeft = log is null || (log.IsFailed && logs.DirectoryOf(log).IsOnline);
+        Guid? target = hasLeft ? logs.Moving.Unreported.TargetOf(id) : null;
+        return target ?? (log is null ? null : logs.DirectoryOf(log).Meta?.DirectoryId);
     }
 
     private async Task ReportAsync(long epoch, IReadOnlyCollection<(Guid TopicId, TopicPartition Id)> replicas)

@@ -264,6 +264,11 @@ internal sealed partial class ReplicaMoves(
         if (isDone)
         {
             report(new ReplicationEvent.Moved(partition.Id, copy.DirectoryPath));
+        }
+
+        // If the target has failed after the copy's rename, the controller elects another leader only once it knows of the move.
+        if (isDone || partition.Log.IsFailed)
+        {
             onMoved(partition);
         }
 
