@@ -56,7 +56,7 @@ internal sealed class ModelClient(Rules rules, Command command, ModelCluster clu
     public async Task<FetchReply> FetchAsync(FetchCall call, CancellationToken cancellation)
     {
         bool isIdle = call.Follows && call.Partitions.All(from => cluster.Find(from.Partition)?.StableEnd == from.Offset);
-        await command.DelayAsync(isIdle ? World.Random.Next(FollowMs / 2, FollowMs) : 0, cancellation);
+        await command.DelayAsync(isIdle ? World.Random.Next(FollowMs / 2, FollowMs) : cluster.FetchMs, cancellation);
         return await CallAsync(() => new FetchReply(
             call.Partitions.ToDictionary(static from => from.Partition, from => Read(call, from)), ConnectionTo(call.Broker), Frame: null));
     }

@@ -15,6 +15,9 @@ internal sealed class ModelCluster(string name)
 
     public bool IsDown { get; set; }
 
+    /// <summary>How long a fetch with records takes, as under a quota.</summary>
+    public int FetchMs { get; set; }
+
     /// <summary>How often each broker has started. A client's connection lasts for one of these.</summary>
     public long[] Starts { get; } = new long[Brokers];
 

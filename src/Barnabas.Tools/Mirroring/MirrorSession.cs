@@ -3,6 +3,7 @@ using Barnabas.Client.Copying;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Mirroring.Clusters;
+using Barnabas.Tools.Mirroring.Comparing;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Mirroring;
@@ -16,8 +17,11 @@ internal sealed record MirrorSession(
     /// <summary>The values of <c>--accept</c>: a kind of difference, or a kind, a colon and a topic or group.</summary>
     public IReadOnlyCollection<string> Accepted { get; init; } = [];
 
-    /// <summary>Gets the size of each fetch that a comparison makes from the source, and may delay the next one.</summary>
-    public Func<int, Task>? OnRead { get; init; }
+    /// <summary>Limits what comparisons read from the source.</summary>
+    public ReadThrottle? Throttle { get; init; }
+
+    /// <summary>Called with the size of each fetch of a comparison.</summary>
+    public Action<LogSide, int>? OnRead { get; init; }
 
     /// <summary>Works on several items at once, so that a distant cluster's delay does not add up.</summary>
     public static Task ForEachAsync<T>(IReadOnlyList<T> items, Func<T, Task> work, int atOnce = MaxCalls)

@@ -191,6 +191,21 @@ public sealed class LostKeysTests
     }
 
     [Fact]
+    public void Finish_does_not_give_up_while_it_reads_only_the_copy() => Play(static async stage =>
+    {
+        for (int write = 0; write < 1000; write++)
+        {
+            stage.Write(key: 0);
+        }
+
+        await stage.WaitAsync(seconds: 120);
+        await stage.StopAsync();
+        stage.Log.Compact(nowMs: 0, tombstoneMs: long.MaxValue);
+        stage.Destination.FetchMs = 3000;
+        Assert.True(await stage.PassesAsync("finish --execute"));
+    });
+
+    [Fact]
     public void Ordinary_elections_and_restarts_cause_no_comparison_and_no_alarm() => Play(static async stage =>
     {
         int scans = stage.Log.Scans;
@@ -275,6 +290,8 @@ public sealed class LostKeysTests
         public Workload Workload { get; } = new(rules);
 
         public ModelCluster Source => rules.Source;
+
+        public ModelCluster Destination => rules.Destination;
 
         public ModelLog Log => Source.Topics["state"].Logs[0];
 

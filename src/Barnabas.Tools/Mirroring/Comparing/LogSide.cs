@@ -12,6 +12,8 @@ internal sealed record LogSide(MirrorSession Session, IMirrorSource Cluster, Top
     /// </summary>
     public bool IsPinned { get; init; }
 
+    public bool IsSource => Cluster != Session.Destination;
+
     public TopicPartition Partition => new(Topic.Name, Index);
 
     public async Task<long> BoundAsync(LogBound bound) => (await Cluster.OffsetsAsync([Partition], bound).ConfigureAwait(false))[Partition].Value;

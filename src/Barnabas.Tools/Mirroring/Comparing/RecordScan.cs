@@ -29,6 +29,8 @@ internal sealed class RecordScan(LogSide side, long from, long to) : IDisposable
     /// <summary>No record below this offset is returned. It rises if the log's start overtakes the scan.</summary>
     public long Start { get; private set; } = from;
 
+    private ReadThrottle? Throttle => side.IsSource ? side.Session.Throttle : null;
+
     /// <summary>Returns the next record, which is valid until the next call; null after the last.</summary>
     /// <exception cref="KafkaException">The records cannot be read.</exception>
     public async ValueTask<Record?> NextAsync()
@@ -122,9 +124,11 @@ internal sealed class RecordScan(LogSide side, long from, long to) : IDisposable
                 }
 
                 await FetchAsync().ConfigureAwait(false);
-                if (session.OnRead is { } onRead && side.Cluster != session.Destination)
+                session.OnRead?.Invoke(side, _rest.Length);
+                if (Throttle is { } throttle)
                 {
-                    await onRead(_rest.Length).ConfigureAwait(false);
+                    throttle.Count(_rest.Length, session.Clock.Now);
+                    await throttle.WaitAsync(session.Stop).ConfigureAwait(false);
                 }
 
                 return;
@@ -148,7 +152,8 @@ internal sealed class RecordScan(LogSide side, long from, long to) : IDisposable
     {
         long position = _fetched.Position;
         var wanted = new FetchFrom(side.Partition, side.Topic.Id, _leader.Epoch, position);
-        var call = new FetchCall(_leader.Broker, [wanted], side.IsPinned ? PinnedFetchBytes : FetchBytes) { IsUncommitted = IsUncommitted };
+        int maxBytes = side.IsPinned ? PinnedFetchBytes : FetchBytes;
+        var call = new FetchCall(_leader.Broker, [wanted], Throttle?.LimitFetch(maxBytes) ?? maxBytes) { IsUncommitted = IsUncommitted };
         using FetchReply reply = await side.Cluster.FetchAsync(call, side.Session.Stop).ConfigureAwait(false);
         var data = reply.Partitions.GetValueOrDefault(side.Partition);
         string? damage = null;

@@ -15,7 +15,7 @@ internal sealed class KeyChecks(MirrorSession session, IMirrorSource source, Rea
     private Task _current = Task.CompletedTask;
     private long _bytes;
 
-    /// <summary>How much has been read.</summary>
+    /// <summary>How much has been read from both clusters.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
     /// <summary>Whether every compacted partition is compared once in each term, even if nothing suggests a difference.</summary>
@@ -28,14 +28,10 @@ internal sealed class KeyChecks(MirrorSession session, IMirrorSource source, Rea
         if (_current.IsCompleted)
         {
             await _current.ConfigureAwait(false);
-            _current = CompareAsync(copies, session with { Stop = _stop.Token, OnRead = CountAsync });
+            _current = CompareAsync(copies, session with { Stop = _stop.Token, Throttle = throttle, OnRead = Count });
         }
 
-        Task CountAsync(int bytes)
-        {
-            Interlocked.Add(ref _bytes, bytes);
-            return throttle.PayAsync(bytes, _stop.Token);
-        }
+        void Count(LogSide side, int bytes) => Interlocked.Add(ref _bytes, bytes);
     }
 
     public async ValueTask DisposeAsync()

@@ -32,7 +32,7 @@ internal sealed class Lanes(MirrorSession session, IMirrorSource source, Func<IR
         if (!_lanes.ContainsKey(broker))
         {
             long share = Math.Min(MaxFetchBytes, MaxBufferedBytes / BuffersPerLane / (_lanes.Count + 1));
-            _fetchBytes = (int)Math.Clamp(throttle.BytesPerSecond / 4 ?? share, 1, share);
+            _fetchBytes = throttle.LimitFetch(share);
             _lanes[broker] = RunAsync(broker);
         }
     }

@@ -44,7 +44,7 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
         await using IMirrorSource source = await OpenSourceAsync(run).ConfigureAwait(false);
         await session.Destination.RequireSupportAsync().ConfigureAwait(false);
         var plans = (await Survey.TakeAsync(session, source, flags: null).ConfigureAwait(false)).RequireTopics(source).Plans;
-        var comparison = new MirrorComparison(session with { OnRead = bytes => throttle.PayAsync(bytes, session.Stop) }, source);
+        var comparison = new MirrorComparison(session with { Throttle = throttle }, source);
 
         // With --execute, the mirror's loop compares the keys, because it notices if the source changes afterwards.
         ComparedRecords depth = run.Has(Execute) ? ComparedRecords.Newest : ComparedRecords.NewestAndKeys;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Mirroring.Clusters;
+using Barnabas.Tools.Mirroring.Comparing;
 using Barnabas.Tools.Mirroring.Copying;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -28,7 +29,7 @@ internal sealed class VerifyVerb(MirrorEnvironment environment) : MirrorVerb(env
         var gate = new Lock();
         long total = 0;
         long toldMs = session.Clock.Now.ElapsedMs;
-        var comparison = new MirrorComparison(session with { OnRead = CountAsync }, source);
+        var comparison = new MirrorComparison(session with { Throttle = throttle, OnRead = Count }, source);
         var result = await comparison.CompareAsync(survey.Plans, ComparedRecords.All).ConfigureAwait(false);
         var logs = result.Logs.ToLookup(static log => log.Pair.Plan.Name);
         var failures = result.Differences.Where(static difference => !difference.IsAccepted).ToLookup(static difference => difference.Topic);
@@ -43,20 +44,18 @@ internal sealed class VerifyVerb(MirrorEnvironment environment) : MirrorVerb(env
         run.Results.Tell($"The destination agrees with the source{(result.Differences.Count > 0 ? ", apart from the warnings" : "")}.");
         return 0;
 
-        Task CountAsync(int bytes)
+        void Count(LogSide side, int bytes)
         {
             Moment now = session.Clock.Now;
             lock (gate)
             {
-                total += bytes;
+                total += side.IsSource ? bytes : 0;
                 if (now.ElapsedMs - toldMs >= session.Timing.RoundMs)
                 {
                     toldMs = now.ElapsedMs;
                     Warn(run, [$"Compared {TableListing.Bytes(total)} so far."]);
                 }
             }
-
-            return throttle.PayAsync(bytes, session.Stop);
         }
     }
 }

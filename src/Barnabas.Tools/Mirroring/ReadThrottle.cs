@@ -1,4 +1,4 @@
-namespace Barnabas.Tools.Mirroring.Copying;
+namespace Barnabas.Tools.Mirroring;
 
 /// <summary>Limits the rate at which a command reads the source. Thread-safe.</summary>
 internal sealed class ReadThrottle(MirrorClock clock, long? bytesPerSecond)
@@ -6,7 +6,8 @@ internal sealed class ReadThrottle(MirrorClock clock, long? bytesPerSecond)
     private readonly Lock _gate = new();
     private double _untilMs;
 
-    public long? BytesPerSecond => bytesPerSecond;
+    /// <summary>A large fetch at a low rate would be followed by a long pause, which looks like a command without progress.</summary>
+    public int LimitFetch(long maxBytes) => (int)Math.Clamp(bytesPerSecond / 4 ?? maxBytes, 1, maxBytes);
 
     public void Count(long bytes, Moment asked)
     {
@@ -14,13 +15,6 @@ internal sealed class ReadThrottle(MirrorClock clock, long? bytesPerSecond)
         {
             _untilMs = Math.Max(_untilMs, asked.ElapsedMs) + (1000.0 * bytes / bytesPerSecond ?? 0);
         }
-    }
-
-    /// <summary>Counts bytes that have just been read, and waits until more may be read.</summary>
-    public Task PayAsync(long bytes, CancellationToken cancellation)
-    {
-        Count(bytes, clock.Now);
-        return WaitAsync(cancellation);
     }
 
     public Task WaitAsync(CancellationToken cancellation)
