@@ -21,12 +21,19 @@ internal sealed class ApacheClients
         File.WriteAllLines(_settings, [$"retries={int.MaxValue}", .. settings]);
     }
 
-    public async Task<string[]> CommandAsync(string tool, string arguments) => _cluster.Network.Enter(
-    [
-        "java", $"-Djdk.net.hosts.file={_cluster.Kubelet.HostsFile}",
-        .. await JavaCommand.DescribeAsync(Version, "128m", Tool.MainClass(tool, Version)),
-        "--bootstrap-server", $"kafka.{TestCluster.Domain}:9092", "--command-config", _settings, .. arguments.Split(' '),
-    ]);
+    public async Task<string[]> CommandAsync(string tool, string arguments)
+    {
+        // The stand-in for DNS names a Service only while it has a ready pod, and Java's clients do not retry the bootstrap name.
+        string service = $"kafka.{TestCluster.Domain}";
+        string hosts = _cluster.Kubelet.HostsFile;
+        await Poll.UntilAsync($"{service} has an address", TestCluster.Bound, () => File.ReadAllText(hosts).Contains($" {service}"));
+        return _cluster.Network.Enter(
+        [
+            "java", $"-Djdk.net.hosts.file={hosts}",
+            .. await JavaCommand.DescribeAsync(Version, "128m", Tool.MainClass(tool, Version)),
+            "--bootstrap-server", $"{service}:9092", "--command-config", _settings, .. arguments.Split(' '),
+        ]);
+    }
 
     public async Task<ToolResult> RunAsync(string tool, string arguments) =>
         (await Programs.RunAsync(await CommandAsync(tool, arguments))).Succeeded();
