@@ -49,6 +49,11 @@ public sealed class MissingDiskTests : TwoDisksBench
         await MoveAsync();
 
         await QuorumSite.UntilAsync(() => Site.PartitionOf(Topic).Leader < 0);
+
+        // The report of this partition's directory follows any further report of the moved one.
+        await QuorumSite.CreateTopicAsync(Node, "later", 1);
+        await UntilReportedAsync("later");
+        Assert.Equal(-1, Site.PartitionOf(Topic).Leader);
         await Node.StopAsync();
         Failing.Syncing = null;
         await StartAsync();

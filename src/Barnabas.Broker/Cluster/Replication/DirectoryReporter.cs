@@ -110,11 +110,11 @@ internal sealed partial class DirectoryReporter(
             return hasNoLogYet ? WithdrawnReplicas.NoLogYet : KafkaUuid.LostDirectory;
         }
 
-        // A failed log in a sound directory is the original of a move whose target has failed after the last rename.
-        bool hasLeft = log is null || (log.IsFailed && logs.DirectoryOf(log).IsOnline);
-        Guid? target = hasLeft ? logs.Moving.Unreported.TargetOf(id) : null;
-        return target ?? (log is null ? null : logs.DirectoryOf(log).Meta?.DirectoryId);
+        return log is null || HasLeft(log) ? logs.Moving.Unreported.TargetOf(id) : logs.DirectoryOf(log).Meta?.DirectoryId;
     }
+
+    /// <summary>Whether this is the original of a move whose target has failed after the last rename.</summary>
+    private bool HasLeft(PartitionLog log) => log.IsFailed && logs.Get(log.TopicPartition) is null && logs.DirectoryOf(log).IsOnline;
 
     private async Task ReportAsync(long epoch, IReadOnlyCollection<(Guid TopicId, TopicPartition Id)> replicas)
     {
