@@ -35,8 +35,10 @@ public sealed class MissingDiskTests : TwoDisksBench
         Assert.DoesNotContain(Disk.Files("/a"), static name => name.EndsWith("-moved", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public async Task Partition_has_no_leader_if_the_target_of_its_move_fails_after_the_last_rename()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Partition_has_no_leader_and_keeps_its_records_if_the_target_of_its_move_fails_after_the_last_rename(bool isReplaced)
     {
         Failing.Syncing = path =>
         {
@@ -56,6 +58,15 @@ public sealed class MissingDiskTests : TwoDisksBench
         Assert.Equal(-1, Site.PartitionOf(Topic).Leader);
         await Node.StopAsync();
         Failing.Syncing = null;
+        if (isReplaced)
+        {
+            Disk.DeleteDirectory("/b");
+            await StartAsync();
+            await Node.StopAsync();
+            string old = Assert.Single(Disk.Directories("/a"), static name => name.EndsWith("-delete", StringComparison.Ordinal));
+            Disk.MoveDirectory($"/a/{old}", "/a/orders-0");
+        }
+
         await StartAsync();
         Assert.Equal(1, await ProduceAsync());
     }

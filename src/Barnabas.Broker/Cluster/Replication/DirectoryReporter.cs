@@ -110,11 +110,9 @@ internal sealed partial class DirectoryReporter(
             return hasNoLogYet ? WithdrawnReplicas.NoLogYet : KafkaUuid.LostDirectory;
         }
 
-        return log is null || HasLeft(log) ? logs.Moving.Unreported.TargetOf(id) : logs.DirectoryOf(log).Meta?.DirectoryId;
+        var moves = logs.Moving.Unreported;
+        return log is null || moves.IsStranded(id) ? moves.TargetOf(id) : logs.DirectoryOf(log).Meta?.DirectoryId;
     }
-
-    /// <summary>Whether this is the original of a move whose target has failed after the last rename.</summary>
-    private bool HasLeft(PartitionLog log) => log.IsFailed && logs.Get(log.TopicPartition) is null && logs.DirectoryOf(log).IsOnline;
 
     private async Task ReportAsync(long epoch, IReadOnlyCollection<(Guid TopicId, TopicPartition Id)> replicas)
     {

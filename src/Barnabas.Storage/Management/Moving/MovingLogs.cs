@@ -426,6 +426,7 @@ internal sealed class MovingLogs(LogManager manager, ConcurrentDictionary<TopicP
     {
         if (logs.TryRemove(KeyValuePair.Create(original.TopicPartition, original)))
         {
+            Unreported.OnStranded(original.TopicPartition);
             manager.DirectoryOf(original).CountLogs(-1);
             manager.TakeOffline(original);
         }

@@ -105,16 +105,33 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
     /// <summary>Call it when a log is in a directory that it may have left earlier, or that it has failed to leave.</summary>
     public void OnPresent(TopicPartition partition, LogDirectory directory) => Remove(partition, move => move.Source == directory);
 
+    /// <summary>
+    /// Call it if the target has failed after the copy's rename. The move is then remembered even when the metadata has it,
+    /// so that the next start keeps the old log, which may be the last one.
+    /// </summary>
+    public void OnStranded(TopicPartition partition)
+    {
+        lock (_lock)
+        {
+            _moves = _moves.ConvertAll(move => move.Partition == partition ? move with { IsStranded = true } : move);
+        }
+    }
+
+    public bool IsStranded(TopicPartition partition) => _moves is { IsEmpty: false } moves && HasStranded(moves, partition);
+
     /// <summary>Forgets the moves of a log, unless the metadata still names a directory that it has left.</summary>
     public void OnAssigned(TopicPartition partition, Guid directoryId)
     {
-        if (!_moves.IsEmpty && !HasLeft(_moves, partition, directoryId))
+        if (!_moves.IsEmpty && !HasLeft(_moves, partition, directoryId) && !IsStranded(partition))
         {
             Forget(partition);
         }
     }
 
     public void Forget(TopicPartition partition) => Remove(partition, static _ => true);
+
+    private static bool HasStranded(ImmutableList<Move> moves, TopicPartition partition) =>
+        moves.Exists(move => move.Partition == partition && move.IsStranded);
 
     private static bool HasLeft(ImmutableList<Move> moves, TopicPartition partition, Guid directoryId) =>
         moves.Exists(move => move.Partition == partition && move.Source.Meta?.DirectoryId == directoryId);
@@ -166,6 +183,8 @@ internal sealed class UnreportedMoves(LogManager manager, IDisk disk)
     {
         /// <summary>The directory whose name records the move while there is no file.</summary>
         public string? OldLog { get; init; }
+
+        public bool IsStranded { get; init; }
 
         public string FilePath => Path.Combine(Source.DirectoryPath, PartitionDirectoryName.Of(Partition, Target, Ending));
     }
