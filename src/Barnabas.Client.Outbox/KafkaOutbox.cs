@@ -79,24 +79,24 @@ public sealed class KafkaOutbox<TKey, TValue>
     private SerializerPair SerializersOf(IServiceProvider? services)
     {
         bool usesRegistry = _given.Keys is IRegistryUser || _given.Values is IRegistryUser;
-        if (services is null || (!usesRegistry && _given.Values is not IWarningSerializer))
+        if (services is null || (!usesRegistry && _given.Keys is not IWarningSerializer && _given.Values is not IWarningSerializer))
         {
             return _given;
         }
 
         return services.GetService<IServiceScopeFactory>() is not { } application ? _given : _bound.GetValue(application, _ =>
         {
-            ISerializer values = services.GetService<ILoggerFactory>() is { } logging
-                ? IWarningSerializer.Bind(_given.Values, logging)!
-                : _given.Values;
+            SerializerPair warning = services.GetService<ILoggerFactory>() is { } logging
+                ? new SerializerPair(IWarningSerializer.Bind(_given.Keys, logging)!, IWarningSerializer.Bind(_given.Values, logging)!)
+                : _given;
             if (!usesRegistry)
             {
-                return _given with { Values = values };
+                return warning;
             }
 
             var options = ClientDefaults.Producer(services, section: null);
             ISerializer Bind(ISerializer given) => IRegistryUser.Bind(given, options.SchemaRegistry, options.Time)!;
-            return new SerializerPair(Bind(_given.Keys), Bind(values));
+            return new SerializerPair(Bind(warning.Keys), Bind(warning.Values));
         });
     }
 

@@ -32,7 +32,8 @@ internal sealed class RecordSerializer<TKey, TValue> : IDisposable
         _asyncValues = IRegistryUser.Bind(options.ValueSerializer, options.SchemaRegistry, _time) as IAsyncSerializer<TValue>;
         _registryKeys = _asyncKeys as IRegistryUser;
         _registryValues = _asyncValues as IRegistryUser;
-        _keys = _asyncKeys is null ? BuiltInSerialization.Resolve<TKey>("key.serializer", options.KeySerializer) : null;
+        ISerializer? keys = IWarningSerializer.Bind(options.KeySerializer, options.Logging);
+        _keys = _asyncKeys is null ? BuiltInSerialization.Resolve<TKey>("key.serializer", keys) : null;
         ISerializer? values = IWarningSerializer.Bind(options.ValueSerializer, options.Logging);
         _values = _asyncValues is null ? BuiltInSerialization.Resolve<TValue>("value.serializer", values) : null;
         if (IsAsync)

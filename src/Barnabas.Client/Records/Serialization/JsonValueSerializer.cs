@@ -9,18 +9,17 @@ namespace Barnabas.Client.Records.Serialization;
 /// <summary>Serializes values as JSON. Reuses one writer per thread instead of allocating one per value. Thread-safe.</summary>
 internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> type, DerivedValueWatch? watch = null) : ISerializer<T?>, IWarningSerializer
 {
-    private readonly JsonTypeInfo<T> _type = OwnTypeJson.Of(type);
+    private readonly JsonTypeInfo<T> _type = watch is null ? OwnTypeJson.Of(type) : OwnTypeJson.Of(type, watch);
     private readonly ThreadLocal<Utf8JsonWriter> _writers = new(() => new Utf8JsonWriter(Stream.Null, new JsonWriterOptions { SkipValidation = true, Encoder = type.Options.Encoder, Indented = type.Options.WriteIndented }));
 
     public bool IsNull(T? value) => value is null;
 
-    public ISerializer WarningTo(ILoggerFactory logging) => DerivedValueWatch.IsNeededFor(type)
-        ? new JsonValueSerializer<T>(type, new DerivedValueWatch(typeof(T), logging.CreateLogger("Barnabas.Client.Serialization")))
-        : this;
+    public ISerializer WarningTo(ILoggerFactory logging) =>
+        new JsonValueSerializer<T>(type, new DerivedValueWatch(type, logging.CreateLogger("Barnabas.Client.Serialization")));
 
     public void Serialize(T? value, IBufferWriter<byte> target, string topic, Headers? headers)
     {
-        watch?.Check(value?.GetType() ?? typeof(T), topic);
+        watch?.Check(value, topic);
         Utf8JsonWriter writer = _writers.Value!;
         writer.Reset(target);
         try

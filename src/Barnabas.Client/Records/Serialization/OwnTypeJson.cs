@@ -9,10 +9,12 @@ using System.Text.Json.Serialization.Metadata;
 namespace Barnabas.Client.Records.Serialization;
 
 /// <summary>
-/// Writes a value that is declared as an abstract class or an interface with the properties of its own type.
-/// System.Text.Json would write only those of the declared type. Thread-safe.
+/// Writes a value that is declared as an abstract class or an empty interface with the properties of its own type.
+/// System.Text.Json would write only those of the declared type. An interface with properties is a view that may hide
+/// secrets, so its values are written as declared, with a warning. Thread-safe.
 /// </summary>
-internal sealed class OwnTypeJson(JsonSerializerOptions given, Type declared, bool mayAddProperties) : JsonConverter<object>
+internal sealed class OwnTypeJson(JsonSerializerOptions given, Type declared, bool mayAddProperties, DerivedValueWatch? watch)
+    : JsonConverter<object>
 {
     private static readonly ConditionalWeakTable<JsonTypeInfo, JsonTypeInfo> Replacements = [];
 
@@ -22,7 +24,11 @@ internal sealed class OwnTypeJson(JsonSerializerOptions given, Type declared, bo
     public static JsonTypeInfo<T> Of<T>(JsonTypeInfo<T> type) => (JsonTypeInfo<T>)Replacements.GetValue(
         type, static type => NeedsReplacement(type) ? Replace(type, mayAddProperties: true) : type);
 
-    /// <summary>Refuses such a value instead, for a schema that allows only the declared properties.</summary>
+    /// <summary>Also tells <paramref name="watch"/> of values whose interface leaves properties out.</summary>
+    public static JsonTypeInfo<T> Of<T>(JsonTypeInfo<T> type, DerivedValueWatch watch) =>
+        NeedsReplacement(type) ? (JsonTypeInfo<T>)Replace(type, mayAddProperties: true, watch) : type;
+
+    /// <summary>Refuses a value with further properties instead, for a schema that allows only the declared properties.</summary>
     public static JsonTypeInfo<T> Refusing<T>(JsonTypeInfo<T> type) =>
         NeedsReplacement(type) ? (JsonTypeInfo<T>)Replace(type, mayAddProperties: false) : type;
 
@@ -37,9 +43,9 @@ internal sealed class OwnTypeJson(JsonSerializerOptions given, Type declared, bo
     private static bool NeedsReplacement(JsonTypeInfo type) =>
         type.Options.IsReadOnly && Find(type.Options, type.Type) == type && MayLoseProperties(type, seen: []);
 
-    private static JsonTypeInfo Replace(JsonTypeInfo type, bool mayAddProperties)
+    private static JsonTypeInfo Replace(JsonTypeInfo type, bool mayAddProperties, DerivedValueWatch? watch = null, Type? except = null)
     {
-        var copy = new JsonSerializerOptions(type.Options) { Converters = { new Factory(type, mayAddProperties) } };
+        var copy = new JsonSerializerOptions(type.Options) { Converters = { new Factory(type, mayAddProperties, watch, except) } };
         copy.MakeReadOnly();
         return copy.GetTypeInfo(type.Type);
     }
@@ -68,36 +74,61 @@ internal sealed class OwnTypeJson(JsonSerializerOptions given, Type declared, bo
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A type whose properties were trimmed is refused.")]
     public static int CountProperties(Type type) => type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Length;
 
+    private static IEnumerable<string> HiddenBy(JsonTypeInfo type) =>
+        type.Properties.Except(WrittenBy(type)).Select(static property => property.Name);
+
+    private static bool AddsProperties(Type actual, JsonTypeInfo? own, JsonTypeInfo asDeclared) => own is null
+        ? CountProperties(actual) != asDeclared.Properties.Count
+        : NamesOf(own).Except(HiddenBy(asDeclared)).Count() > NamesOf(asDeclared).Count;
+
     private JsonTypeInfo Choose(Type actual, JsonSerializerOptions options)
     {
         JsonTypeInfo asDeclared = given.GetTypeInfo(declared);
-        JsonTypeInfo? own = Find(given.ReferenceHandler is null ? options : given, actual);
+        if (declared.IsInterface && asDeclared.Properties.Count > 0)
+        {
+            return ViewOf(actual, asDeclared);
+        }
 
-        // An interface's attributes may rename or hide a property, and a class does not inherit them.
-        var hidden = asDeclared.Properties.Except(WrittenBy(asDeclared)).Select(static property => property.Name);
-        bool addsProperties = own is null
-            ? CountProperties(actual) != asDeclared.Properties.Count
-            : NamesOf(own).Except(hidden).Count() > NamesOf(asDeclared).Count;
-        if (!addsProperties)
+        JsonTypeInfo? own = Find(given.ReferenceHandler is null ? options : given, actual);
+        if (!AddsProperties(actual, own, asDeclared))
         {
             return asDeclared;
         }
 
-        return mayAddProperties && own is not null && NamesOf(own).IsSupersetOf(NamesOf(asDeclared)) && !NamesOf(own).Overlaps(hidden)
+        // A base class's attributes may rename or hide a property, and an override does not inherit them.
+        return mayAddProperties && own is not null && NamesOf(own).IsSupersetOf(NamesOf(asDeclared)) && !NamesOf(own).Overlaps(HiddenBy(asDeclared))
             ? own
             : throw new NotSupportedException(
                 $"A {actual.Name} would lose properties if it were written as {declared.Name}. Add [JsonDerivedType(typeof({actual.Name}))] "
                 + $"to {declared.Name}, and check that {actual.Name} has the same JSON attributes.");
     }
 
-    private sealed class Factory(JsonTypeInfo root, bool mayAddProperties) : JsonConverterFactory
+    private JsonTypeInfo ViewOf(Type actual, JsonTypeInfo asDeclared)
+    {
+        try
+        {
+            if (!AddsProperties(actual, Find(given, actual), asDeclared))
+            {
+                return asDeclared;
+            }
+        }
+        catch (InvalidOperationException)
+        {
+            // The interface hides members that System.Text.Json cannot write, which the warning below covers.
+        }
+
+        watch?.OnHiddenProperties(actual, declared);
+        return Replace(asDeclared, mayAddProperties, watch, except: declared);
+    }
+
+    private sealed class Factory(JsonTypeInfo root, bool mayAddProperties, DerivedValueWatch? watch, Type? except) : JsonConverterFactory
     {
         /// <summary>A converter starts a new scope of references, so with a reference handler it may take only the root.</summary>
-        public override bool CanConvert(Type typeToConvert) => typeToConvert.IsAbstract
+        public override bool CanConvert(Type typeToConvert) => typeToConvert.IsAbstract && typeToConvert != except
             && (root.Options.ReferenceHandler is null || typeToConvert == root.Type)
             && IsBareBase(Find(root.Options, typeToConvert));
 
         public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
-            new OwnTypeJson(root.Options, typeToConvert, mayAddProperties);
+            new OwnTypeJson(root.Options, typeToConvert, mayAddProperties, watch);
     }
 }
