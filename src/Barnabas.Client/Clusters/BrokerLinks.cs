@@ -14,6 +14,9 @@ namespace Barnabas.Client.Clusters;
 /// </summary>
 internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random random, ILogger logger) : IAsyncDisposable
 {
+    /// <summary>The unused buffers that all connections keep together. It covers the responses that a consumer with default options has on a backlog.</summary>
+    private const long MaxIdleBytes = 32 * 1024 * 1024;
+
     private readonly BrokerLinkOptions _options = new()
     {
         ClientId = options.ClientId,
@@ -30,6 +33,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
             ConnectTimeout = TimeSpan.FromMilliseconds(options.SocketConnectionSetupTimeoutMs),
             SendBufferBytes = options.SendBufferBytes,
             ReceiveBufferBytes = options.ReceiveBufferBytes,
+            Pool = new(MaxIdleBytes),
         },
         ConnectTimeoutMaxMs = options.SocketConnectionSetupTimeoutMaxMs,
         ReconnectBackoffMs = options.ReconnectBackoffMs,

@@ -100,6 +100,7 @@ internal sealed class ConsumerLoop(
         List<(int Leader, List<(PartitionState, int)> Partitions)> reset, validated;
         List<PlannedFetch> planned;
         bool isLeaderless;
+        bool needsPoll;
         long waitMs;
         lock (assignment.Gate)
         {
@@ -108,8 +109,14 @@ internal sealed class ConsumerLoop(
             reset = Asked(positions.ToReset(view, now));
             validated = Asked(positions.ToValidate(view, now));
             planned = fetches.Plan(view, now);
+            needsPoll = fetches.NeedsPoll;
             isLeaderless = assignment.Active.Any(state => !state.IsInFlight && view.LeaderOf(state.Partition) is null && view.FindTopic(state.Partition.Topic) is null or { Error: ErrorCode.None } or { Error.IsRetriable: true });
             waitMs = Math.Min(positions.NextLookMs(now), fetches.NextLookMs(now)) - now;
+        }
+
+        if (needsPoll)
+        {
+            poll.Signal();
         }
 
         if (unknown.Count > 0)

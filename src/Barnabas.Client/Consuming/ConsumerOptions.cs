@@ -71,7 +71,7 @@ public record ConsumerOptions : ClientOptions
     /// <summary><c>fetch.min.bytes</c></summary>
     public int FetchMinBytes { get; init; } = 1;
 
-    /// <summary><c>fetch.max.bytes</c></summary>
+    /// <summary><c>fetch.max.bytes</c>: limits one response, and everything that the consumer has fetched ahead from all brokers together.</summary>
     public int FetchMaxBytes { get; init; } = 52_428_800;
 
     /// <summary><c>fetch.max.wait.ms</c></summary>
@@ -97,6 +97,12 @@ public record ConsumerOptions : ClientOptions
 
     /// <summary><c>default.api.timeout.ms</c>: timeout for calls that have no timeout parameter.</summary>
     public int DefaultApiTimeoutMs { get; init; } = 60_000;
+
+    /// <summary>The limit of the <see cref="Fetching.FetchBudget"/>.</summary>
+    internal int BufferBytes => Math.Max(FetchMaxBytes, MinBufferBytes);
+
+    /// <summary>Tests lower it to fill the buffer with a few records.</summary>
+    internal int MinBufferBytes { get; init; } = Fetching.FetchBudget.MinBytes;
 
     /// <summary>Decides instead of <see cref="AutoOffsetReset"/>, if there is one.</summary>
     internal IResetPolicy? ResetPolicy { get; init; }

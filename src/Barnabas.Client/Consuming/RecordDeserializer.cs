@@ -51,7 +51,7 @@ internal sealed class RecordDeserializer<TKey, TValue>
         }
         catch (Exception failure) when (failure is not SchemaRegistryUnavailableException)
         {
-            throw new RecordDeserializationException(record.TopicPartition, record.Offset, part == RecordPart.Key ? "key" : "value", failure);
+            throw RecordDeserializationException.Of(record.TopicPartition, record.Offset, part == RecordPart.Key ? "key" : "value", failure);
         }
     }
 

@@ -90,7 +90,7 @@ internal sealed class RecordReader<TKey, TValue>(
             FetchedRecords? records;
             lock (assignment.Gate)
             {
-                records = fetches.Next();
+                records = fetches.Next(onRoom);
             }
 
             if (records is null)
@@ -139,7 +139,7 @@ internal sealed class RecordReader<TKey, TValue>(
     {
         lock (assignment.Gate)
         {
-            _open = fetches.Next();
+            _open = fetches.Next(onRoom);
             _openState = _open is null ? null : assignment.Get(_open.Asked.Partition);
         }
 
@@ -191,8 +191,9 @@ internal sealed class RecordReader<TKey, TValue>(
             if (assignment.Find(records.Asked.Partition) is { } state && state.Version == records.Asked.Version)
             {
                 state.Seek(to);
-                onRoom();
             }
+
+            onRoom();
         }
     }
 
@@ -226,7 +227,7 @@ internal sealed class RecordReader<TKey, TValue>(
         catch (Exception e) when (e is not SchemaRegistryUnavailableException)
         {
             // The application's deserializer may throw anything, and the caller has to learn which record caused it.
-            throw new RecordDeserializationException(partition, offset, part == RecordPart.Key ? "key" : "value", e);
+            throw RecordDeserializationException.Of(partition, offset, part == RecordPart.Key ? "key" : "value", e);
         }
     }
 }

@@ -23,6 +23,11 @@ public sealed class RecordDeserializationException : KafkaException
 
     public long Offset { get; }
 
+    /// <summary>The failure of a deserializer. A lack of memory gets another type, because the application would skip a good record.</summary>
+    internal static KafkaException Of(TopicPartition partition, long offset, string what, Exception cause) => DeserializerMemoryException.IsIn(cause)
+        ? new DeserializerMemoryException(partition, offset, what, cause)
+        : new RecordDeserializationException(partition, offset, what, cause);
+
     /// <summary>The same failure for a reader that cannot seek.</summary>
     internal RecordDeserializationException WithRemedy(string remedy) => new(TopicPartition, Offset, _what, InnerException, remedy);
 }

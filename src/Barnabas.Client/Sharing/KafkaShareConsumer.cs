@@ -183,7 +183,7 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
             _loop.PutBack(locks[1..]);
             throw unreadable.WithRemedy("The record was released for another attempt.");
         }
-        catch (KafkaException failure) when (failure is RecordDeserializationException or SchemaRegistryUnavailableException)
+        catch (KafkaException failure) when (failure is RecordDeserializationException or SchemaRegistryUnavailableException or DeserializerMemoryException)
         {
             _loop.PutBack(locks[deliveries.Count..]);
             if (deliveries.Count == 0)

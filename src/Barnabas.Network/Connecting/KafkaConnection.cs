@@ -24,7 +24,7 @@ public sealed class KafkaConnection : IAsyncDisposable
     private readonly Transport _transport;
     private readonly KafkaConnectionOptions _options;
     private readonly TimeProvider _time;
-    private readonly FramePool _pool = new();
+    private readonly FramePool _pool;
     private readonly FrameSender _sender;
     private readonly FrameReader _reader;
     private readonly ITimer _timer;
@@ -49,6 +49,7 @@ public sealed class KafkaConnection : IAsyncDisposable
     {
         _transport = transport = options.Handshake is null ? transport : new TlsTransport(transport);
         _options = options;
+        _pool = options.Pool ?? new();
         _ended = new(options.Threads);
         _time = time;
         _sender = new FrameSender(transport, _pool, copiedRegionBytes: 0);

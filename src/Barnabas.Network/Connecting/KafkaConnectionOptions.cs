@@ -1,3 +1,4 @@
+using Barnabas.Network.Frames;
 using Barnabas.Network.Tls;
 using Barnabas.Threading;
 
@@ -29,6 +30,9 @@ public sealed record KafkaConnectionOptions
     /// most of the client's CPU time.
     /// </summary>
     public bool HasOwnThread { get; init; }
+
+    /// <summary>Provides the buffers of responses; null for a pool of the connection's own.</summary>
+    internal FramePool? Pool { get; init; }
 
     /// <summary>Performs the TLS handshake before anything else is received; null without TLS.</summary>
     internal Func<TlsTransport, Task>? Handshake { get; init; }

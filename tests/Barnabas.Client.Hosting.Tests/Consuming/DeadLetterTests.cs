@@ -122,6 +122,20 @@ public sealed class DeadLetterTests(Cluster cluster)
         Assert.Equal($"schema 7 of {topic}", _ledger.Of(service)[0].Value);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_lack_of_memory_in_the_deserializer_is_retried_and_makes_no_dead_letter(bool hasDeadLetters)
+    {
+        string topic = await cluster.NewTopicAsync();
+        await _kafka.FillAsync(topic, 1);
+        await using var service = new Instance(_kafka, _group) { Consumer = static options => options with { ValueDeserializer = new ShortOfMemory() } };
+        await service.StartAsync(Instance.Reading(topic) with { Retries = 0, DeadLetters = hasDeadLetters }, (record, _) => _ledger.Add(service, record));
+
+        await _kafka.CommittedIsAsync(_group, topic, 1);
+        Assert.Equal("read", Assert.Single(_ledger.Of(service)).Value);
+    }
+
     [Fact]
     public async Task A_failure_that_is_not_worth_retrying_goes_straight_to_the_dead_letters()
     {
@@ -249,6 +263,14 @@ public sealed class DeadLetterTests(Cluster cluster)
         await service.StopAsync();
 
         Assert.DoesNotContain(service.Log, static line => line.Contains("could not send all records"));
+    }
+
+    private sealed class ShortOfMemory : IAsyncDeserializer<string>
+    {
+        private int _calls;
+
+        public ValueTask<string> DeserializeAsync(ReadOnlyMemory<byte> bytes, bool isNull, SerializationContext context) =>
+            ++_calls > 1 ? new("read") : throw new InsufficientMemoryException();
     }
 
     /// <summary>Fails twice, and takes its header away each time.</summary>

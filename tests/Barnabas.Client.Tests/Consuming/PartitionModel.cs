@@ -25,6 +25,8 @@ internal sealed class PartitionModel(TopicPartition partition, Random random)
 
     public static string ValueOf(TopicPartition partition, long offset) => $"{partition}@{offset}";
 
+    public int LargestBatchBytes { get; private set; }
+
     /// <summary>Appends a batch of up to so many offsets, some of which compaction took, perhaps all of them.</summary>
     public void Append(int offsets)
     {
@@ -45,11 +47,15 @@ internal sealed class PartitionModel(TopicPartition partition, Random random)
         }
 
         byte[] bytes = builder.ToArray();
+        LargestBatchBytes = Math.Max(LargestBatchBytes, bytes.Length);
         EndOffset += offsets;
         _batches.Add((bytes, EndOffset));
     }
 
-    public FetchResponse.PartitionData Answer(FetchRequest.FetchPartition asked)
+    /// <param name="asked">The partition in the request.</param>
+    /// <param name="leftBytes">What the partitions before this one have left of the response's limit.</param>
+    /// <param name="isFirst">Whether the response has no records yet, so that it takes one batch of any size.</param>
+    public FetchResponse.PartitionData Answer(FetchRequest.FetchPartition asked, int leftBytes, bool isFirst)
     {
         var data = new FetchResponse.PartitionData { PartitionIndex = Partition.Partition, HighWatermark = EndOffset, LastStableOffset = EndOffset, LogStartOffset = StartOffset };
         if (asked.CurrentLeaderEpoch >= 0 && asked.CurrentLeaderEpoch != LeaderEpoch)
@@ -64,11 +70,12 @@ internal sealed class PartitionModel(TopicPartition partition, Random random)
             return data;
         }
 
+        int limit = Math.Min(asked.PartitionMaxBytes, leftBytes);
         List<byte> bytes = [];
         foreach (var batch in _batches.Where(batch => batch.Next > asked.FetchOffset))
         {
             bytes.AddRange(batch.Bytes);
-            if (bytes.Count >= asked.PartitionMaxBytes)
+            if (bytes.Count >= limit)
             {
                 break;
             }
@@ -77,7 +84,8 @@ internal sealed class PartitionModel(TopicPartition partition, Random random)
         // A broker may end an answer within a batch, but never within the first.
         int first = _batches.Find(batch => batch.Next > asked.FetchOffset).Bytes?.Length ?? 0;
         int cut = random.Next(3) == 0 ? random.Next(40) : 0;
-        data.Records = new RecordData(bytes.Take(Math.Max(first, bytes.Count - cut)).ToArray());
+        int length = isFirst || first <= limit ? Math.Max(first, Math.Min(limit, bytes.Count - cut)) : 0;
+        data.Records = new RecordData(bytes.Take(length).ToArray());
         return data;
     }
 }

@@ -200,7 +200,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
             ConsumerServiceLog.NotReadAgain(context.Logger, batch.Count);
             return batch;
         }
-        catch (Exception failure) when (failure is RecordDeserializationException or SchemaRegistryUnavailableException)
+        catch (Exception failure) when (failure is RecordDeserializationException or SchemaRegistryUnavailableException or DeserializerMemoryException)
         {
             // The next poll meets the same record, and its failure is treated like any other of a poll.
             ConsumerServiceLog.WillRetry(context.Logger, failure, "deserialize a repeated batch", _attempts + _aborts);

@@ -42,7 +42,7 @@ internal sealed class DeadLetteringHandler<TKey, TValue>(
             return new(AfterFailure.SkipFailingRecord);
         }
 
-        bool retries = failure is SchemaRegistryUnavailableException
+        bool retries = failure is SchemaRegistryUnavailableException or DeserializerMemoryException
             || (attempt <= context.Service.Retries && context.Service.IsWorthRetrying(failure));
         return new(retries ? AfterFailure.Retry : AfterFailure.Skip);
     }

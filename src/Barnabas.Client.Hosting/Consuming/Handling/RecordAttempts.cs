@@ -35,16 +35,16 @@ internal sealed class RecordAttempts<TKey, TValue>(HandlerTable<TKey, TValue> ha
         }
     }
 
-    /// <summary>An outage of the schema registry does not count as an attempt, or it would move every record to the dead letters.</summary>
+    /// <summary>An outage of the schema registry or a lack of memory does not count as an attempt, or good records would become dead letters.</summary>
     private async Task<ConsumerRecord<TKey, TValue>> AwaitRecordAsync(
         Task<ConsumerRecord<TKey, TValue>> first, ConsumerRecord<byte[]?, byte[]?> original, CancellationToken leaving)
     {
         Task<ConsumerRecord<TKey, TValue>>? reading = null;
         await context.RetryAsync(
-            "fetch a schema",
+            "deserialize a record",
             () => (reading = reading is null ? first : deserializer.DeserializeAsync(original).AsTask()).WaitAsync(leaving),
             leaving,
-            static failure => failure is SchemaRegistryUnavailableException).ConfigureAwait(false);
+            static failure => failure is SchemaRegistryUnavailableException or DeserializerMemoryException).ConfigureAwait(false);
         return await reading!.ConfigureAwait(false);
     }
 

@@ -10,7 +10,7 @@ internal static class TransientFailures
     {
         // Kafka lists this error as retriable, but it is about the bytes of a record, which stay the same.
         { Code: ErrorCode.CorruptMessage } => false,
-        { IsRetriable: true } or KafkaAuthenticationException => true,
+        { IsRetriable: true } or KafkaAuthenticationException or DeserializerMemoryException => true,
         _ => IsRefusedAccess(known.Code) || IsRebalance(known.Code) || (known is TransactionException && IsFailover(known.Code)),
     };
 

@@ -27,7 +27,7 @@ internal static class ConsumerKeys
             Flag("enable.auto.commit", true, "Whether positions are committed automatically.").ActedOn(),
             Int("auto.commit.interval.ms", 5000, "How often positions are committed automatically.").From(0).ActedOn(),
             Int("fetch.min.bytes", 1, "How many bytes a broker collects before it responds to a fetch.").From(0).ActedOn(),
-            Int("fetch.max.bytes", 52_428_800, "The most bytes in one fetch response.").From(0).ActedOn(),
+            Int("fetch.max.bytes", 52_428_800, "The most bytes in one fetch response. Also limits what is fetched ahead from all brokers together, but not to less than 16 MiB.").From(0).ActedOn(),
             Int("fetch.max.wait.ms", 500, "How long a broker waits for fetch.min.bytes.").From(0).ActedOn(),
             Int("max.partition.fetch.bytes", 1_048_576, "The most bytes of one partition in one fetch response.").From(0).ActedOn(),
             Flag("check.crcs", true, "Whether to verify the checksums of batches.").ActedOn(),

@@ -10,14 +10,32 @@ namespace Barnabas.Client.Consuming.Fetching;
 /// <summary>
 /// Plans fetches, handles the responses, and buffers their records. A pure state machine, called under the lock of the <see cref="Assignment"/>.
 /// </summary>
-internal sealed class FetchMachine(Assignment assignment, ConsumerOptions options)
+internal sealed class FetchMachine
 {
-    private readonly FetchPlanner _planner = new(assignment, options);
+    private readonly Assignment _assignment;
+    private readonly ConsumerOptions _options;
+    private readonly FetchBudget _budget;
+    private readonly PausedResponses _paused;
+    private readonly FetchPlanner _planner;
     private readonly LinkedList<FetchedRecords> _buffer = new();
-    private readonly PollFailures _failures = new(assignment);
+    private readonly PollFailures _failures;
+
+    public FetchMachine(Assignment assignment, ConsumerOptions options)
+    {
+        _assignment = assignment;
+        _options = options;
+        _budget = new(options);
+        _paused = new(assignment, _budget);
+        _planner = new(assignment, options, _budget, _paused);
+        _failures = new(assignment);
+        OpenBatch = options.OpenBatch ?? BatchRecords.Open;
+    }
 
     /// <summary>Decompresses batches. Tests replace it to fail in ways that no data can cause.</summary>
-    public FetchedRecords.BatchOpener OpenBatch { get; init; } = options.OpenBatch ?? BatchRecords.Open;
+    public FetchedRecords.BatchOpener OpenBatch { get; init; }
+
+    /// <summary>Whether a fetch waits for room that the next call of <see cref="Next"/> would make, so that the poll has to be woken.</summary>
+    public bool NeedsPoll => _paused.IsDropDue;
 
     /// <summary>The requests to send now. Each must be reported back by <see cref="OnResponse"/> or <see cref="OnFailure"/>.</summary>
     public List<PlannedFetch> Plan(ClusterView view, long nowMs) => _planner.Plan(view, nowMs);
@@ -25,7 +43,8 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     /// <summary>Handles a fetch response, and takes ownership of it.</summary>
     public FetchOutcome OnResponse(PlannedFetch planned, BrokerAnswer<FetchResponse> response, ClusterView view, long nowMs)
     {
-        var answer = new SharedFetchResponse(response);
+        _budget.EndRequest(planned.Node);
+        var answer = new SharedFetchResponse(response, planned.Node, _budget);
         try
         {
             FetchSession session = _planner.SessionWith(planned.Node);
@@ -61,14 +80,15 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     {
         FetchSession session = _planner.SessionWith(planned.Node);
         session.OnFailure();
+        _budget.EndRequest(planned.Node);
         bool passes = reason?.IsRetriable != false;
         foreach (RequestedPartition asked in session.Asked.Values)
         {
             if (Current(asked) is { } state)
             {
-                state.NotBeforeMs = nowMs + (passes ? options.RetryBackoffMs : options.RetryBackoffMaxMs);
+                state.NotBeforeMs = nowMs + (passes ? _options.RetryBackoffMs : _options.RetryBackoffMaxMs);
                 state.PreferLeader();
-                assignment.Activate(state);
+                _assignment.Activate(state);
             }
         }
 
@@ -84,27 +104,42 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     /// <summary>
     /// The oldest buffered records of a partition that is not paused; null if there are none. They stay in the buffer until <see cref="Drop"/>.
     /// </summary>
-    public FetchedRecords? Next()
+    /// <param name="onRoom">Called if records were dropped, so that more can be fetched.</param>
+    public FetchedRecords? Next(Action onRoom)
     {
-        for (var node = _buffer.First; node is not null;)
+        bool dropsPaused = _paused.IsDropDue;
+        if (dropsPaused)
+        {
+            _paused.DropDue();
+        }
+
+        int count = _buffer.Count;
+        FetchedRecords? readable = null;
+        for (var node = _buffer.First; node is not null && (readable is null || dropsPaused);)
         {
             var next = node.Next;
             FetchedRecords records = node.Value;
-            if (assignment.Find(records.Asked.Partition) is not { } state || state.Version != records.Asked.Version)
+            if (_assignment.Find(records.Asked.Partition) is not { } state || state.Version != records.Asked.Version)
             {
-                // Since the fetch, the application has called Seek, or the partition was revoked.
+                // Since the fetch, the application has called Seek, the partition was revoked, or its records had to make room.
                 _buffer.Remove(node);
                 records.Release();
             }
             else if (!state.IsSuspended)
             {
-                return records;
+                readable ??= records;
             }
 
             node = next;
         }
 
-        return null;
+        if (_buffer.Count < count)
+        {
+            onRoom();
+        }
+
+        readable?.Response.BlockingSinceMs = null;
+        return readable;
     }
 
     /// <summary>Removes records from the buffer, once they are consumed or stale.</summary>
@@ -113,9 +148,10 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
         if (_buffer.Remove(records))
         {
             records.Release();
-            if (assignment.Find(records.Asked.Partition) is { } state && state.Version == records.Asked.Version)
+            if (_assignment.Find(records.Asked.Partition) is { } state && state.Version == records.Asked.Version)
             {
                 state.BufferedFetches--;
+                state.RaiseFetchLimit();
             }
         }
     }
@@ -134,13 +170,14 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     }
 
     /// <summary>
-    /// When the first back-off of a failed partition ends; all other partitions wait for a response, for room in the buffer, or for a leader.
+    /// When the first back-off of a failed partition ends, or paused partitions have to make room. All other partitions wait for a response, for room in the
+    /// buffer, or for a leader.
     /// </summary>
-    public long NextLookMs(long nowMs) => _planner.NextLookMs(nowMs);
+    public long NextLookMs(long nowMs) => Math.Min(_planner.NextLookMs(nowMs), _paused.NextDueMs);
 
     /// <summary>The state of a requested partition; null if it has moved on since the request.</summary>
     private PartitionState? Current(RequestedPartition asked) =>
-        assignment.Find(asked.Partition) is { } state && state.Version == asked.Version && state.FetchPosition.Offset == asked.Offset ? state : null;
+        _assignment.Find(asked.Partition) is { } state && state.Version == asked.Version && state.FetchPosition.Offset == asked.Offset ? state : null;
 
     private FetchOutcome Take(SharedFetchResponse answer, RequestedPartition asked, FetchResponse.PartitionData data, ClusterView view, long nowMs)
     {
@@ -149,7 +186,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
             return FetchOutcome.None;
         }
 
-        assignment.Activate(state);
+        _assignment.Activate(state);
         state.RespondedMs = nowMs;
         state.IsRefused = data.ErrorCode != ErrorCode.None;
         if (state.IsRefused)
@@ -164,28 +201,34 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
 
         if (data.PreferredReadReplica >= 0)
         {
-            state.Prefer(data.PreferredReadReplica, nowMs + options.MetadataMaxAgeMs);
+            state.Prefer(data.PreferredReadReplica, nowMs + _options.MetadataMaxAgeMs);
             if (!view.Brokers.ContainsKey(data.PreferredReadReplica))
             {
                 // Until the metadata has that broker, the leader would only repeat its advice, immediately and without records.
-                state.NotBeforeMs = nowMs + options.RetryBackoffMs;
+                state.NotBeforeMs = nowMs + _options.RetryBackoffMs;
                 return FetchOutcome.RefreshMetadata;
             }
         }
 
         try
         {
-            var fetched = FetchedRecords.Of(answer, asked, data, options, OpenBatch);
+            var fetched = FetchedRecords.Of(answer, asked, data, _options, OpenBatch);
             state.Fetched(fetched?.End ?? state.FetchPosition, data.HighWatermark, data.LastStableOffset, data.LogStartOffset);
             state.EndsWithBuffer = false;
             if (fetched is not { } some)
             {
+                if (data.Records is { IsNull: false, Length: > 0 })
+                {
+                    // The next batch may be larger than a lowered limit.
+                    state.RaiseFetchLimit();
+                }
+
                 return FetchOutcome.None;
             }
 
             state.BufferedFetches++;
             _buffer.AddLast(some.Records);
-            assignment.MoveToEnd(state);
+            _assignment.MoveToEnd(state);
             return FetchOutcome.WakePoll;
         }
         catch (InvalidRecordsException e)
@@ -202,7 +245,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
 
     private FetchOutcome Refused(PartitionState state, RequestedPartition asked, ErrorCode error, ClusterView view, long nowMs)
     {
-        state.NotBeforeMs = nowMs + options.RetryBackoffMs;
+        state.NotBeforeMs = nowMs + _options.RetryBackoffMs;
 
         // The replica may have lost the partition. The leader names another one if there is any.
         bool wasRedirected = state.PreferLeader();
@@ -230,14 +273,14 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
 
     private FetchOutcome OutOfRange(PartitionState state, long offset, long nowMs)
     {
-        if (options.ResetOf(state.Partition, ResetCause.OutOfRange).IsNone)
+        if (_options.ResetOf(state.Partition, ResetCause.OutOfRange).IsNone)
         {
             return Report(state, new NoOffsetException(new Dictionary<TopicPartition, long?> { [state.Partition] = offset }), nowMs);
         }
 
         if (!GivesBufferFirst(state, nowMs))
         {
-            state.Reset(options.ResetOf(state.Partition, ResetCause.OutOfRange), ResetCause.OutOfRange);
+            state.Reset(_options.ResetOf(state.Partition, ResetCause.OutOfRange), ResetCause.OutOfRange);
         }
 
         return FetchOutcome.WakePoll;
@@ -249,7 +292,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
     /// </summary>
     private FetchOutcome Diverged(PartitionState state, RequestedPartition asked, FetchResponse.EpochEndOffset diverging, long nowMs)
     {
-        if (options.ResetOf(state.Partition, ResetCause.OutOfRange).IsNone)
+        if (_options.ResetOf(state.Partition, ResetCause.OutOfRange).IsNone)
         {
             return Report(state, new NoOffsetException(new Dictionary<TopicPartition, long?> { [state.Partition] = asked.Offset }), nowMs);
         }
@@ -286,7 +329,7 @@ internal sealed class FetchMachine(Assignment assignment, ConsumerOptions option
             return FetchOutcome.None;
         }
 
-        state.NotBeforeMs = nowMs + options.RetryBackoffMaxMs;
+        state.NotBeforeMs = nowMs + _options.RetryBackoffMaxMs;
         _failures.Add(state, failure);
         return FetchOutcome.WakePoll;
     }

@@ -5,9 +5,10 @@ namespace Barnabas.Client.Consuming.Fetching;
 
 /// <summary>
 /// Decides what to fetch from which broker. It visits only the <see cref="Assignment.Active"/> partitions; the others stay in their fetch sessions as they are.
-/// Each broker has at most one request in flight, and each partition a bounded number of responses in the buffer. Part of the <see cref="FetchMachine"/>.
+/// Each broker has at most one request in flight, and each partition a bounded number of responses in the buffer. The <see cref="FetchBudget"/> bounds their
+/// sum. Part of the <see cref="FetchMachine"/>.
 /// </summary>
-internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions options)
+internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions options, FetchBudget budget, PausedResponses paused)
 {
     /// <summary>
     /// Fetch responses buffered per partition: one that the application is reading and one that is ready, so that it does not wait for the network in between.
@@ -36,16 +37,28 @@ internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions option
         }
 
         List<PlannedFetch> planned = [];
+        FetchBudget.BrokerCounts counts = CountBrokers(view);
+        paused.BeginPlan();
         foreach (BrokerPlan broker in _brokers.Values)
         {
             // Without new records the broker would hold the request, and meanwhile the partitions with full buffers would run dry. So wait until one of those
             // has room, and fetch all of them together.
             bool waits = broker.HasFullBuffers && !broker.HasNewRecords;
             SessionMembers members = broker.Session.Members;
+            members.AwaitsRoom = false;
             if (!waits && !members.IsInFlight && members.Count + broker.Wanted.Count > 0)
             {
                 broker.Wanted.ForEach(state => state.Session = members);
-                planned.Add(broker.Session.Next(broker.Wanted.Select(state => Ask(state, view))));
+                int node = broker.Session.Node;
+                if (budget.TryReserve(node, broker.HasNewRecords, counts) is { } maxBytes)
+                {
+                    planned.Add(broker.Session.Next(broker.Wanted.Select(state => Ask(state, view)), maxBytes));
+                }
+                else
+                {
+                    members.AwaitsRoom = true;
+                    paused.MakeRoom(budget.HasUsedItsShare(node, counts) ? node : null, nowMs);
+                }
             }
 
             broker.Wanted.Clear();
@@ -64,6 +77,20 @@ internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions option
     private static bool IsFull(PartitionState state) => state.BufferedFetches >= (state.EndsWithBuffer ? 1 : MaxBufferedFetches);
 
     private static bool Wants(PartitionState state) => state is { Phase: PositionPhase.Fetching, IsSuspended: false, IsInFlight: false } && !IsFull(state);
+
+    private FetchBudget.BrokerCounts CountBrokers(ClusterView view)
+    {
+        int busy = 0;
+        int inUse = 0;
+        foreach (var (node, broker) in _brokers)
+        {
+            bool isBusy = broker.HasNewRecords || budget.IsBusy(node);
+            busy += isBusy ? 1 : 0;
+            inUse += isBusy || broker.Session.Members.Count + broker.Wanted.Count > 0 ? 1 : 0;
+        }
+
+        return new(Math.Max(1, busy), Math.Max(1, inUse), Math.Max(1, Math.Max(inUse, view.Brokers.Count)));
+    }
 
     /// <summary>Adds a partition to the next fetch from its broker if it can be fetched now. Otherwise it leaves its session.</summary>
     private void Place(PartitionState state, ClusterView view, long nowMs)
@@ -138,7 +165,7 @@ internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions option
         state.FetchPosition.Offset,
         state.FetchPosition.LeaderEpoch ?? -1,
         view.FindPartition(state.Partition)!.LeaderEpoch,
-        options.MaxPartitionFetchBytes,
+        (int)Math.Min(state.FetchLimitBytes, options.MaxPartitionFetchBytes),
         state.Version);
 
     /// <summary>A broker's session, and what one call of <see cref="Plan"/> has found out about its active partitions.</summary>

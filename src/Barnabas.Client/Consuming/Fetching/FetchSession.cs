@@ -18,6 +18,8 @@ internal sealed class FetchSession(int node, Assignment assignment)
     private int _id = NoSession;
     private int _epoch = InitialEpoch;
 
+    public int Node => node;
+
     public SessionMembers Members { get; } = new();
 
     /// <summary>All partitions that the last request covers.</summary>
@@ -25,7 +27,8 @@ internal sealed class FetchSession(int node, Assignment assignment)
 
     /// <summary>The next request, for the <see cref="Members"/>.</summary>
     /// <param name="changed">The members that are new, or whose request may be different from the last one.</param>
-    public PlannedFetch Next(IEnumerable<RequestedPartition> changed)
+    /// <param name="maxBytes">The limit of the response.</param>
+    public PlannedFetch Next(IEnumerable<RequestedPartition> changed, int maxBytes)
     {
         List<RequestedPartition> named = [];
         List<RequestedPartition> forgotten = [];
@@ -64,7 +67,7 @@ internal sealed class FetchSession(int node, Assignment assignment)
 
         named.Sort((one, other) => assignment.Get(one.Partition).Turn.CompareTo(assignment.Get(other.Partition).Turn));
         Members.IsInFlight = true;
-        return new(node, named, forgotten, _withoutTopicId == 0, _id, _epoch);
+        return new(node, maxBytes, named, forgotten, _withoutTopicId == 0, _id, _epoch);
     }
 
     /// <summary>

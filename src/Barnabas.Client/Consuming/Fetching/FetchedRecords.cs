@@ -15,7 +15,7 @@ internal sealed class FetchedRecords
     /// <summary>The maximum decompressed size of a batch: 16 times the largest batch that a broker accepts with Kafka's largest sensible settings.</summary>
     public const int MaxBatchBytes = 1 << 30;
 
-    private readonly SharedFetchResponse _answer;
+    private readonly int _length;
     private readonly AbortedTransactions? _aborted;
     private readonly bool _checkCrcs;
     private readonly BatchOpener _open;
@@ -23,25 +23,32 @@ internal sealed class FetchedRecords
     private BatchRecords _batch;
     private RecordIterator _records;
     private bool _isOpen;
-    private bool _released;
 
     private FetchedRecords(
         SharedFetchResponse answer, RequestedPartition asked, ReadOnlyMemory<byte> records, AbortedTransactions? aborted, bool checkCrcs, BatchOpener open)
     {
-        _answer = answer;
+        Response = answer;
         Asked = asked;
         _left = records;
+        _length = records.Length;
         _aborted = aborted;
         _checkCrcs = checkCrcs;
         _open = open;
         Position = new(asked.Offset, asked.LastFetchedEpoch < 0 ? null : asked.LastFetchedEpoch);
-        answer.Share();
+        answer.Share(this);
     }
 
     /// <inheritdoc cref="BatchRecords.Open"/>
     public delegate BatchRecords BatchOpener(ReadOnlyMemory<byte> bytes, int maxBytes);
 
     public RequestedPartition Asked { get; }
+
+    public SharedFetchResponse Response { get; }
+
+    public bool IsReleased { get; private set; }
+
+    /// <summary>The size of the batches that reading has reached, or of the first batch if it has reached none. Invalid after the release.</summary>
+    public int BytesBegun => _left.Length < _length ? _length - _left.Length : new RecordBatchHeader(_left.Span).SizeInBytes;
 
     /// <summary>After the last record taken or the last batch skipped.</summary>
     public Position Position { get; private set; }
@@ -112,11 +119,11 @@ internal sealed class FetchedRecords
 
     public void Release()
     {
-        if (!_released)
+        if (!IsReleased)
         {
-            _released = true;
+            IsReleased = true;
             Close();
-            _answer.Release();
+            Response.Release();
         }
     }
 

@@ -6,7 +6,7 @@ namespace Barnabas.Client.Consuming.Fetching;
 /// <param name="Offset">The first offset to fetch.</param>
 /// <param name="LastFetchedEpoch">Leader epoch of the record before <paramref name="Offset"/>; -1 if unknown.</param>
 /// <param name="LeaderEpoch">The current leader epoch in the metadata; -1 if unknown.</param>
-/// <param name="MaxBytes">max.partition.fetch.bytes</param>
+/// <param name="MaxBytes">At most max.partition.fetch.bytes.</param>
 /// <param name="Version">Version of the partition's state when the request was made.</param>
 internal readonly record struct RequestedPartition(TopicPartition Partition, Guid TopicId, long Offset, int LastFetchedEpoch, int LeaderEpoch, int MaxBytes, int Version)
 {

@@ -7,7 +7,7 @@ namespace Barnabas.Client.Consuming.Positions;
 /// <param name="Position">The next offset for the application; -1 if it is unknown.</param>
 /// <param name="End">The end of the records that the consumer's isolation level lets it read.</param>
 /// <param name="HighWatermark">The end of all records.</param>
-/// <param name="IsCurrent">Whether the partition has fetched records, or a broker has just confirmed its ends.</param>
+/// <param name="IsCurrent">Whether the partition has fetched records or waits for room in the buffer, or a broker has just confirmed its ends.</param>
 internal readonly record struct PartitionLag(TopicPartition Partition, long Position, long? End, long? HighWatermark, bool IsCurrent)
 {
     /// <summary>The time that a response may take beyond <c>fetch.max.wait.ms</c>.</summary>
@@ -31,7 +31,7 @@ internal readonly record struct PartitionLag(TopicPartition Partition, long Posi
                 state.HasPosition ? state.Position.Offset : -1,
                 state.EndFor(options.IsolationLevel),
                 state.HighWatermark,
-                state.HasPosition && (isConfirmed || state.BufferedFetches > 0));
+                state.HasPosition && (isConfirmed || state.BufferedFetches > 0 || state is { IsRefused: false, Session.AwaitsRoom: true }));
         }
     }
 }

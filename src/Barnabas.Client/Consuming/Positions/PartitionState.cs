@@ -106,6 +106,9 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
         }
     }
 
+    /// <summary>Limits the next fetch after fetched records had to be dropped. It grows again with each fetch that the application reads to its end.</summary>
+    public long FetchLimitBytes { get; set; } = int.MaxValue;
+
     /// <summary>A fetch or a position lookup is in flight.</summary>
     public bool IsInFlight => IsLookingUp || Session is { IsInFlight: true };
 
@@ -198,6 +201,18 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
     {
         Position = to;
         _done = done;
+    }
+
+    public void RaiseFetchLimit() => FetchLimitBytes = Math.Min(2 * FetchLimitBytes, int.MaxValue);
+
+    /// <summary>Discards what was fetched beyond the position. Unlike <see cref="Seek"/>, it keeps everything that is known about the position.</summary>
+    public void DropFetched()
+    {
+        Version = assignment.NextVersion();
+        FetchPosition = Position;
+        EndsWithBuffer = false;
+        Session = null;
+        BufferedFetches = 0;
     }
 
     /// <summary>The partition is no longer assigned. The new version invalidates this state for any code that still holds it.</summary>

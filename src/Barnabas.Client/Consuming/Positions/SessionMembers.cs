@@ -11,6 +11,9 @@ internal sealed class SessionMembers
     /// <summary>Whether a fetch for these partitions is in flight.</summary>
     public bool IsInFlight { get; set; }
 
+    /// <summary>Whether the next fetch waits until the application has read more of the buffer.</summary>
+    public bool AwaitsRoom { get; set; }
+
     /// <summary>When the broker last responded to a fetch.</summary>
     public long? RespondedMs { get; set; }
 

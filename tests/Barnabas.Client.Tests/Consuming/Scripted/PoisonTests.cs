@@ -103,6 +103,23 @@ public sealed class PoisonTests : ScriptedConsumers
         Assert.Equal(4, (await Time.RunAsync(consumer.PollAsync(LongPoll, TestContext.Current.CancellationToken).AsTask()))[0].Value);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Lack_of_memory_in_a_deserializer_does_not_make_the_record_unreadable(bool isWrapped)
+    {
+        Write(Partition, "a", "b");
+        Exception lack = new InsufficientMemoryException();
+        var values = new FailsOnce(isWrapped ? new InvalidOperationException("The converter failed.", lack) : lack);
+        await using var consumer = Reader(options => options with { ValueDeserializer = values });
+
+        var error = await FailAsync<KafkaException>(consumer);
+
+        Assert.IsNotType<RecordDeserializationException>(error);
+        Assert.StartsWith("Memory ran out while the value of t-0 at offset 0 was deserialized.", error.Message);
+        Assert.Equal(["a", "b"], await ReadAsync(consumer, 2));
+    }
+
     [Fact]
     public async Task Damaged_message_of_an_old_format_is_named_after_the_records_before_it()
     {
@@ -161,6 +178,12 @@ public sealed class PoisonTests : ScriptedConsumers
             partition.Records = new(bytes);
         }
     }));
+
+    private sealed class FailsOnce(Exception? failure) : IDeserializer<string?>
+    {
+        public string? Deserialize(ReadOnlySpan<byte> bytes, bool isNull, string topic, Client.Records.Headers? headers) =>
+            Interlocked.Exchange(ref failure, null) is { } first ? throw first : Encoding.UTF8.GetString(bytes);
+    }
 
     private sealed class Digits : IDeserializer<int>
     {
