@@ -153,7 +153,11 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     private BrokerLink NewLink(BrokerNode node, bool isCoordination)
     {
         // Only brokers with an id carry records, so only they are worth a thread. Bootstrap addresses and coordinators get few requests.
-        KafkaConnectionOptions connection = _options.Connection with { HasOwnThread = options.IsBusy && node.Id >= 0 && !isCoordination };
+        KafkaConnectionOptions connection = _options.Connection with
+        {
+            HasOwnThread = options.IsBusy && node.Id >= 0 && !isCoordination,
+            OnTimeout = CloseIdleConnections,
+        };
         BrokerLinkOptions own = _options with
         {
             Connection = connection,
@@ -163,6 +167,25 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
         };
         // Each link gets a random generator of its own, because links use theirs concurrently.
         return new(node, own, new Random(random.Next()));
+    }
+
+    /// <summary>
+    /// A request has timed out. Whatever cut its path has probably cut the connections that have been idle since, and each would cost another timeout.
+    /// </summary>
+    private void CloseIdleConnections()
+    {
+        foreach (BrokerLink link in All())
+        {
+            link.CloseIfIdleFor(options.RequestTimeoutMs);
+        }
+    }
+
+    private BrokerLink[] All()
+    {
+        lock (_gate)
+        {
+            return [.. _links.Values, .. _coordinationLinks.Values];
+        }
     }
 
     private void OnConnected(BrokerNode node)
@@ -189,7 +212,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
         lock (_gate)
         {
             _closed = true;
-            links = [.. _links.Values, .. _coordinationLinks.Values];
+            links = All();
             _links.Clear();
             _coordinationLinks.Clear();
         }

@@ -193,6 +193,18 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
     }
 
+    /// <summary>Closes the connection if nothing has been sent on it for this long. The next request opens another one without a backoff.</summary>
+    public void CloseIfIdleFor(long ms)
+    {
+        lock (_gate)
+        {
+            if (_connection is { IsQuiet: true } && Now - _lastUsedMs >= ms)
+            {
+                Reconnect();
+            }
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         Task<BrokerSession>? connecting;

@@ -110,7 +110,7 @@ public sealed class KafkaConnection : IAsyncDisposable
             await connecting.WaitAsync(options.ConnectTimeout, time, cancellationToken).ConfigureAwait(false);
 
             // Set last, because on Unix a socket with options that .NET does not track cannot try the several addresses of a name.
-            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            KeepAlive.TurnOn(socket);
         }
         catch
         {
@@ -431,6 +431,12 @@ public sealed class KafkaConnection : IAsyncDisposable
                 SetTimer(earliest);
                 return;
             }
+        }
+
+        if (!HasFailed)
+        {
+            // Before the request fails, because its caller may retry on another connection at once.
+            _options.OnTimeout?.Invoke();
         }
 
         Fail(new IOException("A request timed out waiting for its response.", new TimeoutException()));

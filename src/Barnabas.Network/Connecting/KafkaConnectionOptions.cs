@@ -40,6 +40,9 @@ public sealed record KafkaConnectionOptions
     /// <summary>Called when the first response arrives, which proves that a broker is at the other end.</summary>
     internal Action? OnFirstResponse { get; init; }
 
+    /// <summary>Called, without a lock, when a response is late.</summary>
+    internal Action? OnTimeout { get; init; }
+
     /// <summary>Runs the connection, and the code that awaits its responses.</summary>
     internal Threads Threads { get; init; } = Threads.System;
 }

@@ -109,7 +109,7 @@ internal sealed class Acceptor : IAcceptor
         try
         {
             socket.NoDelay = true;
-            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            KeepAlive.TurnOn(socket);
             if (_options.SocketSendBufferBytes >= 0)
             {
                 socket.SendBufferSize = _options.SocketSendBufferBytes;

@@ -78,6 +78,29 @@ public sealed class ClusterFailureTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Request_that_times_out_closes_the_idle_connections_so_that_a_dead_path_costs_one_timeout()
+    {
+        var client = await _bench.NewConnectedClientAsync();
+        await _bench.AskAsync(client);
+        await AskCoordinatorAsync();
+        int[] before = [.. _bench.Cluster.Requests.Select(static request => request.Connection)];
+        _bench.Cluster.Next(ApiKey.DescribeCluster, FakeReply.Never);
+        Task lost = _bench.AskAsync(client);
+        await _bench.Cluster.AskedAsync(ApiKey.DescribeCluster, 3);
+
+        _bench.Time.AdvanceMs(_bench.Options.RequestTimeoutMs + 10);
+        await Assert.ThrowsAsync<KafkaException>(() => lost);
+        int asked = _bench.Cluster.Requests.Count;
+        await _bench.Time.RunAsync(client.RefreshAsync(ClientBench.Token));
+        await AskCoordinatorAsync();
+
+        Assert.DoesNotContain(_bench.Cluster.Requests.Skip(asked), request => before.Contains(request.Connection));
+
+        async Task AskCoordinatorAsync() => (await client.AskAsync(
+            1, ApiKey.DescribeCluster, static _ => new DescribeClusterRequest(), ClientBench.Token, isCoordination: true)).Dispose();
+    }
+
+    [Fact]
     public async Task Api_that_the_broker_does_not_have_is_unsupported()
     {
         _bench.Cluster.Broker(1).Withdraw(ApiKey.DescribeCluster);
