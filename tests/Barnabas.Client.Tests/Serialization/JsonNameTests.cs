@@ -87,6 +87,26 @@ public sealed partial class JsonNameTests
         Assert.All(log.Texts, static line => Assert.StartsWith("The JSON property total_amount in bills was ignored", line));
     }
 
+    [Fact]
+    public void After_many_values_each_mismatch_still_fails_and_only_a_sample_is_searched_for_another_style()
+    {
+        using var log = new LogLines();
+        var reader = (IDeserializer<Bill>)IWarningDeserializer.Bind(Deserializers.Json<Bill>(), log, TimeProvider.System)!;
+        for (int i = 0; i <= JsonMismatchWatch.SampleInterval; i++)
+        {
+            Assert.Equal("alice", Read(reader, """{"new":{"a":1},"customer":"alice"}""").Customer);
+            Assert.Throws<JsonException>(() => Read(reader, """{"bill":{"customer":"alice"}}"""));
+        }
+
+        int values = 0;
+        for (; log.Texts.Count == 0 && values <= JsonMismatchWatch.SampleInterval; values++)
+        {
+            Read(reader, """{"customer":"alice","total_amount":12.5}""");
+        }
+
+        Assert.InRange(values, 2, JsonMismatchWatch.SampleInterval);
+    }
+
     private static T Read<T>(IDeserializer<T> reader, string json) => reader.Deserialize(Encoding.UTF8.GetBytes(json), isNull: false, "bills", null);
 
     private sealed record Bill(string Customer, decimal TotalAmount);

@@ -7,16 +7,23 @@ namespace Barnabas.Client.Records.Serialization;
 
 /// <summary>
 /// Refuses a JSON object of which no property matches the type, and warns of a property that matches only in another naming
-/// style. System.Text.Json would drop both in silence. Thread-safe.
+/// style. System.Text.Json would drop both in silence. Reading all names would parse the value a second time, so that is done
+/// only for a sample. The other values are read up to their first matching name, which is usually the first. Thread-safe.
 /// </summary>
 internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logger, TimeProvider time)
 {
     private const int MaxNameLength = 256;
 
+    /// <summary>This many values are read in full at the start, and then one in this many. A prime, so that it does not follow a cycle of writers.</summary>
+    internal const int SampleInterval = 101;
+
     private readonly OnceAMinute _warnings = new(time);
     private readonly HashSet<string> _names = NamesOf(type);
     private readonly HashSet<string> _bareNames =
         NamesOf(type).Select(static name => WithoutSeparators(name.ToCharArray()).ToString()).ToHashSet(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Not synchronized, because a lost count only shifts the sample.</summary>
+    private long _values;
 
     /// <param name="json">At the start of valid JSON.</param>
     /// <param name="topic">The record's topic.</param>
@@ -29,6 +36,8 @@ internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logge
             return;
         }
 
+        long count = _values++;
+        bool isSample = count < SampleInterval || count % SampleInterval == 0;
         bool hasMatch = false;
         bool hasOthers = false;
         Span<char> buffer = stackalloc char[MaxNameLength];
@@ -37,6 +46,11 @@ internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logge
             Span<char> name = buffer[..CopyName(json, buffer)];
             if (_names.GetAlternateLookup<ReadOnlySpan<char>>().Contains(name))
             {
+                if (!isSample)
+                {
+                    return;
+                }
+
                 hasMatch = true;
             }
             else if (!name.StartsWith('$') && !name.SequenceEqual(type.PolymorphismOptions?.TypeDiscriminatorPropertyName))
