@@ -152,10 +152,12 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
 
     private BrokerLink NewLink(BrokerNode node, bool isCoordination)
     {
-        // Only brokers with an id carry records, so only they are worth a thread. Bootstrap addresses and coordinators get few requests.
+        // Only brokers with an id carry records, so only they are worth a thread. A coordinator gets few requests, but they keep a group alive.
+        bool avoidsPool = options.JoinsGroups && options.Time == TimeProvider.System && node.Id >= 0;
         KafkaConnectionOptions connection = _options.Connection with
         {
-            HasOwnThread = options.IsBusy && node.Id >= 0 && !isCoordination,
+            HasOwnThread = avoidsPool || (options.IsBusy && node.Id >= 0 && !isCoordination),
+            Threads = avoidsPool ? ClientThreads.Shared : _options.Connection.Threads,
             OnTimeout = CloseIdleConnections,
         };
         BrokerLinkOptions own = _options with

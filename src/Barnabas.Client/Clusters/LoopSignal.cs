@@ -15,6 +15,7 @@ internal sealed class LoopSignal : IValueTaskSource, IDisposable
     private readonly DedicatedThread? _thread;
     private readonly ITimer? _timer;
     private ManualResetValueTaskSourceCore<bool> _source;
+    private Action? _complete;
     private int _state;
     private bool _isTimerSet;
 
@@ -37,10 +38,20 @@ internal sealed class LoopSignal : IValueTaskSource, IDisposable
 
     public void Signal()
     {
-        if (Interlocked.Exchange(ref _state, Signalled) == Waiting && _thread?.TryRun() != true)
+        if (Interlocked.Exchange(ref _state, Signalled) != Waiting)
+        {
+            return;
+        }
+
+        if (_thread is null)
         {
             _source.RunContinuationsAsynchronously = true;
             _source.SetResult(true);
+        }
+        else if (!_thread.TryRun())
+        {
+            // Not the thread pool, which the application may have blocked.
+            ClientThreads.Shared.Post(_complete ??= Complete);
         }
     }
 

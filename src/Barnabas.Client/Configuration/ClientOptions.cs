@@ -107,6 +107,9 @@ public abstract record ClientOptions
     /// <summary>Whether the client talks to brokers constantly, so that dedicated threads save more CPU time than they cost.</summary>
     internal virtual bool IsBusy => true;
 
+    /// <summary>Whether the client may send heartbeats, which must not wait for the thread pool.</summary>
+    internal virtual bool JoinsGroups => false;
+
     /// <summary>Whether the application creates a topic itself, so that a metadata request must not create it with the defaults.</summary>
     internal Func<ClientOptions, string, bool>? IsDeclaredTopic { get; init; }
 

@@ -98,6 +98,8 @@ public record ConsumerOptions : ClientOptions
     /// <summary><c>default.api.timeout.ms</c>: timeout for calls that have no timeout parameter.</summary>
     public int DefaultApiTimeoutMs { get; init; } = 60_000;
 
+    internal override bool JoinsGroups => GroupId is not null;
+
     /// <summary>The limit of the <see cref="Fetching.FetchBudget"/>.</summary>
     internal int BufferBytes => Math.Max(FetchMaxBytes, MinBufferBytes);
 

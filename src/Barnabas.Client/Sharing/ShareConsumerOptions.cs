@@ -41,6 +41,8 @@ public sealed record ShareConsumerOptions : ClientOptions
     /// <summary><c>fetch.max.bytes</c></summary>
     public int FetchMaxBytes { get; init; } = 52_428_800;
 
+    internal override bool JoinsGroups => true;
+
     /// <summary><c>fetch.max.wait.ms</c>. While the consumer holds locks, it waits at most 100 ms, because acknowledgements queue behind a fetch.</summary>
     public int FetchMaxWaitMs { get; init; } = 500;
 

@@ -31,8 +31,10 @@ internal readonly struct Completion<T>
 
     private static bool CompleteLater(Action<Action> later, TaskCompletionSource<T> source, T result)
     {
+        // Read first, because another thread may run the work at once.
+        bool isFirst = !source.Task.IsCompleted;
         later(() => source.TrySetResult(result));
-        return !source.Task.IsCompleted;
+        return isFirst;
     }
 
     private static void FailLater(Action<Action> later, TaskCompletionSource<T> source, Exception reason) => later(() => source.TrySetException(reason));

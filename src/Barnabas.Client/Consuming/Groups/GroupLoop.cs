@@ -15,7 +15,7 @@ namespace Barnabas.Client.Consuming.Groups;
 /// </summary>
 internal sealed class GroupLoop(
     ConsumerOptions options, ClusterClient cluster, WantedTopics wanted, IGroupMembership membership, Backoff backoff, LoopSignal poll, ILogger logger)
-    : BackgroundLoop(options.Time)
+    : BackgroundLoop(options.Time, "Kafka group")
 {
     /// <summary>
     /// Timeout for leaving the group. It is enough to find a coordinator that has moved; one that cannot be reached removes the member when its session times

@@ -19,7 +19,7 @@ internal sealed class HeartbeatLoop(
     ShareMembership membership,
     Action onBeat,
     Action<KafkaException> onRefused,
-    ILogger logger) : BackgroundLoop(options.Time)
+    ILogger logger) : BackgroundLoop(options.Time, "Kafka group")
 {
     /// <summary>Leaving only saves the group a session timeout, so it is not worth a long wait.</summary>
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(5);
