@@ -46,6 +46,8 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     private readonly Dictionary<int, BrokerLink> _links = [];
     private readonly Dictionary<int, BrokerLink> _coordinationLinks = [];
     private readonly Lock _gate = new();
+    private readonly TaskCompletionSource _bootstrapped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private BrokerLink? _firstConnected;
     private bool _closed;
     private long _opened;
 
@@ -53,6 +55,9 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
 
     /// <summary>How many connections the links have opened.</summary>
     public long Opened => Interlocked.Read(ref _opened);
+
+    /// <summary>Completes when the first connection is ready for requests.</summary>
+    public Task Bootstrapped => _bootstrapped.Task;
 
     /// <inheritdoc cref="BrokerLinkOptions.Check"/>
     public ClusterCheck? Check { get; init; }
@@ -98,6 +103,9 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
             return _links.Values.Where(link => link.Offers(key)).MinBy(link => link.Node.Id < 0 ? 2 : link == preferred ? 0 : 1);
         }
     }
+
+    /// <summary>Returns the link to the bootstrap address, once, and only if the client has opened no other connection.</summary>
+    public BrokerLink? TakeBootstrapLink() => Interlocked.Exchange(ref _firstConnected, null) is { State: LinkState.Connected } link ? link : null;
 
     /// <inheritdoc cref="BrokerLink.IsUnreachable"/>
     public bool IsUnreachable(int id)
@@ -160,15 +168,17 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
             Threads = avoidsPool ? ClientThreads.Shared : _options.Connection.Threads,
             OnTimeout = CloseIdleConnections,
         };
+        BrokerLink? link = null;
         BrokerLinkOptions own = _options with
         {
             Connection = connection,
             Check = Check,
-            Connected = () => OnConnected(node),
-            ExplainFailure = reason => Advertised.OnFailure(node, reason),
+            Connected = () => OnConnected(link!),
+            ExplainFailure = reason => Advertised.OnFailure(link!.Node, reason),
         };
         // Each link gets a random generator of its own, because links use theirs concurrently.
-        return new(node, own, new Random(random.Next()));
+        link = new(node, own, new Random(random.Next()));
+        return link;
     }
 
     /// <summary>
@@ -190,10 +200,11 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
         }
     }
 
-    private void OnConnected(BrokerNode node)
+    private void OnConnected(BrokerLink link)
     {
-        Interlocked.Increment(ref _opened);
-        Advertised.OnConnected(node);
+        _firstConnected = Interlocked.Increment(ref _opened) == 1 ? link : null;
+        Advertised.OnConnected(link.Node);
+        _bootstrapped.TrySetResult();
     }
 
     private static BrokerNode[] NodesOf(ClusterView view)

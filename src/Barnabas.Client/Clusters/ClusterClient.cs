@@ -4,6 +4,7 @@ using Barnabas.Network.Brokers;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -86,6 +87,15 @@ public sealed class ClusterClient : IAsyncDisposable
 
     /// <inheritdoc cref="FencedBrokerDetector.CheckIfDue"/>
     internal Task? CheckFencingIfDue(CancellationToken cancellation) => _fencing.CheckIfDue(cancellation);
+
+    /// <summary>Opens connections that the caller is about to need.</summary>
+    internal void BeginConnecting(IEnumerable<BrokerNode> brokers)
+    {
+        foreach (BrokerNode broker in brokers)
+        {
+            _links.Get(broker).BeginConnecting();
+        }
+    }
 
     /// <summary>Closes the connection to a broker that does not respond. Requests that wait for it fail.</summary>
     internal void Abandon(int broker) => _links.Abandon(broker);
@@ -213,9 +223,12 @@ public sealed class ClusterClient : IAsyncDisposable
             return known;
         }
 
-        await RequireBrokersAsync(cancellation).ConfigureAwait(false);
+        IRequest<FindCoordinatorResponse> Request(short version) => CoordinatorCache.RequestFor(type, key, version);
+        Task brokers = RequireBrokersAsync(cancellation).AsTask();
+        var early = await AskBootstrapAsync(brokers, Request, cancellation).ConfigureAwait(false);
+        await brokers.ConfigureAwait(false);
         int node;
-        using (var answer = await AskAnyAsync(ApiKey.FindCoordinator, version => CoordinatorCache.RequestFor(type, key, version), cancellation).ConfigureAwait(false))
+        using (var answer = early ?? await AskAnyAsync(ApiKey.FindCoordinator, Request, cancellation).ConfigureAwait(false))
         {
             node = CoordinatorCache.Read(answer.Response, answer.Version, key);
         }
@@ -224,6 +237,12 @@ public sealed class ClusterClient : IAsyncDisposable
         {
             RequestUpdate();
             throw new KafkaException(ErrorCode.CoordinatorNotAvailable, $"The coordinator of {key} is broker {node}, which the cluster's metadata does not name yet.");
+        }
+
+        if (early is not null && View.Brokers.TryGetValue(node, out BrokerNode? coordinator))
+        {
+            // Metadata requests need a connection to some broker, and this one may well lead partitions too.
+            BeginConnecting([coordinator]);
         }
 
         _coordinators.Remember(type, key, node);
@@ -237,6 +256,30 @@ public sealed class ClusterClient : IAsyncDisposable
     {
         await _metadata.DisposeAsync().ConfigureAwait(false);
         await _links.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Sends a new client's first lookup of a coordinator on the bootstrap connection, right behind the first metadata request. That saves three round trips.
+    /// Returns null if the caller has to ask a broker instead.
+    /// </summary>
+    private async Task<BrokerAnswer<FindCoordinatorResponse>?> AskBootstrapAsync(
+        Task brokers, Func<short, IRequest<FindCoordinatorResponse>> request, CancellationToken cancellation)
+    {
+        await Task.WhenAny(brokers, _links.Bootstrapped).ConfigureAwait(false);
+        if (_links.TakeBootstrapLink() is not { } link)
+        {
+            return null;
+        }
+
+        try
+        {
+            return await link.AskAsync(ApiKey.FindCoordinator, request, cancellation).ConfigureAwait(false);
+        }
+        catch (KafkaException)
+        {
+            // The metadata request explains better what is wrong with this node, for example that it is a controller.
+            return null;
+        }
     }
 
     /// <summary>Requests a metadata refresh if the connection failed, because the metadata may be out of date.</summary>

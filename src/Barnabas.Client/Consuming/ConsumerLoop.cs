@@ -122,6 +122,8 @@ internal sealed class ConsumerLoop(
         if (unknown.Count > 0)
         {
             Track(LookUpCommittedAsync(unknown));
+            // The leaders are needed as soon as the coordinator has responded.
+            cluster.BeginConnecting(unknown.Select(one => view.LeaderOf(one.Item1.Partition)).OfType<BrokerNode>().Distinct());
         }
 
         foreach (var (leader, partitions) in reset)
@@ -301,7 +303,7 @@ internal sealed class ConsumerLoop(
         List<PositionReset> resets;
         lock (assignment.Gate)
         {
-            resets = positions.OnFound(asked, found, Now);
+            resets = positions.OnFound(asked, found, Now, view);
             resets.ForEach(reset => options.ResetPolicy?.OnReset(reset));
         }
 

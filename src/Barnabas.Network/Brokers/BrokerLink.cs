@@ -113,6 +113,22 @@ internal sealed class BrokerLink : IAsyncDisposable
     /// <summary>Returns the API versions that the broker supports; connects first if necessary.</summary>
     public async ValueTask<SupportedVersions> VersionsAsync(CancellationToken cancellation) => (await ConnectedAsync(cancellation).ConfigureAwait(false)).Versions;
 
+    /// <summary>Starts to connect, unless the link is connected or in its backoff. A failure is logged, and counts like that of a request.</summary>
+    public void BeginConnecting()
+    {
+        lock (_gate)
+        {
+            if (State == LinkState.Idle)
+            {
+                _lastUsedMs = Now;
+                _connecting = ConnectAsync();
+                _ = ObserveAsync(_options.Connection.Threads.Share((Task)_connecting));
+            }
+        }
+
+        static async Task ObserveAsync(Task connecting) => await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     /// <summary>
     /// Sends a request in the highest version that the broker and this client share, and returns the response, which the caller must dispose.
     /// </summary>

@@ -86,9 +86,13 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
         ResetByPolicy(without, nowMs);
     }
 
+    /// <summary>
+    /// Applies the offsets that a leader has looked up. <paramref name="view"/> is the metadata that the request was made with: the offsets come from that
+    /// leader's own log, so they need no validation until there is a newer one.
+    /// </summary>
     /// <returns>The automatic resets that have ended.</returns>
     public List<PositionReset> OnFound(
-        IReadOnlyList<(PartitionState State, int Version)> asked, IReadOnlyDictionary<TopicPartition, FoundOffset> found, long nowMs)
+        IReadOnlyList<(PartitionState State, int Version)> asked, IReadOnlyDictionary<TopicPartition, FoundOffset> found, long nowMs, ClusterView? view = null)
     {
         List<PositionReset> ended = [];
         foreach (PartitionState state in Ended(asked))
@@ -111,6 +115,7 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
             else
             {
                 state.Seek(new(offset.Offset, offset.LeaderEpoch));
+                state.Validated(view?.FindPartition(state.Partition)?.LeaderEpoch ?? -1);
                 if (pending is not null)
                 {
                     ended.Add(pending with { To = offset.Offset });
