@@ -45,6 +45,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     private readonly ImmutableArray<BrokerNode> _bootstrap = BootstrapAddresses.Parse(options.BootstrapServers);
     private readonly Dictionary<int, BrokerLink> _links = [];
     private readonly Dictionary<int, BrokerLink> _coordinationLinks = [];
+    private readonly Dictionary<int, BrokerLink> _overtakingLinks = [];
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _bootstrapped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private BrokerLink? _firstConnected;
@@ -55,6 +56,9 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
 
     /// <summary>How many connections the links have opened.</summary>
     public long Opened => Interlocked.Read(ref _opened);
+
+    /// <summary>Changes whenever a broker has responded to a request.</summary>
+    public long Responses => All().Sum(static link => link.Responses);
 
     /// <summary>Completes when the first connection is ready for requests.</summary>
     public Task Bootstrapped => _bootstrapped.Task;
@@ -68,13 +72,18 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
 
     /// <summary>Returns the link to a broker, and replaces it if the broker's address has changed.</summary>
     /// <exception cref="KafkaException"><see cref="ErrorCode.NetworkException"/>: the current metadata does not name the broker.</exception>
-    public BrokerLink Get(int id, ClusterView view, bool isCoordination = false) => Get(
+    public BrokerLink Get(int id, ClusterView view, LinkUse use = LinkUse.Ordinary) => Get(
         view.Brokers.GetValueOrDefault(id) ?? throw new KafkaException(ErrorCode.NetworkException, $"Broker {id} is not in the cluster's metadata."),
-        isCoordination);
+        use);
 
-    public BrokerLink Get(BrokerNode node, bool isCoordination = false)
+    public BrokerLink Get(BrokerNode node, LinkUse use = LinkUse.Ordinary)
     {
-        var links = isCoordination ? _coordinationLinks : _links;
+        var links = use switch
+        {
+            LinkUse.Coordination => _coordinationLinks,
+            LinkUse.Overtaking => _overtakingLinks,
+            _ => _links,
+        };
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_closed, this);
@@ -88,7 +97,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
                 _ = link.DisposeAsync().AsTask();
             }
 
-            return links[node.Id] = NewLink(node, isCoordination);
+            return links[node.Id] = NewLink(node, use);
         }
     }
 
@@ -158,13 +167,13 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
         return best is null && suspect is not null ? LeastLoaded(view) : best;
     }
 
-    private BrokerLink NewLink(BrokerNode node, bool isCoordination)
+    private BrokerLink NewLink(BrokerNode node, LinkUse use)
     {
         // Only brokers with an id carry records, so only they are worth a thread. A coordinator gets few requests, but they keep a group alive.
         bool avoidsPool = options.JoinsGroups && options.Time == TimeProvider.System && node.Id >= 0;
         KafkaConnectionOptions connection = _options.Connection with
         {
-            HasOwnThread = avoidsPool || (options.IsBusy && node.Id >= 0 && !isCoordination),
+            HasOwnThread = avoidsPool || (options.IsBusy && node.Id >= 0 && use == LinkUse.Ordinary),
             Threads = avoidsPool ? ClientThreads.Shared : _options.Connection.Threads,
             OnTimeout = CloseIdleConnections,
         };
@@ -196,7 +205,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     {
         lock (_gate)
         {
-            return [.. _links.Values, .. _coordinationLinks.Values];
+            return [.. _links.Values, .. _coordinationLinks.Values, .. _overtakingLinks.Values];
         }
     }
 
@@ -228,6 +237,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
             links = All();
             _links.Clear();
             _coordinationLinks.Clear();
+            _overtakingLinks.Clear();
         }
 
         foreach (BrokerLink link in links)

@@ -73,6 +73,9 @@ public sealed class ClusterClient : IAsyncDisposable
     /// <inheritdoc cref="BrokerLinks.Opened"/>
     internal long ConnectionsOpened => _links.Opened;
 
+    /// <inheritdoc cref="BrokerLinks.Responses"/>
+    internal long Responses => _links.Responses;
+
     /// <inheritdoc cref="BrokerLinks.Connected"/>
     internal BrokerLink? ConnectedLink(ApiKey key, BrokerLink? preferred) => _links.Connected(key, preferred);
 
@@ -157,6 +160,12 @@ public sealed class ClusterClient : IAsyncDisposable
     internal Task<BrokerAnswer<TResponse>> AskDirectlyAsync<TResponse>(int broker, ApiKey key, Func<short, IRequest<TResponse>> request, short highestVersion, CancellationToken cancellation)
         where TResponse : class, IResponse, IMessageType<TResponse>, new() =>
         OrRefreshAsync(() => _links.Get(broker, View).AskAsync(key, request, cancellation, highestVersion, isDirect: true), broker);
+
+    /// <summary>Like <see cref="AskAsync"/>, but takes a second connection if the broker may be holding a fetch on the ordinary one.</summary>
+    internal Task<BrokerAnswer<TResponse>> AskPastFetchAsync<TResponse>(
+        int broker, ApiKey key, Func<short, IRequest<TResponse>> request, short highestVersion, CancellationToken cancellation)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new() =>
+        OrRefreshAsync(() => LinkPastFetch(broker).AskAsync(key, request, cancellation, highestVersion), broker);
 
     /// <summary>Sends a request to one broker, for a response without byte or record fields.</summary>
     public async Task<TResponse> SendAsync<TResponse>(int broker, IRequest<TResponse> request, CancellationToken cancellation)
@@ -311,8 +320,15 @@ public sealed class ClusterClient : IAsyncDisposable
     /// </summary>
     private BrokerLink LinkFor(int broker, bool isCoordination, bool isHeld)
     {
-        BrokerLink link = _links.Get(broker, View, isCoordination);
+        BrokerLink link = _links.Get(broker, View, isCoordination ? LinkUse.Coordination : LinkUse.Ordinary);
         return isCoordination && !isHeld && link.IsHeld ? _links.Get(broker, View) : link;
+    }
+
+    /// <summary>A broker may refuse a further connection, for example at <c>max.connections.per.ip</c>. Then the request waits behind the fetch.</summary>
+    private BrokerLink LinkPastFetch(int broker)
+    {
+        BrokerLink ordinary = _links.Get(broker, View);
+        return ordinary.IsHeld && _links.Get(broker, View, LinkUse.Overtaking) is { IsUnreachable: false } second ? second : ordinary;
     }
 
     private BrokerLink Idlest(int? suspect = null) =>

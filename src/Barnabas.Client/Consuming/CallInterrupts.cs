@@ -14,6 +14,9 @@ internal sealed class CallInterrupts(ConsumerOptions options, LoopSignal poll, C
     private readonly CancellationTokenSource _end = new();
     private CancellationTokenSource? _call;
 
+    /// <summary>Whether a call of the application waits for a broker.</summary>
+    public bool IsInCall => Volatile.Read(ref _call) is not null;
+
     /// <summary>Cancels every call, whatever its own timeout, because the timeout for closing the consumer has expired.</summary>
     public void End() => _end.Cancel();
 

@@ -215,8 +215,11 @@ internal sealed class ConsumerLoop(
         try
         {
             long start = options.Time.GetTimestamp();
-            var answer = await cluster.AskDirectlyAsync(
-                planned.Node, ApiKey.Fetch, version => planned.Request(options, version), planned.HasTopicIds ? short.MaxValue : LastFetchVersionWithNames, Stopping).ConfigureAwait(false);
+            short highest = planned.HasTopicIds ? short.MaxValue : LastFetchVersionWithNames;
+            Func<short, IRequest<FetchResponse>> request = version => planned.Request(options, version);
+            var answer = await (planned.Overtakes
+                ? cluster.AskPastFetchAsync(planned.Node, ApiKey.Fetch, request, highest, Stopping)
+                : cluster.AskDirectlyAsync(planned.Node, ApiKey.Fetch, request, highest, Stopping)).ConfigureAwait(false);
             metrics.OnFetched(planned.Node, answer.Response, options.Time.GetElapsedTime(start));
             Learn(answer.Response);
             LogRefusals(planned, answer.Response);

@@ -199,7 +199,11 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     public void Seek(TopicPartition partition, OffsetAndMetadata offset)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset.Offset);
-        Change([partition], state => state.Seek(new(offset.Offset, offset.LeaderEpoch)));
+        Change([partition], state =>
+        {
+            state.Seek(new(offset.Offset, offset.LeaderEpoch));
+            state.MayOvertake = true;
+        });
     }
 
     public void SeekToBeginning(IReadOnlyCollection<TopicPartition> partitions) => ResetTo(AutoOffsetReset.Earliest, partitions);
@@ -256,17 +260,23 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     public Task CloseAsync(TimeSpan timeout) => CloseAsync(new CloseOptions { Timeout = timeout });
 
-    public Task CloseAsync(CloseOptions options) => _user.CloseAsync(() => CloseOnceAsync(options), failure => ConsumerLog.CloseFailed(_logger, failure));
+    public Task CloseAsync(CloseOptions options) => CloseAsync(options, endsInSilence: false);
 
-    public async ValueTask DisposeAsync() => await CloseAsync(new CloseOptions()).ConfigureAwait(false);
+    public async ValueTask DisposeAsync() => await CloseAsync(new CloseOptions(), endsInSilence: true).ConfigureAwait(false);
 
     public void Dispose() => Blocking.Dispose(this);
 
-    private async Task CloseOnceAsync(CloseOptions options)
+    private Task CloseAsync(CloseOptions options, bool endsInSilence) =>
+        _user.CloseAsync(() => CloseOnceAsync(options, endsInSilence), failure => ConsumerLog.CloseFailed(_logger, failure));
+
+    private async Task CloseOnceAsync(CloseOptions options, bool endsInSilence)
     {
         // Interrupts a poll in progress.
         _poll.Signal();
         using var bound = _options.Time.Limit(options.Timeout);
+        using var silence = endsInSilence
+            ? new SilenceTimeout(_options.Time, () => _cluster.Responses, () => _commits.Finished < _commits.Begun || _wakeups.IsInCall, bound)
+            : null;
         using CancellationTokenRegistration end = bound.Token.UnsafeRegister(static wakeups => ((CallInterrupts)wakeups!).End(), _wakeups);
         bool isAlone = await _user.EnterAsync(bound.Token).ConfigureAwait(false);
         try

@@ -50,7 +50,7 @@ internal sealed class BrokerLink : IAsyncDisposable
 
     // A listener that disconnects on a client's first request and has never responded may require a login.
     private volatile bool _hasHungUp;
-    private volatile bool _hasAnswered;
+    private long _responses;
 
     /// <summary>Links may share <paramref name="options"/>, but not <paramref name="random"/>, which provides the jitter.</summary>
     public BrokerLink(BrokerNode node, BrokerLinkOptions options, Random random)
@@ -67,8 +67,11 @@ internal sealed class BrokerLink : IAsyncDisposable
     /// <summary>The number of requests in flight.</summary>
     public int InFlight => Volatile.Read(ref _inFlight);
 
-    /// <summary>Whether a request is in flight that the broker may hold (JoinGroup, SyncGroup), which delays the responses to all later requests.</summary>
+    /// <summary>Whether a request is in flight that the broker may hold (Fetch, JoinGroup, SyncGroup), which delays the responses to all later requests.</summary>
     public bool IsHeld => Volatile.Read(ref _held) > 0;
+
+    /// <summary>How many calls of <see cref="AskAsync"/> have had a response.</summary>
+    public long Responses => Interlocked.Read(ref _responses);
 
     public LinkState State
     {
@@ -146,14 +149,15 @@ internal sealed class BrokerLink : IAsyncDisposable
         ApiKey key, Func<short, IRequest<TResponse>> request, CancellationToken cancellation, short highestVersion = short.MaxValue, TimeSpan? timeout = null, bool isDirect = false)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
     {
-        Interlocked.Add(ref _held, timeout is null ? 0 : 1);
+        int held = timeout is not null || key == ApiKey.Fetch ? 1 : 0;
+        Interlocked.Add(ref _held, held);
         try
         {
             return await ExchangeAsync(key, request, highestVersion, timeout ?? _options.Connection.RequestTimeout, isDirect, cancellation).ConfigureAwait(false);
         }
         finally
         {
-            Interlocked.Add(ref _held, timeout is null ? 0 : -1);
+            Interlocked.Add(ref _held, -held);
         }
     }
 
@@ -362,7 +366,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             // The timeout grows with each attempt, in case the network is only slow (KIP-601).
             TimeSpan connectTime = TimeSpan.FromMilliseconds(_connectTimes.After(Volatile.Read(ref _failures) + 1));
             // Probe only once per disconnect, because a broker may disconnect on the probe too.
-            bool suspectsSasl = Interlocked.Exchange(ref _hasHungUp, false) && !_hasAnswered;
+            bool suspectsSasl = Interlocked.Exchange(ref _hasHungUp, false) && Responses == 0;
             var session = await BrokerSession.OpenAsync(Node, _options, connectTime, suspectsSasl, _closing.Token).ConfigureAwait(false);
             lock (_gate)
             {
@@ -483,7 +487,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         try
         {
             frame = await sending.ConfigureAwait(false);
-            _hasAnswered = true;
+            Interlocked.Increment(ref _responses);
             BrokerLinkLog.Answered(_options.Logger, key, version, Node, Now - sentMs);
         }
         catch (IOException e)

@@ -278,9 +278,11 @@ internal sealed class FetchSimulation
         planned.Request(_options, Version).Encode(writer, Version);
         FetchRequest request = FetchRequest.Decode(writer.WrittenSpan.ToArray(), Version);
         var response = new FetchResponse();
-        if (request.SessionEpoch == 0)
+        // A request without a session must leave the broker's session alone, so it gets one under another number.
+        int owner = request.SessionEpoch < 0 ? -planned.Node : planned.Node;
+        if (request.SessionEpoch <= 0)
         {
-            _sessions[planned.Node] = (_nextSession++, 1, []);
+            _sessions[owner] = (_nextSession++, 1, []);
         }
         else if (!_sessions.TryGetValue(planned.Node, out var known) || known.Id != request.SessionId || (!_keepsSessions && _random.Next(30) == 0))
         {
@@ -298,7 +300,7 @@ internal sealed class FetchSimulation
             _sessions[planned.Node] = known with { Epoch = known.Epoch + 1 };
         }
 
-        var session = _sessions[planned.Node];
+        var session = _sessions[owner];
         foreach (var topic in request.ForgottenTopicsData)
         {
             topic.Partitions.ForEach(partition => session.Asked.Remove(new(topic.Topic, partition)));
@@ -309,7 +311,7 @@ internal sealed class FetchSimulation
             topic.Partitions.ForEach(partition => session.Asked[new(topic.Topic, partition.Partition)] = partition);
         }
 
-        response.SessionId = HasNoSessions ? 0 : session.Id;
+        response.SessionId = HasNoSessions || owner < 0 ? 0 : session.Id;
         int left = request.MaxBytes;
         foreach (var (partition, asked) in session.Asked.ToArray())
         {
@@ -420,6 +422,7 @@ internal sealed class FetchSimulation
         PartitionModel partition = Any();
         long to = _random.NextInt64(partition.EndOffset + 1);
         _assignment.Get(partition.Partition).Seek(new(to));
+        _assignment.Get(partition.Partition).MayOvertake = true;
         _next[partition.Partition] = to;
     }
 

@@ -41,21 +41,25 @@ internal sealed class FetchBudget(ConsumerOptions options)
             return null;
         }
 
-        use.ReservedBytes = (int)Math.Min(granted, options.FetchMaxBytes);
         use.AwaitsBacklog = hasBacklog;
-        UsedBytes += use.ReservedBytes;
-        return use.ReservedBytes;
+        return Reserve(granted);
+    }
+
+    /// <summary>Like <see cref="TryReserve"/>, for a second request while a broker without a backlog holds the first. No room is guaranteed for it.</summary>
+    public int? TryReserveSecond(int node, BrokerCounts brokers)
+    {
+        BrokerUse use = UseOf(node);
+        long wanted = _quarter / brokers.Busy;
+        return !use.AwaitsBacklog && wanted <= Math.Min(ShareLeft(use, brokers), 3 * _quarter - UsedBytes) ? Reserve(wanted) : null;
     }
 
     /// <summary>Whether it is a broker's own responses that leave no room for its next request, as opposed to those of other brokers.</summary>
     public bool HasUsedItsShare(int node, BrokerCounts brokers) => ShareLeft(UseOf(node), brokers) <= _quarter / brokers.Busy / 2;
 
-    public void EndRequest(int node)
+    public void EndRequest(PlannedFetch request)
     {
-        BrokerUse use = UseOf(node);
-        UsedBytes -= use.ReservedBytes;
-        use.ReservedBytes = 0;
-        use.AwaitsBacklog = false;
+        UsedBytes -= request.MaxBytes;
+        UseOf(request.Node).AwaitsBacklog &= request.Overtakes;
     }
 
     /// <summary>Counts a response until <see cref="Release"/>.</summary>
@@ -71,6 +75,13 @@ internal sealed class FetchBudget(ConsumerOptions options)
         UseOf(held.Value.Node).HeldBytes -= held.Value.Bytes;
         UsedBytes -= held.Value.Bytes;
         Responses.Remove(held);
+    }
+
+    private int Reserve(long granted)
+    {
+        int bytes = (int)Math.Min(granted, options.FetchMaxBytes);
+        UsedBytes += bytes;
+        return bytes;
     }
 
     private long ShareLeft(BrokerUse use, BrokerCounts brokers) => 2 * _quarter / brokers.Busy - use.HeldBytes;
@@ -95,8 +106,6 @@ internal sealed class FetchBudget(ConsumerOptions options)
     private sealed class BrokerUse
     {
         public long HeldBytes { get; set; }
-
-        public int ReservedBytes { get; set; }
 
         public bool AwaitsBacklog { get; set; }
     }

@@ -43,11 +43,11 @@ internal sealed class FetchMachine
     /// <summary>Handles a fetch response, and takes ownership of it.</summary>
     public FetchOutcome OnResponse(PlannedFetch planned, BrokerAnswer<FetchResponse> response, ClusterView view, long nowMs)
     {
-        _budget.EndRequest(planned.Node);
+        _budget.EndRequest(planned);
         var answer = new SharedFetchResponse(response, planned.Node, _budget);
         try
         {
-            FetchSession session = _planner.SessionWith(planned.Node);
+            FetchSession session = _planner.SessionOf(planned);
             if (!session.OnResponse(answer.Response))
             {
                 return answer.Response.ErrorCode.Facts.RefreshesMetadata ? FetchOutcome.RefreshMetadata : FetchOutcome.None;
@@ -62,7 +62,7 @@ internal sealed class FetchMachine
                 {
                     if (name is not null && session.Asked.TryGetValue(new(name, data.PartitionIndex), out RequestedPartition question))
                     {
-                        outcome |= Take(answer, question, data, view, nowMs);
+                        outcome |= Take(answer, question, data, view, planned.Overtakes, nowMs);
                     }
                 }
             }
@@ -78,9 +78,9 @@ internal sealed class FetchMachine
     /// <summary>The request failed. The next poll throws the reason, unless it is retriable.</summary>
     public FetchOutcome OnFailure(PlannedFetch planned, KafkaException? reason, long nowMs)
     {
-        FetchSession session = _planner.SessionWith(planned.Node);
+        FetchSession session = _planner.SessionOf(planned);
         session.OnFailure();
-        _budget.EndRequest(planned.Node);
+        _budget.EndRequest(planned);
         bool passes = reason?.IsRetriable != false;
         foreach (RequestedPartition asked in session.Asked.Values)
         {
@@ -179,7 +179,7 @@ internal sealed class FetchMachine
     private PartitionState? Current(RequestedPartition asked) =>
         _assignment.Find(asked.Partition) is { } state && state.Version == asked.Version && state.FetchPosition.Offset == asked.Offset ? state : null;
 
-    private FetchOutcome Take(SharedFetchResponse answer, RequestedPartition asked, FetchResponse.PartitionData data, ClusterView view, long nowMs)
+    private FetchOutcome Take(SharedFetchResponse answer, RequestedPartition asked, FetchResponse.PartitionData data, ClusterView view, bool overtakes, long nowMs)
     {
         if (Current(asked) is not { } state)
         {
@@ -226,6 +226,8 @@ internal sealed class FetchMachine
                 return FetchOutcome.None;
             }
 
+            // As long as a sought partition has records, it need not wait for the held fetch.
+            state.MayOvertake = overtakes;
             state.BufferedFetches++;
             _buffer.AddLast(some.Records);
             _assignment.MoveToEnd(state);

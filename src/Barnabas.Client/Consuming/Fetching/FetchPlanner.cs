@@ -5,7 +5,7 @@ namespace Barnabas.Client.Consuming.Fetching;
 
 /// <summary>
 /// Decides what to fetch from which broker. It visits only the <see cref="Assignment.Active"/> partitions; the others stay in their fetch sessions as they are.
-/// Each broker has at most one request in flight, and each partition a bounded number of responses in the buffer. The <see cref="FetchBudget"/> bounds their
+/// Each broker has one request in flight, and a second after a seek, and each partition a bounded number of responses in the buffer. The <see cref="FetchBudget"/> bounds their
 /// sum. Part of the <see cref="FetchMachine"/>.
 /// </summary>
 internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions options, FetchBudget budget, PausedResponses paused)
@@ -20,7 +20,7 @@ internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions option
     /// <summary>When the first advice to read from a follower expires.</summary>
     private long _firstExpiryMs = long.MaxValue;
 
-    public FetchSession SessionWith(int node) => _brokers[node].Session;
+    public FetchSession SessionOf(PlannedFetch fetch) => fetch.Overtakes ? _brokers[fetch.Node].Overtaking : _brokers[fetch.Node].Session;
 
     public List<PlannedFetch> Plan(ClusterView view, long nowMs)
     {
@@ -60,6 +60,10 @@ internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions option
                     paused.MakeRoom(budget.HasUsedItsShare(node, counts) ? node : null, nowMs);
                 }
             }
+            else if (members.IsInFlight && Overtake(broker, view, counts) is { } second)
+            {
+                planned.Add(second);
+            }
 
             broker.Wanted.Clear();
             (broker.HasNewRecords, broker.HasFullBuffers) = (false, false);
@@ -77,6 +81,25 @@ internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions option
     private static bool IsFull(PartitionState state) => state.BufferedFetches >= (state.EndsWithBuffer ? 1 : MaxBufferedFetches);
 
     private static bool Wants(PartitionState state) => state is { Phase: PositionPhase.Fetching, IsSuspended: false, IsInFlight: false } && !IsFull(state);
+
+    /// <summary>The broker may hold its request for <c>fetch.max.wait.ms</c>, but the application waits for the records that it has sought.</summary>
+    private PlannedFetch? Overtake(BrokerPlan broker, ClusterView view, FetchBudget.BrokerCounts counts)
+    {
+        SessionMembers members = broker.Overtaking.Members;
+        broker.Wanted.RemoveAll(state => !state.MayOvertake || IsAtEnd(state));
+        if (broker.Wanted.Count == 0 || members.IsInFlight || budget.TryReserveSecond(broker.Session.Node, counts) is not { } maxBytes)
+        {
+            return null;
+        }
+
+        foreach (PartitionState state in broker.Wanted)
+        {
+            state.Session = members;
+            state.MayOvertake = false;
+        }
+
+        return broker.Overtaking.Next(broker.Wanted.Select(state => Ask(state, view)), maxBytes) with { Overtakes = true };
+    }
 
     private FetchBudget.BrokerCounts CountBrokers(ClusterView view)
     {
@@ -108,7 +131,7 @@ internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions option
 
         if (!_brokers.TryGetValue(node, out BrokerPlan? broker))
         {
-            _brokers[node] = broker = new(new(node, assignment));
+            _brokers[node] = broker = new(new FetchSession(node, assignment), new FetchSession(node, assignment));
         }
 
         broker.HasFullBuffers |= IsFull(state);
@@ -150,7 +173,7 @@ internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions option
     {
         foreach (PlannedFetch fetch in planned)
         {
-            if (state.Session == SessionWith(fetch.Node).Members)
+            if (!fetch.Overtakes && state.Session == SessionOf(fetch).Members)
             {
                 return true;
             }
@@ -168,8 +191,8 @@ internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions option
         (int)Math.Min(state.FetchLimitBytes, options.MaxPartitionFetchBytes),
         state.Version);
 
-    /// <summary>A broker's session, and what one call of <see cref="Plan"/> has found out about its active partitions.</summary>
-    private sealed record BrokerPlan(FetchSession Session)
+    /// <summary>A broker's session, the requests that overtake it, and what one call of <see cref="Plan"/> has found out about its active partitions.</summary>
+    private sealed record BrokerPlan(FetchSession Session, FetchSession Overtaking)
     {
         public List<PartitionState> Wanted { get; } = [];
 

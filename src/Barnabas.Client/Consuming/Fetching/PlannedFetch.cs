@@ -22,15 +22,20 @@ internal sealed record PlannedFetch(
     /// <summary>First version in which a request has the leader epoch of the last fetched record, by which the broker notices a diverging log.</summary>
     private const short FirstVersionWithLastEpoch = 12;
 
+    private const int NoSessionEpoch = -1;
+
+    /// <summary>Whether the request passes one that the broker is holding. It has no session, and the broker responds at once.</summary>
+    public bool Overtakes { get; init; }
+
     public FetchRequest Request(ConsumerOptions options, short version) => new()
     {
-        MaxWaitMs = options.FetchMaxWaitMs,
+        MaxWaitMs = Overtakes ? 0 : options.FetchMaxWaitMs,
         // A response ends at a batch, so it may never quite reach its limit. The broker would then hold every request for the whole wait.
         MinBytes = MaxBytes < options.FetchMaxBytes ? Math.Min(options.FetchMinBytes, Math.Max(1, MaxBytes / 2)) : options.FetchMinBytes,
         MaxBytes = MaxBytes,
         IsolationLevel = (sbyte)options.IsolationLevel,
         SessionId = SessionId,
-        SessionEpoch = SessionEpoch,
+        SessionEpoch = Overtakes ? NoSessionEpoch : SessionEpoch,
         RackId = options.ClientRack,
         Topics = Topics(version),
         ForgottenTopicsData = [.. Forgotten.GroupBy(static p => (p.Partition.Topic, p.TopicId)).Select(static topic => new FetchRequest.ForgottenTopic

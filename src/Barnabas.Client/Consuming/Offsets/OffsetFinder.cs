@@ -123,8 +123,8 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
         };
         try
         {
-            var response = await cluster.SendAsync(node, request, cancellation).ConfigureAwait(false);
-            return response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition))).ToDictionary(
+            using var listed = await cluster.AskPastFetchAsync(node, ApiKey.ListOffsets, _ => request, short.MaxValue, cancellation).ConfigureAwait(false);
+            return listed.Response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition))).ToDictionary(
                 static answer => new TopicPartition(answer.Name, answer.partition.PartitionIndex),
                 static answer => Read(answer.partition));
         }
@@ -160,7 +160,7 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
         };
         try
         {
-            using var answer = await cluster.AskAsync(node, ApiKey.OffsetForLeaderEpoch, Request, cancellation).ConfigureAwait(false);
+            using var answer = await cluster.AskPastFetchAsync(node, ApiKey.OffsetForLeaderEpoch, Request, short.MaxValue, cancellation).ConfigureAwait(false);
             return answer.Response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Topic, partition))).ToDictionary(
                 static end => new TopicPartition(end.Topic, end.partition.Partition),
                 static end => new FoundOffset(end.partition.ErrorCode, end.partition.EndOffset, -1, end.partition.LeaderEpoch >= 0 ? end.partition.LeaderEpoch : null));

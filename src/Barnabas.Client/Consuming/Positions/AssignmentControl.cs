@@ -65,6 +65,7 @@ internal sealed class AssignmentControl(Assignment assignment, IsolationLevel is
         {
             state.Reset(place);
             state.IsHeldBack = true;
+            state.MayOvertake = true;
         });
     }
 

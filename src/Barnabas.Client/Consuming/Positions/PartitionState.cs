@@ -106,6 +106,9 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
         }
     }
 
+    /// <summary>The application has sought the partition, so its fetch does not wait until the broker responds to one that it is holding.</summary>
+    public bool MayOvertake { get; set; }
+
     /// <summary>Limits the next fetch after fetched records had to be dropped. It grows again with each fetch that the application reads to its end.</summary>
     public long FetchLimitBytes { get; set; } = int.MaxValue;
 

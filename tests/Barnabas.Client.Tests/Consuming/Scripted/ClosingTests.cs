@@ -23,6 +23,23 @@ public sealed class ClosingTests : ScriptedConsumers
         await consumer.DisposeAsync();
     }
 
+    [Theory]
+    [InlineData(false, 5, 20)]
+    [InlineData(true, 30, 60)]
+    public async Task With_the_cluster_down_disposing_gives_up_early_but_a_timeout_of_the_application_counts(bool hasTimeout, int minSeconds, int maxSeconds)
+    {
+        Write(Partition, "a");
+        var consumer = Consumer("g", static options => options with { EnableAutoCommit = true });
+        consumer.Subscribe(["t"]);
+        await ReadAsync(consumer, 1);
+        await Task.WhenAll(Cluster.Brokers.Select(static broker => broker.StopAsync()));
+        TimeSpan start = Time.Elapsed;
+
+        await Time.RunAsync(hasTimeout ? consumer.CloseAsync(TimeSpan.FromSeconds(30)) : consumer.DisposeAsync().AsTask());
+
+        Assert.InRange((Time.Elapsed - start).TotalSeconds, minSeconds, maxSeconds);
+    }
+
     [Fact]
     public async Task Rebalance_that_is_under_way_ends_first()
     {
