@@ -8,6 +8,9 @@ internal static class RunnerOutput
     /// <summary>The tests fail with <see cref="Timeout"/>.</summary>
     public static string Run(int passed, params string[] failed) => Failing(passed, [.. failed.Select(test => (test, Timeout))]);
 
+    /// <summary>The five repetitions that a test must pass after a timeout.</summary>
+    public static IEnumerable<string> Repetitions(int passed) => Enumerable.Repeat(Run(passed), 5);
+
     public static string Failing(int passed, params (string Test, string Message)[] failed) => Of(passed, failed, []);
 
     public static string Skipping(int passed, params (string Test, string Reason)[] skipped) => Of(passed, [], skipped);

@@ -16,7 +16,7 @@ public sealed class TestScriptTests : IDisposable
     [InlineData($"Class fixture type 'A.Broker' threw in InitializeAsync\n      ---- {RunnerOutput.Timeout}")]
     public void A_failure_of_the_machine_that_does_not_repeat_is_flaky_and_counts_as_passed(string message)
     {
-        _repository.Project("A.Tests", Failing(passed: 4, ("A.Groups.JoinTests.Joins", message)), Run(passed: 1));
+        _repository.Project("A.Tests", [Failing(passed: 4, ("A.Groups.JoinTests.Joins", message)), .. Repetitions(passed: 1)]);
         _repository.Project("B.Tests", Run(passed: 2));
 
         ScriptResult result = _repository.Test();
@@ -24,43 +24,58 @@ public sealed class TestScriptTests : IDisposable
         Assert.Equal("7 passed, 0 failed", result.LastLine);
         Assert.Equal(0, result.ExitCode);
         Assert.Equal(["FLAKY   A.Groups.JoinTests.Joins"], result.Flaky);
-        Assert.Equal(["", "-method A.Groups.JoinTests.Joins"], _repository.RunsOf("A.Tests"));
+        Assert.Equal(["", .. Enumerable.Repeat("-method A.Groups.JoinTests.Joins", 5)], _repository.RunsOf("A.Tests"));
         Assert.Equal([""], _repository.RunsOf("B.Tests"));
     }
 
-    [Fact]
-    public void A_test_that_fails_again_fails_the_run()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(5)]
+    public void A_test_that_fails_in_any_repetition_fails_the_run(int repetition)
     {
-        _repository.Project("A.Tests", Run(4, "A.JoinTests.Joins"), Run(0, "A.JoinTests.Joins"));
+        const string Test = "A.JoinTests.Joins";
+        _repository.Project("A.Tests", [Run(4, Test), .. Repetitions(1).Take(repetition - 1), Run(0, Test), .. Repetitions(1)]);
 
         ScriptResult result = _repository.Test();
 
         Assert.Equal("4 passed, 1 failed", result.LastLine);
         Assert.Equal(1, result.ExitCode);
         Assert.Empty(result.Flaky);
+        Assert.Equal(1 + repetition, _repository.RunsOf("A.Tests").Count);
+        Assert.Contains($"in repetition {repetition} of 5: {Test}", result.Output);
+    }
+
+    [Fact]
+    public void A_repetition_that_skips_the_test_is_no_pass()
+    {
+        _repository.Project("A.Tests", [Run(4, "A.T.Joins"), Run(1), Skipping(0, ("A.T.Joins", "No port.")), .. Repetitions(1)]);
+
+        Assert.Equal("4 passed, 1 failed", _repository.Test().LastLine);
     }
 
     [Fact]
     public void The_rows_of_a_theory_run_again_together()
     {
-        _repository.Project("A.Tests", Run(3, "A.T.Reads(text: \"a b (c) [FAIL]\", count: 1)", "A.T.Reads(text: \"d\", count: 2)", "A.T+Inner.Generic<System.Int32>(x: 1)"), Run(5), Run(1));
+        string first = Run(3, "A.T.Reads(text: \"a b (c) [FAIL]\", count: 1)", "A.T.Reads(text: \"d\", count: 2)", "A.T+Inner.Generic<System.Int32>(x: 1)");
+        _repository.Project("A.Tests", [first, .. Repetitions(5), .. Repetitions(1)]);
 
         ScriptResult result = _repository.Test();
 
         Assert.Equal("6 passed, 0 failed", result.LastLine);
-        Assert.Equal(["", "-method A.T+Inner.Generic", "-method A.T.Reads"], _repository.RunsOf("A.Tests"));
+        Assert.Equal(["", "-method A.T+Inner.Generic", "-method A.T.Reads"], _repository.RunsOf("A.Tests").Distinct());
     }
 
     [Fact]
     public void A_real_break_costs_three_more_runs()
     {
         string[] failures = [.. Enumerable.Range(10, 40).Select(number => $"A.T.Test{number}")];
-        _repository.Project("A.Tests", Run(1, failures), Run(0, "A.T.Test10"), Run(1), Run(0, "A.T.Test12"), Run(0, "A.T.Test13"));
+        _repository.Project("A.Tests", [Run(1, failures), Run(0, "A.T.Test10"), .. Repetitions(1), Run(0, "A.T.Test12"), Run(0, "A.T.Test13")]);
 
         ScriptResult result = _repository.Test();
 
         Assert.Equal("2 passed, 39 failed", result.LastLine);
-        Assert.Equal(5, _repository.RunsOf("A.Tests").Count);
+        Assert.Equal(1 + 5 + 3, _repository.RunsOf("A.Tests").Count);
         Assert.Contains("not run again: the other 36", result.Output);
     }
 
@@ -98,7 +113,7 @@ public sealed class TestScriptTests : IDisposable
     public void A_timeout_in_one_row_of_a_theory_does_not_excuse_a_wrong_value_in_another()
     {
         string first = Failing(0, ("A.T.Reads(x: 1)", RunnerOutput.Timeout), ("A.T.Reads(x: 2)", "Assert.Empty() Failure"));
-        _repository.Project("A.Tests", first, Run(2));
+        _repository.Project("A.Tests", [first, .. Repetitions(2)]);
 
         Assert.Equal("1 passed, 1 failed", _repository.Test().LastLine);
     }
@@ -114,7 +129,7 @@ public sealed class TestScriptTests : IDisposable
                A.Tests  Total: 6, Errors: 1, Failed: 1, Skipped: 0, Not Run: 0, Time: 1.6s
             exit 1
             """;
-        _repository.Project("A.Tests", Broken, Run(1));
+        _repository.Project("A.Tests", [Broken, .. Repetitions(1)]);
 
         ScriptResult result = _repository.Test();
 

@@ -1,9 +1,12 @@
-# Part of test.sh: runs the test projects. A test that the machine may have failed runs again, alone: if it passes then, it counts as passed and is listed as FLAKY.
+# Part of test.sh: runs the test projects. A test that the machine may have failed is repeated, alone.
+# If every repetition passes, the test counts as passed and is listed as FLAKY.
 
 # A project of the first tier waits half of its time. Those of the others have child processes that keep the cores busier.
 if [ $tier = quick ]; then at_a_time=4; else at_a_time=2; fi
 # Seconds that a test project may take, and all that runs again after a failure together.
 if [ $tier = storm ]; then limit=${TEST_SECONDS:-5400}; else limit=${TEST_SECONDS:-2400}; fi
+# A hang in the product looks like a busy machine, and one repetition would seldom meet the hang again.
+repetitions=5
 
 # What runs again, as "project method times", and the logs with failures that do not.
 again=() failed_logs=()
@@ -84,32 +87,46 @@ run_projects() {
     [ $recorded -eq ${#projects[@]} ] || give_up "Only $recorded of ${#projects[@]} test projects ran."
 }
 
+# repeat PROJECT METHOD NAME UNTIL: succeeds if the test passes every repetition before that second.
+repeat() {
+    local project=$1 method=$2 name=$3 until=$4 run left log passed failed
+    for ((run = 1; run <= repetitions; run++)); do
+        left=$((until - SECONDS))
+        if [ $left -le 0 ]; then
+            note "FAILED  no time for repetition $run of $repetitions: $method"
+            return 1
+        fi
+        log="$results/$project.$name-$run.log"
+        run_project "$project" "$log" $left -method "$method"
+        read -r passed failed _ < <(count "$log")
+        if [ "$failed" -gt 0 ] || [ "$passed" -eq 0 ]; then
+            note "FAILED  again, alone, in repetition $run of $repetitions: $method"
+            failed_logs+=("$log")
+            return 1
+        fi
+    done
+}
+
 # Ends with the third failure that repeats itself, for then it is no accident, and when the time is over.
 run_failures_again() {
-    local flaky=() repeated=0 next=0 until=$((SECONDS + limit)) left project method times log passed failed
+    local flaky=() repeated=0 next=0 until=$((SECONDS + limit)) project method times
     while [ $next -lt ${#again[@]} ]; do
-        left=$((until - SECONDS))
-        if [ $repeated -ge 3 ] || [ $left -le 0 ]; then
+        if [ $repeated -ge 3 ] || [ $SECONDS -ge $until ]; then
             note "not run again: the other $((${#again[@]} - next))"
             break
         fi
         read -r project method times <<<"${again[next]}"
         next=$((next + 1))
-        log="$results/$project.again-$next.log"
-        run_project "$project" "$log" $left -method "$method"
-        read -r passed failed _ < <(count "$log")
-        if [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]; then
+        if repeat "$project" "$method" "again-$next" $until; then
             total_passed=$((total_passed + times)) total_failed=$((total_failed - times))
             flaky+=("$method")
         else
             repeated=$((repeated + 1))
-            note "FAILED  again, alone: $method"
-            failed_logs+=("$log")
         fi
     done
 
     if [ ${#flaky[@]} -gt 0 ]; then
-        printf '\nFailed, and passed when run again alone:\n'
+        printf '\nFailed, and then passed %d times alone:\n' $repetitions
         printf 'FLAKY   %s\n' "${flaky[@]}"
     fi
 }
