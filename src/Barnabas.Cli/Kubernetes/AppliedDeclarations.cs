@@ -37,6 +37,9 @@ internal sealed record AppliedDeclarations
     /// <summary>The declarations that the cluster has refused, and why.</summary>
     public string[] Mistakes { get; set; } = [];
 
+    /// <summary>The topics that <see cref="Mistakes"/> is about. Null if release 0.6.0 or an earlier one has written the record.</summary>
+    public string[]? RefusedTopics { get; set; }
+
     public static bool IsIn(IReadOnlyDictionary<string, string> clusterSettings) => PartsIn(clusterSettings).Any();
 
     /// <exception cref="InvalidDataException">Somebody has changed the settings that hold it.</exception>
@@ -61,7 +64,8 @@ internal sealed record AppliedDeclarations
         }
     }
 
-    public bool HasRefused(string topic) => Mistakes.Any(mistake => mistake.StartsWith($"The topic {topic}: ", StringComparison.Ordinal));
+    /// <summary>In a record of an earlier release, any mistake may be about the topic, so the topic keeps its records.</summary>
+    public bool MayHaveRefused(string topic) => RefusedTopics?.Contains(topic) ?? Mistakes.Length > 0;
 
     /// <summary>The changes of the cluster-wide settings that store this. Null deletes a key.</summary>
     public Dictionary<string, string?> ToChanges(IReadOnlyDictionary<string, string> clusterSettings)

@@ -119,7 +119,7 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
         HashSet<string> differing = FindDiffering(image, applied, Release.Parse(text));
 
         // A setting that differs after the cluster accepted the release is a stand-in, or was changed by hand.
-        return applied.Hash == Release.HashOf(text) ? [.. differing.Where(applied.HasRefused)] : differing;
+        return applied.Hash == Release.HashOf(text) ? [.. differing.Where(applied.MayHaveRefused)] : differing;
     }
 
     private static HashSet<string> FindDiffering(MetadataImage image, AppliedDeclarations applied, Release release)

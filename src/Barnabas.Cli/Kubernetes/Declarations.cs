@@ -24,6 +24,8 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
 {
     private static readonly AclMistakes OddRules = new("set prefixed: true");
 
+    private readonly List<string> _refusedTopics = [];
+
     private IReadOnlyDictionary<string, string> _stored = ClusterSettingsOf(image);
 
     /// <summary>Is told of each change, and of each declaration that has no effect.</summary>
@@ -113,6 +115,7 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
                 Quotas = [.. quotas.Declared, .. quotas.Withdrawn.Where(quota => unchangedQuotas.Contains(quota.Subject))],
                 Acls = hasAcls ? [.. owned.Acls.Intersect(declared)] : owned.Acls,
                 Mistakes = [.. Mistakes],
+                RefusedTopics = [.. _refusedTopics.Distinct()],
             }).ConfigureAwait(false);
         }
     }
@@ -235,7 +238,8 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
             // A terminating pod does not see the new release, and would apply a new default to a topic with its old settings.
             var values = isCluster && HasOldRetention(plan, unchanged) ? planned.Where(pair => !IsNewDefault(pair.Key)).ToDictionary() : planned;
             var change = new SettingsChange(isCluster ? ConfigResource.AllBrokers : ConfigResource.Topic(topic), values);
-            if (values.Count > 0 && !await TryAsync(isCluster ? "config" : $"The topic {topic}", () => change.ApplyAsync(admin, cancellation)).ConfigureAwait(false))
+            Task ChangeAsync() => change.ApplyAsync(admin, cancellation);
+            if (values.Count > 0 && !await (isCluster ? TryAsync("config", ChangeAsync) : TryTopicAsync(topic, ChangeAsync)).ConfigureAwait(false))
             {
                 unchanged.Add(topic);
             }
@@ -251,7 +255,7 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         foreach (DeclaredTopic topic in release.Topics)
         {
             TopicImage? present = image.Topics.Find(topic.Name);
-            await TryAsync($"The topic {topic.Name}", () => present is null ? CreateAsync(topic) : GrowAsync(topic, present)).ConfigureAwait(false);
+            await TryTopicAsync(topic.Name, () => present is null ? CreateAsync(topic) : GrowAsync(topic, present)).ConfigureAwait(false);
         }
     }
 
@@ -305,7 +309,10 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         _stored = changes.ToDictionary(static pair => pair.Key, static pair => pair.Value ?? "");
     }
 
-    private async Task<bool> TryAsync(string subject, Func<Task> change)
+    /// <summary>Pods of release 0.6.0 recognize a refused topic by this subject, so its wording has to stay.</summary>
+    private Task<bool> TryTopicAsync(string topic, Func<Task> change) => TryAsync($"The topic {topic}", change, topic);
+
+    private async Task<bool> TryAsync(string subject, Func<Task> change, string? topic = null)
     {
         try
         {
@@ -314,16 +321,20 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         }
         catch (KafkaException failure) when (failure.Code != ErrorCode.RequestTimedOut)
         {
-            Note(subject, failure);
+            Note(subject, failure, topic);
             return false;
         }
     }
 
     /// <summary>The chart allows no more replicas than brokers, so those that are missing will come.</summary>
-    private void Note(string subject, KafkaException failure)
+    private void Note(string subject, KafkaException failure, string? topic = null)
     {
         bool willPass = failure.IsRetriable || failure.Code is ErrorCode.InvalidReplicationFactor or ErrorCode.ReassignmentInProgress
             or ErrorCode.TopicAlreadyExists or ErrorCode.InvalidPartitions;
         (willPass ? Postponed : Mistakes).Add($"{subject}: {failure.Message}");
+        if (!willPass && topic is not null)
+        {
+            _refusedTopics.Add(topic);
+        }
     }
 }

@@ -276,7 +276,27 @@ public sealed class DeclarationsTests : IAsyncLifetime
 
         Assert.NotNull(Image.Topics.Find("good"));
         Assert.Collection(Applied.Mistakes, static first => Assert.StartsWith("The topic bad: ", first), static second => Assert.Contains("'pay*'", second));
+        Assert.Equal((true, false), (Applied.MayHaveRefused("bad"), Applied.MayHaveRefused("good")));
         Assert.Empty(await AclsOfAsync("a"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_refused_topic_keeps_its_records_whatever_the_message_says(bool isRecordOfEarlierRelease)
+    {
+        const string Refused = """ "topics": [{"name": "orders", "config": {"retention.ms": -1, "segment.ms": "soon"}}] """;
+        await ApplyAsync(""" "topics": [{"name": "orders"}] """);
+        await ApplyAsync(Refused);
+
+        AppliedDeclarations reworded = Applied with
+        {
+            Mistakes = ["Refused."],
+            RefusedTopics = isRecordOfEarlierRelease ? null : Applied.RefusedTopics,
+        };
+        await SetByHandAsync(ConfigResource.AllBrokers, reworded.ToChanges(ClusterSettings));
+
+        Assert.True(IsPaused(Refused));
     }
 
     [Fact]
