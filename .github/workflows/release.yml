@@ -62,6 +62,7 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
+      # With BARNABAS_ARCHIVES, the tests under Wine and QEMU need no --storm.
       - name: Install Wine and QEMU
         run: |
           sudo apt-get update

@@ -4,7 +4,10 @@ using System.Runtime.InteropServices;
 
 namespace Barnabas.Tests.Processes;
 
-/// <summary>An earlier release, taken from the repository's history. A clone that lacks its commit skips the test. Thread-safe.</summary>
+/// <summary>
+/// An earlier release, taken from the repository's history. A clone that lacks its commit skips the test, and only the storm tests
+/// the releases before the last two. Thread-safe.
+/// </summary>
 public sealed class Release(string version)
 {
     private static readonly ConcurrentDictionary<string, Lazy<Task<string>>> Builds = [];
@@ -57,7 +60,14 @@ public sealed class Release(string version)
     }
 
     /// <summary>Returns the directory with the executable and the assemblies of all packages and of the shop. It is kept for later runs.</summary>
-    public Task<string> BuildAsync() => Builds.GetOrAdd(version, _ => new Lazy<Task<string>>(BuildOnceAsync)).Value;
+    public Task<string> BuildAsync()
+    {
+        RequireTier();
+        return Builds.GetOrAdd(version, _ => new Lazy<Task<string>>(BuildOnceAsync)).Value;
+    }
+
+    /// <summary>Each release costs a build and a run of its programs, so their number in a shorter run must not grow.</summary>
+    public void RequireTier() => Storm.Require(when: !Versions.TakeLast(2).Contains(version));
 
     private async Task<string> BuildOnceAsync()
     {
@@ -110,6 +120,7 @@ public sealed class Release(string version)
 
     private async Task<ToolResult> GitAsync(params string[] arguments)
     {
+        RequireTier();
         bool hasCommit = Tool.OnPath("git") && (await Tool.RunAsync("git", ["-C", Repository.Root, "cat-file", "-e", _commit])).ExitCode == 0;
         Assert.SkipUnless(hasCommit, $"This copy of the repository lacks commit {_commit}. Run git fetch --unshallow.");
         return (await Tool.RunAsync("git", ["-C", Repository.Root, .. arguments])).Succeeded();

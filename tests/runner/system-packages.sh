@@ -3,9 +3,11 @@
 system_packages=(
     kcat python3-kafka python3-confluent-kafka python3-gssapi python3-kazoo openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl
     chromium npm prometheus logrotate zsh fish krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
-    postgresql mariadb-server-core wine wine64 zip qemu-user-static libstdc++6-arm64-cross
+    postgresql mariadb-server-core
 )
-if [ $tier = storm ]; then system_packages+=(bubblewrap buildah debootstrap docker-registry procps skopeo); fi
+if [ $tier = storm ]; then
+    system_packages+=(bubblewrap buildah debootstrap docker-registry procps skopeo wine wine64 zip qemu-user-static libstdc++6-arm64-cross)
+fi
 
 # Whether what a package brings is there, from wherever.
 is_there() {

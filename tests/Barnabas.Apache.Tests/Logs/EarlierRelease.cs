@@ -46,6 +46,8 @@ internal static class EarlierRelease
     /// <summary>Returns the path of the program, which is kept for later runs. Skips the test in a clone without that commit.</summary>
     public static async Task<string> BuildAsync()
     {
+        var release = new Release(Name);
+        release.RequireTier();
         string source = Path.Combine(Repository.Root, "tests", "Barnabas.Apache.Tests", "Logs", "EarlierLogs.cs.txt");
         string version = Convert.ToHexStringLower(SHA256.HashData(await File.ReadAllBytesAsync(source)))[..8];
         string output = Path.Combine(Release.Cache, $"{Name}-{version}");
@@ -56,7 +58,7 @@ internal static class EarlierRelease
         }
 
         using var work = new TemporaryDirectory();
-        await new Release(Name).ExportAsync(work.Path, Paths);
+        await release.ExportAsync(work.Path, Paths);
         File.Copy(source, Path.Combine(work.Path, "Program.cs"));
         string project = Path.Combine(work.Path, "EarlierLogs.csproj");
         await File.WriteAllTextAsync(project, Project);

@@ -71,6 +71,9 @@ public abstract class Platform(string rid) : IAsyncDisposable
         GC.SuppressFinalize(this);
     }
 
+    /// <summary>Emulation is too slow for every change, but the archives of a release are always tested.</summary>
+    protected static void RequireStormOrFinishedArchives() => Storm.Require(when: Finished is null);
+
     /// <summary>Skips the test if this machine cannot run the platform's programs.</summary>
     protected abstract Task PrepareAsync();
 

@@ -11,6 +11,7 @@ public sealed class Qemu() : Platform("linux-arm64")
 
     protected override Task PrepareAsync()
     {
+        RequireStormOrFinishedArchives();
         Assert.SkipUnless(
             Tool.OnPath(Emulator) && File.Exists($"{Libraries}/lib/libstdc++.so.6"),
             "QEMU is not installed (Debian: qemu-user-static, libstdc++6-arm64-cross).");

@@ -19,6 +19,7 @@ public sealed class Wine() : Platform("win-x64")
 
     protected override async Task PrepareAsync()
     {
+        RequireStormOrFinishedArchives();
         Assert.SkipUnless(Tool.OnPath("wine") && Tool.OnPath("zip"), "Wine or zip is not installed (Debian: wine, wine64, zip).");
         Directory.CreateDirectory(Path.Combine(Scratch, "prefix"));
         _isBooted = true;

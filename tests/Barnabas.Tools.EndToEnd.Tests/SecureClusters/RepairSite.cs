@@ -4,7 +4,7 @@ using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.EndToEnd.Tests.SecureClusters;
 
-/// <summary>Three processes from <c>cluster init</c>, with their files unchanged, and a topic whose records are known.</summary>
+/// <summary>Three processes from <c>cluster init</c>, and a topic whose records are known.</summary>
 internal sealed class RepairSite : IAsyncDisposable
 {
     private const int PortsPerNode = 4;
@@ -19,6 +19,9 @@ internal sealed class RepairSite : IAsyncDisposable
 
     /// <summary>The release that nodes run from their next start on.</summary>
     public string Executable { get; set; } = RealTool.Executable;
+
+    /// <summary>Lines for each node's file, which is otherwise unchanged.</summary>
+    public string[] Settings { get; init; } = [];
 
     public string Root => _home.Combine("prod");
 
@@ -50,6 +53,11 @@ internal sealed class RepairSite : IAsyncDisposable
         {
             var store = new Uri(Directory.CreateDirectory(_home.Combine("backup")).FullName);
             await File.AppendAllTextAsync(FileOf(node), $"\nbarnabas.remote.storage.url={store}\n");
+        }
+
+        for (int node = 1; node <= 3; node++)
+        {
+            await File.AppendAllLinesAsync(FileOf(node), Settings);
         }
 
         await StartAsync(1, 2, 3);

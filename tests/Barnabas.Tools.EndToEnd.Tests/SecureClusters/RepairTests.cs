@@ -7,12 +7,14 @@ namespace Barnabas.Tools.EndToEnd.Tests.SecureClusters;
 /// <summary>The repairs of docs/operate/bad-day.md with default settings, also after repairs that do not fit.</summary>
 public sealed class RepairTests
 {
-    /// <summary>Takes seven minutes, because that is how long the default settings make an operator wait.</summary>
+    private static readonly string[] PromptRetention =
+        ["log.initial.task.delay.ms=0", "log.retention.check.interval.ms=1000", "log.segment.delete.delay.ms=0"];
+
+    /// <summary>Takes seven minutes in the storm, because that is how long the default settings make an operator wait.</summary>
     [Fact]
     public async Task Shorter_retention_frees_three_full_disks_after_repairs_that_do_not_fit()
     {
-        Storm.Require();
-        await using var site = new RepairSite();
+        await using var site = new RepairSite { Settings = Storm.IsOn ? [] : PromptRetention };
         await site.CreateAsync(diskMegabytes: 64);
         await RepairSite.RunAsync("topics", $"{site.Admin} --create --topic clicks --partitions 3");
         await OurTool.RunAsync(
@@ -96,7 +98,6 @@ public sealed class RepairTests
     [Fact]
     public async Task Power_failure_that_takes_a_node_and_then_a_lost_disk_are_repaired()
     {
-        Storm.Require();
         await using var site = new RepairSite();
         await site.CreateAsync();
 
