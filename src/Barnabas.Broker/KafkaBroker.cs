@@ -107,7 +107,17 @@ public sealed class KafkaBroker : IAsyncDisposable
         var logger = options.Logging.CreateLogger(BrokerLog.Name);
         BrokerLog.Starting(logger, BuildVersion.Current, RuntimeInformation.FrameworkDescription, RuntimeInformation.RuntimeIdentifier);
         long began = options.Time.GetTimestamp();
-        var parts = await StartInTimeAsync(options, cancellation).ConfigureAwait(false);
+        BrokerParts parts;
+        try
+        {
+            parts = await StartInTimeAsync(options, cancellation).ConfigureAwait(false);
+        }
+        catch (BrokerStartException failure) when (failure.InnerException is Raft.RaftStorageException { MayStartAgain: true })
+        {
+            BrokerLog.StartingAgain(logger, failure.Message);
+            parts = await StartInTimeAsync(options, cancellation).ConfigureAwait(false);
+        }
+
         BrokerLog.Started(logger, parts.Node.Id, parts.Node.Identity.ClusterId, options.Time.GetElapsedTime(began).TotalMilliseconds);
         return new(parts, logger);
     }

@@ -20,4 +20,7 @@ public sealed class RaftStorageException : Exception
 
     /// <summary>Whether an append was refused because the disk is full or has failed, and not because of the records.</summary>
     internal bool IsDiskFailure { get; init; }
+
+    /// <summary>Whether the node sets its metadata log aside as it stops, so that the next start succeeds.</summary>
+    internal bool MayStartAgain { get; init; }
 }

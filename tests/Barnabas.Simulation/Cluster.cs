@@ -43,6 +43,9 @@ internal sealed class Cluster
     /// <summary>Null until the quorum is recovered from one node.</summary>
     public LostMajority? Loss { get; private set; }
 
+    /// <summary>Null unless most voters return from older copies.</summary>
+    public RestoredControllers? Rollback { get; set; }
+
     /// <summary>Runs a seed from beginning to end, or to the first broken promise.</summary>
     /// <param name="seed">Decides everything that happens.</param>
     /// <param name="sabotage">A mistake that the nodes make.</param>
@@ -94,6 +97,20 @@ internal sealed class Cluster
         foreach (SimulatedNode leader in Nodes.Where(n => n.IsLeader))
         {
             leader.Append(1 + _random.Next(5));
+        }
+    }
+
+    /// <summary>Runs until a condition holds, which is checked once a second.</summary>
+    public void RunUntil(string failure, long maxWait, Func<bool> isDone)
+    {
+        for (long waited = 0; !isDone(); waited += 1000)
+        {
+            if (waited >= maxWait)
+            {
+                throw new InvariantException($"{failure}; {string.Join("; ", Nodes.Select(node => $"node {node.Id} {node.State}"))}");
+            }
+
+            Events.RunUntil(Events.Now + 1000);
         }
     }
 

@@ -18,6 +18,20 @@ internal sealed class Ledger(IReadOnlyList<SimulatedNode> nodes, VoterState form
 
     public long EndOffset => _committed.Count == 0 ? start : _committed[^1].EndOffset;
 
+    /// <summary>Returns the ledger of a second history that continues from here.</summary>
+    public Ledger Fork()
+    {
+        var fork = new Ledger(nodes, formatted, start, initial);
+        fork._committed.AddRange(_committed);
+        fork._committedIn.AddRange(_committedIn);
+        foreach ((long offset, ReplayedState state) in _states)
+        {
+            fork._states[offset] = state;
+        }
+
+        return fork;
+    }
+
     /// <summary>A node says that everything below <paramref name="highWatermark"/> is committed. What it has there must be what others have.</summary>
     public void OnCommit(SimulatedNode node, long from, long highWatermark)
     {

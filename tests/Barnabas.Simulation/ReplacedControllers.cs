@@ -26,6 +26,13 @@ internal sealed class ReplacedControllers(Cluster cluster, Random random)
             return;
         }
 
+        if (cluster.Nodes.Count > (voting.Length / 2) + 1 && random.Next(3) == 0)
+        {
+            cluster.Rollback = new RestoredControllers(cluster, random, voters.Voters);
+            cluster.Rollback.Run();
+            return;
+        }
+
         SimulatedNode[] lost = [.. voting.OrderBy(_ => random.Next()).Take(random.Next(2) == 0 ? 1 : 1 + random.Next(voting.Length))];
         SimulatedNode[] survivors = [.. cluster.Nodes.Except(lost)];
         var end = voting[0].Disk.End;
@@ -113,16 +120,5 @@ internal sealed class ReplacedControllers(Cluster cluster, Random random)
 
     private void RunFor(long ms) => cluster.Events.RunUntil(cluster.Events.Now + ms);
 
-    private void RunUntil(string failure, Func<bool> isDone)
-    {
-        for (long waited = 0; !isDone(); waited += 1000)
-        {
-            if (waited >= MaxWait)
-            {
-                throw new InvariantException($"{failure}; {string.Join("; ", cluster.Nodes.Select(node => $"node {node.Id} {node.State}"))}");
-            }
-
-            RunFor(1000);
-        }
-    }
+    private void RunUntil(string failure, Func<bool> isDone) => cluster.RunUntil(failure, MaxWait, isDone);
 }

@@ -35,6 +35,6 @@ internal enum Sabotage
     /// <summary>Recovers the quorum in an epoch that the other nodes cannot tell from an ordinary one.</summary>
     RecoverInTheNextEpoch,
 
-    /// <summary>Follows the leader of a cluster that was founded again.</summary>
+    /// <summary>Follows the leader of a cluster that was founded again, or restored from older copies.</summary>
     TrustAnyHistory,
 }

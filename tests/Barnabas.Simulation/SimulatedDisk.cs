@@ -36,7 +36,7 @@ internal sealed class SimulatedDisk
 
     public Membership? Membership { get; set; }
 
-    public SortedDictionary<OffsetAndEpoch, byte[]> Snapshots { get; } = [];
+    public SortedDictionary<OffsetAndEpoch, byte[]> Snapshots { get; private set; } = [];
 
     /// <summary>The snapshot that the log goes on from, or zeros.</summary>
     public OffsetAndEpoch Start => _current.Start;
@@ -53,6 +53,14 @@ internal sealed class SimulatedDisk
 
     /// <summary>Null if the log has none after its start.</summary>
     public ReplicatedBatch? LastVoterChange => _current.Batches.LastOrDefault(batch => batch.Voters is not null);
+
+    /// <summary>Returns a snapshot of the volume.</summary>
+    public SimulatedDisk Copy()
+    {
+        var copy = (SimulatedDisk)MemberwiseClone();
+        copy.Snapshots = new SortedDictionary<OffsetAndEpoch, byte[]>(Snapshots);
+        return copy;
+    }
 
     public void Save(QuorumState election)
     {

@@ -47,7 +47,7 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
 
     public bool IsCurrentVoter => _machine?.IsCurrentVoter == true;
 
-    /// <summary>Null unless the node has founded a second cluster by mistake.</summary>
+    /// <summary>Null unless the node has a second history, because most voters have lost their disks or have returned from older copies.</summary>
     public Ledger? SecondLedger { get; set; }
 
     private Ledger Ledger => SecondLedger ?? cluster.LedgerAt(Disk.Start.Offset);
@@ -95,6 +95,22 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
         Disk = new SimulatedDisk(Disk.Directory, new VoterState(0, configured)) { Membership = Disk.Membership };
     }
 
+    /// <summary>The stopped node gets an older copy of its disk.</summary>
+    public void Restore(SimulatedDisk copy, Ledger history)
+    {
+        Disk = copy;
+        SecondLedger = history;
+    }
+
+    /// <summary>The node sets its log aside, and starts again to copy another history.</summary>
+    public void StartWithoutLog(VoterSet configured, Ledger? history)
+    {
+        LoseLog(configured);
+        Disk.Replacement = Replacement.Refilling;
+        SecondLedger = history;
+        Start();
+    }
+
     /// <summary>Compares a response with the log, for a probe. As with real records, only some responses settle the question.</summary>
     public QuorumResponse Compare(QuorumResponse response, SimulatedNode sender)
     {
@@ -104,14 +120,19 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
         }
 
         bool isSame = SecondLedger == sender.SecondLedger || cluster.Sabotage == Sabotage.TrustAnyHistory;
-        HistoryMatch truth = isSame ? HistoryMatch.Same : HistoryMatch.Different;
+        long fork = cluster.Rollback?.Fork ?? 0;
+        bool isCommon = isSame || (response is FetchResponse { Batches: [var first, ..] } && first.BaseOffset < fork);
+        HistoryMatch truth = isCommon ? HistoryMatch.Same : HistoryMatch.Different;
 
         // A node that installs a snapshot without proof must still keep all of Raft's promises.
         HistoryMatch doubt = isSame ? HistoryMatch.Inconclusive : truth;
         return response with
         {
+            SharesHistory = response is FetchSnapshotResponse ? isSame || fork > 0 : isCommon && response is FetchResponse { Batches.Count: > 0 },
             Match = response switch
             {
+                // So does a node that has nothing to compare but a snapshot of other software.
+                FetchResponse { Batches: [var batch, ..] } when isSame && Disk.End == Disk.Start && batch.Epoch == Disk.Start.Epoch => doubt,
                 FetchResponse { Batches: [var batch, ..] } when (Disk.Find(batch.BaseOffset) ?? batch).Epoch == batch.Epoch => truth,
                 FetchSnapshotResponse { Position: 0 } when cluster.Events.Now % 2 == 0 => truth,
                 FetchSnapshotResponse part when part.Position + part.Bytes.Length == part.Size => doubt,
@@ -175,7 +196,13 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
             Kill();
             return;
         }
-        catch (ConflictingLogException) when (SecondLedger is null && cluster.Nodes.Any(static node => node.SecondLedger is not null))
+        catch (ConflictingLogException conflict) when (conflict.HasSameBeginning && cluster.Rollback is { } rollback)
+        {
+            rollback.SetAside(this);
+            return;
+        }
+        catch (ConflictingLogException conflict)
+            when (!conflict.HasSameBeginning && cluster.Rollback is null && SecondLedger is null && cluster.Nodes.Any(static node => node.SecondLedger is not null))
         {
             Kill();
             return;
@@ -359,7 +386,7 @@ internal sealed class SimulatedNode(int id, VoterState formatted, Cluster cluste
                 Disk.Committed = Math.Max(Disk.Committed, commit.HighWatermark);
                 Replay(commit.HighWatermark);
                 break;
-            case ChangeLeader change:
+            case ChangeLeader change when cluster.Rollback is null || change.Leader.LeaderId == id:
                 // An empty node follows a leader of either history.
                 (cluster.Loss?.Began(change.Leader.Epoch) == true ? cluster.Loss.Ledger : Ledger).OnLeader(this, change.Leader);
                 break;

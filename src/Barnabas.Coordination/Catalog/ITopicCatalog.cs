@@ -14,13 +14,4 @@ public interface ITopicCatalog
     CatalogTopic? Find(string name);
 
     CatalogTopic? Find(Guid id);
-
-    /// <summary>
-    /// Whether a missing topic may have been lost in a rollback of the metadata, so that its offsets must stay. The answer
-    /// changes without a new catalog when the operator confirms the deletion.
-    /// </summary>
-    internal bool MayReturn(Guid id) => false;
-
-    /// <summary>Returns the id of a topic of this name that <see cref="MayReturn"/>, or an empty id.</summary>
-    internal Guid HeldIdOf(string name) => Guid.Empty;
 }

@@ -24,7 +24,7 @@ public sealed partial class GroupShard : ICoordinatorShard
         Classic = new(Groups, configuration, random, events);
         Consumers = new(Groups, configuration, random, events, Classic);
         Offsets = new(Groups, configuration, static id => new ClassicGroup(id), events.Logger);
-        TransactionalOffsets = new(Groups, Offsets.Deleted, Offsets.Held, configuration);
+        TransactionalOffsets = new(Groups, Offsets.Deleted, configuration);
         Shares = new(Groups, shareHost ?? new AbsentShareGroupHost(), events);
         Administration = new(Groups, Offsets, Classic, events.Logger) { Shares = Shares.Offsets };
         Streams = new(Groups, configuration, events, Classic);

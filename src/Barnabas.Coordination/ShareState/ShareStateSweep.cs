@@ -50,7 +50,7 @@ internal sealed class ShareStateSweep(ShareStateTable table, ShareStateSettings 
         BatchBudget budget = new(decision);
         foreach (var (key, entry) in table.Entries)
         {
-            bool isDeleted = decision.Topics.Find(key.TopicId) is null && !decision.Topics.MayReturn(key.TopicId);
+            bool isDeleted = decision.Topics.Find(key.TopicId) is null;
             if (!isDeleted && !IsCold(entry, decision.NowMs))
             {
                 continue;

@@ -22,6 +22,8 @@ internal static class ExtensionTags
     public const int Takeover = 0xBA54;
     public const int SharePause = 0xBA57;
     public const int UncleanElection = 0xBA58;
+
+    /// <summary>Ignored. Offset commit records of 0.6.0 may have this field, so the number must get no other meaning.</summary>
     public const int DisplacedOffset = 0xBA59;
     public const int DeletedBelow = 0xBA5A;
 }

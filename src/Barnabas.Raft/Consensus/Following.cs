@@ -16,6 +16,9 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     /// <summary>Null once the leader has passed. Until then the log does not change.</summary>
     private HistoryProbe? _probe = NewProbe(leader, log);
 
+    /// <summary>Null unless the leader lacks committed records. The log then never changes.</summary>
+    private OriginProbe? _origin;
+
     /// <summary>Whether the log still has records that the leader may lack although they were committed.</summary>
     private bool _isUnproven;
 
@@ -31,12 +34,12 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     /// <summary>Whether this node has had everything that the leader had committed, at some time in this epoch.</summary>
     public bool HasCaughtUp { get; private set; }
 
-    public bool IsProbing => _probe is not null && _snapshot is null;
+    public bool IsProbing => (_probe is not null || _origin is not null) && _snapshot is null;
 
     /// <summary>The next request to the leader.</summary>
     public QuorumRequest NextFetch(ReplicaKey self, int maxWait) => _snapshot is { } snapshot
         ? new FetchSnapshotRequest(leader.Epoch, self, snapshot.Id, snapshot.Position)
-        : _probe?.NextFetch() ?? new FetchRequest(leader.Epoch, self, log.End, log.HighWatermark, maxWait);
+        : _origin?.NextFetch() ?? _probe?.NextFetch() ?? new FetchRequest(leader.Epoch, self, log.End, log.HighWatermark, maxWait);
 
     /// <summary>The leader resigned, so this node is free to help a successor.</summary>
     public void Release() => HasFetched = false;
@@ -47,6 +50,7 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         Release();
 
         // Another process may answer the next request.
+        _origin = null;
         _probe ??= NewProbe(leader, log);
         return now - (_failingSince ??= now);
     }
@@ -55,7 +59,12 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     public void OnRefused(ErrorCode error)
     {
         _snapshot = null;
-        if (_probe is not null)
+        if (_origin is not null)
+        {
+            _origin.OnRefused(error);
+            Release();
+        }
+        else if (_probe is not null)
         {
             _probe.OnRefused(error);
             Release();
@@ -71,24 +80,29 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     public void OnFetched(FetchResponse fetched)
     {
         (HasFetched, _failingSince) = (true, null);
-        if (_probe is not null)
+        if (_origin is not null)
+        {
+            _origin.OnResponse(fetched);
+        }
+        else if (_probe is not null)
         {
             OnProbed(_probe, _probe.OnFetched(fetched));
         }
+        else if (ShowsConflict(fetched))
+        {
+            _origin = new OriginProbe(leader, log);
+        }
         else if (fetched.DivergingEnd is { } end)
         {
-            // The common end never lies below the start of this log, so it can hide a conflict within the snapshot.
-            RequireCommittedBelow(end.Offset);
             Truncate(log.CommonEnd(end));
         }
         else if (fetched.Snapshot is { } snapshot)
         {
-            RequireCommittedBelow(snapshot.Offset);
             _snapshot = (snapshot, 0);
         }
         else
         {
-            RequireNoDivergence();
+            _divergence = long.MaxValue;
             _isUnproven = false;
             if (fetched.Batches.Count > 0)
             {
@@ -110,9 +124,16 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
         }
     }
 
+    /// <inheritdoc cref="OnFetched(FetchResponse)"/>
     public void OnFetched(FetchSnapshotResponse part)
     {
         (HasFetched, _failingSince) = (true, null);
+        if (_origin is not null)
+        {
+            _origin.OnResponse(part);
+            return;
+        }
+
         if (IsProbing)
         {
             OnProbed(_probe!, _probe!.OnFetched(part));
@@ -143,8 +164,18 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
     private void OnProbed(HistoryProbe probe, bool hasPassed)
     {
         HasFetched = hasPassed || !probe.WasRefused;
-        if (hasPassed)
+        if (probe.HasConflict)
         {
+            _origin = new OriginProbe(leader, log);
+            _probe = null;
+        }
+        else if (hasPassed)
+        {
+            if (probe.NeedsCopy)
+            {
+                effects.Add(new CopyLog());
+            }
+
             _snapshot = probe.RequiredSnapshot is { } required ? (required, 0) : null;
             _isUnproven = !probe.IsProven;
             _divergence = probe.Divergence;
@@ -154,33 +185,20 @@ internal sealed class Following(LeaderAndEpoch leader, LogOutline log, VoterHist
 
     private void Truncate(long endOffset)
     {
-        RequireCommittedBelow(endOffset);
         effects.Add(new TruncateLog(endOffset));
         log.Truncate(endOffset);
         voters.Truncate(endOffset);
     }
 
-    /// <summary>The leader compares only the last epoch and offset. Those agree by chance if another history has repeated the epoch.</summary>
-    private void RequireNoDivergence()
+    private bool ShowsConflict(FetchResponse fetched) => fetched switch
     {
-        if (log.EndOffset > _divergence)
-        {
-            throw new ConflictingLogException(
-                $"Controller {leader.LeaderId}, which leads epoch {leader.Epoch}, has another history than this node from offset {_divergence} on.");
-        }
+        // The common end never lies below the start of this log, so it can hide a conflict within the snapshot.
+        { DivergingEnd: { } end } => Math.Min(end.Offset, log.CommonEnd(end)) < log.KnownCommit,
+        { Snapshot: { } snapshot } => snapshot.Offset < log.KnownCommit,
 
-        _divergence = long.MaxValue;
-    }
-
-    private void RequireCommittedBelow(long offset)
-    {
-        if (offset < log.KnownCommit)
-        {
-            throw new ConflictingLogException(
-                $"Controller {leader.LeaderId}, which leads epoch {leader.Epoch}, lacks this node's metadata from offset {offset} on, "
-                + $"although everything below {log.KnownCommit} was committed.");
-        }
-    }
+        // The leader compares only the last epoch and offset. Those agree by chance if another history has repeated the epoch.
+        _ => log.EndOffset > _divergence,
+    };
 
     private void Commit(long highWatermark)
     {

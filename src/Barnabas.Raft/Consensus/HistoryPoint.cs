@@ -8,37 +8,17 @@ namespace Barnabas.Raft.Consensus;
 /// <param name="Timestamp">When the record was appended, or null if that is unknown.</param>
 internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
 {
-    /// <summary>A controller dates its snapshot by the start of its last decision, and the batch by that decision's end.</summary>
-    private const long UsualDecisionMs = 1_000;
-
-    /// <summary>Covers the slowest decision, and corrections of the clocks.</summary>
-    private const long MaxDisorderMs = 60 * 60_000;
-
-    /// <summary>False if the timestamp is that of a snapshot without a <see cref="Lineage"/>.</summary>
+    /// <summary>
+    /// False if the timestamp is that of a snapshot without a <see cref="Lineage"/>. An active controller may date such a snapshot
+    /// earlier than its last batch, so another timestamp proves nothing.
+    /// </summary>
     public required bool IsExact { get; init; }
-
-    /// <summary>The <see cref="EpochSpan.Timestamp"/> of the record's epoch, if it is known.</summary>
-    public long? Election { get; init; }
 
     /// <summary>The epochs of this node's own log.</summary>
     public Lineage Own { get; init; } = Lineage.None;
 
     /// <summary>Compares the leader's batch that has the same offset.</summary>
-    public HistoryMatch MatchBatch(int epoch, long timestamp) =>
-        epoch != Epoch ? HistoryMatch.Unknown
-        : IsExact ? Verdict(timestamp == Timestamp)
-        : IsCloseTo(timestamp) ? HistoryMatch.Same
-        : timestamp < Timestamp ? HistoryMatch.Different
-        : MatchOrder(timestamp);
-
-    /// <summary>
-    /// Compares an earlier batch, after <see cref="MatchBatch"/> has found the leader's batch too new. A slow decision explains
-    /// that if the leader's epoch had begun before. Another history begins that epoch later.
-    /// </summary>
-    public HistoryMatch MatchEarlierBatch(int epoch, long timestamp) =>
-        epoch != Epoch ? HistoryMatch.Different
-        : timestamp <= Timestamp ? HistoryMatch.Same
-        : HistoryMatch.Inconclusive;
+    public HistoryMatch MatchBatch(int epoch, long timestamp) => epoch == Epoch ? MatchTime(timestamp, IsExact) : HistoryMatch.Unknown;
 
     /// <summary>Compares the leader's snapshot.</summary>
     /// <param name="id">The end of the snapshot.</param>
@@ -60,38 +40,25 @@ internal sealed record HistoryPoint(long Offset, int Epoch, long? Timestamp)
                 return isCommitted ? HistoryMatch.Different : HistoryMatch.Inconclusive;
             }
 
-            if (Election is not null)
+            if (Own.HasElection(span.Epoch, span.Timestamp))
             {
-                return Verdict(span.Timestamp == Election);
+                return HistoryMatch.Same;
             }
         }
 
-        if (id == new OffsetAndEpoch(Offset + 1, Epoch)
-            && (header.Lineage.LastTimestamp is { } exact ? MatchBatch(Epoch, exact) : MatchRoughly(header.Timestamp)) is var match
-            && match != HistoryMatch.Inconclusive)
-        {
-            return match;
-        }
+        long? exact = header.Lineage.LastTimestamp;
+        return id == new OffsetAndEpoch(Offset + 1, Epoch)
+            ? MatchTime(exact ?? header.Timestamp, IsExact && exact is not null)
+            : HistoryMatch.Inconclusive;
+    }
 
-        if (!IsExact && id.Offset <= Offset && header.Timestamp > 0 && MatchEarlierBatch(id.Epoch, header.Timestamp) == HistoryMatch.Same)
+    private HistoryMatch MatchTime(long timestamp, bool areBothExact)
+    {
+        if (timestamp == Timestamp)
         {
             return HistoryMatch.Same;
         }
 
-        // An uncommitted record may come from a leader that the other history has replaced, and whose clock was behind.
-        return isCommitted && span?.Epoch <= Epoch && !HasElection(span) ? MatchOrder(span.Timestamp) : HistoryMatch.Inconclusive;
+        return areBothExact ? HistoryMatch.Different : HistoryMatch.Inconclusive;
     }
-
-    /// <summary>An election that this node has too came before this record, whatever the clocks of the two leaders said.</summary>
-    private bool HasElection(EpochSpan span) => Own.Spans.Any(own => own.Epoch == span.Epoch && own.Timestamp == span.Timestamp);
-
-    private static HistoryMatch Verdict(bool isSame) => isSame ? HistoryMatch.Same : HistoryMatch.Different;
-
-    /// <summary>In one history, a batch at this offset or before it cannot be much newer than this record.</summary>
-    private HistoryMatch MatchOrder(long timestamp) => timestamp - Timestamp > MaxDisorderMs ? HistoryMatch.Different : HistoryMatch.Inconclusive;
-
-    /// <summary>A distant timestamp proves nothing: up to 0.5.0, a restore gave each node's snapshot another one.</summary>
-    private HistoryMatch MatchRoughly(long timestamp) => IsCloseTo(timestamp) ? HistoryMatch.Same : HistoryMatch.Inconclusive;
-
-    private bool IsCloseTo(long timestamp) => timestamp - Timestamp is >= -UsualDecisionMs and <= UsualDecisionMs;
 }

@@ -22,7 +22,7 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
     /// </summary>
     private OffsetAndEpoch _offered;
 
-    /// <summary>How many of the last records are passed over, because they are damaged or inconclusive.</summary>
+    /// <summary>How many of the last records are passed over, because they are damaged.</summary>
     private long _skipped;
 
     /// <summary>
@@ -34,8 +34,14 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
     /// <summary>A snapshot that the node must install before it appends, because the leader has passed without proof.</summary>
     public OffsetAndEpoch? RequiredSnapshot { get; private set; }
 
+    /// <summary>Whether the leader has passed with a batch that this node could not compare, because it has only a snapshot of its own.</summary>
+    public bool NeedsCopy { get; private set; }
+
     /// <summary>Whether the leader that has passed is known to continue every record that may be committed.</summary>
     public bool IsProven => RequiredSnapshot is null && (_divergence == long.MaxValue || log.KnowsCommit);
+
+    /// <summary>Whether the leader provably lacks a record that this node must not give up.</summary>
+    public bool HasConflict { get; private set; }
 
     /// <summary>The leader that has passed lacks this node's records from this offset on, if not from an earlier one.</summary>
     public long Divergence => _divergence;
@@ -54,11 +60,10 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
         ? new FetchSnapshotRequest(leader.Epoch, ReplicaKey.Nobody, snapshot.Id, snapshot.Position)
         : new FetchRequest(leader.Epoch, ReplicaKey.Nobody, Position, log.HighWatermark, MaxWait: 0) { MaxBytes = 1 };
 
-    /// <summary>Returns whether the leader has passed.</summary>
-    /// <exception cref="ConflictingLogException">The leader has another history.</exception>
+    /// <summary>Returns whether the leader has passed, unless the probe <see cref="HasConflict"/>.</summary>
     public bool OnFetched(FetchResponse fetched)
     {
-        Require(fetched.Match != HistoryMatch.Different);
+        HasConflict |= fetched.Match == HistoryMatch.Different;
 
         // Epochs never fall, so the logs then also differ from the requested offset up to the last one.
         bool isReplaced = fetched is { Match: HistoryMatch.Unknown, Batches: [var batch, ..] } && batch.Epoch > log.EpochAt(Last);
@@ -74,27 +79,22 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
         {
             _snapshot = (snapshot, 0);
         }
-        else if (fetched.Match == HistoryMatch.Inconclusive)
-        {
-            // The batch before this one is next.
-            Require(fetched.Batches[0].BaseOffset > 0);
-            _skipped = Last - (fetched.Batches[0].BaseOffset - 1);
-        }
         else if (fetched.Match == HistoryMatch.Unknown)
         {
             _divergence = fetched.DivergingEnd is { } end ? Math.Min(Last, Math.Min(end.Offset, log.CommonEnd(end))) : Last;
             _skipped = 0;
-            Require(_divergence >= log.KnownCommit);
+            HasConflict |= _divergence < log.KnownCommit;
             _stride = isReplaced ? Bounded(1) : 0;
         }
 
-        return fetched.Match == HistoryMatch.Same;
+        NeedsCopy = fetched.Match == HistoryMatch.Inconclusive;
+        return fetched.Match == HistoryMatch.Same || NeedsCopy;
     }
 
     /// <inheritdoc cref="OnFetched(FetchResponse)"/>
     public bool OnFetched(FetchSnapshotResponse part)
     {
-        Require(part.Match != HistoryMatch.Different);
+        HasConflict |= part.Match == HistoryMatch.Different;
         if (_snapshot is not var (id, _))
         {
             return false;
@@ -112,10 +112,7 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
             return part.Match == HistoryMatch.Same;
         }
 
-        // The search for an earlier batch has failed if it reaches offset 0, which a leader answers with its snapshot.
         OffsetAndEpoch asked = Position;
-        bool isSearching = _skipped > 0 && Last < log.Start.Offset;
-        Require(!isSearching || asked.Offset > 0);
         _offered = id;
         if (Position != asked)
         {
@@ -124,14 +121,13 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
 
         if (_skipped > 0 && id.Offset <= Last)
         {
-            // This snapshot lacks records that the node may have acknowledged. Only damage is worth another try.
-            Require(!isSearching);
+            // This snapshot lacks records that the node may have acknowledged, so the damaged records get another try.
             _skipped = 0;
             return false;
         }
 
-        // A healthy cluster looks the same after an absence, so the node does not stop for a mere lack of proof.
-        Require(id.Offset >= log.KnownCommit && id.Epoch >= log.EpochAt(log.KnownCommit - 1));
+        // A healthy cluster looks the same after an absence, so a mere lack of proof is no conflict.
+        HasConflict |= id.Offset < log.KnownCommit || id.Epoch < log.EpochAt(log.KnownCommit - 1);
         RequiredSnapshot = id;
         return true;
     }
@@ -147,7 +143,7 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
         (_snapshot, WasRefused) = (null, true);
     }
 
-    /// <summary>Committed records are compared one by one, because a difference there stops the node.</summary>
+    /// <summary>Committed records are compared one by one, because a difference there is a conflict.</summary>
     private long Bounded(long stride) => Math.Max(0, Math.Min(stride, Last - log.KnownCommit));
 
     /// <summary>Any record of the same epoch proves that both logs have the epoch from the same leader.</summary>
@@ -155,14 +151,5 @@ internal sealed class HistoryProbe(LeaderAndEpoch leader, LogOutline log)
     {
         long first = Math.Max(log.EndOf(log.EpochAt(Last) - 1).Offset, log.Start.Offset);
         _skipped = Last - _skipped > first ? Math.Min((2 * _skipped) + 1, Last - first) : 0;
-    }
-
-    private void Require(bool mayBeSameHistory)
-    {
-        if (!mayBeSameHistory)
-        {
-            throw new ConflictingLogException(
-                $"Controller {leader.LeaderId}, which leads epoch {leader.Epoch}, does not continue this node's committed metadata.");
-        }
     }
 }

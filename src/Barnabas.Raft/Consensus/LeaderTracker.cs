@@ -8,7 +8,6 @@ namespace Barnabas.Raft.Consensus;
 internal sealed class LeaderTracker(ReplicaKey self, QuorumTimes times, LogOutline log, RoleState state)
 {
     /// <summary>Adopts a newer epoch, or the leader of the current one.</summary>
-    /// <exception cref="ConflictingLogException">There are two leaders in one epoch. Continuing would lose records.</exception>
     /// <exception cref="OutdatedLogException">The quorum was recovered without this node.</exception>
     public void Learn(long now, LeaderAndEpoch reported)
     {
@@ -29,9 +28,10 @@ internal sealed class LeaderTracker(ReplicaKey self, QuorumTimes times, LogOutli
             return;
         }
 
-        if (reported.Epoch == known.Epoch && reported.LeaderId >= 0 && known.LeaderId >= 0 && reported.LeaderId != known.LeaderId)
+        // Voters from older copies can repeat an epoch. A leader that serves this node stays; otherwise the comparison of the logs decides.
+        if (reported.Epoch == known.Epoch && state.HasLiveLeader)
         {
-            throw new ConflictingLogException($"Epoch {reported.Epoch} of the metadata quorum has two leaders, {known.LeaderId} and {reported.LeaderId}.");
+            return;
         }
 
         if (reported.Epoch > known.Epoch && reported.LeaderId < 0)
@@ -58,6 +58,11 @@ internal sealed class LeaderTracker(ReplicaKey self, QuorumTimes times, LogOutli
             return ErrorCode.InvalidVoterKey;
         }
 
+        if (state.Leader.LeaderId != begin.LeaderId)
+        {
+            return ErrorCode.FencedLeaderEpoch;
+        }
+
         if (state.Role == QuorumRole.Prospective)
         {
             state.BecomeFollower(now);
@@ -76,7 +81,7 @@ internal sealed class LeaderTracker(ReplicaKey self, QuorumTimes times, LogOutli
         }
 
         Learn(now, new LeaderAndEpoch(end.LeaderId, end.Epoch));
-        if (state.Following is { } following)
+        if (state.Following is { } following && state.Leader.LeaderId == end.LeaderId)
         {
             // The first successor tries at once, and each one after it waits twice as long as the one before.
             int place = end.Successors.ToList().FindIndex(self.Matches);

@@ -39,6 +39,9 @@ internal sealed record AppendFetched(IReadOnlyList<ReplicatedBatch> Batches) : Q
 /// <summary>Truncates the log to an offset.</summary>
 internal sealed record TruncateLog(long EndOffset) : QuorumEffect;
 
+/// <summary>Keeps a copy of the log, because nothing proves that the leader continues the log.</summary>
+internal sealed record CopyLog : QuorumEffect;
+
 /// <summary>Syncs the log.</summary>
 internal sealed record FlushLog : QuorumEffect;
 
@@ -48,7 +51,7 @@ internal sealed record WriteSnapshotPart(OffsetAndEpoch Snapshot, long Position,
 /// <summary>Syncs the fetched snapshot and replaces the whole log with it. The snapshot's voters replace those in <see cref="QuorumMachine.Voters"/>.</summary>
 internal sealed record InstallSnapshot(OffsetAndEpoch Snapshot) : QuorumEffect
 {
-    /// <summary>Whether this is an <see cref="UnprovenChange"/>.</summary>
+    /// <summary>Whether the log has to be kept, because nothing proves that the snapshot continues the log.</summary>
     public bool IsUnproven { get; init; }
 }
 

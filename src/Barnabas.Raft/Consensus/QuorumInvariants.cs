@@ -13,6 +13,7 @@ internal sealed class QuorumInvariants(int nodeId, RoleState state, LogOutline l
     private LeaderAndEpoch _leader = state.Leader;
     private ReplicaKey? _voted;
     private Leadership? _leadership;
+    private bool _hadLiveLeader;
     private long _highWatermark = log.HighWatermark;
     private long _endOffset = log.EndOffset;
 
@@ -29,6 +30,7 @@ internal sealed class QuorumInvariants(int nodeId, RoleState state, LogOutline l
         _leader = state.Leader;
         _voted = state.Voted;
         _leadership = state.Leadership;
+        _hadLiveLeader = state.HasLiveLeader;
         _highWatermark = log.HighWatermark;
         _endOffset = log.EndOffset;
     }
@@ -65,7 +67,7 @@ internal sealed class QuorumInvariants(int nodeId, RoleState state, LogOutline l
                 _voted is null || _voted == state.Voted,
                 $"Node {nodeId} changed its vote in epoch {leader.Epoch} from {_voted} to {state.Voted}.");
             Invariants.Require(
-                _leader.LeaderId < 0 || leader.LeaderId < 0 || leader == _leader,
+                !_hadLiveLeader || leader.LeaderId < 0 || leader == _leader,
                 $"Node {nodeId} changed the leader of epoch {leader.Epoch} to {leader.LeaderId}.");
         }
     }

@@ -26,7 +26,7 @@ internal sealed record EndEpochRequest(int Epoch, int LeaderId, IReadOnlyList<Re
 /// <summary>Requests the records after the end of the sender's log. Everything before <paramref name="LogEnd"/> is on the sender's disk.</summary>
 internal sealed record FetchRequest(int Epoch, ReplicaKey Replica, OffsetAndEpoch LogEnd, long HighWatermark, int MaxWait) : QuorumRequest(Epoch)
 {
-    /// <summary>Whether this is the request of a <see cref="HistoryProbe"/>, for the batch that contains the offset.</summary>
+    /// <summary>Whether this is the request of a <see cref="HistoryProbe"/> or an <see cref="OriginProbe"/>, for the batch that contains the offset.</summary>
     public bool IsProbe => Replica == ReplicaKey.Nobody;
 
     /// <summary>The size limit of the batches in the response; the first one may be larger.</summary>

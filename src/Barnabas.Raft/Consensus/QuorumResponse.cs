@@ -14,6 +14,9 @@ internal record QuorumResponse(ErrorCode Error, LeaderAndEpoch Leader)
     /// <summary>The receiver sets this for a <see cref="HistoryProbe"/>, because the machine reads no records.</summary>
     public HistoryMatch Match { get; init; }
 
+    /// <summary>Whether the response proves that both logs have a record in common. The receiver sets this with <see cref="Match"/>.</summary>
+    public bool SharesHistory { get; init; }
+
     /// <summary>A response that says nothing about leader and epoch, because the request was not understood or never arrived.</summary>
     public static QuorumResponse Failed(ErrorCode error) => new(error, new LeaderAndEpoch(-1, -1));
 }

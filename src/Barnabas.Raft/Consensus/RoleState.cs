@@ -54,6 +54,9 @@ internal sealed class RoleState
     /// <summary>Only as Follower.</summary>
     public Following? Following { get; private set; }
 
+    /// <summary>Whether this node leads, or follows a leader that responds.</summary>
+    public bool HasLiveLeader => Leadership is not null || Following is { HasFetched: true };
+
     /// <summary>The voters that have not been notified yet that this node resigned; only as Resigned.</summary>
     public SortedSet<int> Uninformed { get; private set; } = [];
 

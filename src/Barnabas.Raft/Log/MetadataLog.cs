@@ -373,6 +373,14 @@ public sealed class MetadataLog : IDisposable
                 + "run 'barnabas storage format' with --replace, and start the node. Its partitions stay.";
     }
 
+    /// <summary>Sets the log aside when it is closed. If the node dies before that, the next start deletes the findings.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    internal void GiveUpUnverified(byte[] findings)
+    {
+        LogSyncer.Beside(_disk, Directory).Replace(Path.Combine(Directory, MetadataStrays.Findings), findings);
+        _isGivenUp = true;
+    }
+
     public void Dispose()
     {
         _log.Flusher.NoteFlushed();

@@ -9,7 +9,7 @@ namespace Barnabas.Raft.Log;
 /// <summary>Keeps a whole metadata log in a <c>-stray</c> directory beside it, which no node opens or deletes. Stateless.</summary>
 internal static class MetadataStrays
 {
-    /// <summary>The file in a stray that has the result of <see cref="Quorum.ReplicatedQuorumOptions.Review"/>.</summary>
+    /// <summary>The file in a stray that says how the leader's metadata differed. The node pauses its cleanup while such a stray exists.</summary>
     public const string Findings = "unverified-changes.json";
 
     private const int CopyBytes = 1 << 20;
@@ -44,14 +44,6 @@ internal static class MetadataStrays
         from stray in StrayDirectories.In(disk, logDirectory)
         where stray.Partition.Topic == DirectoryNames.MetadataTopic
         select stray.Path;
-
-    public static void WriteFindings(IDisk disk, string copy, byte[] findings)
-    {
-        if (findings.Length > 0)
-        {
-            LogSyncer.Beside(disk, copy).Replace(Path.Combine(copy, Findings), findings);
-        }
-    }
 
     /// <summary>Renames a closed log, so that the next start has none.</summary>
     /// <exception cref="IOException">The disk failed.</exception>

@@ -16,7 +16,7 @@ internal static class ReplacedLog
     private const string PlanName = "move.plan";
 
     /// <summary>Copies only the small files that both logs need. Returns the path that the stray directory will have.</summary>
-    public static string Plan(StorageContext storage, string log, OffsetAndEpoch snapshot, byte[] findings)
+    public static string Plan(StorageContext storage, string log, OffsetAndEpoch snapshot)
     {
         IDisk disk = storage.Disk;
         LogSyncer syncer = LogSyncer.Beside(disk, log);
@@ -28,7 +28,6 @@ internal static class ReplacedLog
             syncer.Replace(Path.Combine(target, name), disk.ReadFile(Path.Combine(log, name)));
         }
 
-        MetadataStrays.WriteFindings(disk, target, findings);
         string[] plan = [Path.GetFileName(stray), SnapshotFileName.Of(snapshot), .. SegmentsOf(disk, log)];
         disk.ReplaceFile(Path.Combine(target, PlanName), string.Join('\n', plan));
         syncer.SyncDirectory(log);

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Raft.Quorum;
 
-/// <summary>Compares what a <see cref="HistoryProbe"/> has fetched with this node's files. Owned by the quorum's loop.</summary>
+/// <summary>Compares what a <see cref="HistoryProbe"/> or an <see cref="OriginProbe"/> has fetched with this node's files. Owned by the quorum's loop.</summary>
 internal sealed class HistoryComparison(MetadataLog log, ILogger logger)
 {
     /// <summary>The beginning of the leader's snapshot, while its header is incomplete.</summary>
@@ -27,15 +27,21 @@ internal sealed class HistoryComparison(MetadataLog log, ILogger logger)
 
     private QuorumResponse CompareBatch(LogOutline outline, FetchRequest fetch, QuorumResponse response, ReplicatedBatch batch)
     {
-        HistoryPoint own = PointAt(outline, Math.Max(fetch.LogEnd.Offset, outline.Start.Offset - 1));
+        long timestamp = new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp;
+        if (fetch.LogEnd.Offset < outline.Start.Offset - 1)
+        {
+            // Only an OriginProbe asks for the first batch, of which this node has nothing left but the lineage.
+            return response with { SharesHistory = log.LineageUpTo(outline.EndOffset).HasElection(batch.Epoch, timestamp) };
+        }
+
+        HistoryPoint own = PointAt(outline, fetch.LogEnd.Offset);
         if (!own.IsExact && own.Offset >= outline.Start.Offset)
         {
             return response with { Error = ErrorCode.CorruptMessage };
         }
 
-        long timestamp = new RecordBatchHeader(batch.Bytes.Span).MaxTimestamp;
-        bool isEarlier = fetch.LogEnd.Offset < own.Offset;
-        return response with { Match = isEarlier ? own.MatchEarlierBatch(batch.Epoch, timestamp) : own.MatchBatch(batch.Epoch, timestamp) };
+        HistoryMatch match = own.MatchBatch(batch.Epoch, timestamp);
+        return response with { Match = match, SharesHistory = match == HistoryMatch.Same };
     }
 
     private QuorumResponse ComparePart(LogOutline outline, OffsetAndEpoch id, FetchSnapshotResponse part)
@@ -50,7 +56,10 @@ internal sealed class HistoryComparison(MetadataLog log, ILogger logger)
         _received = (id, []);
         if (SnapshotHeader.Decode(bytes) is { } header)
         {
-            return part with { Match = CompareSnapshot(outline, id, header) };
+            Lineage own = log.LineageUpTo(outline.EndOffset);
+            bool sharesHistory = header.Lineage.Spans.Any(span => own.HasElection(span.Epoch, span.Timestamp))
+                || log.TimestampAt(id.Offset - 1) == header.Timestamp;
+            return part with { Match = CompareSnapshot(outline, own, id, header), SharesHistory = sharesHistory };
         }
 
         if (bytes.Length >= Math.Min(part.Size, MetadataLog.MaxBatchBytes))
@@ -62,9 +71,8 @@ internal sealed class HistoryComparison(MetadataLog log, ILogger logger)
         return part;
     }
 
-    private HistoryMatch CompareSnapshot(LogOutline outline, OffsetAndEpoch id, SnapshotHeader header)
+    private HistoryMatch CompareSnapshot(LogOutline outline, Lineage own, OffsetAndEpoch id, SnapshotHeader header)
     {
-        Lineage own = log.LineageUpTo(outline.EndOffset);
         HistoryMatch last = MatchAt(outline.EndOffset - 1);
         if (last != HistoryMatch.Inconclusive)
         {
@@ -74,12 +82,8 @@ internal sealed class HistoryComparison(MetadataLog log, ILogger logger)
         HistoryMatch committed = MatchAt(outline.KnownCommit - 1);
         return committed == HistoryMatch.Same && !outline.KnowsCommit ? HistoryMatch.Inconclusive : committed;
 
-        HistoryMatch MatchAt(long offset)
-        {
-            long? election = own.Floor(offset) is { } span && offset < span.EndOffset ? span.Timestamp : null;
-            HistoryPoint point = PointAt(outline, offset) with { Election = election, Own = own };
-            return point.MatchSnapshot(id, header, isCommitted: offset < outline.KnownCommit);
-        }
+        HistoryMatch MatchAt(long offset) =>
+            (PointAt(outline, offset) with { Own = own }).MatchSnapshot(id, header, isCommitted: offset < outline.KnownCommit);
     }
 
     private HistoryPoint PointAt(LogOutline outline, long offset)

@@ -312,6 +312,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
             case TruncateLog truncate:
                 Truncate(truncate.EndOffset);
                 break;
+            case CopyLog:
+                _guard.KeepCopy(Machine.Leader.LeaderId);
+                break;
             case Consensus.FlushLog:
                 FlushLog();
                 break;
@@ -342,14 +345,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
 
     private void Install(InstallSnapshot install)
     {
-        Snapshot snapshot = _transfer.Complete(
-            install.Snapshot, install.IsUnproven ? received => PrepareUnproven(received, received.Id.Offset) : null);
+        Action? keep = install.IsUnproven ? () => _guard.KeepCopy(Machine.Leader.LeaderId, install.Snapshot) : null;
+        Snapshot snapshot = _transfer.Complete(install.Snapshot, keep);
         _log.RestartAfter(snapshot);
-        if (install.IsUnproven)
-        {
-            _options.AfterReview?.Invoke();
-        }
-
         _delivered = install.Snapshot.Offset;
         Machine.Voters.RestartAfter(install.Snapshot, snapshot.Voters);
         _listener!.OnSnapshot(snapshot);
@@ -359,17 +357,12 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     {
         if (!Machine.Log.KnowsCommit && _log.Read(endOffset, VoterSetState.Static, static _ => { }).Any())
         {
-            PrepareUnproven(null, endOffset);
-            _options.AfterReview?.Invoke();
+            _guard.KeepCopy(Machine.Leader.LeaderId);
         }
 
         _log.Truncate(endOffset);
         _flushed = Math.Min(_flushed, endOffset);
     }
-
-    /// <summary>The machine's outline already shows the change, so the files say what is committed.</summary>
-    private void PrepareUnproven(Snapshot? snapshot, long endOffset) =>
-        _guard.Prepare(new UnprovenChange(_log, _log.Outline().KnownCommit, snapshot, endOffset), Machine.Leader.LeaderId);
 
     private void FlushLog()
     {

@@ -32,14 +32,8 @@ internal sealed record ReplicatedQuorumOptions
     /// <summary>Whether the node writes the <see cref="MembershipFile"/>. Off for an owner whose start does not read it.</summary>
     public bool SavesMembership { get; init; }
 
-    /// <summary>
-    /// Throws <see cref="ConflictingLogException"/> if the records reveal another history. Otherwise returns the contents of the
-    /// <see cref="Log.MetadataStrays.Findings"/>, or null if the change loses nothing. Called on the quorum's loop.
-    /// </summary>
-    public Func<UnprovenChange, byte[]?>? Review { get; init; }
-
-    /// <summary>Called on the quorum's loop when the copy for a reviewed change is complete, before the listener sees that change.</summary>
-    public Action? AfterReview { get; init; }
+    /// <summary>Whether the node sets its log aside after a rollback of the other voters. Off for an owner that cannot start without a log.</summary>
+    public bool FollowsRollback { get; init; }
 
     /// <summary>What the operator has to do when most voters have lost their disks.</summary>
     public string RecoveryAdvice { get; init; } =

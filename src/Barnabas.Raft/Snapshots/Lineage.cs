@@ -16,6 +16,8 @@ internal sealed record Lineage(IReadOnlyList<EpochSpan> Spans)
     /// <summary>The last span that starts at an offset or before it.</summary>
     public EpochSpan? Floor(long offset) => Spans.LastOrDefault(span => span.StartOffset <= offset);
 
+    public bool HasElection(int epoch, long timestamp) => Spans.Any(span => span.Epoch == epoch && span.Timestamp == timestamp);
+
     /// <summary>Adds the epochs of the log that continues this lineage.</summary>
     /// <param name="epochs">The log's epochs. The first one may have started before the log.</param>
     /// <param name="endOffset">Records from here on are left out.</param>

@@ -33,14 +33,14 @@ internal sealed class SnapshotTransfer(IDisk disk, string directory)
     }
 
     /// <summary>Every part was received: syncs the file and gives it its final name.</summary>
-    /// <exception cref="RaftStorageException">The snapshot is damaged, or <paramref name="prepare"/> refuses it. The partial file is deleted.</exception>
-    public Snapshot Complete(OffsetAndEpoch id, Action<Snapshot>? prepare = null)
+    /// <exception cref="RaftStorageException">The snapshot is damaged, or <paramref name="prepare"/> has failed. The partial file is deleted.</exception>
+    public Snapshot Complete(OffsetAndEpoch id, Action? prepare = null)
     {
         Snapshot snapshot;
         try
         {
             snapshot = Snapshot.Read(disk, Partial(id), id);
-            prepare?.Invoke(snapshot);
+            prepare?.Invoke();
         }
         catch (RaftStorageException)
         {

@@ -27,7 +27,7 @@ internal sealed class QuorumSite : IAsyncDisposable
     public static async Task<QuorumSite> StartAsync(Func<BrokerOptions, BrokerOptions>? adjust = null, params string[] settings)
     {
         var site = new QuorumSite();
-        site.Controller = await site.StartNodeAsync("controller", adjust, ["node.id=9", "process.roles=controller", "listeners=CONTROLLERS://controller:9093", .. settings]);
+        await site.StartControllerAgainAsync(adjust, settings);
         return site;
     }
 
@@ -59,6 +59,9 @@ internal sealed class QuorumSite : IAsyncDisposable
         await using var admin = ZooKeeperSite.AdminOf(broker);
         (await admin.CreateTopicsAsync([new NewTopic(name) { Assignments = [replicas] }])).EnsureSuccess();
     }
+
+    public async Task StartControllerAgainAsync(Func<BrokerOptions, BrokerOptions>? adjust, params string[] settings) =>
+        Controller = await StartNodeAsync("controller", adjust, ["node.id=9", "process.roles=controller", "listeners=CONTROLLERS://controller:9093", .. settings]);
 
     /// <summary>Partition 0 of a topic, as the controller has committed it.</summary>
     public PartitionRegistration PartitionOf(string topic) => Controller.Image.Topics.Partition(topic, 0)!;

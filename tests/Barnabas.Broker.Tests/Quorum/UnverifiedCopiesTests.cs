@@ -1,7 +1,6 @@
 using Barnabas.Broker.Checks;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
-using Barnabas.Raft;
 using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -18,8 +17,6 @@ public sealed class UnverifiedCopiesTests : IDisposable
         }
         """;
 
-    private static readonly Guid Orders = new(7, 0, 0, new byte[8]);
-
     private readonly TemporaryDirectory _home = new();
     private readonly CurrentConfiguration _current = new(BrokerConfiguration.Unchecked(new Dictionary<string, string> { ["node.id"] = "1" }));
     private readonly UnverifiedCopies _copies;
@@ -34,9 +31,9 @@ public sealed class UnverifiedCopiesTests : IDisposable
     public void Dispose() => _home.Dispose();
 
     [Fact]
-    public void A_topic_is_held_and_reported_until_its_last_copy_is_deleted()
+    public void Cleanup_is_paused_and_reported_until_the_last_copy_is_deleted()
     {
-        string[] copies = [Keep(Changes), Keep("\uFEFF" + Changes.ReplaceLineEndings("\r\n"))];
+        string[] copies = [Keep(Changes), Keep(changes: "")];
 
         // The copy of recover-quorum is no problem, and nothing may advise deleting it.
         Keep(changes: null);
@@ -44,22 +41,21 @@ public sealed class UnverifiedCopiesTests : IDisposable
         Directory.Delete(copies[0], recursive: true);
         _copies.ReleaseDeleted();
 
-        Assert.True(_current.HeldTopics.IsMissing(Orders));
+        Assert.True(_current.IsCleanupPaused);
         var problem = Assert.Single(Inspect().Problems);
         Assert.Contains(copies[1], problem.Text, StringComparison.Ordinal);
-        Assert.Equal(["orders"], problem.Topics);
 
         Directory.Delete(copies[1], recursive: true);
         _copies.ReleaseDeleted();
 
-        Assert.False(_current.HeldTopics.Contains(Orders));
+        Assert.False(_current.IsCleanupPaused);
         Assert.Empty(Inspect().Problems);
     }
 
     [Theory]
     [InlineData("__cluster_metadata-0")]
     [InlineData("unmounted")]
-    public void A_copy_that_vanishes_together_with_the_log_still_holds(string newName)
+    public void A_copy_that_vanishes_together_with_the_log_still_pauses_the_cleanup(string newName)
     {
         string copy = Keep(Changes);
         _copies.Load();
@@ -68,19 +64,7 @@ public sealed class UnverifiedCopiesTests : IDisposable
         Directory.Move(copy, _home.Combine(newName));
         _copies.ReleaseDeleted();
 
-        Assert.True(_current.HeldTopics.Contains(Orders));
-    }
-
-    [Theory]
-    [InlineData("")]
-    [InlineData("null")]
-    [InlineData("""{ "differences": [] }""")]
-    [InlineData("""{ "differences": [], "heldTopics": [null] }""")]
-    public void Damage_is_refused_with_the_name_of_the_file(string changes)
-    {
-        string copy = Keep(changes);
-
-        Assert.Contains(copy, Assert.Throws<RaftStorageException>(_copies.Load).Message, StringComparison.Ordinal);
+        Assert.True(_current.IsCleanupPaused);
     }
 
     private Inspection Inspect()

@@ -40,8 +40,6 @@ public abstract class ReplicaBench : IDisposable
 
     private protected Partition Replica { get; set; }
 
-    private protected bool IsHeld { get; set; }
-
     private protected string Home => Logs.Directories[0].DirectoryPath;
 
     private protected string[] Strays =>
@@ -84,7 +82,7 @@ public abstract class ReplicaBench : IDisposable
     private protected Partition Host(long highWatermark)
     {
         var log = Logs.GetOrCreate(Id, Guid.AllBitsSet, new LogConfig { SegmentBytes = 4 * BatchBytes, RetentionMs = -1 });
-        var context = StandaloneReplication.Of(2, TimeProvider.System, Threads.System) with { IsHeld = _ => IsHeld };
+        var context = StandaloneReplication.Of(2, TimeProvider.System, Threads.System);
         return new(Id, log.TopicId, log, highWatermark, context);
     }
 

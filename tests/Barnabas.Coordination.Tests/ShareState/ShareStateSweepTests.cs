@@ -106,19 +106,6 @@ public sealed class ShareStateSweepTests
     }
 
     [Fact]
-    public void A_held_topic_keeps_its_state_until_the_hold_ends()
-    {
-        _bench.Initialize(Jobs);
-        _bench.ChangeTopics(static topics => topics.Holding("jobs"));
-        _bench.Advance(4 * IntervalMs);
-        Assert.DoesNotContain(_bench.Log, static record => record.IsTombstone);
-
-        _bench.ChangeTopicsUnnoticed(static topics => topics.Released());
-        _bench.Advance(4 * IntervalMs);
-        Assert.True(_bench.Log[^1].IsTombstone);
-    }
-
-    [Fact]
     public void A_topic_that_was_deleted_without_a_coordinator_loses_its_state_even_after_a_failed_append()
     {
         _bench.Initialize(Jobs);

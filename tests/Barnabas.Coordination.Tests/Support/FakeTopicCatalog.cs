@@ -7,7 +7,6 @@ namespace Barnabas.Coordination.Tests.Support;
 public sealed class FakeTopicCatalog : ITopicCatalog
 {
     private readonly ImmutableSortedDictionary<string, CatalogTopic> _topics;
-    private CatalogTopic[] _held = [];
 
     private FakeTopicCatalog(long offset, ImmutableSortedDictionary<string, CatalogTopic> topics)
     {
@@ -29,18 +28,9 @@ public sealed class FakeTopicCatalog : ITopicCatalog
     public FakeTopicCatalog With(string name, int partitions, Guid? id = null) =>
         With(new CatalogTopic(name, id ?? Find(name)?.Id ?? IdOf(name), partitions));
 
-    public FakeTopicCatalog With(CatalogTopic topic) => new(Offset + 1, _topics.SetItem(topic.Name, topic)) { _held = _held };
+    public FakeTopicCatalog With(CatalogTopic topic) => new(Offset + 1, _topics.SetItem(topic.Name, topic));
 
-    public FakeTopicCatalog Without(string name) => new(Offset + 1, _topics.Remove(name)) { _held = _held };
-
-    /// <summary>Without a topic that may return, until <see cref="Released"/>.</summary>
-    public FakeTopicCatalog Holding(string name) => new(Offset + 1, _topics.Remove(name)) { _held = [.. _held, _topics[name]] };
-
-    public FakeTopicCatalog Released() => new(Offset + 1, _topics);
-
-    bool ITopicCatalog.MayReturn(Guid id) => _held.Any(topic => topic.Id == id);
-
-    Guid ITopicCatalog.HeldIdOf(string name) => Array.Find(_held, topic => topic.Name == name)?.Id ?? Guid.Empty;
+    public FakeTopicCatalog Without(string name) => new(Offset + 1, _topics.Remove(name));
 
     /// <summary>What led from another catalog to this one.</summary>
     public CatalogChange Since(FakeTopicCatalog before) => new(

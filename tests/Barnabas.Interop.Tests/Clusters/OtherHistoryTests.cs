@@ -60,7 +60,7 @@ public sealed class OtherHistoryTests
     }
 
     [Fact]
-    public async Task A_running_broker_deletes_nothing_for_a_snapshot_that_it_cannot_verify()
+    public async Task A_broker_keeps_its_logs_for_a_snapshot_that_it_cannot_verify()
     {
         var controller = new BrokerProcess(
             BrokerKind.Apache, null, ("metadata.max.idle.interval.ms", "50"), ("metadata.log.max.snapshot.interval.ms", "1000"));
@@ -68,14 +68,14 @@ public sealed class OtherHistoryTests
         await using Cluster cluster = await Cluster.StartAsync(controller, broker);
         await NumberedRecords.CreateAsync(broker, "orders", "2");
         await cluster.WriteAsync("orders", 0, 100);
-        await broker.FreezeAsync();
+        await broker.StopAsync();
         await controller.KillAsync();
         long end = FilesOf(broker, "*.committed.deleted").Max(OffsetOf);
         string kept = Path.Combine(controller.Directory, "kept");
         Directory.Move(controller.DataDirectory, kept);
 
         await StartTrimmedAsync(controller, end + 50);
-        await broker.WakeAsync();
+        await broker.StartAsync();
         await Poll.UntilAsync("the partition is set aside", Bound, () => StraysOf("orders").Length > 0);
         await broker.KillAsync();
         await controller.KillAsync();
@@ -118,7 +118,7 @@ public sealed class OtherHistoryTests
         await controller.KillAsync();
         Directory.Delete(controller.DataDirectory, recursive: true);
         Directory.Move(older, controller.DataDirectory);
-        await StartTrimmedAsync(controller, FilesOf(broker, "*.committed.deleted").Max(OffsetOf) + 50);
+        await controller.StartAsync();
 
         for (int start = 0; start < 2; start++)
         {

@@ -43,6 +43,7 @@ public sealed class QuorumInvariantsTests
     public void A_second_leader()
     {
         _machine.OnRequest(1, 0, new BeginEpochRequest(4, 3, Key(1)));
+        _machine.OnResponse(2, 3, _machine.TakeEffects().OfType<SendRequest>().Single().RequestId, new FetchResponse(default, _machine.Leader, 2));
         _machine.TakeEffects();
 
         AssertSettingBreaks("changed the leader of epoch 4", "_state.Leader", new LeaderAndEpoch(2, 4));

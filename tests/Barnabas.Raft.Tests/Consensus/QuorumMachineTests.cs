@@ -162,8 +162,33 @@ public sealed class QuorumMachineTests
         QuorumMachine machine = Following();
         machine.OnResponse(2, 2, Requests(machine).Single().RequestId, new FetchResponse(ErrorCode.None, machine.Leader, 8));
 
-        Assert.Throws<ConflictingLogException>(() => machine.OnResponse(
-            3, 2, Requests(machine).Single().RequestId, new FetchResponse(ErrorCode.None, machine.Leader, 8) { DivergingEnd = new OffsetAndEpoch(7, 3) }));
+        var diverging = new FetchResponse(ErrorCode.None, machine.Leader, 8) { DivergingEnd = new OffsetAndEpoch(7, 3) };
+
+        Assert.Throws<ConflictingLogException>(() =>
+        {
+            for (int response = 0; response < 3; response++)
+            {
+                machine.OnResponse(3, 2, Requests(machine).Single().RequestId, diverging);
+            }
+        });
+        Assert.Equal(10, machine.Log.EndOffset);
+    }
+
+    /// <summary>Voters that were restored from older copies can elect a second leader in an epoch.</summary>
+    [Theory]
+    [InlineData(false, 3)]
+    [InlineData(true, 2)]
+    public void A_second_leader_of_an_epoch_replaces_only_one_that_does_not_respond(bool hasResponded, int leaderId)
+    {
+        QuorumMachine machine = Following();
+        if (hasResponded)
+        {
+            machine.OnResponse(2, 2, Requests(machine).Single().RequestId, new FetchResponse(ErrorCode.None, machine.Leader, 8));
+        }
+
+        machine.OnRequest(3, 0, new BeginEpochRequest(4, 3, Key(1)));
+
+        Assert.Equal(new LeaderAndEpoch(leaderId, 4), machine.Leader);
     }
 
     [Fact]

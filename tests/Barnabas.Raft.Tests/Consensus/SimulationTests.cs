@@ -9,8 +9,8 @@ public sealed class SimulationTests
     /// <summary>A deliberate mistake must be found within this many seeds.</summary>
     private const int SeedsToNotice = 20;
 
-    /// <summary>Only about one seed in fifteen founds a second cluster that has a snapshot.</summary>
-    private const int SeedsToMeetAnotherHistory = 100;
+    /// <summary>Only about one seed in fifteen has a second history, or delivers an old epoch's request while a node has no leader.</summary>
+    private const int SeedsToNoticeRareMistake = 100;
 
     [Fact]
     public void A_quorum_loses_nothing_and_recovers() =>
@@ -36,7 +36,7 @@ public sealed class SimulationTests
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void A_mistake_is_noticed(string mistake) => Assert.Contains(
-        Enumerable.Range(1, mistake == nameof(Sabotage.TrustAnyHistory) ? SeedsToMeetAnotherHistory : SeedsToNotice),
+        Enumerable.Range(1, mistake is nameof(Sabotage.TrustAnyHistory) or nameof(Sabotage.SkipEpochCheck) ? SeedsToNoticeRareMistake : SeedsToNotice),
         seed => InvariantWatch.Tolerate(() => Cluster.Run(seed, Enum.Parse<Sabotage>(mistake))).Failure is not null);
 
     [Fact]

@@ -36,44 +36,42 @@ public sealed class HistoryComparisonTests
     [InlineData("a10 a20", "a50 a60 a70 |", "stops")]
     [InlineData("a10 a20 |", "a50 a60 a70", "stops")]
     [InlineData("a10 a20 |", "a50", "stops")]
-    [InlineData("a10 a20 a30", "a10 a20 b50 b60", "stops")] // Restored from a copy of a running node.
-    [InlineData("a10 a20 a30", "a10 a20 b50 b60 |", "stops")]
-    [InlineData("a10 b20 b30 |", "a10 b50 b60 b70 |", "stops")] // Restored from a copy of a stopped node.
-    [InlineData("a10 b20 b30", "a10 b11 b12 b13 |", "stops")] // Its clock has gone back too.
-    [InlineData("a10 . b20 b30", "a10 b50 b60 b70 |", "stops")]
-    [InlineData("a10 a20 . b25 b30", "a10 a20 b9000 | c9010 c9020", "stops")] // Epoch b has two elections.
-    [InlineData("a10 a20 . a25 b30", "a10 a20 b50 | b60 b70", "stops")]
-    [InlineData("a10 a20 . a25 b30", "a10 a20 b50 b60 b70", "stops")] // The ends agree by chance.
-    [InlineData("a10 a20 . c30 c40", "a10 a20 b9000 | c9050 c9060 c9070", "stops")]
+    [InlineData("a10 a20 a30", "a10 a20 b50 b60", "pauses")] // Restored from a copy of a running node.
+    [InlineData("a10 a20 a30", "a10 a20 b50 b60 |", "pauses")]
+    [InlineData("a10 b20 b30 |", "a10 b50 b60 b70 |", "pauses")] // Restored from a copy of a stopped node.
+    [InlineData("a10 b20 b30", "a10 b11 b12 b13 |", "pauses")] // Its clock has gone back too.
+    [InlineData("a10 . b20 b30", "a10 b50 b60 b70 |", "pauses")]
+    [InlineData("a10 a20 . b25 b30", "a10 a20 b9000 | c9010 c9020", "pauses")] // Epoch b has two elections.
+    [InlineData("a10 a20 . a25 b30", "a10 a20 b50 | b60 b70", "pauses")]
+    [InlineData("a10 a20 . a25 b30", "a10 a20 b50 b60 b70", "pauses")] // The ends agree by chance.
+    [InlineData("a10 a20 . c30 c40", "a10 a20 b9000 | c9050 c9060 c9070", "pauses")]
+    [InlineData("a10 a20 a30 |", "a10 a20 b50", "pauses")] // Only the lineage is left of the common records.
+    [InlineData("a10 a20 | a30 a40", "a10 a20 a30", "pauses")]
+    [InlineData("a10 b20 | c30", "a10 | b20", "pauses")]
     public void Batches_and_lineages_settle_the_question(string own, string offered, string outcome) =>
         Assert.Equal(outcome, Meet(own, offered));
 
     [Theory]
     [InlineData("a10 a20 /0", "a10 a20 b30", "follows")]
-    [InlineData("a10 a20 /1", "a10 a20 /0 b30", "follows")] // The rolling upgrade of an idle cluster.
-    [InlineData("a10 a20 /1", "a10 a20 | b30", "follows")]
+    [InlineData("a10 a20 /0", "a10 a20 /0 b30", "follows")] // The rolling upgrade of an idle cluster.
+    [InlineData("a10 a20 /0", "a10 a20 | b30", "follows")]
     [InlineData("a10 a20 /0 b30", "a10 a20 /0 b30 c40", "follows")]
     [InlineData("a10 a20 /0 b30", "a10 a20 /0 b30 c40 |", "follows")]
+    [InlineData("a10 a20 a30 ?", "a10 a20 a30 b40 |", "follows")]
     [InlineData("a10 a20", "a10 a20 a30 /0", "copies and installs")]
     [InlineData("a10 a20", "a50 a60 b70 /0", "copies and installs")]
     [InlineData("a10 /0 a20", "a10 a20 a30 |", "copies and installs")]
+    [InlineData("a10 /0 a20", "a9030 a9040 a9050 |", "copies and installs")] // Clocks prove nothing.
     [InlineData("a10 a20", "a10 /0 a20 a30 |", "copies and installs")] // The second batch does not start the epoch.
     [InlineData("a10 a20 /5", "a10 a20 /0", "copies and installs")]
-    [InlineData("a10 a20 /5", "a10 a20 a30", "follows")] // A slow decision.
-    [InlineData("a10 a18 a20 /5", "a10 a18 a20 b30", "follows")]
-    [InlineData("a10 b11 b20 /5", "a10 /0 b11 b20", "follows")]
-    [InlineData("a10 a11 a20 /5", "a10 a11 /0 a20 b30", "follows")]
-    [InlineData("a10 a11 a20 /0", "a30 a31 /0 a40 b50", "stops")]
-    [InlineData("a10 a11 a20 /0", "a30 a31 a40 b50 +", "stops")]
-    [InlineData("a50 a60 /0", "a10 a20 a30", "stops")]
-    [InlineData("a10 a20 a30 ?", "a10 a20 a30 b40 |", "follows")]
     [InlineData("a10 a20 a30 ?", "a10 a20 b50 b60 |", "copies and installs")]
-    [InlineData("a10 a20 /0", "a30 a40 a50", "stops")]
-    [InlineData("a10 a20 /0", "a30 | a40 a50", "stops")]
-    [InlineData("a10 /0 a20", "a9030 a9040 a9050 |", "stops")]
-    [InlineData("a10 b20 /0", "a10 b90 b95", "stops")]
+    [InlineData("a10 a20 /5", "a10 a20 a30", "copies")] // A slow decision.
+    [InlineData("a10 a20 /0", "a30 a40 a50", "copies")]
+    [InlineData("a10 a20 a30", "a10 /0 b50 b60", "pauses")]
+    [InlineData("a10 a20 a30", "a10 a20 b50 b60 +", "pauses")]
     [InlineData("a10 b20", "a50 a60 a70 /0", "stops")]
-    [InlineData("a10 a20 a30", "a10 b50 /0 b60", "stops")]
+    [InlineData("a10 a20 a30 /0", "a50 a60", "stops")]
+    [InlineData("a10 a20 a30", "a10 b50 /0 b60", "stops")] // Nothing is left to show the common beginning.
     public void Without_a_lineage_the_log_changes_only_after_other_proof_or_a_copy(string own, string offered, string outcome) =>
         Assert.Equal(outcome, Meet(own, offered));
 
@@ -90,7 +88,7 @@ public sealed class HistoryComparisonTests
             from start in Enumerable.Range(0, end + 1)
             from leaderStart in Enumerable.Range(0, history.Length + 1)
             select (Own: Trim(start, end, ownSnapshot), Offered: Trim(leaderStart, history.Length, offeredSnapshot));
-        string[] allowed = (ownSnapshot, offeredSnapshot) == ("|", "|") ? ["follows"] : ["follows", "copies and installs"];
+        string[] allowed = (ownSnapshot, offeredSnapshot) == ("|", "|") ? ["follows"] : ["follows", "copies", "copies and installs"];
 
         Assert.All(pairs, pair => Assert.Contains(Meet(pair.Own, pair.Offered), allowed));
 
@@ -129,11 +127,16 @@ public sealed class HistoryComparisonTests
         List<QuorumEffect> effects = [];
         try
         {
-            return RequestAfterProbe(follower, leader, effects) is FetchSnapshotRequest ? "copies and installs" : "follows";
+            if (RequestAfterProbe(follower, leader, effects) is FetchSnapshotRequest)
+            {
+                return "copies and installs";
+            }
+
+            return effects is [CopyLog, ..] ? "copies" : "follows";
         }
-        catch (ConflictingLogException) when (effects is [])
+        catch (ConflictingLogException conflict) when (effects is [])
         {
-            return "stops";
+            return conflict.HasSameBeginning ? "pauses" : "stops";
         }
     }
 
@@ -146,28 +149,27 @@ public sealed class HistoryComparisonTests
         var leadership = new Leadership(epoch, new QuorumNode(voters.Current.Voters.Voters[0]), leader.Outline(), voters, new(), 0, answers);
         var following = new Following(epoch, follower.Outline(), voters, effects);
         var comparison = new HistoryComparison(follower, NullLogger.Instance);
-        for (int round = 0; following.IsProbing; round++)
+        for (int round = 0; ; round++)
         {
-            Assert.InRange(round, 0, 10);
+            Assert.InRange(round, 0, 12);
+            bool isProbe = following.IsProbing;
             QuorumRequest request = following.NextFetch(self, 0);
-            if (request is FetchSnapshotRequest { Snapshot: var id })
+            if (request is FetchRequest fetch)
             {
-                byte[] bytes = File.ReadAllBytes(Path.Combine(leader.Directory, SnapshotFileName.Of(id)));
+                Fetch(round, fetch);
+            }
+            else if (isProbe)
+            {
+                byte[] bytes = File.ReadAllBytes(Path.Combine(leader.Directory, SnapshotFileName.Of(((FetchSnapshotRequest)request).Snapshot)));
                 var part = new FetchSnapshotResponse(ErrorCode.None, epoch, bytes.Length, 0, bytes);
                 following.OnFetched((FetchSnapshotResponse)comparison.Compare(follower.Outline(), request, part));
-                continue;
             }
 
-            Fetch(round, (FetchRequest)request);
+            if (!isProbe && !following.IsProbing)
+            {
+                return request;
+            }
         }
-
-        QuorumRequest next = following.NextFetch(self, 0);
-        if (next is FetchRequest first)
-        {
-            Fetch(int.MaxValue, first);
-        }
-
-        return next;
 
         void Fetch(int round, FetchRequest request)
         {
@@ -176,7 +178,15 @@ public sealed class HistoryComparisonTests
             FetchResponse fetched = answers[^1] is AnswerWithBatches answer
                 ? answer.Response with { Batches = leader.ReadReplicated(answer.Offset, 1) }
                 : (FetchResponse)((Answer)answers[^1]).Response;
-            following.OnFetched((FetchResponse)comparison.Compare(follower.Outline(), request, fetched));
+            fetched = (FetchResponse)comparison.Compare(follower.Outline(), request, fetched);
+            if (fetched.Error == ErrorCode.None)
+            {
+                following.OnFetched(fetched);
+            }
+            else
+            {
+                following.OnRefused(fetched.Error);
+            }
         }
     }
 

@@ -107,7 +107,7 @@ public sealed class LastCopyTests
     [InlineData(true, false)]
     [InlineData(true, true)]
     [InlineData(false, true)]
-    public async Task Node_notices_a_leader_from_an_older_copy_of_its_disk(bool hasOnlySnapshot, bool leaderTrims)
+    public async Task Node_sets_its_log_aside_for_a_leader_from_an_older_copy_of_its_disk(bool hasOnlySnapshot, bool leaderTrims)
     {
         using var home = new TemporaryDirectory();
         var network = new PeerNetwork();
@@ -131,9 +131,15 @@ public sealed class LastCopyTests
         await using ControllerNode restored = ControllerNode.Start(1, [1], home.Combine("leader"), network, seed: 6, leaderTrims ? 1 : long.MaxValue);
         await GrowAsync(restored, () => leaderTrims ? HasOnlySnapshotsBeyond(home.Combine("leader"), 50) : restored.Image.Topics.ById.Count > 5);
 
-        await using ControllerNode survivor = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 3);
-        Exception stop = await Assert.ThrowsAnyAsync<Exception>(() => survivor.Started.WaitAsync(Bound));
-        Assert.Contains("recover-quorum", stop.ToString(), StringComparison.Ordinal);
+        await using (ControllerNode survivor = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 3))
+        {
+            Assert.True((await Assert.ThrowsAsync<RaftStorageException>(() => survivor.Started.WaitAsync(Bound))).MayStartAgain);
+        }
+
+        string stray = Assert.Single(MetadataStrays.In(FileDisk.Instance, home.Combine("copy")));
+        Assert.True(File.Exists(Path.Combine(stray, MetadataStrays.Findings)));
+        await using ControllerNode refilled = ControllerNode.Start(2, [1], home.Combine("copy"), network, seed: 4);
+        await Poll.UntilAsync("the node has the leader's topics", Bound, () => refilled.Image.Topics.ById.Count == restored.Image.Topics.ById.Count);
     }
 
     [Fact]

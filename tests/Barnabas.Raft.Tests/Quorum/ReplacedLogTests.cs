@@ -127,11 +127,9 @@ public sealed class ReplacedLogTests
             Network = null,
             Threads = Threads.System,
             Random = new Random(1),
-            Review = static _ => "findings"u8.ToArray(),
         };
         var guard = new LogGuard(options, log, StorageOf(disk));
-        return new SnapshotTransfer(disk, log.Directory)
-            .Complete(id ?? Offered, snapshot => guard.Prepare(new UnprovenChange(log, Records, snapshot, snapshot.Id.Offset), leaderId: 1));
+        return new SnapshotTransfer(disk, log.Directory).Complete(id ?? Offered, () => guard.KeepCopy(leaderId: 1, id ?? Offered));
     }
 
     private static long EndAfterRestart(TemporaryDirectory home)
@@ -145,7 +143,6 @@ public sealed class ReplacedLogTests
     private static void GoBack(TemporaryDirectory home)
     {
         string stray = Assert.Single(MetadataStrays.In(FileDisk.Instance, home.Path));
-        Assert.Equal("findings", File.ReadAllText(Path.Combine(stray, MetadataStrays.Findings)));
         Directory.Delete(MetadataLog.PathIn(home.Path), recursive: true);
         Directory.Move(stray, MetadataLog.PathIn(home.Path));
     }

@@ -99,6 +99,7 @@ internal sealed class ControllerNode : IMetadataPublisher, IAsyncDisposable
                 Network = network.From(id),
                 Random = new Random(random.Next()),
                 Times = Times,
+                FollowsRollback = true,
                 MaxFetchBytes = network.MaxFetchBytes,
             },
             MetadataLog.Open(logOptions),

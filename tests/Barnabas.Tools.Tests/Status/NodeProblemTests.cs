@@ -308,7 +308,7 @@ public sealed class NodeProblemTests
 
         await node.RestartAsync();
 
-        var problem = await person.SeesAmongOthersAsync("metadata-unverified", "topic orders is missing");
+        var problem = await person.SeesAmongOthersAsync("metadata-unverified", "paused retention and compaction");
         Assert.Contains(Path.GetFileName(copy), $"{problem}");
         node.Disk.DeleteDirectory(copy);
         await person.SeesNoProblemAsync();

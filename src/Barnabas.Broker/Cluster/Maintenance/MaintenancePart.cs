@@ -45,7 +45,7 @@ internal sealed class MaintenancePart : BackgroundPart
         instruments.Gauge(
             LogsConfigs.LogCleanupPaused.Name,
             "1 while retention and compaction are paused, as after a recovery of the quorum.",
-            () => _node.Current.Value.TopicDefaults.Log.IsCleanupPaused || _node.Current.HeldTopics.PausesCleanup ? 1 : 0);
+            () => _node.Current.IsCleanupPaused ? 1 : 0);
     }
 
     public override Task StartAsync(CancellationToken cancellation)

@@ -208,7 +208,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
             part();
             return true;
         }
-        catch (BrokerStartException refusal)
+        catch (Exception refusal) when (refusal is BrokerStartException or RaftStorageException { MayStartAgain: true })
         {
             // The node reports a refusal in its own words, without a stack trace.
             Fail(refusal);

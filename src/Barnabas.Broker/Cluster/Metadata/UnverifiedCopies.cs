@@ -1,9 +1,6 @@
-using System.Collections.Immutable;
-using System.Text.Json;
 using Barnabas.Broker.Checks;
 using Barnabas.Broker.Configuration;
 using Barnabas.Metadata.Status;
-using Barnabas.Raft;
 using Barnabas.Raft.Log;
 using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging;
@@ -11,113 +8,71 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>
-/// The copies of the metadata that this node kept when it followed an unverified leader. Each copy is a problem of the node, and
-/// holds its topics, until the operator deletes the copy. Thread-safe.
+/// The copies of the metadata that this node kept because its leader lacked committed records. Each copy is a problem of the node,
+/// and pauses the node's cleanup, until the operator deletes the copy. One thread changes the list, and any may report it.
 /// </summary>
 internal sealed partial class UnverifiedCopies(IDisk disk, string logDirectory, CurrentConfiguration current, ILogger logger)
 {
-    private const int ShownDifferences = 5;
+    private volatile string[] _copies = [];
 
-    private readonly Lock _gate = new();
-
-    private volatile ImmutableSortedDictionary<string, UnverifiedChanges> _copies =
-        ImmutableSortedDictionary.Create<string, UnverifiedChanges>(StringComparer.Ordinal);
-
-    /// <summary>Reads the new copies. Call it before the metadata that has replaced them is published.</summary>
-    /// <exception cref="RaftStorageException">A file is damaged.</exception>
+    /// <summary>Finds the copies. Call it before any metadata is published. A running node makes no such copy.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
     public void Load()
     {
-        lock (_gate)
-        {
-            foreach (string copy in MetadataStrays.In(disk, logDirectory).Except(_copies.Keys))
-            {
-                if (disk.Files(copy).Contains(MetadataStrays.Findings))
-                {
-                    UnverifiedChanges changes = Read(Path.Combine(copy, MetadataStrays.Findings));
-                    Use(_copies.Add(copy, changes));
-                    LogKept(logger, copy, Summary(changes));
-                }
-            }
-        }
+        Use([.. MetadataStrays.In(disk, logDirectory).Where(HasFindings).Order(StringComparer.Ordinal)]);
+        Array.ForEach(_copies, copy => LogKept(logger, copy));
     }
 
-    /// <summary>Ends the holds of the copies that the operator has deleted.</summary>
+    /// <summary>Forgets the copies that the operator has deleted.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public void ReleaseDeleted()
     {
-        if (_copies.IsEmpty)
+        if (_copies is [])
         {
             return;
         }
 
-        lock (_gate)
-        {
-            HashSet<string> present = [.. disk.Directories(logDirectory).Select(name => Path.Combine(logDirectory, name))];
-            string log = MetadataLog.PathIn(logDirectory);
+        HashSet<string> present = [.. disk.Directories(logDirectory).Select(name => Path.Combine(logDirectory, name))];
+        string log = MetadataLog.PathIn(logDirectory);
 
-            // A copy has not been deleted if the volume is unmounted, or if the copy has taken the place of the log.
-            if (present.Contains(log) && !disk.Files(log).Contains(MetadataStrays.Findings))
+        // A copy has not been deleted if the volume is unmounted, or if the copy has taken the place of the log.
+        if (present.Contains(log) && !HasFindings(log))
+        {
+            Use([.. _copies.Where(present.Contains)]);
+            if (_copies is [])
             {
-                foreach (string copy in _copies.Keys.Except(present))
-                {
-                    Use(_copies.Remove(copy));
-                    LogReleased(logger, copy);
-                }
+                LogReleased(logger);
             }
         }
     }
 
     public void Report(Inspection inspection)
     {
-        foreach ((string copy, UnverifiedChanges changes) in _copies)
+        foreach (string copy in _copies)
         {
             Problem problem = ProblemKind.MetadataUnverified.Of(
-                $"Node {inspection.NodeId} cannot verify that some changes of the metadata were intended. Its earlier metadata is in {copy}.",
-                "If most controllers have lost their disks or were restored from older copies, stop all nodes, and follow "
-                + "docs/operate/lost-majority.md. Otherwise delete that directory. The node then applies any shorter retention.");
-            inspection.Report(problem with
-            {
-                Nodes = [inspection.NodeId],
-                Partitions = [.. changes.HeldTopics.Select(static topic => new PartitionName(topic.Name))],
-                Details = [$"The changes: {Summary(changes)}"],
-            });
+                $"Node {inspection.NodeId} has had metadata that the controllers lack, so it has paused retention and compaction. "
+                + $"Its earlier metadata is in {copy}.",
+                "Repeat the lost changes, above all a longer retention, as docs/operate/lost-majority.md describes. Then delete that "
+                + "directory, which resumes the cleanup.");
+            inspection.Report(problem with { Nodes = [inspection.NodeId] });
         }
     }
 
-    private static string Summary(UnverifiedChanges changes)
-    {
-        string shown = string.Join("; ", changes.Differences.Take(ShownDifferences));
-        int others = changes.Differences.Length - ShownDifferences;
-        return others > 0 ? $"{shown}; and {others} more in the copy's {MetadataStrays.Findings}" : shown;
-    }
+    private bool HasFindings(string directory) => disk.Files(directory).Contains(MetadataStrays.Findings);
 
-    private void Use(ImmutableSortedDictionary<string, UnverifiedChanges> copies)
+    private void Use(string[] copies)
     {
-        current.HeldTopics = new HeldTopics([.. copies.Values.SelectMany(static changes => changes.HeldTopics)]);
+        current.IsMetadataUnverified = copies.Length > 0;
         _copies = copies;
-    }
-
-    private UnverifiedChanges Read(string path)
-    {
-        try
-        {
-            return UnverifiedChanges.Parse(disk.ReadText(path));
-        }
-        catch (JsonException damage)
-        {
-            throw new RaftStorageException(
-                $"{path} is damaged, so this node does not know which topics to protect. Either delete that directory or go back to "
-                + $"the metadata in it, as docs/operate/lost-majority.md describes. {damage.Message}",
-                damage);
-        }
     }
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "While {Copy} exists, this node keeps its records in spite of these unverified changes: {Changes}. "
-            + "See docs/operate/lost-majority.md")]
-    private static partial void LogKept(ILogger logger, string copy, string changes);
+        Message = "Retention and compaction are paused on this node while {Copy} exists, because that copy has metadata that the "
+            + "controllers lack. See docs/operate/lost-majority.md")]
+    private static partial void LogKept(ILogger logger, string copy);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Copy} was deleted, so this node now applies the unverified changes in full")]
-    private static partial void LogReleased(ILogger logger, string copy);
+    [LoggerMessage(Level = LogLevel.Information, Message = "The copies of the metadata were deleted, so they no longer pause retention and compaction")]
+    private static partial void LogReleased(ILogger logger);
 }

@@ -71,9 +71,6 @@ internal sealed record ReplicationContext
     /// <summary>Whether a replica is among the <see cref="WithdrawnReplicas"/>.</summary>
     public required Func<TopicPartition, bool> IsWithdrawn { get; init; }
 
-    /// <inheritdoc cref="Configuration.HeldTopics.KeepsLonger"/>
-    public Func<Guid, bool> IsHeld { get; init; } = static _ => false;
-
     /// <summary>Asks the controller to change an ISR. Never waits.</summary>
     public required Action<Partition, IsrChange> Propose { get; init; }
 }

@@ -89,8 +89,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
                 Random = new Random(random.Next()),
                 Times = configuration.QuorumTimes,
                 SavesMembership = true,
-                Review = change => UnprovenMetadata.Review(change, configuration)?.ToJson(),
-                AfterReview = Copies.Load,
+                FollowsRollback = true,
                 OnSeveralVoters = configuration is { IsBroker: true, QuorumVoters.Count: 0 } && !options.HasManagedQuorum
                     ? () => _threads.Post(() => WarnIfAlone(configuration, logger))
                     : null,

@@ -39,7 +39,7 @@ internal sealed partial class PartitionPublisher(
     private readonly HashSet<TopicPartition> _reportedMissing = [];
     private readonly StrayLogs _strays = new(context, logs, disk, retained);
     private volatile ImmutableSortedDictionary<(Guid TopicId, int Partition), string> _waiting = ImmutableSortedDictionary<(Guid, int), string>.Empty;
-    private volatile HeldTopics _appliedHolds = HeldTopics.None;
+    private volatile bool _wasUnverified;
     private volatile int _appliedPauses;
     private bool _hasMetadata;
 
@@ -50,7 +50,7 @@ internal sealed partial class PartitionPublisher(
     public IReadOnlyDictionary<(Guid TopicId, int Partition), string> Waiting => _waiting;
 
     /// <summary>Whether a log waits to be deleted or reconfigured at the next change of the metadata. Readable from any thread.</summary>
-    public bool HasDueWork => stalled.HasDueDeletions || _appliedHolds != configuration.HeldTopics || _appliedPauses != PauseRevision;
+    public bool HasDueWork => stalled.HasDueDeletions || _wasUnverified != configuration.IsMetadataUnverified || _appliedPauses != PauseRevision;
 
     private int PauseRevision => configuration.PauseRevision?.Invoke() ?? 0;
 
@@ -74,12 +74,12 @@ internal sealed partial class PartitionPublisher(
             retained?.ForgetOutdatedOrders(change.Image.Topics);
         }
 
-        HeldTopics holds = configuration.HeldTopics;
+        bool isUnverified = configuration.IsMetadataUnverified;
         int pauses = PauseRevision;
-        if (holds != _appliedHolds || pauses != _appliedPauses)
+        if (isUnverified != _wasUnverified || pauses != _appliedPauses)
         {
             Reconfigure(static _ => true, change.Image);
-            _appliedHolds = holds;
+            _wasUnverified = isUnverified;
             _appliedPauses = pauses;
         }
 
@@ -129,7 +129,7 @@ internal sealed partial class PartitionPublisher(
                 // If a change is applied a second time, the log may belong to a new topic of the same name by now.
                 if ((retained?.TakeOrder(id, image) != false || mayBeLastCopy) && !IsOfAnotherTopic(logs.Get(id), replica.TopicId))
                 {
-                    if (!configuration.HeldTopics.Contains(replica.TopicId) && !mayBeLastCopy)
+                    if (!mayBeLastCopy)
                     {
                         stalled.Delete(id);
                     }

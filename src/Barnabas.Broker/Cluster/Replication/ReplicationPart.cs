@@ -204,7 +204,6 @@ internal sealed partial class ReplicationPart : BackgroundPart
         OnRefused = disks.OnRefused,
         OnDamaged = Unhealthy.OnDamaged,
         IsWithdrawn = _storage.Withdrawn.Contains,
-        IsHeld = topicId => _node.Current.HeldTopics.KeepsLonger(topicId),
         Throttle = Throttles.Leader,
         ReplicaNear = RackAwareSelection.IsNamed(_node.Configuration.ReplicaSelectorClass)
             ? (rack, followers) => RackAwareSelection.Choose(_metadata.Image().Cluster, rack, _node.Id, followers)

@@ -172,9 +172,7 @@ internal sealed partial class StoreSweeper(NodeContext node, RemoteTier tier, Se
         foreach (Guid topicId in partitions.Select(static partition => partition.TopicId).Distinct().Where(IsMissing))
         {
             // After a recovery of the quorum, the metadata may lack a topic that nobody has deleted.
-            if (node.Current.Value.TopicDefaults.Log.IsCleanupPaused
-                || node.Current.HeldTopics.Contains(topicId)
-                || await tier.KeepsDeletedAsync(topicId).ConfigureAwait(false))
+            if (node.Current.IsCleanupPaused || await tier.KeepsDeletedAsync(topicId).ConfigureAwait(false))
             {
                 _missingSince.Remove(topicId);
                 continue;

@@ -16,7 +16,6 @@ namespace Barnabas.Broker.Groups;
 /// <summary>The group coordinators of this broker, which keep their records in <c>__consumer_offsets</c>.</summary>
 internal sealed class GroupCoordinator : HostedCoordinator<GroupShard>
 {
-    private readonly CurrentConfiguration _configuration;
     private readonly BrokerGroupConfiguration _groupConfiguration;
     private MetadataTopicCatalog _topics = MetadataTopicCatalog.Empty;
     private volatile bool _hasConsumerFeature;
@@ -34,7 +33,6 @@ internal sealed class GroupCoordinator : HostedCoordinator<GroupShard>
         Action<GroupEvent> onEvent)
         : base(brokerId, TopicName.ConsumerOffsets, partitions, () => configuration.Value.OffsetsTopicNumPartitions)
     {
-        _configuration = configuration;
         _groupConfiguration = new(configuration);
         var logger = logging.CreateLogger<GroupCoordinator>();
         var settings = configuration.Value;
@@ -69,7 +67,7 @@ internal sealed class GroupCoordinator : HostedCoordinator<GroupShard>
         if (_topics.Apply(change) is { } next)
         {
             _topics = next.Catalog;
-            Runtime.ChangeTopics(next.Change with { Catalog = new CatalogWithHolds(next.Catalog, _configuration) });
+            Runtime.ChangeTopics(next.Change);
         }
     }
 }

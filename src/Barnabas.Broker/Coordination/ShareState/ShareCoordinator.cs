@@ -17,7 +17,6 @@ namespace Barnabas.Broker.ShareState;
 internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateShard>
 {
     private readonly PartitionTable _partitions;
-    private readonly CurrentConfiguration _current;
     private readonly ShareStateMetrics _metrics;
     private readonly Action<Action> _offload;
     private readonly NodeTasks _tasks;
@@ -27,7 +26,6 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
         int brokerId,
         PartitionTable partitions,
         BrokerConfiguration configuration,
-        CurrentConfiguration current,
         ShareStateMetrics metrics,
         Threads threads,
         NodeTasks tasks,
@@ -35,7 +33,6 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
         : base(brokerId, TopicName.ShareGroupState, partitions, () => configuration.Get(ShareCoordinatorStateTopicNumPartitions))
     {
         _partitions = partitions;
-        _current = current;
         _metrics = metrics;
         _tasks = tasks;
         _logger = logger;
@@ -103,7 +100,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
         ];
         if (grown.Count > 0 || delta.DeletedTopics.Count > 0)
         {
-            CatalogWithHolds catalog = new(new ImageTopicCatalog(change.Image.Provenance.LastOffset, topics), _current);
+            ImageTopicCatalog catalog = new(change.Image.Provenance.LastOffset, topics);
             Runtime.ChangeTopics(new(catalog, grown, [.. delta.DeletedTopics.Values.Select(ImageTopicCatalog.Of)]));
         }
     }

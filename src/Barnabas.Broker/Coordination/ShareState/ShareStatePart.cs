@@ -41,7 +41,7 @@ internal sealed class ShareStatePart : BackgroundPart
     {
         (_node, _metadata) = (node, metadata);
         var logger = node.Logging.CreateLogger<ShareCoordinator>();
-        Coordinator = new(node.Id, partitions, node.Configuration, node.Current, metrics, node.DiskThreads, Tasks, logger);
+        Coordinator = new(node.Id, partitions, node.Configuration, metrics, node.DiskThreads, Tasks, logger);
         node.Checks.AddInstant("the share coordinators", Coordinator.Check);
         string listener = node.Configuration.InterBrokerListenerName;
         var link = links.To(listener, $"broker-{node.Id}-share-state", logger) with

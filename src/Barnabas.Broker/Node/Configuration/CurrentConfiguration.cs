@@ -13,7 +13,7 @@ namespace Barnabas.Broker.Configuration;
 public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadataPublisher
 {
     private volatile BrokerConfiguration _value = initial;
-    private volatile HeldTopics _heldTopics = HeldTopics.None;
+    private volatile bool _isMetadataUnverified;
 
     /// <summary>Raised on the metadata loop after each dynamic change, for components that cannot read <see cref="Value"/> each time they need it.</summary>
     public event Action<BrokerConfiguration>? Changed;
@@ -28,12 +28,15 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
     /// <summary>Changes when <see cref="PausesCleanup"/> may answer differently for the same metadata.</summary>
     internal Func<int>? PauseRevision { get; init; }
 
-    /// <summary>The topics whose metadata may have been rolled back. A hold begins before such metadata is published.</summary>
-    internal HeldTopics HeldTopics
+    /// <summary>Whether this node has had metadata that its leader lacks. The node then deletes nothing by settings that may be outdated.</summary>
+    internal bool IsMetadataUnverified
     {
-        get => _heldTopics;
-        set => _heldTopics = value;
+        get => _isMetadataUnverified;
+        set => _isMetadataUnverified = value;
     }
+
+    /// <summary>Whether retention, compaction and the removal of leftovers are paused for all topics.</summary>
+    internal bool IsCleanupPaused => _isMetadataUnverified || _value.TopicDefaults.Log.IsCleanupPaused;
 
     public void OnMetadataChange(MetadataChange change)
     {
@@ -52,9 +55,7 @@ public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadat
     internal TopicConfiguration ForReplicas(string topic, MetadataImage image)
     {
         IReadOnlyDictionary<string, string> overrides = image.Configurations.OfTopic(topic);
-        return PausesCleanup?.Invoke(topic, image) == true
-            ? _value.ForPausedTopic(overrides)
-            : _heldTopics.SettingsOf(image.Topics.Find(topic)?.Id ?? Guid.Empty, overrides, _value);
+        return _isMetadataUnverified || PausesCleanup?.Invoke(topic, image) == true ? _value.ForPausedTopic(overrides) : _value.ForTopic(overrides);
     }
 
     /// <summary>Applies the defaults of a single node, once the quorum has shown that this is one. Called on the metadata loop.</summary>

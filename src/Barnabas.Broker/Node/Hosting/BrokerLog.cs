@@ -14,6 +14,9 @@ internal static partial class BrokerLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {NodeId} of cluster {ClusterId} started in {Milliseconds:F0} ms")]
     public static partial void Started(ILogger logger, int nodeId, string clusterId, double milliseconds);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The node starts a second time. {Reason}")]
+    public static partial void StartingAgain(ILogger logger, string reason);
+
     [LoggerMessage(Level = LogLevel.Critical, Message = "Node {NodeId} cannot continue: {Reason}")]
     public static partial void CannotContinue(ILogger logger, int nodeId, string reason);
 

@@ -109,7 +109,8 @@ internal static class BackupContents
                 List<SavedOffset> current = [];
                 for (int i = 0; i < committed.Count; i++)
                 {
-                    if (offsets.CurrentIn(name, topic.Id, committed.Offsets[i]) is { } offset)
+                    CommittedOffset offset = committed.Offsets[i];
+                    if (offsets.IsCurrent(name, topic.Id, offset))
                     {
                         current.Add(new SavedOffset(committed.Partitions[i], offset.Offset, offset.LeaderEpoch, offset.Metadata));
                     }

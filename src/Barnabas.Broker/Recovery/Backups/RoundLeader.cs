@@ -124,14 +124,14 @@ internal sealed class RoundLeader(
             if (await backup.ReadAsync(PointList.Name, BackupJson.Default.PointList, tasks.Stopping).ConfigureAwait(false) is not { } list
                 || await metadata.LatestAsync().ConfigureAwait(false) is not { } image
                 || image.Provenance.LastOffset < list.Latest.Cluster.MetadataOffset
-                || node.Current.Value.TopicDefaults.Log.IsCleanupPaused)
+                || node.Current.IsCleanupPaused)
             {
                 return;
             }
 
             var packs = new PackStore(backup, list.Series, tasks.Stopping);
             var keeping = PointKeeping.Of(node.Current.Value, list.HasDefaultHistory);
-            var saved = image.Topics.ById.Keys.Except(ExcludedIn(image)).Union(node.Current.HeldTopics.Ids);
+            var saved = image.Topics.ById.Keys.Except(ExcludedIn(image));
             _isSweepUrgent |= await SpaceRecovery.RunAsync(packs, list, keeping, saved, NowMs).ConfigureAwait(false) > 0;
         }
         catch (ObjectStoreException failure)

@@ -65,9 +65,8 @@ internal sealed class StateReplay(string topic)
 
         var groups = from entry in _committed.OrderBy(static entry => entry.Key.Partition)
                      join saved in topics on entry.Key.Topic equals saved.Name
-                     let current = entry.Value.For(saved.Id)
-                     where current is not null
-                     let offset = new SavedOffset(entry.Key.Partition, current.Value.Offset, current.Value.LeaderEpoch, current.Value.Metadata)
+                     where entry.Value.IsOf(saved.Id)
+                     let offset = new SavedOffset(entry.Key.Partition, entry.Value.Offset, entry.Value.LeaderEpoch, entry.Value.Metadata)
                      group offset by (entry.Key.Group, saved.Id) into offsets
                      select new SavedOffsets(offsets.Key.Group, offsets.Key.Id, [.. offsets]);
         var queues = BackupContents.OfQueues(_queues.Entries.Select(static entry => (entry.Key, entry.Value.State)));

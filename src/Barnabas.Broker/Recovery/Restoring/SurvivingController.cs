@@ -34,7 +34,7 @@ internal sealed class SurvivingController : IDisposable
         _self = self;
         _directory = LogDirectory.FullPath(node.MetadataLogDir);
         Snapshot? snapshot = log.Resume();
-        Image = LogImage.Replay(log, snapshot, log.EndOffset);
+        Image = LogImage.Replay(log, snapshot);
         var configured = new VoterSet(node.QuorumVoters.Select(voter => new Voter(new ReplicaKey(voter.Id, Guid.Empty))
         {
             Endpoints = [new VoterEndpoint(self.Endpoints[0].Listener, new NodeAddress(voter.Host, voter.Port))],

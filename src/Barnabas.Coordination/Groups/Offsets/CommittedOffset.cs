@@ -29,11 +29,7 @@ public readonly record struct CommittedOffset
     /// <summary>The offset of this record in the coordinator's partition.</summary>
     public required long RecordOffset { get; init; }
 
-    internal DisplacedOffset? Displaced { get; init; }
-
-    public static CommittedOffset FromRecord(OffsetCommitValue value, long recordOffset) => FromRecord(value, recordOffset, depth: 0);
-
-    internal static CommittedOffset FromRecord(OffsetCommitValue value, long recordOffset, int depth) => new()
+    public static CommittedOffset FromRecord(OffsetCommitValue value, long recordOffset) => new()
     {
         Offset = value.Offset,
         LeaderEpoch = value.LeaderEpoch,
@@ -42,14 +38,10 @@ public readonly record struct CommittedOffset
         ExpireTimestampMs = value.ExpireTimestamp,
         TopicId = value.TopicId,
         RecordOffset = recordOffset,
-        Displaced = DisplacedOffset.In(value.UnknownTaggedFields, recordOffset, depth),
     };
 
     /// <summary>
     /// Whether the offset was committed for this topic and not for an earlier one of the same name. An unknown id matches any topic.
     /// </summary>
     public bool IsOf(Guid topicId) => topicId == Guid.Empty || TopicId == Guid.Empty || TopicId == topicId;
-
-    /// <summary>Returns this offset or a displaced one, whichever is of the topic.</summary>
-    internal CommittedOffset? For(Guid topicId) => IsOf(topicId) ? this : Displaced?.Value.For(topicId);
 }

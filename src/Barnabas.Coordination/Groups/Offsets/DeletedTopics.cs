@@ -16,7 +16,6 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
     private const int GraceMs = 60_000;
 
     private readonly Dictionary<string, List<Deletion>> _deletions = new(StringComparer.Ordinal);
-    private readonly HashSet<(string Name, Guid Id)> _held = [];
     private Dictionary<(string Name, Guid Id), long> _unknownSinceMs = [];
 
     /// <summary>The position in the log of the last offset that was replayed.</summary>
@@ -42,42 +41,23 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
         return false;
     }
 
-    /// <summary>Also covers the offsets that are kept in case their topic returns, because clients fail on an unknown topic.</summary>
-    public bool Hides(string topic, in CommittedOffset offset) => Owns(topic, offset) || _held.Contains((topic, offset.TopicId));
-
-    /// <summary>Returns the names under which there may now be offsets of deleted topics.</summary>
-    public List<string> OnCatalog(CatalogChange change, Decision decision)
+    public void OnCatalog(CatalogChange change, Decision decision)
     {
-        List<string> stale = [.. change.Deleted.Select(static topic => topic.Name)];
         foreach (var topic in change.Deleted)
         {
-            if (change.Catalog.MayReturn(topic.Id))
-            {
-                Hold((topic.Name, topic.Id), decision);
-                Hold((topic.Name, Guid.Empty), decision);
-            }
-            else
-            {
-                Add(topic.Name, new(topic.Id, LastRecordOffset, decision.ElapsedMs));
-            }
+            Add(topic.Name, new(topic.Id, LastRecordOffset, decision.ElapsedMs));
         }
 
         foreach (string name in change.Changed)
         {
-            _held.Remove((name, Guid.Empty));
-            _held.Remove((name, change.Catalog.Find(name)?.Id ?? Guid.Empty));
-
             // A catalog that was behind for longer than the grace period has caught up.
             _deletions.GetValueOrDefault(name)?.RemoveAll(deletion => deletion.Id == change.Catalog.Find(name)?.Id);
             if (_unknownSinceMs.Remove((name, Guid.Empty), out long sinceMs) && decision.ElapsedMs - sinceMs >= GraceMs)
             {
                 // The name was missing for too long for this to be the topic of the offsets that have no id.
                 Add(name, new(Guid.Empty, LastRecordOffset, decision.ElapsedMs));
-                stale.Add(name);
             }
         }
-
-        return [.. stale.Distinct()];
     }
 
     /// <summary>Compares all offsets with the catalog, and returns the names under which there are offsets of deleted topics.</summary>
@@ -98,19 +78,11 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
         }
 
         _unknownSinceMs = unknown;
-        _held.Clear();
-        foreach (var ((name, id), sinceMs) in unknown.ToList())
+        foreach (var ((name, id), _) in unknown.Where(entry => decision.ElapsedMs - entry.Value >= GraceMs))
         {
-            if (decision.Topics.MayReturn(id == Guid.Empty ? decision.Topics.HeldIdOf(name) : id))
-            {
-                Hold((name, id), decision);
-            }
-            else if (decision.ElapsedMs - sinceMs >= GraceMs)
-            {
-                // While the name is in use, an offset without an id may be of the new topic.
-                Add(name, new(id, id == Guid.Empty ? LastRecordOffset : -1, decision.ElapsedMs));
-                stale.Add(name);
-            }
+            // While the name is in use, an offset without an id may be of the new topic.
+            Add(name, new(id, id == Guid.Empty ? LastRecordOffset : -1, decision.ElapsedMs));
+            stale.Add(name);
         }
 
         foreach (var (name, deletions) in _deletions.Where(entry => !stale.Contains(entry.Key)).ToList())
@@ -123,13 +95,6 @@ internal sealed class DeletedTopics(OffsetTable committed, PendingOffsets pendin
         }
 
         return stale;
-    }
-
-    /// <summary>A held topic is known to be missing, so it gets no grace when its hold ends or its name is reused.</summary>
-    public void Hold((string Name, Guid Id) topic, Decision decision)
-    {
-        _held.Add(topic);
-        _unknownSinceMs[topic] = decision.ElapsedMs - GraceMs;
     }
 
     private void Add(string name, Deletion deletion)

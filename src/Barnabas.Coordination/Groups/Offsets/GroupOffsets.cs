@@ -39,7 +39,6 @@ public sealed class GroupOffsets
         _configuration = configuration;
         _newSimpleGroup = newSimpleGroup;
         _deleted = new(_committed, _pending);
-        Held = new(_committed, _deleted);
         _sweep = new(groups, _committed, _pending, _deleted, configuration, logger);
     }
 
@@ -51,8 +50,6 @@ public sealed class GroupOffsets
     internal PendingOffsets Pending => _pending;
 
     internal DeletedTopics Deleted => _deleted;
-
-    internal OffsetHolds Held { get; }
 
     /// <summary>
     /// <c>OffsetCommit</c>. Topics are given by name and must exist; an empty topic id is filled in from the catalog. An error of the group or the
@@ -83,7 +80,7 @@ public sealed class GroupOffsets
             var topicId = TopicId(topic, decision.Topics);
             foreach (var partition in topic.Partitions.Where(partition => !IsTooLarge(partition.CommittedMetadata)))
             {
-                CommittedOffset offset = new()
+                decision.Append(OffsetRecords.Commit(new(request.GroupId, topic.Name, partition.PartitionIndex), new()
                 {
                     Offset = partition.CommittedOffset,
                     LeaderEpoch = partition.CommittedLeaderEpoch,
@@ -92,8 +89,7 @@ public sealed class GroupOffsets
                     ExpireTimestampMs = expireTimestampMs,
                     TopicId = topicId,
                     RecordOffset = -1,
-                };
-                decision.Append(Held.Commit(new OffsetKey(request.GroupId, topic.Name, partition.PartitionIndex), offset, decision.Topics));
+                }));
             }
         }
 
@@ -141,7 +137,7 @@ public sealed class GroupOffsets
 
     /// <summary><c>OffsetDelete</c>. Offsets of topics that a member subscribes to are kept.</summary>
     public void Delete(Decision decision, OffsetDeleteRequest request, PendingReply<OffsetDeleteResponse> reply) =>
-        new OffsetDeletion(_groups, TryDelete, request, reply).Continue(decision);
+        new OffsetDeletion(_groups, key => _committed.Contains(key) || _pending.Contains(key), request, reply).Continue(decision);
 
     /// <summary>Appends tombstones for everything that a group has committed, including in open transactions.</summary>
     /// <returns>Whether that was everything. If not, the batch is full.</returns>
@@ -167,9 +163,8 @@ public sealed class GroupOffsets
         from topic in _committed.Of(id)
         let topicId = topics.Find(topic.Key)?.Id ?? Guid.Empty
         let offsets = Enumerable.Range(0, topic.Value.Count)
-            .Select(i => (Partition: topic.Value.Partitions[i], CurrentIn(topic.Key, topicId, topic.Value.Offsets[i])?.Offset))
-            .Where(static found => found.Offset is not null)
-            .Select(static found => (found.Partition, found.Offset!.Value))
+            .Where(i => IsCurrent(topic.Key, topicId, topic.Value.Offsets[i]))
+            .Select(i => (topic.Value.Partitions[i], topic.Value.Offsets[i].Offset))
             .ToArray()
         where offsets.Length > 0
         select (id, topic.Key, offsets);
@@ -177,7 +172,7 @@ public sealed class GroupOffsets
     public bool TryGet(OffsetKey key, out CommittedOffset offset) => _committed.TryGet(key, out offset);
 
     /// <summary>Returns the offset that a fetch would return for the topic of this id.</summary>
-    internal long? OffsetOf(OffsetKey key, Guid topicId) => TryGet(key, out var stored) ? CurrentIn(key.Topic, topicId, stored)?.Offset : null;
+    internal long? OffsetOf(OffsetKey key, Guid topicId) => TryGet(key, out var stored) && IsCurrent(key.Topic, topicId, stored) ? stored.Offset : null;
 
     public void OnLoaded(Decision decision) => _sweep.OnLoaded(decision);
 
@@ -229,10 +224,6 @@ public sealed class GroupOffsets
         }
     }
 
-    private bool TryDelete(OffsetKey key, TombstoneBatch batch) =>
-        !(_committed.Contains(key) || _pending.Contains(key))
-        || Held.TryRemove(key, batch.Decision.Topics.Find(key.Topic)?.Id ?? Guid.Empty, batch);
-
     private static ErrorCode CheckCommit(Group? group, ClientOrigin origin, OffsetCommitRequest request)
     {
         if (group is not null)
@@ -270,9 +261,8 @@ public sealed class GroupOffsets
 
     private bool IsDeleted(OffsetCommitRequest.OffsetCommitRequestTopic topic) => _deleted.Contains(topic.Name, topic.TopicId);
 
-    /// <summary>Returns the offset that counts for the topic that has this name and id now, if the record has one.</summary>
-    internal CommittedOffset? CurrentIn(string topic, Guid topicId, in CommittedOffset stored) =>
-        stored.For(topicId) is { } offset && !_deleted.Hides(topic, offset) ? offset : null;
+    /// <summary>Whether an offset counts for the topic that has this name and id now.</summary>
+    internal bool IsCurrent(string topic, Guid topicId, in CommittedOffset offset) => offset.IsOf(topicId) && !_deleted.Owns(topic, offset);
 
     private static Guid TopicId(OffsetCommitRequest.OffsetCommitRequestTopic topic, ITopicCatalog topics) =>
         topic.TopicId != Guid.Empty ? topic.TopicId : topics.Find(topic.Name)?.Id ?? Guid.Empty;
@@ -310,7 +300,7 @@ public sealed class GroupOffsets
             OffsetKey key = new(group, topic.Name, partition);
             response.Partitions.Add(
                 requireStable && _pending.Contains(key) ? Unstable(partition)
-                : _committed.TryGet(key, out var stored) && CurrentIn(topic.Name, topicId, stored) is { } offset ? Found(partition, offset)
+                : _committed.TryGet(key, out var offset) && IsCurrent(topic.Name, topicId, offset) ? Found(partition, offset)
                 : Missing(partition));
         }
 
@@ -327,9 +317,9 @@ public sealed class GroupOffsets
             {
                 response.Partitions.Add(Unstable(partition));
             }
-            else if (CurrentIn(topic, topicId, partitions.Offsets[i]) is { } offset)
+            else if (IsCurrent(topic, topicId, partitions.Offsets[i]))
             {
-                response.Partitions.Add(Found(partition, offset));
+                response.Partitions.Add(Found(partition, partitions.Offsets[i]));
             }
         }
 

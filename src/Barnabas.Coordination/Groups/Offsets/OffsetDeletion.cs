@@ -11,17 +11,16 @@ namespace Barnabas.Coordination.Groups.Offsets;
 internal sealed class OffsetDeletion
 {
     private readonly GroupTable _groups;
-    private readonly Func<OffsetKey, TombstoneBatch, bool> _tryDelete;
+    private readonly Func<OffsetKey, bool> _exists;
     private readonly string _groupId;
     private readonly PendingReply<OffsetDeleteResponse> _reply;
     private readonly OffsetDeleteResponse _response = new();
     private readonly Queue<(string Topic, OffsetDeleteResponse.OffsetDeleteResponsePartition Result)> _left = new();
 
-    public OffsetDeletion(
-        GroupTable groups, Func<OffsetKey, TombstoneBatch, bool> tryDelete, OffsetDeleteRequest request, PendingReply<OffsetDeleteResponse> reply)
+    public OffsetDeletion(GroupTable groups, Func<OffsetKey, bool> exists, OffsetDeleteRequest request, PendingReply<OffsetDeleteResponse> reply)
     {
         _groups = groups;
-        _tryDelete = tryDelete;
+        _exists = exists;
         _groupId = request.GroupId;
         _reply = reply;
         foreach (var topic in request.Topics)
@@ -51,7 +50,7 @@ internal sealed class OffsetDeletion
             {
                 next.Result.ErrorCode = ErrorCode.GroupSubscribedToTopic;
             }
-            else if (!_tryDelete(key, batch))
+            else if (_exists(key) && !batch.TryAppend(key))
             {
                 decision.OnCommitted(Continue);
                 decision.OnFailed((then, failure) => then.Reply(_reply, new() { ErrorCode = failure }));

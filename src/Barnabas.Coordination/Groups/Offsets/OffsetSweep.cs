@@ -26,7 +26,6 @@ internal sealed partial class OffsetSweep(
     private readonly Queue<string> _deletedTopics = new();
 
     private readonly TopicIdBackfill _backfill = new(committed, pending, deleted, logger);
-    private readonly OffsetHolds _held = new(committed, deleted);
 
     public void OnLoaded(Decision decision)
     {
@@ -37,7 +36,12 @@ internal sealed partial class OffsetSweep(
 
     public void OnCatalog(CatalogChange change, Decision decision)
     {
-        deleted.OnCatalog(change, decision).ForEach(_deletedTopics.Enqueue);
+        deleted.OnCatalog(change, decision);
+        foreach (var topic in change.Deleted)
+        {
+            _deletedTopics.Enqueue(topic.Name);
+        }
+
         SweepDeletedTopics(decision);
     }
 
@@ -113,8 +117,7 @@ internal sealed partial class OffsetSweep(
             for (int i = partitions.Count - 1; i >= 0; i--)
             {
                 OffsetKey key = new(group, topic, partitions.Partitions[i]);
-                CommittedOffset offset = partitions.Offsets[i];
-                if (deleted.Owns(topic, offset) && !IsPendingForNewTopic(key) && !_held.TryRemove(key, offset.TopicId, batch))
+                if (deleted.Owns(topic, partitions.Offsets[i]) && !IsPendingForNewTopic(key) && !batch.TryAppend(key))
                 {
                     return false;
                 }

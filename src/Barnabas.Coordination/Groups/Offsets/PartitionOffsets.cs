@@ -17,9 +17,6 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
     /// <summary>There are several only if the topic was created again, or if some offsets are older than topic ids.</summary>
     private Guid[] _topicIds = [];
 
-    /// <summary>By partition. These are so rare that an entry has no place for them.</summary>
-    private Dictionary<int, DisplacedOffset>? _displaced;
-
     public int Count { get; private set; }
 
     public int Capacity => _offsets.Length;
@@ -30,7 +27,7 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
     /// <summary>The offsets in the same order as the partitions.</summary>
     public IReadOnlyList<CommittedOffset> Offsets => this;
 
-    public CommittedOffset this[int index] => Unpack(_offsets.AsSpan(0, Count)[index], index);
+    public CommittedOffset this[int index] => Unpack(_offsets.AsSpan(0, Count)[index]);
 
     public bool TryGet(int partition, out CommittedOffset offset)
     {
@@ -42,13 +39,6 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
     /// <returns>Whether the partition is new.</returns>
     public bool Put(int partition, in CommittedOffset offset)
     {
-        _displaced?.Remove(partition);
-        if (offset.Displaced is { } displaced)
-        {
-            _displaced ??= [];
-            _displaced[partition] = displaced;
-        }
-
         int at = Partitions.BinarySearch(partition);
         if (at >= 0)
         {
@@ -81,7 +71,6 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
         }
 
         Count--;
-        _displaced?.Remove(partition);
         Array.Copy(_partitions, at + 1, _partitions, at, Count - at);
         Array.Copy(_offsets, at + 1, _offsets, at, Count - at);
         _offsets[Count] = default;
@@ -105,7 +94,7 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
             offset.Offset, offset.CommitTimestampMs, offset.ExpireTimestampMs, offset.RecordOffset, offset.Metadata, offset.LeaderEpoch, topic);
     }
 
-    private CommittedOffset Unpack(Entry entry, int index) => new()
+    private CommittedOffset Unpack(Entry entry) => new()
     {
         Offset = entry.Offset,
         CommitTimestampMs = entry.CommitMs,
@@ -114,7 +103,6 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
         Metadata = entry.Metadata,
         LeaderEpoch = entry.LeaderEpoch,
         TopicId = _topicIds[entry.Topic],
-        Displaced = _displaced?.GetValueOrDefault(_partitions[index]),
     };
 
     private readonly record struct Entry(

@@ -30,18 +30,6 @@ internal sealed class TombstoneBatch(Decision decision)
         return true;
     }
 
-    /// <summary>Removes an offset by writing another in its place.</summary>
-    public bool TryReplace(in OffsetKey key, in CommittedOffset survivor)
-    {
-        if (!_budget.TryTake(OffsetRecords.MaxBytes(key, survivor)))
-        {
-            return false;
-        }
-
-        Decision.Append(OffsetRecords.Commit(key, survivor));
-        return true;
-    }
-
     /// <summary>Appends the tombstones that end a group: all of them or none.</summary>
     public bool TryAppendEnd(Group group)
     {

@@ -1,3 +1,4 @@
+using System.Text;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
@@ -6,13 +7,14 @@ namespace Barnabas.Coordination.Groups.Offsets;
 
 /// <summary>
 /// Rewrites offsets that were recorded without a topic id, adding the current id of their topic, so that a later topic of the same name cannot inherit them.
-/// Also rewrites the displaced offsets of topics that are back, because other software does not read those.
 /// Offsets that cannot be written wait for the next retention check. Owned by the shard's loop; the remaining work is not recorded.
 /// </summary>
 internal sealed partial class TopicIdBackfill(OffsetTable committed, PendingOffsets pending, DeletedTopics deleted, ILogger logger)
 {
+    /// <summary>An upper bound for an offset record's bytes apart from its strings.</summary>
+    private const int RecordOverheadBytes = 80;
+
     private readonly Queue<string> _groups = new();
-    private readonly OffsetHolds _held = new(committed, deleted);
 
     public static TimerKey Timer { get; } = new(GroupTimer.Expiry, Member: "topic ids");
 
@@ -59,7 +61,7 @@ internal sealed partial class TopicIdBackfill(OffsetTable committed, PendingOffs
     {
         foreach (var (key, offset) in WithIds(group, decision))
         {
-            if (!budget.TryTake(OffsetRecords.MaxBytes(key, offset)))
+            if (!budget.TryTake(Encoding.UTF8.GetByteCount(key.Group) + Encoding.UTF8.GetByteCount(key.Topic) + Encoding.UTF8.GetByteCount(offset.Metadata) + RecordOverheadBytes))
             {
                 return false;
             }
@@ -80,14 +82,7 @@ internal sealed partial class TopicIdBackfill(OffsetTable committed, PendingOffs
                 var offset = partitions.Offsets[i];
                 if (CanGetId(key, offset) && decision.Topics.Find(topic) is { } known)
                 {
-                    yield return (key, _held.WithDisplaced(key, offset with { TopicId = known.Id }, decision.Topics));
-                }
-                else if (offset.Displaced is not null
-                    && !pending.Contains(key)
-                    && decision.Topics.Find(topic) is { } present
-                    && OffsetHolds.Returned(offset, present.Id, decision.Topics) is { } returned)
-                {
-                    yield return (key, returned);
+                    yield return (key, offset with { TopicId = known.Id });
                 }
             }
         }

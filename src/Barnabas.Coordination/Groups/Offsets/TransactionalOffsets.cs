@@ -8,7 +8,7 @@ namespace Barnabas.Coordination.Groups.Offsets;
 /// Stores offsets as part of a producer's transaction (<c>TxnOffsetCommit</c>), and ends such transactions. The offsets count when the transaction has committed. Owned by
 /// the shard's loop.
 /// </summary>
-internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics deleted, OffsetHolds held, IGroupConfiguration configuration)
+internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics deleted, IGroupConfiguration configuration)
 {
     /// <summary>Older clients know only ILLEGAL_GENERATION for a missing group or a stale epoch (KIP-1319).</summary>
     private const short FirstVersionWithExactErrors = 6;
@@ -35,7 +35,7 @@ internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics dele
                 answers.Partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = outcome });
                 if (outcome == ErrorCode.None)
                 {
-                    CommittedOffset offset = new()
+                    decision.Append(OffsetRecords.Commit(new(request.GroupId, topic.Name, partition.PartitionIndex), new()
                     {
                         Offset = partition.CommittedOffset,
                         LeaderEpoch = partition.CommittedLeaderEpoch,
@@ -44,8 +44,7 @@ internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics dele
                         ExpireTimestampMs = CommittedOffset.NeverExpires,
                         TopicId = topicId,
                         RecordOffset = -1,
-                    };
-                    decision.Append(held.Commit(new OffsetKey(request.GroupId, topic.Name, partition.PartitionIndex), offset, decision.Topics));
+                    }));
                 }
             }
 

@@ -158,7 +158,7 @@ internal sealed class ShareStateChanges(GroupTable groups, IShareGroupHost host,
     /// <summary>Schedules the removal of deleted topics from a group's record. Each gets a decision of its own, so that no batch grows too large.</summary>
     public static void OnCatalog(CatalogChange change, Decision decision, ShareGroup group)
     {
-        foreach (CatalogTopic topic in change.Deleted.Where(topic => group.State.Has(topic.Id) && !change.Catalog.MayReturn(topic.Id)))
+        foreach (CatalogTopic topic in change.Deleted.Where(topic => group.State.Has(topic.Id)))
         {
             decision.SetTimer(new(GroupTimer.ShareTopicDeleted, group.Id, topic.Id.ToString()), 0);
         }

@@ -46,47 +46,6 @@ public sealed class RecreatedTopicTests
     }
 
     [Fact]
-    public void Offsets_of_a_held_topic_stay_until_the_hold_ends()
-    {
-        _bench.ReplayFromLog(OffsetBench.Record("g", "t", 1, new() { Offset = 50, CommitTimestamp = _bench.NowMs }, version: 3));
-        _bench.ChangeTopics(topics => topics.Holding("t"));
-        AssertHidden(areKept: true);
-        _bench.Advance(2 * CheckMs);
-        _bench.Restart();
-        AssertHidden(areKept: true);
-        _bench.Advance(2 * CheckMs);
-
-        _bench.ChangeTopicsUnnoticed(topics => topics.Released());
-        AssertHidden(areKept: true);
-        _bench.Advance(CheckMs);
-        AssertHidden(areKept: false);
-
-        void AssertHidden(bool areKept)
-        {
-            Assert.Equal([("u", 0, 7L)], _bench.FetchAll("g"));
-            Assert.Equal((areKept, areKept), (_bench.HasOffset("g", "t", 0), _bench.HasOffset("g", "t", 1)));
-        }
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_new_topic_does_not_inherit_the_offsets_of_a_held_one(bool restartsFirst)
-    {
-        _bench.ReplayFromLog(OffsetBench.Record("g", "t", 1, new() { Offset = 50, CommitTimestamp = _bench.NowMs }, version: 3));
-        _bench.ChangeTopics(topics => topics.Holding("t"));
-        if (restartsFirst)
-        {
-            _bench.Restart();
-        }
-
-        _bench.ChangeTopics(topics => topics.With("t", 2, New));
-        _bench.Restart();
-
-        Assert.Equal([("u", 0, 7L)], _bench.FetchAll("g"));
-    }
-
-    [Fact]
     public void Lag_is_not_measured_from_offsets_of_the_old_topic()
     {
         RecreateWhileDown();

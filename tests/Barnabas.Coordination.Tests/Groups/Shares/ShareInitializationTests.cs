@@ -124,20 +124,6 @@ public sealed class ShareInitializationTests
     }
 
     [Fact]
-    public void A_held_topic_is_taken_away_but_stays_initialized()
-    {
-        _bench.Join("a", "bar");
-        _bench.Beat("a");
-        _bench.Beat("a");
-
-        _bench.Shard.ChangeTopics(static topics => topics.Holding("bar"));
-        _bench.Shard.Advance(0);
-
-        Assert.Equal("", _bench.PartitionsOf(_bench.Beat("a")));
-        Assert.False(_bench.Group.State.IsEmpty);
-    }
-
-    [Fact]
     public void A_deleted_topic_is_forgotten_and_its_successor_gets_state_of_its_own()
     {
         _bench.Join("a", "bar");

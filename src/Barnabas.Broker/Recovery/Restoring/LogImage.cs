@@ -4,13 +4,13 @@ using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
 
-namespace Barnabas.Broker.Quorum;
+namespace Barnabas.Broker.Restoring;
 
 /// <summary>Reads the metadata in a log without publishing it. Stateless.</summary>
 internal static class LogImage
 {
-    /// <summary>Replays a snapshot, and then the log up to <paramref name="endOffset"/>.</summary>
-    public static MetadataImage Replay(MetadataLog log, Snapshot? snapshot, long endOffset)
+    /// <summary>Replays a snapshot, and then the log.</summary>
+    public static MetadataImage Replay(MetadataLog log, Snapshot? snapshot)
     {
         var replay = new MetadataReplay();
 
@@ -21,7 +21,7 @@ internal static class LogImage
         }
 
         long start = snapshot?.Id.Offset ?? log.StartOffset;
-        foreach (QuorumBatch batch in log.Read(start, VoterSetState.Static, static _ => { }).TakeWhile(batch => batch.LastOffset < endOffset))
+        foreach (QuorumBatch batch in log.Read(start, VoterSetState.Static, static _ => { }))
         {
             int known = (int)Math.Clamp(start - batch.BaseOffset, 0, batch.Records.Count);
             VersionedRecord[] records = [.. batch.Records.Skip(known).Select(MetadataRecordCodec.Decode)];
