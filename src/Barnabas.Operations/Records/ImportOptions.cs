@@ -16,11 +16,14 @@ internal sealed record ImportOptions(string Topic)
     /// <summary>Whether exact bytes are sent without comparing them with the text beside them.</summary>
     public bool PrefersBytes { get; init; }
 
-    /// <summary>Whether a record is refused if the registry cannot check it. Scripts for 0.5.0 needed no registry.</summary>
+    /// <summary>Whether text is encoded even for a topic of plain records, and refused if the registry cannot check it.</summary>
     public bool RequiresRegistry { get; init; }
 
-    /// <summary>Which parts of the topic's records name schemas. Evaluated only if the registry fails.</summary>
-    public Lazy<(bool Keys, bool Values)>? EncodedParts { get; init; }
+    /// <summary>
+    /// Whether the topic's newest keys (for true) or values name schemas; null if that is unknown. Called only if their
+    /// subject exists or the registry fails, and before the first key or value is sent.
+    /// </summary>
+    public Func<bool, bool?>? NamesSchemas { get; init; }
 
     /// <summary>
     /// Whether exact bytes are refused unless they name a schema of the topic. Otherwise they only cause a warning,

@@ -14,8 +14,18 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
 {
     private readonly string _name = isKey ? "key" : "value";
     private readonly ArrayBufferWriter<byte> _decoded = new();
+    private readonly Lazy<bool?> _namesSchemas = new(() => options.NamesSchemas?.Invoke(isKey));
+
+    /// <summary>Receives the name of the schema each time that text is encoded.</summary>
+    public Action<string>? OnEncoded { get; init; }
 
     private string RawAdvice => options.RawAdvice;
+
+    /// <summary>A subject may only document a topic, whose readers could not parse a schema's prefix.</summary>
+    private bool IsSubjectUnused => !options.RequiresRegistry && schemas?.Latest is not null && _namesSchemas.Value == false;
+
+    private string UnusedSubject => field ??= $"{schemas!.Subject} is not used, because the topic's newest {_name}s name no schema. "
+        + "Text is sent as it is. To encode it, as release 0.6.0 did, add --schema-registry.";
 
     /// <summary>False once it is known that such text is sent as it is.</summary>
     public bool Encodes(byte[]? text) => text is not null && !options.IsRaw && schemas is { LacksSubject: false };
@@ -29,6 +39,7 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
             {
                 { Bytes: { } bytes } => Exact(part, bytes, headers),
                 { Text: { } text } when !options.IsRaw && schemas?.Outage is not null => Unchecked(part, text, headers),
+                { Text: { } text } when !options.IsRaw && IsSubjectUnused => Plain(text),
                 { Text: { } text } when !options.IsRaw && (part.Schema is not null || schemas?.Latest is not null) =>
                     BySchema(part, text, headers),
                 _ => part.Text,
@@ -40,11 +51,17 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
         }
     }
 
+    private byte[] Plain(byte[] text)
+    {
+        warn(UnusedSubject);
+        return text;
+    }
+
     /// <summary>A topic without schemas does not depend on the registry.</summary>
     private byte[] Unchecked(in ExportPart part, byte[] text, Headers headers)
     {
         bool mayNeedSchema = part.Schema is not null || options.RequiresRegistry
-            || (!TryFrame(text, headers, out _) && options.EncodedParts?.Value is var (keys, values) && (isKey ? keys : values));
+            || (!TryFrame(text, headers, out _) && _namesSchemas.Value == true);
         return mayNeedSchema ? throw RegistryIsDown() : text;
     }
 
@@ -59,7 +76,7 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
                 + $"Remove {_name}Base64 to send the text in {_name}, or add --prefer-base64 to send the bytes.");
         }
 
-        if (!options.IsRaw && schemas?.Latest is not null)
+        if (!options.IsRaw && schemas?.Latest is not null && !IsSubjectUnused)
         {
             CheckSubject(bytes, headers);
         }
@@ -125,7 +142,9 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
         codec = codec with { UsesHeader = usesHeader };
         try
         {
-            return codec.Encode(part.Schema is null && !part.IsJson ? Quoted(text, codec) : text, headers, isKey);
+            byte[] encoded = codec.Encode(part.Schema is null && !part.IsJson ? Quoted(text, codec) : text, headers, isKey);
+            OnEncoded?.Invoke(codec.Name);
+            return encoded;
         }
         catch (FormatException e)
         {

@@ -16,6 +16,7 @@ internal sealed class RecordImport
     private readonly bool _hasRegistry;
     private readonly PartImport _keys, _values, _headers;
     private readonly HashSet<string> _warnings = [];
+    private readonly HashSet<string> _usedSchemas = [];
     private readonly Dictionary<(string? Topic, int Partition), long> _lastOffsets = [];
     private readonly Dictionary<int, long> _sizes = [];
 
@@ -23,8 +24,8 @@ internal sealed class RecordImport
     {
         _options = options;
         _hasRegistry = registry is not null;
-        _keys = new PartImport(isKey: true, options, SchemasOf("key"), Warn);
-        _values = new PartImport(isKey: false, options, SchemasOf("value"), Warn);
+        _keys = new PartImport(isKey: true, options, SchemasOf("key"), Warn) { OnEncoded = NoteSchema };
+        _values = new PartImport(isKey: false, options, SchemasOf("value"), Warn) { OnEncoded = NoteSchema };
         _headers = new PartImport(isKey: false, options, schemas: null, Warn);
 
         TargetSchemas? SchemasOf(string part) =>
@@ -40,6 +41,9 @@ internal sealed class RecordImport
 
     /// <summary>Receives each warning once.</summary>
     public required Action<string> OnWarning { get; init; }
+
+    /// <summary>Receives the name of each schema that has encoded text, once.</summary>
+    public Action<string>? OnSchema { get; init; }
 
     /// <summary>Whether the checks may ask the registry.</summary>
     public bool MayBlock => _hasRegistry && !_options.IsRaw;
@@ -170,6 +174,14 @@ internal sealed class RecordImport
             {
                 Warn($"{Topic} {retention}. The input is larger, so retention may delete its first records.");
             }
+        }
+    }
+
+    private void NoteSchema(string name)
+    {
+        if (_usedSchemas.Add(name))
+        {
+            OnSchema?.Invoke(name);
         }
     }
 

@@ -45,7 +45,8 @@ internal sealed class TargetSchemas(RegistryClient registry, string subject, Act
     {
         if (label is not null && Find(label.Id) is { } own && (Latest is null || IsInSubject(label.Id, own)))
         {
-            return new SchemaCodec(own.Parsed, label.Id, label.Message) { Name = $"schema {label.Id}" };
+            string name = _versions.GetValueOrDefault(label.Id) is { } known ? $"version {known.Version} of {subject}" : $"schema {label.Id}";
+            return new SchemaCodec(own.Parsed, label.Id, label.Message) { Name = name };
         }
 
         if (Latest is not { } latest || Find(new SchemaId(latest.Id)) is not { } schema)

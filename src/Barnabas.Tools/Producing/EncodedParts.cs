@@ -17,8 +17,12 @@ internal static class EncodedParts
 {
     private const int SampleSize = 10;
 
-    public static async Task<(bool Keys, bool Values)> FindAsync(
-        Invocation run, Connection connection, IAdminClient admin, TopicPartition[] partitions)
+    /// <summary>How far the search goes back past tombstones and records without a key.</summary>
+    private const int MaxRecords = 1000;
+
+    /// <summary>Null if the records have no such part, or cannot be read.</summary>
+    public static async Task<bool?> FindAsync(
+        Invocation run, Connection connection, IAdminClient admin, TopicPartition[] partitions, bool isKey)
     {
         try
         {
@@ -27,14 +31,21 @@ internal static class EncodedParts
             var missed = new MissedRecords(TextWriter.Null, range);
             await using var consumer = new KafkaConsumer<byte[]?, byte[]?>(options with { ResetPolicy = missed });
             var reader = new RangeReader(consumer, options, missed, run.Cancellation) { IsWanted = static _ => true };
-            var newest = await new LastRecords(reader, range.Starts, range.Ends, SampleSize).FindAsync().ConfigureAwait(false);
-            return (newest.Exists(static one => NamesSchema(one, isKey: true)), newest.Exists(static one => NamesSchema(one, isKey: false)));
+            return await SampleAsync(SampleSize).ConfigureAwait(false) ?? await SampleAsync(MaxRecords).ConfigureAwait(false);
+
+            async Task<bool?> SampleAsync(int count)
+            {
+                var newest = await new LastRecords(reader, range.Starts, range.Ends, count).FindAsync().ConfigureAwait(false);
+                var sample = newest.Where(one => (isKey ? one.Key : one.Value) is [_, ..]).TakeLast(SampleSize).ToList();
+                return sample is [] ? null : sample.Exists(one => NamesSchema(one, isKey));
+            }
         }
         catch (Exception e) when (e is KafkaException or ToolException or OperationException)
         {
             // A producer needs no right to read.
-            run.Context.Error.WriteLine($"The topic's records cannot be read either, so text is sent as it is. {e.Message}");
-            return (false, false);
+            run.Context.Error.WriteLine(
+                $"The topic's records cannot be read, so it is unknown whether their {(isKey ? "keys" : "values")} use schemas. {e.Message}");
+            return null;
         }
     }
 

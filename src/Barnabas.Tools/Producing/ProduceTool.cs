@@ -68,7 +68,7 @@ internal sealed class ProduceTool : Tool
         Flags.Text("--null-marker", "text", "A key or value with this text is null. A null value is a tombstone.");
 
     private Option<string?> Registry { get; } =
-        Flags.Text("--schema-registry", "url", "The registry with the topic's schemas (default: the cluster's).");
+        Flags.Text("--schema-registry", "url", "The registry with the topic's schemas (default: the cluster's). Also encodes for a topic of plain records.");
 
     private Option<bool> Raw { get; } = Flags.Switch("--raw", "Sends text as it is, even if the topic has a schema.");
 
@@ -89,6 +89,10 @@ internal sealed class ProduceTool : Tool
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         var topic = await KnownTopic.DescribeAsync(run, admin, choices.Topic).ConfigureAwait(false);
         TopicPartition[] partitions = KnownTopic.PartitionsOf(topic, choices.Partition);
+
+        // The chosen partition may be empty, and one without a leader would delay the records of the others.
+        var online = topic.Partitions.Where(static one => one.Leader is not null).Select(one => new TopicPartition(topic.Name, one.Partition));
+        partitions = online.Any() ? [.. online] : partitions;
         var settings = format.IsJson ? await KnownTopic.SettingsAsync(run, admin, topic.Name).ConfigureAwait(false) : null;
         ProducerOptions options = await OptionsAsync(run).ConfigureAwait(false);
         using ToolRegistry? registry = choices.IsRaw
@@ -98,21 +102,22 @@ internal sealed class ProduceTool : Tool
         choices = choices with
         {
             SchemaIdInHeader = options.SchemaRegistry.SchemaIdInHeader,
-            EncodedParts = new(() => Blocking.Wait(() => EncodedParts.FindAsync(run, Connection, admin, partitions))),
+            NamesSchemas = isKey => Blocking.Wait(() => EncodedParts.FindAsync(run, Connection, admin, partitions, isKey)),
         };
+        var sent = new SentRecords(topic.Name);
         var import = new RecordImport(choices, registry?.Client, run.Cancellation)
         {
             PartitionCount = topic.Partitions.Length,
             Settings = settings is { IsSuccess: true } ? settings.Value : null,
             Time = run.Context.Time,
             OnWarning = run.Context.Error.WriteLine,
+            OnSchema = sent.OnSchema,
         };
         if (run.Context.IsInputTerminal)
         {
             run.Context.Error.WriteLine($"Type a record on each line; {(OperatingSystem.IsWindows() ? "Ctrl-Z and Enter" : "Ctrl-D")} ends.");
         }
 
-        var sent = new SentRecords(topic.Name);
         await using (var sender = new RecordSender(options, import, run.Cancellation))
         {
             try

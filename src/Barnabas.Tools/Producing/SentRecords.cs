@@ -11,6 +11,7 @@ internal sealed class SentRecords(string topic)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<int, (long Count, long LastOffset)> _partitions = [];
+    private volatile string[] _schemas = [];
     private long _lastSentLine;
     private long _failedLine = long.MaxValue;
     private Exception? _cause;
@@ -19,6 +20,9 @@ internal sealed class SentRecords(string topic)
     public bool HasFailed => _error is not null;
 
     public DeliveryCallback CallbackOf(long line) => (place, failure) => OnDelivery(line, place, failure);
+
+    /// <summary>Only the thread that reads the input calls this.</summary>
+    public void OnSchema(string name) => _schemas = [.. _schemas, name];
 
     private void OnDelivery(long line, RecordMetadata place, KafkaException? failure)
     {
@@ -54,16 +58,18 @@ internal sealed class SentRecords(string topic)
     {
         long total = _partitions.Values.Sum(static one => one.Count);
         string sent = $"Sent {Counted.Of(total, "record")} to {topic}";
+        string[] schemas = _schemas;
+        string[] encoding = schemas is [] || total == 0 ? [] : [$"Encoded with {string.Join(" and ", schemas)}."];
         if (_error is { } error)
         {
             string which = _lastSentLine > _failedLine ? $", some of them from later lines, up to {_lastSentLine}" : " before it";
-            throw new ToolException([error, $"{sent} on {run.Connection!.NameOf(run.Parsed)}{which}."], _cause);
+            throw new ToolException([error, $"{sent} on {run.Connection!.NameOf(run.Parsed)}{which}.", .. encoding], _cause);
         }
 
-        var listing = new Listing("Sent", "Topic", "Partition", "Records", "Last Offset");
+        var listing = new Listing("Sent", "Topic", "Partition", "Records", "Last Offset", "Schemas");
         foreach (var (partition, (count, offset)) in _partitions.OrderBy(static one => one.Key))
         {
-            listing.Add(topic, partition, count, offset);
+            listing.Add(topic, partition, count, offset, schemas);
         }
 
         if (run.Results.Form == OutputForm.Json)
@@ -78,6 +84,7 @@ internal sealed class SentRecords(string topic)
             [] => $"{sent}.",
             var several => $"{sent}, in {several.Length} partitions.",
         });
+        run.Results.Tell(encoding);
         run.Report(topic, $"has {Counted.Of(total, "new record")}");
     }
 }

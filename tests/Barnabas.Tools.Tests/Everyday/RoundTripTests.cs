@@ -93,6 +93,29 @@ public sealed class RoundTripTests : Workstation
     }
 
     [Fact]
+    public async Task A_topic_of_plain_records_gets_text_unless_the_registry_is_named()
+    {
+        const string Line = """{"item":"pen"}""";
+        await using var http = await ServeAsync();
+        await LinesAsync("produce orders -p 0", Line);
+        await LinesAsync("produce orders -p 0 --null-marker NULL", string.Join('\n', Enumerable.Repeat("NULL", 12)));
+        byte[] encoded = [.. await RegisterAsync("orders-value", Json), .. Utf8(Line)];
+        byte[] key = [.. await RegisterAsync("orders-key", "\"string\""), 6, .. "ann"u8];
+
+        var plain = (await RunAsync("produce orders -p 1 -k ann", Utf8(Line))).Succeeded();
+        Assert.Matches("orders-value is not used.*--schema-registry", plain.Error);
+        Assert.Equal("Encoded with version 1 of orders-key.", plain.Lines[^1]);
+        await LinesAsync("produce orders -p 1 --input json", $$"""{"value":{{Line}}}""");
+        string[] named = await LinesAsync($"produce orders -p 1 --schema-registry http://{_address} --output json", Line);
+        Assert.Equal("version 1 of orders-value", (string?)JsonNode.Parse(string.Concat(named))![0]!["schemas"]![0]);
+        Assert.Equal("Encoded with version 1 of orders-value.", (await LinesAsync("produce orders -p 1", Line))[^1]);
+
+        var records = (await ReadAsync("orders"))[^4..];
+        Assert.Equal([Utf8(Line), Utf8(Line), encoded, encoded], records.Select(static one => one.Value));
+        Assert.Equal(key, records[0].Key);
+    }
+
+    [Fact]
     public async Task A_union_takes_text_as_a_string_only_if_no_other_branch_fits()
     {
         await using var http = await ServeAsync();
