@@ -68,6 +68,36 @@ public sealed class MirrorVerdictTests(TwoClusters clusters) : MirrorTestBase(cl
     }
 
     [Fact]
+    public async Task A_standby_that_keeps_its_own_retention_after_a_drill_fails_the_status_once_records_are_due()
+    {
+        await Old.CreateTopicAsync(Topic);
+        await using (var producer = Old.CreateProducer<string?, string?>())
+        {
+            await producer.SendAsync(RecordOf("old") with { Timestamp = 1000 });
+        }
+
+        await WriteAsync(Old, "recent");
+        await SetAsync(Old, Topic, "retention.ms", "86400000");
+        await CopyAsync();
+        (await RunAsync($"failover {To} --execute")).Succeeded();
+        (await RunAsync($"rejoin {Both} --save {Files.Path} --execute")).Succeeded();
+        await SetAsync(Old, Topic, "retention.ms", "-1");
+
+        await using (RunningMirror run = Start($"run {Both}"))
+        {
+            await Until.ReachedAsync("the status fails", async () =>
+                await RunAsync($"status {To}") is { ExitCode: 1 } status && status.Error.Contains("barnabas mirror rejoin --as-standby'. Otherwise"));
+            (await run.StopAsync()).Succeeded();
+        }
+
+        await CopyAsync($"--accept records:{Topic}");
+
+        (await RunAsync($"rejoin {Both} --as-standby --save {Files.Path} --execute")).Succeeded();
+        await CopyAsync();
+        Assert.Equal("-1", await SettingAsync(New, Topic, "retention.ms"));
+    }
+
+    [Fact]
     public async Task The_operator_decides_for_each_group_which_offsets_count()
     {
         await CreateAndCopyAsync("a", "b", "c");

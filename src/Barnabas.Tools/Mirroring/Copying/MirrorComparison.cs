@@ -152,7 +152,7 @@ internal sealed class MirrorComparison(MirrorSession session, IMirrorSource sour
         long nowMs = session.Clock.Now.WallMs;
         bool keepsLess = plan is { Action: TopicAction.Copy, Name: not CopiedSettings.SchemasTopic } && keptHere.KeepsLessThan(kept);
         bool isChosen = IsForStandby && keptHere.Policy == kept.Policy
-            && (plan.IsOriginal || pair.Progress.Overrides("retention.ms") || pair.Progress.Overrides("retention.bytes"));
+            && (pair.Progress.Overrides("retention.ms") || pair.Progress.Overrides("retention.bytes"));
         string accept = $"or add --accept records:{plan.Name}.";
 
         // The segments differ, so an equal size limit may cut the two logs at different offsets.
@@ -181,7 +181,11 @@ internal sealed class MirrorComparison(MirrorSession session, IMirrorSource sour
         string settings = $"{plan.Name} keeps fewer records here ({keptHere}) than in the source ({kept}).";
         bool loses = !isChosen && ((keptHere with { Ms = kept.Ms }).KeepsLessThan(kept)
             || await logs.OldestInCopyAsync(Math.Max(here.Start, there.Start), here.StableEnd).ConfigureAwait(false) < nowMs - keptHere.Ms);
-        return loses ? Difference($"{settings} Correct --config or the topic's settings, {accept}") : Difference(settings) with { IsAccepted = true };
+        string remedy = plan.IsOriginal
+            ? "The topic has kept its own settings. If this cluster is a standby, run 'barnabas mirror rejoin --as-standby'. "
+                + "Otherwise correct the topic's settings"
+            : "Correct --config or the topic's settings";
+        return loses ? Difference($"{settings} {remedy}, {accept}") : Difference(settings) with { IsAccepted = true };
 
         MirrorDifference Difference(string message) => new(DifferenceKind.Records, plan.Name, message);
     }
