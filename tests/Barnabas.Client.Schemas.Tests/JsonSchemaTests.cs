@@ -52,6 +52,10 @@ public sealed class JsonSchemaTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_interface_with_properties_hides_the_others() =>
+        Assert.Equal("""{"Cents":5}"""u8.ToArray(), (await WriteAsync(Serializers.JsonSchema<IAmount>(registry: Options), new Card(5, "visa")))[5..]);
+
+    [Fact]
     public async Task With_the_latest_version_each_value_is_validated()
     {
         await _registry.RegisterAsync("orders-value", """{"properties":{"Customer":{"maxLength":3}}}""", SchemaType.Json);
@@ -82,7 +86,12 @@ public sealed class JsonSchemaTests : IAsyncDisposable
 
     private sealed record Square(int Side) : Shape;
 
-    private abstract record Payment(int Cents);
+    private interface IAmount
+    {
+        int Cents { get; }
+    }
+
+    private abstract record Payment(int Cents) : IAmount;
 
     private sealed record Cash(int Cents) : Payment(Cents);
 
