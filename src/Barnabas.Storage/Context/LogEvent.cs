@@ -51,6 +51,12 @@ internal static class LogEvent
         public override string Text => $"deleted {Segments} segments ({Reason}); the log starts at {LogStartOffset}";
     }
 
+    public sealed record FutureTimestamp(TopicPartition Partition, long BaseOffset, long Timestamp) : PartitionEvent(Partition, LogLevel.Warning)
+    {
+        public override string Text => $"retention.ms deletes nothing from offset {BaseOffset} on, because that segment has the future "
+            + $"timestamp {Timestamp}. Once the segment is closed, `barnabas delete-records` up to its end lets retention continue";
+    }
+
     public sealed record DeletedLocalSegments(TopicPartition Partition, int Segments, string Reason, long LocalStart)
         : PartitionEvent(Partition, LogLevel.Information)
     {

@@ -9,6 +9,8 @@ namespace Barnabas.Storage.Logs;
 /// <summary>Removes records from the start of a log, for retention and DeleteRecords. Frees space without needing any.</summary>
 internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher flusher, LogTruncation truncation, RemoteHistory history)
 {
+    private long _reportedFutureBase = -1;
+
     public DeletionNotes Notes => truncation.Notes;
 
     /// <summary>Null for a log that is no replica.</summary>
@@ -256,6 +258,13 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         if (deleted > 0)
         {
             state.Context.Report(new LogEvent.DeletedSegments(state.TopicPartition, deleted, reason, state.LogStartOffset));
+        }
+
+        LogSegment first = state.Segments.First;
+        if (first.BaseOffset != _reportedFutureBase && SegmentRetention.WaitsForFuture(first, state.Config, now))
+        {
+            _reportedFutureBase = first.BaseOffset;
+            state.Context.Report(new LogEvent.FutureTimestamp(state.TopicPartition, first.BaseOffset, first.LargestTimestamp));
         }
 
         return deleted;

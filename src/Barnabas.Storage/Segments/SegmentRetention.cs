@@ -76,6 +76,10 @@ internal static class SegmentRetention
         }
     }
 
+    /// <summary>Whether a timestamp keeps the segment for longer than the hour by which Kafka lets a producer's clock be ahead.</summary>
+    public static bool WaitsForFuture(LogSegment segment, LogConfig config, long now) =>
+        config is { Expires: true, RetentionMs: >= 0 } && segment.Size > 0 && segment.LargestTimestamp - now > TimeSpan.MillisecondsPerHour;
+
     public static long TotalSize(SegmentSet segments)
     {
         long size = 0;

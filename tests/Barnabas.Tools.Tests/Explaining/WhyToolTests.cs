@@ -94,6 +94,24 @@ public sealed class WhyToolTests
         Assert.Matches("(?s)was created.*old-orders-0: deleted 1 segments .*retention", told.Out);
     }
 
+    [Fact]
+    public async Task A_partition_tells_once_that_a_future_timestamp_stops_its_retention()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(("log.initial.task.delay.ms", "0"), ("log.retention.check.interval.ms", "100"));
+        await cluster.CreateTopicAsync(
+            "orders", 1, ("retention.ms", "1"), ("segment.bytes", "1048576"), ("message.timestamp.after.max.ms", $"{long.MaxValue}"));
+        string halfSegment = new('x', 600_000);
+        await using var producer = cluster.CreateProducer<string, string>();
+        long microseconds = 1000 * cluster.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        await producer.SendAsync(new("orders", 0, microseconds, "key", halfSegment));
+        await UntilToldAsync(cluster, "partition orders-0", $"from offset 0 on, because that segment has the future timestamp {microseconds}");
+
+        await producer.SendAsync(new("orders", "key", halfSegment));
+        (await cluster.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new TopicPartition("orders", 0)] = 1 })).EnsureSuccess();
+        var told = await UntilToldAsync(cluster, "partition orders-0", "the log starts at 2");
+        Assert.DoesNotMatch("future timestamp.*the last of", told.Out);
+    }
+
     [Theory]
     [InlineData(GroupProtocol.Classic, @"prepares to rebalance after generation \d+: member red\\u001b\[31m\S+ left")]
     [InlineData(GroupProtocol.Consumer, @"member \S+ leaves")]
