@@ -1,8 +1,11 @@
+using System.CommandLine;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Status;
+using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Clusters;
+using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
@@ -15,19 +18,25 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
 
     internal override string Summary =>
         "Lists a cluster's problems and their fixes. Exits with 0 if it is healthy, 1 if not, and 2 if that is unknown; "
-        + "always with 0 for a cluster that is found by its directory.";
+        + "without --wait, always with 0 for a cluster that is found by its directory.";
 
-    internal override string[] Examples => ["", "--bootstrap-server localhost:9092", "--profile production --output json"];
+    internal override string[] Examples => ["", "--bootstrap-server localhost:9092", "--profile production --output json", "--profile production --wait 5m"];
+
+    internal override IEnumerable<Option> Options => [.. base.Options, Wait];
+
+    private Option<string?> Wait { get; } = Flags.Text(
+        "--wait", "time", "Checks for up to this long, such as 5m, until there is no problem. Then exits with 0, even if other software lacks some checks.");
 
     internal override Task<int> RunAsync(Invocation run)
     {
         bool isLocal = run.Has(DirectoryOption) || (!Parent.Options.Any(run.Has) && LocalCluster.Find(DirectoryOf(run)) is not null);
-        return isLocal ? base.RunAsync(run) : StatusRun.RunAsync(run, Parent.ForStatus(run));
+        return isLocal ? base.RunAsync(run) : StatusRun.RunAsync(run, Parent.ForStatus(run), Quantities.Milliseconds(run, Wait));
     }
 
-    /// <summary>Exits with 0 whatever it finds, because scripts for earlier releases kill a node and then call it.</summary>
+    /// <summary>Without a wait, exits with 0 whatever it finds, because scripts for earlier releases kill a node and then call it.</summary>
     protected override async Task<int> RunHereAsync(Invocation run)
     {
+        long? waitMs = Quantities.Milliseconds(run, Wait);
         var local = Find(run);
         var running = local.Running;
         ClusterStatus? status = null;
@@ -37,13 +46,14 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
             var options = new AdminOptions { BootstrapServers = string.Join(',', running.Select(static node => node.Address)), Time = run.Context.Time };
             try
             {
-                status = await StatusRun.CheckAsync(run, options).ConfigureAwait(false);
+                status = await StatusRun.WaitAsync(run, waitMs ?? 0, () => Task.FromResult(options)).ConfigureAwait(false);
             }
             catch (KafkaException e)
             {
                 problem = $"The cluster does not answer: {e.Message}";
             }
 
+            running = local.Running;
             if (running.Count < local.Majority)
             {
                 problem = $"There is no controller: {local.Majority} of {local.Nodes.Count} nodes must be running, but only {running.Count} "
@@ -58,7 +68,7 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
         }
 
         Show(run, local, status, problem);
-        return 0;
+        return waitMs is null ? 0 : StatusRun.CodeAfterWait(status);
     }
 
     private static Listing TopicsOf(ClusterStatus? status)
@@ -91,9 +101,10 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
         Listing topics = TopicsOf(status);
         if (run.Results.Form == OutputForm.Json)
         {
-            var whole = new Listing("Cluster", "Directory", "Controller", "Problem", "Nodes", "Topics", "Problems", "Unchecked");
+            var whole = new Listing("Cluster", "Directory", "Controller", "Problem", "Nodes", "Topics", "Problems", "Unchecked", "Notices");
             Listing problems = StatusText.ListingOf(status?.Problems ?? []);
-            whole.Add(cluster.DirectoryPath, controller, problem, nodes, topics, problems, status?.Unchecked ?? [problem!]);
+            Listing notices = StatusText.ListingOf(status?.Notices ?? []);
+            whole.Add(cluster.DirectoryPath, controller, problem, nodes, topics, problems, status?.Unchecked ?? [problem!], notices);
             run.Results.Show(whole, isWide: true);
             return;
         }

@@ -44,6 +44,18 @@ internal sealed record PartitionFact(PartitionName Id, int Leader, IReadOnlyList
 
     /// <summary>The replicas that the election waits for, in words.</summary>
     public string? Awaited { get; init; }
+
+    /// <summary>The throttles that apply to its followers that are out of sync.</summary>
+    public IReadOnlyList<ThrottleFact> Throttles { get; init; } = [];
+}
+
+/// <summary>A replication throttle's rate on one broker, which that broker may take from the cluster's defaults. Immutable.</summary>
+internal sealed record ThrottleFact(int Broker, string Key, long BytesPerSecond, bool IsDefault)
+{
+    public string Text => $"Broker {Broker} throttles the replication with {Key}={BytesPerSecond}.";
+
+    public string Fix => "If no move of replicas needs the throttle, run `barnabas configs --bootstrap-server HOST:PORT --alter "
+        + $"{(IsDefault ? "--broker-defaults" : $"--broker {Broker}")} --delete-config {Key}`.";
 }
 
 internal enum BrokerState

@@ -52,13 +52,21 @@ internal sealed class Diagnosis
     private Problem Down(int id)
     {
         string retire = $"barnabas drain --broker {id}{(_facts.Voters is null ? "" : " --unregister")}";
-        string fix = $"Start node {id}. If its data is lost, replace the node: see docs/operate/nodes.md. "
-            + $"To go on with one broker fewer, run `{retire}`.";
+        string fix = $"Start node {id}. If its data is lost, replace the node: see docs/operate/nodes.md."
+            + (CanDrain(id) ? $" To go on with one broker fewer, run `{retire}`." : "");
         return ProblemKind.BrokerDown.Of($"Broker {id} is down.", fix) with
         {
             Nodes = [id],
             SinceMs = _facts.DownSinceMs.GetValueOrDefault(id),
         };
+    }
+
+    /// <summary>A drain needs a controller, a leader to copy from, and a running broker for each replica.</summary>
+    private bool CanDrain(int id)
+    {
+        int running = _facts.Brokers.Count(static broker => broker.Value == BrokerState.Up);
+        return !_facts.LacksController && _facts.Partitions.Where(partition => partition.Replicas.Contains(id)).All(partition =>
+            _facts.StateOf(partition.Leader) == BrokerState.Up && partition.Replicas.Count - partition.Adding.Count <= running);
     }
 
     private IEnumerable<Problem> OfQuorum()

@@ -55,7 +55,8 @@ internal sealed class PartitionDiagnosis
         }
 
         string text = $"{StatusWords.Counted(found.Length, "partition")} {(found.Length == 1 ? "is" : "are")} {state}.";
-        return kind.Of(text, fix(found[0].Partition.Id)) with
+        ThrottleFact? throttle = found.SelectMany(static one => one.Partition.Throttles).FirstOrDefault();
+        return kind.Of(text, throttle is null ? fix(found[0].Partition.Id) : $"{throttle.Text} {throttle.Fix}") with
         {
             SinceMs = found.Min(static one => one.Partition.SinceMs),
             Partitions = [.. found.Select(static one => one.Partition.Id)],
@@ -82,7 +83,8 @@ internal sealed class PartitionDiagnosis
 
     private Trouble TroubleOf(PartitionFact partition)
     {
-        var reasons = MissingOf(partition).Order().Select(broker => CauseOf(partition, broker) ?? SymptomOf(partition, broker));
+        var reasons = MissingOf(partition).Order().Select(broker => CauseOf(partition, broker) ?? SymptomOf(partition, broker))
+            .Concat(partition.Throttles.Select(static throttle => throttle.Text));
         if (partition.Awaited is { } awaited)
         {
             reasons = reasons.Append($"The election waits for {awaited}.");

@@ -7,6 +7,9 @@ internal static class StatusWords
 {
     public const int MaxNames = 6;
 
+    /// <summary>Why a controller has sent no report. Tools recognize this text in the reports of other releases, so never change it.</summary>
+    public const string OtherSoftware = "it runs Apache Kafka or an earlier release";
+
     public static string Listed(IEnumerable<string> names) => names.ToArray() switch
     {
         { Length: > MaxNames } many => $"{string.Join(", ", many[..MaxNames])} and {many.Length - MaxNames} more",

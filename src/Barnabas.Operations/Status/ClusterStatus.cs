@@ -20,6 +20,14 @@ internal sealed class ClusterStatus(ClusterFacts facts)
     /// <summary>What could not be checked, and why. A cluster is healthy only if this is empty too.</summary>
     public required IReadOnlyList<string> Unchecked { get; init; }
 
+    /// <summary>The entries of <see cref="Unchecked"/> that are due to nodes of Apache Kafka or of an earlier release.</summary>
+    public required IReadOnlyList<string> Unsupported { get; init; }
+
+    /// <summary>Whether every check that the nodes' software offers has passed.</summary>
+    public bool IsSettled => Problems.Count == 0 && Unchecked.All(Unsupported.Contains);
+
+    public required IReadOnlyList<Notice> Notices { get; init; }
+
     public required string? ClusterId { get; init; }
 
     /// <summary>In Unix milliseconds.</summary>
@@ -62,6 +70,15 @@ internal sealed class ClusterStatus(ClusterFacts facts)
             {
                 string text = HistoryText.Printable($"problem {problem.Code}: {problem.Text}");
                 yield return new HistoryEvent(TimeMs, Source, text) { Topic = query.Name, Partition = affected is [var one] ? one.Index : -1 };
+            }
+        }
+
+        foreach (PartitionFact partition in facts.Partitions.Where(partition => IsAsked(partition.Id)))
+        {
+            foreach (ThrottleFact throttle in partition.Throttles)
+            {
+                string text = $"a follower is out of sync. {throttle.Text} {throttle.Fix}";
+                yield return new HistoryEvent(TimeMs, throttle.Broker, text) { Topic = query.Name, Partition = partition.Id.Index };
             }
         }
 

@@ -18,6 +18,7 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
 
     private readonly Dictionary<int, Attempt<StatusReply>> _replies = [];
     private readonly List<string> _unchecked = [];
+    private readonly List<string> _unsupported = [];
 
     private IEnumerable<int> Responding => _replies.Where(static reply => reply.Value.HasResponded).Select(static reply => reply.Key);
 
@@ -40,11 +41,12 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
                             where !reply.Value.HasResponded && brokers.GetValueOrDefault(reply.Key) == BrokerState.Unknown
                             select $"Broker {reply.Key}: {reply.Value.Failure!.Message}");
         _unchecked.AddRange(_replies[source].Value?.Nodes.SelectMany(static report => report.Unchecked) ?? []);
-        NoteGaps(reports, controller, unasked: whole.Nodes.Count == 0 ? unheard : []);
+        NoteGaps(reports, controller, source, unasked: whole.Nodes.Count == 0 ? unheard : []);
 
         var plain = new KafkaChecks(calls, _unchecked);
         var disks = await plain.DisksAsync(Responding.Where(id => _replies[id].Value is null)).ConfigureAwait(false);
         var partitions = await plain.MarkMinIsrAsync(SuspectsOf(metadata, brokers, controller, whole), Responding).ConfigureAwait(false);
+        partitions = await new ThrottleSearch(calls, brokers).MarkAsync(partitions, source).ConfigureAwait(false);
         var facts = new ClusterFacts(brokers, partitions)
         {
             Reported = [.. reports.SelectMany(static report => report.Problems).Select(Problem.Of), .. disks],
@@ -58,6 +60,8 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         return new ClusterStatus(facts)
         {
             Unchecked = [.. _unchecked.Distinct()],
+            Unsupported = [.. _unsupported, .. _unchecked.Where(static gap => gap.EndsWith($"{StatusWords.OtherSoftware}.", StringComparison.Ordinal))],
+            Notices = [.. Notice.OfInternalTopics(metadata, metadata.Brokers.Count)],
             ClusterId = metadata.ClusterId,
             TimeMs = nowMs,
             Source = source,
@@ -135,7 +139,7 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
             static response => response).ConfigureAwait(false);
         if (failure is not null)
         {
-            _unchecked.Add($"Stopped brokers without replicas: {failure.Message}");
+            AddGap($"Stopped brokers without replicas: {failure.Message}", isUnsupported: failure.Code == ErrorCode.UnsupportedVersion);
         }
 
         return response?.Brokers.FindAll(static broker => broker.IsFenced) ?? [];
@@ -178,29 +182,40 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
             : view;
     }
 
-    private void NoteGaps(StatusReply.NodeReport[] reports, ControllerView controller, int[] unasked)
+    private void NoteGaps(StatusReply.NodeReport[] reports, ControllerView controller, int source, int[] unasked)
     {
+        int[] others = [.. Responding.Where(id => _replies[id].Value is null)];
         Note(
             "Full disks, damaged replicas, certificates, the backup, mirrors and transactions on {0}: Apache Kafka and earlier "
             + "releases do not report these.",
-            [.. Responding.Where(id => _replies[id].Value is null)]);
+            others,
+            isUnsupported: true);
         Note(
             "Disks, certificates, the backup, mirrors and transactions on {0}: you lack the Describe permission on the cluster.",
             [.. Responding.Where(id => _replies[id].Value is { Nodes: [] })]);
-        Note("The disks and certificates of {0}: no broker has passed on the controllers' reports.", unasked);
+        Note("The disks and certificates of {0}: no broker has passed on the controllers' reports.", unasked, others.Contains(source));
         if (reports.Any(static report => report.HasMirrors) && !reports.Any(static report => report.HasCheckedMirrors))
         {
-            _unchecked.Add("The mirror topics: the group coordinator that holds their progress is unavailable.");
+            AddGap("The mirror topics: the group coordinator that holds their progress is unavailable.", isUnsupported: others is [_, ..]);
         }
 
         _unchecked.AddRange(reports.SelectMany(static report => report.Unchecked).Append(controller.Unchecked).OfType<string>());
 
-        void Note(string sentence, int[] nodes)
+        void Note(string sentence, int[] nodes, bool isUnsupported = false)
         {
             if (nodes.Length > 0)
             {
-                _unchecked.Add(sentence.Replace("{0}", StatusWords.Named("node", nodes), StringComparison.Ordinal));
+                AddGap(sentence.Replace("{0}", StatusWords.Named("node", nodes), StringComparison.Ordinal), isUnsupported);
             }
+        }
+    }
+
+    private void AddGap(string gap, bool isUnsupported)
+    {
+        _unchecked.Add(gap);
+        if (isUnsupported)
+        {
+            _unsupported.Add(gap);
         }
     }
 }

@@ -15,6 +15,8 @@ internal static class StatusRun
     /// <summary>The probe of other commands waits longer, for a broker that is starting.</summary>
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(8);
 
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The values are the exit codes.</summary>
     private enum Verdict
     {
@@ -23,12 +25,13 @@ internal static class StatusRun
         Unknown = 2,
     }
 
-    public static async Task<int> RunAsync(Invocation run, Connection connection)
+    public static async Task<int> RunAsync(Invocation run, Connection connection, long? waitMs)
     {
         try
         {
-            AdminOptions options = await ConnectAsync(run, connection).ConfigureAwait(false);
-            return (int)Show(run, connection.NameOf(run.Parsed), await CheckAsync(run, options).ConfigureAwait(false));
+            ClusterStatus status = await WaitAsync(run, waitMs ?? 0, () => ConnectAsync(run, connection)).ConfigureAwait(false);
+            Verdict verdict = Show(run, connection.NameOf(run.Parsed), status);
+            return waitMs is null ? (int)verdict : CodeAfterWait(status);
         }
         catch (Exception failure) when (failure is KafkaException or OperationException or UsageException)
         {
@@ -48,6 +51,41 @@ internal static class StatusRun
         return await check.RunAsync(run.Cancellation).ConfigureAwait(false);
     }
 
+    /// <summary>Repeats the check until the cluster has settled. Once the time is up, returns or throws the last result.</summary>
+    public static async Task<ClusterStatus> WaitAsync(Invocation run, long waitMs, Func<Task<AdminOptions>> connect)
+    {
+        long start = run.Context.Time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                ClusterStatus status = await CheckAsync(run, await connect().ConfigureAwait(false)).ConfigureAwait(false);
+                if (status.IsSettled || IsOver())
+                {
+                    return status;
+                }
+            }
+            catch (Exception failure) when (failure is KafkaException or OperationException && !IsOver())
+            {
+                // The node may be starting. The last attempt reports its failure.
+            }
+
+            await Task.Delay(Interval, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        }
+
+        bool IsOver() => run.Context.Time.GetElapsedTime(start).TotalMilliseconds >= waitMs;
+    }
+
+    /// <summary>No wait can supply the checks that other software lacks, so those do not count. Null stands for no response.</summary>
+    public static int CodeAfterWait(ClusterStatus? status) => (int)(status is { IsSettled: true } ? Verdict.Healthy : VerdictOf(status));
+
+    private static Verdict VerdictOf(ClusterStatus? status) => status switch
+    {
+        { Problems.Count: > 0 } => Verdict.Unhealthy,
+        null or { Unchecked.Count: > 0 } => Verdict.Unknown,
+        _ => Verdict.Healthy,
+    };
+
     private static async Task<AdminOptions> ConnectAsync(Invocation run, Connection connection)
     {
         using var timeout = new CancellationTokenSource(ProbeTimeout, run.Context.Time);
@@ -64,12 +102,7 @@ internal static class StatusRun
 
     private static Verdict Show(Invocation run, string name, ClusterStatus status)
     {
-        Verdict verdict = status switch
-        {
-            { Problems.Count: > 0 } => Verdict.Unhealthy,
-            { Unchecked.Count: > 0 } => Verdict.Unknown,
-            _ => Verdict.Healthy,
-        };
+        Verdict verdict = VerdictOf(status);
         if (run.Results.Form == OutputForm.Json)
         {
             run.Results.Show(ListingOf(verdict, status, status.Unchecked), isWide: true);
@@ -87,7 +120,7 @@ internal static class StatusRun
     {
         var listing = new Listing(
             "Cluster", "Status", "Cluster Id", "Brokers", "Brokers Up", "Controller", "Partitions", "Backup Age Ms", "Mirror Age Ms",
-            "Problems", "Unchecked");
+            "Problems", "Unchecked", "Notices");
         return listing.Add(
             $"{verdict}".ToLowerInvariant(),
             status?.ClusterId,
@@ -98,6 +131,7 @@ internal static class StatusRun
             status?.BackupAgeMs,
             status?.MirrorAgeMs,
             StatusText.ListingOf(status?.Problems ?? []),
-            gaps);
+            gaps,
+            StatusText.ListingOf(status?.Notices ?? []));
     }
 }

@@ -20,6 +20,9 @@ internal static class StatusText
         return listing;
     }
 
+    public static Listing ListingOf(IEnumerable<Notice> notices) => notices.Aggregate(
+        new Listing("Notices", "Code", "Text", "Fix"), static (listing, notice) => listing.Add(notice.Code, notice.Text, notice.Fix));
+
     public static IEnumerable<string> SummaryOf(ClusterStatus status)
     {
         var brokers = status.Facts.Brokers;
@@ -45,7 +48,7 @@ internal static class StatusText
         }
     }
 
-    /// <summary>Writes the problems, what was not checked, and the verdict as the last line.</summary>
+    /// <summary>Writes the problems, the notices, what was not checked, and the verdict as the last line.</summary>
     public static void Write(TextWriter writer, ClusterStatus status)
     {
         foreach (Problem problem in status.Problems)
@@ -56,6 +59,13 @@ internal static class StatusText
             WriteField(writer, "Since", [SinceOf(problem)]);
             WriteField(writer, "Details", problem.Details);
             WriteField(writer, "Fix", [problem.Fix]);
+        }
+
+        foreach (Notice notice in status.Notices)
+        {
+            writer.WriteLine();
+            writer.WriteLine($"NOTICE {notice.Code}: {notice.Text}");
+            WriteField(writer, "Fix", [notice.Fix]);
         }
 
         writer.WriteLine();

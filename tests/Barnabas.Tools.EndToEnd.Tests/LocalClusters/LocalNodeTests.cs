@@ -35,9 +35,11 @@ public sealed class LocalNodeTests : LocalClusterTestBase
 
             Assert.Contains("Node 1 started.", (await RunAsync("start 1")).Succeeded().Out);
             Assert.DoesNotContain("stopped", StatesOf(await StatusAsync()));
+            (await RunAsync("status --wait 1m")).Succeeded();
             Assert.Contains("Node 2 stopped.", (await RunAsync("stop 2")).Succeeded().Out);
             await RunAsync("kill 1");
             Assert.StartsWith("There is no controller: 2 of 3 nodes must be running, but only 1 is.", (await RunAsync("status")).Succeeded().Out);
+            (await RunAsync("status --wait 1ms")).Failed();
         }
         finally
         {

@@ -146,6 +146,49 @@ public sealed class ClusterProblemTests
     }
 
     [Theory]
+    [InlineData("follower", "*", "--broker 2")]
+    [InlineData("leader", "0:1", "--broker-defaults")]
+    public async Task A_forgotten_throttle_is_named_as_the_reason_why_a_follower_stays_behind(string side, string replicas, string scope)
+    {
+        await using var cluster = await StartAsync(3, ("min.insync.replicas", "1"));
+        var person = new OnCall(cluster.Node(3).Address);
+        await person.RunAsync(
+            $"topics --create --topic orders --replica-assignment 1:2 --config segment.bytes=1048576 --config {side}.replication.throttled.replicas={replicas}");
+        await person.RunAsync($"configs --alter {scope} --add-config {side}.replication.throttled.rate=1");
+        await cluster.Node(2).StopAsync();
+        await person.RunAsync("console-producer --topic orders", string.Concat(Enumerable.Repeat($"{new string('x', 400_000)}\n", 10)));
+        await cluster.Node(2).StartAgainAsync();
+
+        string cause = $"{side}.replication.throttled.rate=1.";
+        var behind = await person.SeesAmongOthersAsync("partitions-under-replicated", cause);
+        await person.ReadsAsync("why partition orders-0", cause);
+        await person.FixAsync(behind);
+        await person.SeesNoProblemAsync();
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(3, 1)]
+    public async Task An_internal_topic_with_one_replica_is_a_notice_if_there_are_other_brokers(int brokers, int notices)
+    {
+        await using var cluster = await StartAsync(brokers);
+        var person = new OnCall(cluster.BootstrapServers);
+        foreach (string topic in (string[])["orders", "__consumer_offsets", "__transaction_state"])
+        {
+            await person.RunAsync($"topics --create --topic {topic} --replica-assignment 1 --config min.insync.replicas=1");
+        }
+
+        var status = await person.UntilAsync(0, status => (int)status["partitions"]! == 3 && status["notices"]!.AsArray().Count == notices);
+        foreach (var notice in status["notices"]!.AsArray())
+        {
+            await person.ReadsAsync("cluster status", "NOTICE internal-topics-unreplicated", "__consumer_offsets and __transaction_state", "No problems.");
+            await person.FixAsync(notice!);
+        }
+
+        await person.UntilAsync(0, static status => status["notices"]!.AsArray() is []);
+    }
+
+    [Theory]
     [InlineData("topics --create --topic payments --replica-assignment 1:2")]
     [InlineData("configs --alter --topic orders --add-config retention.ms=1000")]
     public async Task A_repair_that_reaches_a_node_without_a_controller_continues_on_another_node(string command)

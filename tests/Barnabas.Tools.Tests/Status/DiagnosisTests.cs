@@ -32,6 +32,19 @@ public sealed class DiagnosisTests
         Assert.Equal(["The replica on broker 2 is offline."], Assert.Single(new Diagnosis(new ClusterFacts(AllUp, [partition])).Problems).Details);
     }
 
+    [Theory]
+    [InlineData(new[] { 1, 3 }, 1, true)]
+    [InlineData(new[] { 1, 2, 3 }, 1, false)]
+    [InlineData(new[] { 3 }, -1, false)]
+    public void A_drain_is_offered_only_if_the_other_brokers_can_take_the_replicas(int[] replicas, int leader, bool isOffered)
+    {
+        var brokers = new Dictionary<int, BrokerState>(AllUp) { [3] = BrokerState.Down };
+        var partition = new PartitionFact(new PartitionName("orders", 0), leader, replicas, replicas[..^1]);
+        Problem down = Assert.Single(new Diagnosis(new ClusterFacts(brokers, [partition])).Problems, static one => one.Is(ProblemKind.BrokerDown));
+
+        Assert.Equal(isOffered, down.Fix.Contains("barnabas drain"));
+    }
+
     [Fact]
     public void A_reassignment_is_not_a_problem()
     {

@@ -40,7 +40,7 @@ internal sealed class OnCall(string servers, string flags = "")
     /// <summary>Runs the first command of a problem's fix, with values for its placeholders.</summary>
     public Task FixAsync(JsonNode problem, params (string Placeholder, string Value)[] values)
     {
-        string[] words = OurTool.Words($"{problem["fix"]}".Split('`')[1].Replace("--bootstrap-server HOST:PORT", ""));
+        string[] words = OurTool.Words($"{problem["fix"]}".Split('`')[1].Replace("--bootstrap-server HOST:PORT", "").Replace("'", ""));
         Assert.Equal("barnabas", words[0]);
         return RunAsync(string.Join(' ', words.Skip(1).Select(word => values.ToDictionary().GetValueOrDefault(word, word))));
     }

@@ -37,10 +37,12 @@ public sealed class StatusCommandTests
 
         cluster.Replies.On(ApiKey.DescribeCluster, FakeReply.Change<DescribeClusterResponse>(static response => response.UnknownTaggedFields = null));
         await person.UntilAsync(2, static status => $"{status["unchecked"]}".Contains("on node 1: Apache Kafka and earlier releases"));
+        Assert.Contains("NOT CHECKED", await person.RunAsync("cluster status --wait 1m"));
 
         cluster.Replies.On(
             ApiKey.DescribeLogDirs, FakeReply.Change<DescribeLogDirsResponse>(static response => response.Results[0].ErrorCode = ErrorCode.KafkaStorageError));
         await person.SeesAsync("disk-failed");
+        Assert.NotEqual(0, (await person.TryAsync("cluster status --wait 1ms")).ExitCode);
 
         var deposed = new ListPartitionReassignmentsResponse { ErrorCode = ErrorCode.NotController };
         cluster.Replies.On(ApiKey.ListPartitionReassignments, FakeReply.Answer(deposed));
@@ -60,6 +62,22 @@ public sealed class StatusCommandTests
         var kept = history.Find(new HistoryQuery(HistoryKind.Changes, ""));
         Assert.Equal("deleted orders", kept[0].Text);
         Assert.InRange(kept.Sum(static change => change.Rights[0].Name.Length), 0, 250_000);
+    }
+
+    [Fact]
+    [Slow]
+    public async Task A_wait_outlasts_an_outage_and_otherwise_ends_with_the_usual_code()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions { InMemoryDisk = true });
+        var person = new OnCall(cluster.BootstrapServers);
+        await cluster.CreateTopicAsync("orders");
+        await cluster.Node(1).StopAsync();
+
+        var waiting = person.RunAsync("cluster status --wait 1m");
+        Assert.Equal(2, (await person.TryAsync("cluster status --wait 1s")).ExitCode);
+        Assert.False(waiting.IsCompleted);
+        await cluster.StartAgainAsync();
+        Assert.EndsWith("No problems.\n", await waiting);
     }
 
     [Fact]
@@ -96,6 +114,7 @@ public sealed class StatusCommandTests
         Assert.Matches("User:admin.*deleted records .* before 2", (await As("reader").ReadsAsync("why topic orders", "deleted records")).Out);
         Assert.DoesNotMatch("salaries|7654321|ACL|SCRAM", await As("reader").RunAsync("why"));
         await As("reader").UntilAsync(2, static status => $"{status["unchecked"]}".Contains("Describe permission on the cluster"));
+        Assert.Equal(2, (await As("reader").TryAsync("cluster status --wait 1ms")).ExitCode);
         await As("watcher").UntilAsync(2, static status => $"{status["unchecked"]}".Contains("topics on which you lack"));
 
         cluster.Node(2).Disk.Room = 100 << 20;

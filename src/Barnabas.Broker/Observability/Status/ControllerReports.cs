@@ -57,7 +57,7 @@ internal sealed class ControllerReports : IAsyncDisposable
             }
         }
 
-        string reason = reply is null ? "it runs Apache Kafka or an earlier release" : "the broker lacks the ClusterAction permission";
+        string reason = reply is null ? StatusWords.OtherSoftware : "the broker lacks the ClusterAction permission";
         return reply?.Nodes.FirstOrDefault()
             ?? new StatusReply.NodeReport { NodeId = id, Unchecked = [$"The disks and certificates of controller {id}: {reason}."] };
     }
