@@ -18,6 +18,9 @@ namespace Barnabas.Client.Administration;
 /// <summary>Administers a cluster. Connects on the first call. Disposing it aborts the calls in progress. Thread-safe.</summary>
 public sealed class AdminClient : IAdminClient
 {
+    /// <summary>In a larger cluster, many of the connections that <see cref="AdminOptions.AsksAllBrokers"/> opens would stay unused.</summary>
+    private const int MaxBrokersToConnect = 12;
+
     private readonly ClusterClient _cluster;
     private readonly MetricsPusher _pusher;
     private readonly ClusterCalls _clusters;
@@ -52,6 +55,11 @@ public sealed class AdminClient : IAdminClient
         AdminTable.Table.Start(options, options.Logging.CreateLogger<AdminClient>());
         _cluster = ClusterOf(options, new Random(random.Next()));
         _pusher = new(options, _cluster, new("admin.client"), options.Logging.CreateLogger<AdminClient>());
+        if (options.AsksAllBrokers)
+        {
+            _cluster.Updated += ConnectToAllBrokers;
+        }
+
         var runner = new CallRunner(_cluster, options, random);
         _clusters = new(runner);
         _logDirs = new(runner);
@@ -300,6 +308,15 @@ public sealed class AdminClient : IAdminClient
     public void Dispose() => Blocking.Dispose(this);
 
     internal ClusterClient Cluster => _cluster;
+
+    private void ConnectToAllBrokers()
+    {
+        _cluster.Updated -= ConnectToAllBrokers;
+        if (_cluster.View.Brokers is { Count: <= MaxBrokersToConnect } brokers)
+        {
+            _cluster.BeginConnecting(brokers.Values);
+        }
+    }
 
     private static ClusterClient ClusterOf(AdminOptions options, Random random)
     {

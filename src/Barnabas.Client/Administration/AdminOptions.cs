@@ -36,6 +36,9 @@ public sealed record AdminOptions : ClientOptions
     /// <summary>Set by the console for the connections of its searches.</summary>
     internal bool FetchesRecords { get; init; }
 
+    /// <summary>Set by commands that go on to ask most brokers, so that the connections open while the first calls are made.</summary>
+    internal bool AsksAllBrokers { get; init; }
+
     internal override bool IsBusy => FetchesRecords;
 
     /// <summary>For <c>ToString</c>: the keys that differ from their default, with secrets hidden.</summary>

@@ -113,6 +113,28 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
         }
     }
 
+    /// <summary>
+    /// Makes each bootstrap connection the link to the broker that advertises its address, which saves opening a second one. Not for clients whose
+    /// connections to brokers have a thread of their own.
+    /// </summary>
+    public void AdoptBootstrapLinks(ClusterView view)
+    {
+        lock (_gate)
+        {
+            foreach (BrokerNode address in options.IsBusy ? [] : _bootstrap)
+            {
+                if (_links.GetValueOrDefault(address.Id) is { State: LinkState.Connected } link
+                    && view.Brokers.Values.Where(broker => broker.Host == address.Host && broker.Port == address.Port).ToArray() is [var only]
+                    && _links.TryAdd(only.Id, link))
+                {
+                    _links.Remove(address.Id);
+                    link.Node = only;
+                    Advertised.OnConnected(only);
+                }
+            }
+        }
+    }
+
     /// <summary>Returns the link to the bootstrap address, once, and only if the client has opened no other connection.</summary>
     public BrokerLink? TakeBootstrapLink() => Interlocked.Exchange(ref _firstConnected, null) is { State: LinkState.Connected } link ? link : null;
 

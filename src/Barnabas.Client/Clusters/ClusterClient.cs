@@ -91,6 +91,9 @@ public sealed class ClusterClient : IAsyncDisposable
     /// <inheritdoc cref="FencedBrokerDetector.CheckIfDue"/>
     internal Task? CheckFencingIfDue(CancellationToken cancellation) => _fencing.CheckIfDue(cancellation);
 
+    /// <summary>Opens the first connection before the first call needs it.</summary>
+    internal void BeginBootstrap() => _links.LeastLoaded(View)?.BeginConnecting();
+
     /// <summary>Opens connections that the caller is about to need.</summary>
     internal void BeginConnecting(IEnumerable<BrokerNode> brokers)
     {
@@ -257,6 +260,37 @@ public sealed class ClusterClient : IAsyncDisposable
         _coordinators.Remember(type, key, node);
         return node;
     }
+
+    /// <summary>
+    /// Looks up the coordinators of many keys in one request, and caches them. <see cref="FindCoordinatorAsync"/> looks up those that are still missing, and
+    /// reports their errors.
+    /// </summary>
+    /// <exception cref="KafkaException">No broker could be reached.</exception>
+    internal async Task CacheCoordinatorsAsync(CoordinatorType type, IEnumerable<string> keys, CancellationToken cancellation)
+    {
+        List<string> missing = [.. keys.Where(key => _coordinators.Find(type, key, View) is null)];
+        if (missing.Count < 2)
+        {
+            return;
+        }
+
+        await RequireBrokersAsync(cancellation).ConfigureAwait(false);
+        int broker = LeastLoaded();
+        BrokerVersions versions = await OrRefreshAsync(() => VersionsAsync(broker, cancellation).AsTask(), broker).ConfigureAwait(false);
+        if (versions.Find(ApiKey.FindCoordinator) is not { Highest: >= CoordinatorCache.FirstVersionOfMany })
+        {
+            return;
+        }
+
+        var response = await SendAsync(broker, new FindCoordinatorRequest { KeyType = (sbyte)type, CoordinatorKeys = missing }, cancellation).ConfigureAwait(false);
+        foreach (var found in response.Coordinators.Where(static found => found.ErrorCode == ErrorCode.None))
+        {
+            _coordinators.Remember(type, found.Key, found.NodeId);
+        }
+    }
+
+    /// <summary>Caches a coordinator that has named the key in another response.</summary>
+    internal void RememberCoordinator(CoordinatorType type, string key, int broker) => _coordinators.Remember(type, key, broker);
 
     /// <summary>Drops a coordinator from the cache, because the broker does not coordinate this key any more.</summary>
     public void ForgetCoordinator(CoordinatorType type, string key) => _coordinators.Forget(type, key);

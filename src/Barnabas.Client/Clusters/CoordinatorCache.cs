@@ -7,7 +7,7 @@ namespace Barnabas.Client.Clusters;
 /// <summary>Caches which broker coordinates each group and transactional id. Thread-safe.</summary>
 internal sealed class CoordinatorCache
 {
-    private const short FirstVersionOfMany = 4;
+    public const short FirstVersionOfMany = 4;
 
     private readonly Dictionary<(CoordinatorType Type, string Key), int> _coordinators = [];
     private readonly Lock _gate = new();

@@ -338,6 +338,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
             if (_view.Brokers.IsEmpty)
             {
                 ClusterLog.Found(logger, view.ClusterId, view.Brokers.Count);
+                links.AdoptBootstrapLinks(view);
             }
 
             _view = view;

@@ -42,6 +42,9 @@ internal sealed class BrokerLink : IAsyncDisposable
     /// <summary>Completes when all connections so far have ended.</summary>
     private Task _ending = Task.CompletedTask;
 
+    /// <summary>Whether a request waits for the connection, as opposed to <see cref="BeginConnecting"/>.</summary>
+    private bool _isRequested;
+
     private int _inFlight;
     private int _held;
 
@@ -62,7 +65,8 @@ internal sealed class BrokerLink : IAsyncDisposable
         _connectTimes = new((int)options.Connection.ConnectTimeout.TotalMilliseconds, options.ConnectTimeoutMaxMs, random);
     }
 
-    public BrokerNode Node { get; }
+    /// <summary>The owner may set it when it learns which broker is at the link's address.</summary>
+    public BrokerNode Node { get; set; }
 
     /// <summary>The number of requests in flight.</summary>
     public int InFlight => Volatile.Read(ref _inFlight);
@@ -116,7 +120,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     /// <summary>Returns the API versions that the broker supports; connects first if necessary.</summary>
     public async ValueTask<SupportedVersions> VersionsAsync(CancellationToken cancellation) => (await ConnectedAsync(cancellation).ConfigureAwait(false)).Versions;
 
-    /// <summary>Starts to connect, unless the link is connected or in its backoff. A failure is logged, and counts like that of a request.</summary>
+    /// <summary>Starts to connect, unless the link is connected or in its backoff. A failure is not reported, unless a request has come meanwhile.</summary>
     public void BeginConnecting()
     {
         lock (_gate)
@@ -124,6 +128,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             if (State == LinkState.Idle)
             {
                 _lastUsedMs = Now;
+                _isRequested = false;
                 _connecting = ConnectAsync();
                 _ = ObserveAsync(_options.Connection.Threads.Share((Task)_connecting));
             }
@@ -341,6 +346,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             CloseIfIdle();
             long now = Now;
             _lastUsedMs = now;
+            _isRequested = true;
             if (_connecting is null)
             {
                 if (_notBeforeMs > now)
@@ -383,6 +389,12 @@ internal sealed class BrokerLink : IAsyncDisposable
         catch (Exception e)
         {
             AuthenticationException? refusal = AuthenticationFailure.In(e);
+            if (refusal is null && TryForgetUnrequestedAttempt())
+            {
+                BrokerLinkLog.CannotConnect(_options.Logger, LogLevel.Debug, Node, e.Message);
+                throw Failure($"No connection to {Node}: {e.Message}", e);
+            }
+
             bool isNews = Interlocked.Exchange(ref _refusal, refusal)?.Message != refusal?.Message;
             BackOff();
             if (_closing.IsCancellationRequested)
@@ -398,6 +410,20 @@ internal sealed class BrokerLink : IAsyncDisposable
 
             BrokerLinkLog.CannotConnect(_options.Logger, refusal is null ? _options.FailureLevel : isNews ? _options.RefusalLevel : LogLevel.Debug, Node, (refusal ?? e).Message);
             throw Failure(refusal?.Message ?? $"No connection to {Node}: {e.Message}", e);
+        }
+    }
+
+    /// <summary>No backoff follows, so the first request makes its own attempt, and gets the reason for its failure.</summary>
+    private bool TryForgetUnrequestedAttempt()
+    {
+        lock (_gate)
+        {
+            if (!_isRequested)
+            {
+                _connecting = null;
+            }
+
+            return !_isRequested;
         }
     }
 

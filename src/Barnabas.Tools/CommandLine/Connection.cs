@@ -26,6 +26,9 @@ internal sealed class Connection
     private Choice? _choice;
     private bool _hasNamedProfile;
 
+    /// <summary>The addresses at which a node has responded in this run, so that a second client needs no second check.</summary>
+    private string? _responding;
+
     public Option<string?> BootstrapServer { get; init; } = Flags.Text("--bootstrap-server", "host:port", "The brokers to connect to, separated by commas.");
 
     public Option<string?> CommandConfig { get; init; } = Flags.Text("--command-config", "file", "A file of Kafka client properties, for example request.timeout.ms=5000.");
@@ -128,11 +131,37 @@ internal sealed class Connection
     /// keys unknown to clients are not treated as mistakes.
     /// </summary>
     /// <exception cref="ToolException">No broker or controller responds.</exception>
-    public async Task<AdminClient> OpenAdminAsync(ParseResult parsed, ToolContext context, CancellationToken cancellation, bool isNodeFile = false) =>
-        new(await AdminOptionsAsync(parsed, context, cancellation, isNodeFile).ConfigureAwait(false));
+    public async Task<AdminClient> OpenAdminAsync(ParseResult parsed, ToolContext context, CancellationToken cancellation, bool isNodeFile = false)
+    {
+        AdminOptions options = UncheckedAdminOptions(parsed, context, isNodeFile) with { Time = context.Time };
+        if (!HasDefaults || options.SecurityProtocol != Network.Serving.SecurityProtocol.Plaintext)
+        {
+            return new(await CheckedAsync(options, options.BootstrapControllers, parsed, context, cancellation).ConfigureAwait(false));
+        }
+
+        // The client connects during the check, which saves two round trips. With a login or TLS, a refusal would be logged twice.
+        var admin = new AdminClient(options with { AsksAllBrokers = OnlyReads(parsed) });
+        try
+        {
+            admin.Cluster.BeginBootstrap();
+            await CheckedAsync(options, options.BootstrapControllers, parsed, context, cancellation).ConfigureAwait(false);
+            return admin;
+        }
+        catch
+        {
+            await admin.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
 
     /// <summary>The options with which <see cref="OpenAdminAsync"/> opens its client.</summary>
     public Task<AdminOptions> AdminOptionsAsync(ParseResult parsed, ToolContext context, CancellationToken cancellation, bool isNodeFile = false)
+    {
+        AdminOptions options = UncheckedAdminOptions(parsed, context, isNodeFile);
+        return CheckedAsync(options, options.BootstrapControllers, parsed, context, cancellation);
+    }
+
+    private AdminOptions UncheckedAdminOptions(ParseResult parsed, ToolContext context, bool isNodeFile)
     {
         var properties = PropertiesOf(parsed);
         if (isNodeFile)
@@ -148,8 +177,7 @@ internal sealed class Connection
         }
 
         Name(properties, parsed);
-        var options = AdminOptions.FromProperties(KeysOf(ClientKind.Admin, properties, parsed), isNodeFile ? NullLoggerFactory.Instance : context.Logging) with { Logging = context.Logging };
-        return CheckedAsync(options, options.BootstrapControllers, parsed, context, cancellation);
+        return AdminOptions.FromProperties(KeysOf(ClientKind.Admin, properties, parsed), isNodeFile ? NullLoggerFactory.Instance : context.Logging) with { Logging = context.Logging };
     }
 
     public Task<ProducerOptions> ProducerOptionsAsync(Dictionary<string, string> properties, ParseResult parsed, ToolContext context, CancellationToken cancellation) =>
@@ -181,7 +209,13 @@ internal sealed class Connection
         options = options with { Time = context.Time };
         bool waits = !HasDefaults && !context.IsTerminal && !context.IsInputTerminal;
         long waitMs = waits ? WaitMs(parsed) ?? LateBroker.TimeoutMsOf(options) : 0;
-        await LateBroker.AwaitAsync(ProbeAsync, waitMs, context, cancellation).ConfigureAwait(false);
+        string addresses = controllers + options.BootstrapServers;
+        if (!HasDefaults || addresses != _responding)
+        {
+            await LateBroker.AwaitAsync(ProbeAsync, waitMs, context, cancellation).ConfigureAwait(false);
+            _responding = addresses;
+        }
+
         if (_choice?.Profile is not null && HasDefaults && !ReportsResult && !_hasNamedProfile && !OnlyReads(parsed))
         {
             _hasNamedProfile = true;

@@ -14,13 +14,17 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
 
     /// <summary>A partition begins at its first record from <paramref name="since"/> on, and ends before its first one after the other time.</summary>
     public static async Task<ConsumeRange> FindAsync(
-        Invocation run, IAdminClient admin, TopicPartition[] partitions, IsolationLevel isolation, long? since, long? until)
+        Invocation run, IAdminClient admin, TopicPartition[] partitions, IsolationLevel isolation, long? since, long? until,
+        IReadOnlyDictionary<TopicPartition, int>? leaders = null)
     {
-        var all = new OffsetLookup(admin, new ListOffsetsOptions(), run.Cancellation);
-        var visible = new OffsetLookup(admin, new ListOffsetsOptions { IsolationLevel = isolation }, run.Cancellation);
+        var all = new OffsetLookup(admin, new ListOffsetsOptions { Leaders = leaders }, run.Cancellation);
+        var visible = new OffsetLookup(admin, new ListOffsetsOptions { IsolationLevel = isolation, Leaders = leaders }, run.Cancellation);
         var written = await all.FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
-        var stable = await visible.FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
-        var starts = await FindOrEndAsync(since is { } first ? OffsetSpec.ForTimestamp(first) : OffsetSpec.Earliest).ConfigureAwait(false);
+        var found = await Task.WhenAll(
+            visible.FindAsync(partitions, OffsetSpec.Latest),
+            FindOrEndAsync(since is { } first ? OffsetSpec.ForTimestamp(first) : OffsetSpec.Earliest)).ConfigureAwait(false);
+        var stable = found[0];
+        var starts = found[1];
         var ends = until is { } last ? await FindOrEndAsync(OffsetSpec.ForTimestamp(last + 1)).ConfigureAwait(false) : written;
         if (partitions.Any(id => ends[id] < written[id]))
         {
@@ -38,7 +42,7 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
 
         async Task<Dictionary<TopicPartition, long>> FindOrEndAsync(OffsetSpec spec) =>
             (await all.FindAsync(partitions, spec).ConfigureAwait(false)).ToDictionary(
-                static found => found.Key, found => found.Value < 0 ? written[found.Key] : Math.Min(found.Value, written[found.Key]));
+                static one => one.Key, one => one.Value < 0 ? written[one.Key] : Math.Min(one.Value, written[one.Key]));
     }
 
     /// <exception cref="ToolException">There are several partitions, or the offset lies outside the range.</exception>

@@ -2,6 +2,8 @@ using System.Buffers;
 using System.CommandLine;
 using System.Text;
 using Barnabas.Client;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Serialization;
 using Barnabas.Tools.CommandLine;
@@ -91,25 +93,32 @@ internal sealed class ConsumeTool : Tool
             throw new UsageException($"{Since.Name} is later than {Until.Name}.");
         }
 
+        await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         ConsumerOptions options = await OptionsAsync(run).ConfigureAwait(false);
-        ConsumeRange range;
-        int partitionCount;
-        await using (var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false))
+        var missed = new MissedRecords(run.Context.Error, promised: null);
+        await using var consumer = new KafkaConsumer<byte[]?, byte[]?>(options with { ResetPolicy = missed });
+        var topic = await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false);
+        int partitionCount = topic.Partitions.Length;
+        TopicPartition[] partitions = KnownTopic.PartitionsOf(topic, run.Get(Partition));
+        if (!run.Has(Group))
         {
-            var topic = await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false);
-            partitionCount = topic.Partitions.Length;
-            TopicPartition[] partitions = KnownTopic.PartitionsOf(topic, run.Get(Partition));
-            range = await ConsumeRange.FindAsync(run, admin, partitions, options.IsolationLevel, since, until).ConfigureAwait(false);
+            // The consumer connects while the offsets are looked up. It reads nothing before its first poll.
+            consumer.Assign(partitions);
+            consumer.Cluster.BeginConnecting(partitions.Select(id => topic.Partitions[id.Partition].Leader).OfType<BrokerNode>().Distinct());
         }
 
+        var leaders = TopicDescriptionCalls.LeadersOf(topic);
+        ConsumeRange range = await ConsumeRange.FindAsync(run, admin, partitions, options.IsolationLevel, since, until, leaders).ConfigureAwait(false);
+        await admin.DisposeAsync().ConfigureAwait(false);
         range = run.Get(Offset) is { } offset ? range.From(offset) : range;
+        missed.Promised = Follows(run) ? null : range;
 
         // Records without a schema need no registry.
         var registry = new Lazy<ToolRegistry?>(() => Blocking.Wait(() => OpenRegistryAsync(run, options)));
         IRecordFormatter formatter = FormatterOf(run, partitionCount, () => registry.Value);
         try
         {
-            await ReadAsync(run, options, range, records => Print(run, formatter, records)).ConfigureAwait(false);
+            await ReadAsync(run, consumer, options, missed, range, records => Print(run, formatter, records)).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (run.Cancellation.IsCancellationRequested && Follows(run))
         {
@@ -214,12 +223,16 @@ internal sealed class ConsumeTool : Tool
             : formatter;
     }
 
-    private async Task ReadAsync(Invocation run, ConsumerOptions options, ConsumeRange range, Action<List<ConsumerRecord<byte[]?, byte[]?>>> print)
+    private async Task ReadAsync(
+        Invocation run,
+        KafkaConsumer<byte[]?, byte[]?> consumer,
+        ConsumerOptions options,
+        MissedRecords missed,
+        ConsumeRange range,
+        Action<List<ConsumerRecord<byte[]?, byte[]?>>> print)
     {
         string topic = run.Get(Topic);
         byte[]? key = run.Get(Key) is { } given ? Encoding.UTF8.GetBytes(given) : null;
-        var missed = new MissedRecords(run.Context.Error, Follows(run) ? null : range);
-        await using var consumer = new KafkaConsumer<byte[]?, byte[]?>(options with { ResetPolicy = missed });
         var reader = new RangeReader(consumer, options, missed, run.Cancellation)
         {
             Room = run.Get(Count) ?? long.MaxValue,

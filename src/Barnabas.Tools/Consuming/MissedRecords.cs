@@ -14,11 +14,14 @@ internal sealed class MissedRecords(TextWriter error, ConsumeRange? promised) : 
     private readonly ConcurrentQueue<PositionReset> _resets = new();
     private bool _isIncomplete;
 
+    /// <summary>May be set until the consumer is given its partitions.</summary>
+    public ConsumeRange? Promised { get; set; } = promised;
+
     public AutoOffsetReset PlaceOf(TopicPartition partition, ResetCause cause) => AutoOffsetReset.Earliest;
 
     public void OnReset(PositionReset reset)
     {
-        if (reset.Cause != ResetCause.NoOffset && (promised is null || reset.From < promised.Ends.GetValueOrDefault(reset.Partition)))
+        if (reset.Cause != ResetCause.NoOffset && (Promised is null || reset.From < Promised.Ends.GetValueOrDefault(reset.Partition)))
         {
             _resets.Enqueue(reset);
         }
@@ -42,12 +45,12 @@ internal sealed class MissedRecords(TextWriter error, ConsumeRange? promised) : 
                 error.WriteLine($"Offsets {reset.From} to {reset.To - 1} of {reset.Partition} were deleted before they were read.");
 
                 // A group may have been behind the log's start before this run.
-                _isIncomplete |= reset.To > promised?.Starts[reset.Partition];
+                _isIncomplete |= reset.To > Promised?.Starts[reset.Partition];
                 continue;
             }
 
             string cause = $"{reset.Partition} has been truncated or created again";
-            if (promised is not null)
+            if (Promised is not null)
             {
                 throw new ToolException($"The output is incomplete, because {cause}.");
             }

@@ -104,9 +104,8 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
 
     public Task<Dictionary<TopicPartition, LogBounds>> LogsAsync(TopicDescription[] topics, CancellationToken cancellation)
     {
-        var asked = topics
-            .SelectMany(static topic => topic.Partitions.Where(static partition => partition.Leader is not null).Select(partition => new TopicPartition(topic.Name, partition.Partition)));
-        return new LogBoundsLookup(admin, timeout, cancellation).ReadAsync([.. asked]);
+        var leaders = TopicDescriptionCalls.LeadersOf(topics);
+        return new LogBoundsLookup(admin, timeout, cancellation) { Leaders = leaders }.ReadAsync(leaders.Keys);
     }
 
     /// <summary>The consumer and streams groups among <paramref name="wanted"/>, or all if that is null.</summary>
@@ -118,15 +117,20 @@ internal sealed class ClusterSampler(IAdminClient admin, TimeProvider time, Time
             var listed = (wanted ?? await admin.ListGroupsAsync(new ListGroupsOptions { Timeout = timeout }, cancellation).ConfigureAwait(false))
                 .ToLookup(static group => group.ProtocolType, static group => group.GroupId);
             DescribeGroupsOptions call = new() { Timeout = timeout };
-            var consumers = await admin.DescribeConsumerGroupsAsync([.. listed["consumer"], .. listed[""]], call, cancellation).ConfigureAwait(false);
-            var streams = await admin.DescribeStreamsGroupsAsync(listed["streams"], new() { Timeout = timeout }, cancellation).ConfigureAwait(false);
+            string[] consumerIds = [.. listed["consumer"], .. listed[""]];
+            var all = consumerIds.Union(listed["streams"]).ToDictionary(static id => id, static IReadOnlyCollection<TopicPartition>? (_) => null);
+            var describing = admin.DescribeConsumerGroupsAsync(consumerIds, call, cancellation);
+            var describingStreams = admin.DescribeStreamsGroupsAsync(listed["streams"], new() { Timeout = timeout }, cancellation);
+            var listing = admin.ListConsumerGroupOffsetsAsync(all, new() { Timeout = timeout }, cancellation);
+            await Task.WhenAll(describing, describingStreams, listing).ConfigureAwait(false);
+            var consumers = await describing.ConfigureAwait(false);
+            var streams = await describingStreams.ConfigureAwait(false);
+            var offsets = await listing.ConfigureAwait(false);
             ConsumerGroupDescription[] groups =
             [
                 .. consumers.Values.Where(static group => group.IsSuccess).Select(static group => group.Value),
                 .. streams.Values.Where(static group => group.IsSuccess).Select(static group => group.Value.AsConsumers()),
             ];
-            var all = groups.ToDictionary(static group => group.GroupId, static IReadOnlyCollection<TopicPartition>? (_) => null);
-            var offsets = await admin.ListConsumerGroupOffsetsAsync(all, new() { Timeout = timeout }, cancellation).ConfigureAwait(false);
             return groups.Where(group => offsets[group.GroupId].IsSuccess).ToImmutableDictionary(
                 static group => group.GroupId,
                 group => new GroupSample(group.GroupId, group.State, group.Members.Length, CommittedOf(offsets[group.GroupId].Value))

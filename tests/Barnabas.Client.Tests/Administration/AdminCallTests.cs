@@ -199,6 +199,44 @@ public sealed class AdminCallTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_bootstrap_connection_is_used_for_the_broker_at_its_address()
+    {
+        await _time.RunAsync(_admin.ListTopicsAsync(cancellation: Token));
+
+        Assert.Equal(1, _cluster.Count(ApiKey.ApiVersions));
+    }
+
+    [Theory]
+    [InlineData(4, 1)]
+    [InlineData(3, 3)]
+    public async Task Coordinators_of_many_groups_are_looked_up_in_one_request_if_the_broker_can(short version, int requests)
+    {
+        foreach (FakeBroker broker in _cluster.Brokers)
+        {
+            broker.Support(ApiKey.FindCoordinator, 0, version);
+            _cluster.MoveCoordinator($"g{broker.Id}", broker.Id);
+        }
+
+        var groups = _cluster.Brokers.ToDictionary(static broker => $"g{broker.Id}", static IReadOnlyCollection<TopicPartition>? (_) => null);
+        (await _time.RunAsync(_admin.ListConsumerGroupOffsetsAsync(groups, cancellation: Token))).EnsureSuccess();
+
+        Assert.Equal((requests, 3), (_cluster.Count(ApiKey.FindCoordinator), _cluster.Count(ApiKey.OffsetFetch)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Leaders_that_the_caller_knows_save_a_metadata_request_unless_they_have_moved(bool hasMoved)
+    {
+        int leader = _cluster.AddTopic("a").Partitions[0].Leader;
+        var options = new ListOffsetsOptions { Leaders = new Dictionary<TopicPartition, int> { [A0] = hasMoved ? leader % 3 + 1 : leader } };
+
+        (await _time.RunAsync(_admin.ListOffsetsAsync(new Dictionary<TopicPartition, OffsetSpec> { [A0] = OffsetSpec.Latest }, options, Token))).EnsureSuccess();
+
+        Assert.Equal(hasMoved ? 2 : 1, _cluster.Count(ApiKey.Metadata));
+    }
+
+    [Fact]
     public async Task Coordinator_that_moved_or_loads_is_asked_again()
     {
         _cluster.MoveCoordinator("g", 2);

@@ -1,3 +1,4 @@
+using System.Text;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
@@ -8,8 +9,14 @@ namespace Barnabas.Client.Administration.Calls;
 internal sealed class CoordinatorPlacement<TKey>(ClusterClient cluster, CoordinatorType type, Func<TKey, string> nameOf) : IPlacement<TKey>
     where TKey : notnull
 {
-    public Task LocateAsync(IReadOnlyList<TKey> keys, PlacementResult<TKey> result, CancellationToken cancellation) =>
-        Task.WhenAll(keys.GroupBy(nameOf, StringComparer.Ordinal).Select(named => LocateAsync(named.Key, [.. named], result, cancellation)));
+    public async Task LocateAsync(IReadOnlyList<TKey> keys, PlacementResult<TKey> result, CancellationToken cancellation)
+    {
+        var byName = keys.ToLookup(nameOf, StringComparer.Ordinal);
+        // A name that no request can carry must fail alone.
+        var names = byName.Select(static named => named.Key).Where(static name => Encoding.UTF8.GetByteCount(name) <= short.MaxValue);
+        await cluster.CacheCoordinatorsAsync(type, names, cancellation).ConfigureAwait(false);
+        await Task.WhenAll(byName.Select(named => LocateAsync(named.Key, [.. named], result, cancellation))).ConfigureAwait(false);
+    }
 
     public bool IsRetriable(ErrorCode code) =>
         code is ErrorCode.CoordinatorLoadInProgress or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.NetworkException;

@@ -10,11 +10,24 @@ namespace Barnabas.Client.Administration.Calls;
 /// Keys are partitions and go to their leaders. The leaders are requested for each attempt, because an admin client keeps no topics in its metadata.
 /// If a topic is unknown or a partition has no leader, the call waits, as in Kafka. Thread-safe.
 /// </summary>
-internal sealed class LeaderPlacement(ClusterClient cluster) : IPlacement<TopicPartition>
+internal sealed class LeaderPlacement(ClusterClient cluster, IReadOnlyDictionary<TopicPartition, int>? known = null) : IPlacement<TopicPartition>
 {
+    /// <summary>The caller's leaders, which only the first attempt uses.</summary>
+    private IReadOnlyDictionary<TopicPartition, int>? _known = known;
+
     public async Task LocateAsync(IReadOnlyList<TopicPartition> keys, PlacementResult<TopicPartition> result, CancellationToken cancellation)
     {
-        await cluster.RequireBrokersAsync(cancellation).ConfigureAwait(false);
+        ClusterView view = await cluster.RequireBrokersAsync(cancellation).ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _known, null) is { } leaders && keys.All(key => view.Brokers.ContainsKey(leaders.GetValueOrDefault(key, -1))))
+        {
+            foreach (TopicPartition key in keys)
+            {
+                result.Set(key, leaders[key]);
+            }
+
+            return;
+        }
+
         string[] names = [.. keys.Select(static key => key.Topic).Distinct(StringComparer.Ordinal)];
         using var answer = await cluster.AskAnyAsync(ApiKey.Metadata, version => TopicMetadata.RequestFor(names, version), cancellation).ConfigureAwait(false);
         var response = answer.Response;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Client.Administration.Calls;
 using Barnabas.Client.Administration.Clusters;
+using Barnabas.Client.Clusters;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 
@@ -37,6 +38,10 @@ internal sealed class GroupListCalls(CallRunner runner)
             using var answer = await ask.SendAsync(ApiKey.ListGroups, version => RequestOf(options, version)).ConfigureAwait(false);
             ask.ThrowIf(answer.Response.ErrorCode);
             ask.Set(ask.Broker, answer.Response.Groups);
+            foreach (var group in options.CachesCoordinators ? answer.Response.Groups : [])
+            {
+                runner.Cluster.RememberCoordinator(CoordinatorType.Group, group.GroupId, ask.Broker);
+            }
         }
     }
 

@@ -10,4 +10,7 @@ public sealed record ListGroupsOptions : CallOptions
     public ImmutableHashSet<GroupType> Types { get; init; } = [];
 
     public ImmutableHashSet<string> ProtocolTypes { get; init; } = [];
+
+    /// <summary>For a caller that goes on to ask about the groups, which then needs no lookup of their coordinators.</summary>
+    internal bool CachesCoordinators { get; init; }
 }

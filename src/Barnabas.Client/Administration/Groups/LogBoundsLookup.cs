@@ -12,10 +12,18 @@ internal sealed class LogBoundsLookup(IAdminClient admin, TimeSpan timeout, Canc
     /// <summary>For explanations, which must not wait long for the broker whose failure they explain.</summary>
     public static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(3);
 
+    /// <inheritdoc cref="ListOffsetsOptions.Leaders"/>
+    public IReadOnlyDictionary<TopicPartition, int>? Leaders { get; init; }
+
     public async Task<Dictionary<TopicPartition, LogBounds>> ReadAsync(IReadOnlyCollection<TopicPartition> partitions)
     {
-        var ends = await ListAsync(partitions, OffsetSpec.Latest, IsolationLevel.ReadUncommitted).ConfigureAwait(false);
-        var starts = await ListAsync(ends.Keys, OffsetSpec.Earliest, IsolationLevel.ReadUncommitted).ConfigureAwait(false);
+        var bounds = await Task.WhenAll(
+            ListAsync(partitions, OffsetSpec.Latest, IsolationLevel.ReadUncommitted),
+            ListAsync(partitions, OffsetSpec.Earliest, IsolationLevel.ReadUncommitted)).ConfigureAwait(false);
+        var ends = bounds[0];
+        var starts = bounds[1].Where(start => ends.ContainsKey(start.Key)).ToDictionary();
+
+        // Read after the ends, so that a stable offset below an end always means an open transaction.
         var stables = await ListAsync(starts.Keys, OffsetSpec.Latest, IsolationLevel.ReadCommitted).ConfigureAwait(false);
         return partitions.ToDictionary(
             static id => id,
@@ -104,7 +112,7 @@ internal sealed class LogBoundsLookup(IAdminClient admin, TimeSpan timeout, Canc
     private async Task<Dictionary<TopicPartition, long?>> ListAsync(
         IEnumerable<TopicPartition> partitions, OffsetSpec spec, IsolationLevel isolation)
     {
-        var options = new ListOffsetsOptions { Timeout = timeout, IsolationLevel = isolation };
+        var options = new ListOffsetsOptions { Timeout = timeout, IsolationLevel = isolation, Leaders = Leaders };
         var asked = partitions.ToDictionary(static id => id, _ => spec);
         var listed = await admin.ListOffsetsAsync(asked, options, cancellation).ConfigureAwait(false);
         return listed.Where(static pair => pair.Value.IsSuccess)

@@ -13,7 +13,7 @@ internal sealed class OffsetCalls(CallRunner runner)
     private const short FirstWithIsolation = 2;
 
     public Task<Outcomes<TopicPartition, ListedOffset>> ListAsync(IReadOnlyDictionary<TopicPartition, OffsetSpec> partitions, ListOffsetsOptions options, CancellationToken cancellation) => runner.RunAsync(
-        new KeyedCall<TopicPartition, ListedOffset>("listOffsets", new LeaderPlacement(runner.Cluster), async ask =>
+        new KeyedCall<TopicPartition, ListedOffset>("listOffsets", new LeaderPlacement(runner.Cluster, options.Leaders), async ask =>
         {
             short version = (await ask.VersionsAsync().ConfigureAwait(false)).Choose(ApiKey.ListOffsets);
             var old = ask.Keys.ToLookup(partition => partitions[partition].FirstVersion > version);

@@ -65,6 +65,13 @@ internal sealed class TopicDescriptionCalls(CallRunner runner)
         options,
         cancellation);
 
+    /// <summary>The leaders of the partitions that have one.</summary>
+    public static Dictionary<TopicPartition, int> LeadersOf(params IEnumerable<TopicDescription> topics) => (
+        from topic in topics
+        from partition in topic.Partitions
+        where partition.Leader is not null
+        select KeyValuePair.Create(new TopicPartition(topic.Name, partition.Partition), partition.Leader!.Id)).ToDictionary();
+
     private async Task DescribePagedAsync(Ask<string, TopicDescription> ask, DescribeTopicsOptions options)
     {
         ImmutableDictionary<int, BrokerNode> nodes = runner.Cluster.View.Brokers;

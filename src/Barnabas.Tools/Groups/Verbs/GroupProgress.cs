@@ -24,14 +24,14 @@ internal sealed record GroupProgress(GroupListing Listing, GroupProgress.Row[]? 
 
     public static async Task<GroupProgress[]> OfAllAsync(Invocation run, IAdminClient admin)
     {
-        var groups = await admin.ListGroupsAsync(null, run.Cancellation).ConfigureAwait(false);
+        var groups = await admin.ListGroupsAsync(new ListGroupsOptions { CachesCoordinators = true }, run.Cancellation).ConfigureAwait(false);
         return await ReadAsync(run, admin, [.. groups.OrderBy(static group => group.GroupId, StringComparer.Ordinal)]).ConfigureAwait(false);
     }
 
     /// <exception cref="ToolException">The group does not exist, or its offsets are unknown.</exception>
     public static async Task<GroupProgress> OfAsync(Invocation run, IAdminClient admin, string name)
     {
-        var groups = await admin.ListGroupsAsync(null, run.Cancellation).ConfigureAwait(false);
+        var groups = await admin.ListGroupsAsync(new ListGroupsOptions { CachesCoordinators = true }, run.Cancellation).ConfigureAwait(false);
         GroupListing found = groups.FirstOrDefault(group => group.GroupId == name) ?? throw new ToolException(
             $"There is no group '{name}': {Suggestion.For(name, groups.Select(static group => group.GroupId), "see 'barnabas groups list'")}");
         return await ReadAsync(run, admin, [found]).ConfigureAwait(false) is [{ Rows: not null } progress]

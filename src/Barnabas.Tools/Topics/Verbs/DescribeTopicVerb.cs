@@ -37,6 +37,7 @@ internal sealed class DescribeTopicVerb : Tool
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         TopicDescription topic = await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false);
+        var describingSettings = KnownTopic.SettingsAsync(run, admin, topic.Name);
         var samples = await KnownTopic.SampleAsync(run, admin, topic).ConfigureAwait(false);
         var partitions = new Listing("Partitions", "Partition", "Leader", "Replicas", "In Sync", "Start", "End", "Size") { Minor = ["Start"] };
         foreach (PartitionDescription partition in topic.Partitions)
@@ -47,7 +48,7 @@ internal sealed class DescribeTopicVerb : Tool
             partitions.Add(partition.Partition, sample.Leader, replicas, inSync, sample.Start, sample.End, ByteCount.Of(sample.Bytes));
         }
 
-        var settings = await KnownTopic.SettingsAsync(run, admin, topic.Name).ConfigureAwait(false);
+        var settings = await describingSettings.ConfigureAwait(false);
         var listing = new Listing("Topic", "Topic", "Records", "Size", "Partitions", "Settings", "Groups").Add(
             topic.Name,
             samples.Values.Total(static one => one.Records),
