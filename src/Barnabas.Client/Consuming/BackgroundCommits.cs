@@ -95,7 +95,7 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
         bool waitsForTopics,
         CancellationToken abandoned)
     {
-        await before.ConfigureAwait(false);
+        await new InlineAwait(before);
         KafkaException? failure = null;
         using var bound = new CancellationTokenSource(TimeSpan.FromMilliseconds(options.RequestTimeoutMs), options.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(bound.Token, abandoned);

@@ -346,7 +346,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         await _wakeups.RunAsync(
             async bound =>
             {
-                await _commits.DrainAsync(bound).ConfigureAwait(false);
+                await new InlineAwait(_commits.DrainAsync(bound));
                 await _committed.CommitAsync(all, Member, () => Member, bound).ConfigureAwait(false);
                 return true;
             },
