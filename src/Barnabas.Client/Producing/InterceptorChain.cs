@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Producing.Sending;
 using Barnabas.Client.Records;
 using Microsoft.Extensions.Logging;
 

@@ -112,7 +112,8 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
             record = _interceptors.OnSend(record);
             var delivery = new TaskCompletionSource<RecordMetadata>(TaskCreationOptions.RunContinuationsAsynchronously);
             receiver = _telemetry.Begin(ref record, delivery);
-            Task appending = Append(record, receiver, isBounded: !_reporter.IsReporting, cancellation);
+            SendMode mode = _reporter.IsReporting ? SendMode.Unlimited : SendMode.Limited;
+            Task appending = Append(record, receiver, ref mode, cancellation);
             return !appending.IsCompletedSuccessfully ? AwaitAsync(record, receiver, appending, delivery.Task, cancellation)
                 : cancellation.CanBeCanceled ? delivery.Task.WaitAsync(cancellation)
                 : delivery.Task;
@@ -124,36 +125,15 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         }
     }
 
-    public void Send(ProducerRecord<TKey, TValue> record, DeliveryCallback? callback = null)
-    {
-        ThrowIfClosed();
-        _transactions?.OnSend();
-        record = _interceptors.OnSend(record);
-        object? receiver = _telemetry.Begin(ref record, callback);
-        Task? appending = null;
-        try
-        {
-            appending = Append(record, receiver, isBounded: false, CancellationToken.None);
-            if (appending.IsCompletedSuccessfully)
-            {
-                return;
-            }
+    public void Send(ProducerRecord<TKey, TValue> record, DeliveryCallback? callback = null) =>
+        Send(record, callback, SendMode.BlocksForMemory);
 
-            if (_reporter.IsReporting)
-            {
-                // The caller is a callback of this producer. It must not block, because the memory that the record waits for is freed on this very thread.
-                _ = TellIfRefusedAsync(record, receiver, appending);
-                return;
-            }
-
-            Blocking.Wait(() => appending);
-        }
-        catch (Exception e)
-        {
-            Fail(record, receiver, e, failsTransaction: appending is null);
-            throw;
-        }
-    }
+    /// <summary>
+    /// Like <c>Send</c>, but also blocks for the metadata, and throws if it does not come, as Java's producer does. For
+    /// tools that read their input on a thread of their own.
+    /// </summary>
+    internal void SendBlocking(ProducerRecord<TKey, TValue> record, DeliveryCallback callback) =>
+        Send(record, callback, SendMode.Blocks);
 
     async Task ICopyingProducer.CopyAsync(ProducerRecord<byte[]?, byte[]?> record, CompressionCodec codec, CancellationToken cancellation)
     {
@@ -228,6 +208,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         {
             ProducerLog.ClosedByForce(_logger, _options.ClientId, (long)timeout.TotalMilliseconds);
             await _closing.CancelAsync().ConfigureAwait(false);
+            await _appender.WaitForReportsAsync(CancellationToken.None).ConfigureAwait(false);
             _loop.Abort(RecordAccumulator.Closed());
             await _loop.Ended.ConfigureAwait(false);
         }
@@ -280,9 +261,45 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         }
     }
 
-    /// <summary>Serializes a record and puts it into the buffer. Returns a completed task if that is possible immediately.</summary>
-    private Task Append(ProducerRecord<TKey, TValue> record, object? receiver, bool isBounded, CancellationToken cancellation)
+    private void Send(ProducerRecord<TKey, TValue> record, DeliveryCallback? callback, SendMode mode)
     {
+        ThrowIfClosed();
+        _transactions?.OnSend();
+        record = _interceptors.OnSend(record);
+        object? receiver = _telemetry.Begin(ref record, callback);
+        Task? appending = null;
+        try
+        {
+            mode = _reporter.IsReporting ? SendMode.Unlimited : mode;
+            appending = Append(record, receiver, ref mode, CancellationToken.None);
+            if (appending.IsCompletedSuccessfully)
+            {
+                return;
+            }
+
+            if (mode == SendMode.Unlimited || (mode == SendMode.Limited && !appending.IsCompleted))
+            {
+                _ = ReportIfUnsentAsync(UnsentRecord.MetadataOf(record), receiver, appending);
+                return;
+            }
+
+            // The task does not depend on the caller's synchronization context.
+            appending.GetAwaiter().GetResult();
+        }
+        catch (Exception e)
+        {
+            Fail(record, receiver, e, failsTransaction: appending is null);
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Serializes a record and puts it into the buffer. Returns a completed task if that is possible immediately.
+    /// <see cref="SendMode.BlocksForMemory"/> becomes <see cref="SendMode.Limited"/> if the record can wait without its caller.
+    /// </summary>
+    private Task Append(ProducerRecord<TKey, TValue> record, object? receiver, ref SendMode mode, CancellationToken cancellation)
+    {
+        bool isBounded = mode == SendMode.Limited;
         record.Check();
         TopicQueues topic = _accumulator.Topic(record.Topic);
         RecordScratch serialized = _serializer.Serialize(record, cancellation, out ValueTask serializing);
@@ -294,9 +311,18 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         try
         {
             serializing.GetAwaiter().GetResult();
-            return _appender.TryAppend(serialized, receiver, topic)
-                ? Task.CompletedTask
-                : QueueAsync(serialized.Copy(), receiver, topic, Task.CompletedTask, isBounded, cancellation);
+            if (_appender.TryAppend(serialized, receiver, topic))
+            {
+                return Task.CompletedTask;
+            }
+
+            RecordScratch copy = serialized.Copy();
+            if (mode == SendMode.BlocksForMemory && _appender.TryAdmitWithoutMetadata(copy, topic))
+            {
+                mode = SendMode.Limited;
+            }
+
+            return QueueAsync(copy, receiver, topic, Task.CompletedTask, isBounded, cancellation);
         }
         finally
         {
@@ -326,16 +352,20 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         return await delivery.WaitAsync(cancellation).ConfigureAwait(false);
     }
 
-    private async Task TellIfRefusedAsync(ProducerRecord<TKey, TValue> record, object? receiver, Task appending)
+    /// <summary>Passes the failure of a queued send to the loop, because its caller has returned.</summary>
+    private async Task ReportIfUnsentAsync(RecordMetadata metadata, object? receiver, Task appending)
     {
-        try
+        var reported = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task earlier = _accumulator.Topic(metadata.TopicPartition.Topic).ExchangeLastReport(reported.Task);
+        await earlier.ConfigureAwait(false);
+        await appending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!appending.IsCompletedSuccessfully)
         {
-            await appending.ConfigureAwait(false);
+            Exception failure = appending.Exception?.InnerException ?? new TaskCanceledException(appending);
+            _loop.ReportUnsent(new UnsentRecord(receiver, metadata, UnsentRecord.ErrorOf(failure)));
         }
-        catch (Exception e)
-        {
-            _reporter.Report(receiver, UnsentRecord.MetadataOf(record), UnsentRecord.ErrorOf(e));
-        }
+
+        reported.SetResult();
     }
 
     /// <summary>Reports a record that failed before it was buffered. If it was queued, <see cref="QueuedSends"/> has already failed its transaction.</summary>

@@ -32,6 +32,9 @@ internal static partial class ProducerLog
     [LoggerMessage(29, LogLevel.Warning, "The open transaction of {TransactionalId} could not be aborted, so the brokers will do it after transaction.timeout.ms: {Reason}")]
     public static partial void TransactionLeftOpen(ILogger logger, string transactionalId, string reason);
 
+    [LoggerMessage(Level = LogLevel.Error, Message = "One or more records for {Topic} were not sent, and have no callback: {Reason}")]
+    public static partial void Unsent(ILogger logger, string topic, string reason);
+
     [LoggerMessage(Level = LogLevel.Error, Message = "Refreshing the metadata has failed unexpectedly, and will be tried again")]
     public static partial void RefreshFailed(ILogger logger, Exception failure);
 }

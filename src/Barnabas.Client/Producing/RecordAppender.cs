@@ -33,6 +33,22 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
         return topic.Find(view) is { } found && !(record.Partition >= found.Partitions.Length) && TryAppend(record, receiver, topic, found, view, ref reserved);
     }
 
+    /// <summary>
+    /// Reserves memory for a record that would wait for metadata, its own or that of an earlier send. Returns false if it
+    /// would not, or if the waiting records are at their limit. After true, the caller must call <see cref="AppendAsync"/>.
+    /// </summary>
+    public bool TryAdmitWithoutMetadata(RecordScratch record, TopicQueues topic)
+    {
+        int bytes = WaitingBytesOf(record);
+        if (!(topic.HasWaitingWithoutMetadata || LacksMetadata(record, topic)) || !_line.TryReserve(bytes))
+        {
+            return false;
+        }
+
+        record.WaitingBytes = bytes;
+        return true;
+    }
+
     /// <summary>Appends a record when its turn comes. The record has its place in the queue before this method first returns.</summary>
     /// <param name="record">The record; the queue owns it from here on.</param>
     /// <param name="receiver">The receiver of the outcome, once the record is appended.</param>
@@ -47,23 +63,24 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
     {
         using var deadline = new SendDeadline(options, hasRecord: true, cancellation, closing, aborted);
         record.QueuedMs = options.IsDeliveryTimeoutSet ? options.Time.MonotonicMs : null;
-        long counted = 0;
+        bool lacksMetadata = false;
         bool isWaiting = false;
         int reserved = 0;
         try
         {
             if (isBounded)
             {
-                int bytes = (int)Math.Min(options.BufferMemory, (long)record.Capacity + OverheadBytes);
+                int bytes = WaitingBytesOf(record);
                 if (!_line.TryReserve(bytes))
                 {
                     Blocking.Wait(() => _line.ReserveAsync(bytes, deadline.Token));
                 }
 
-                counted = bytes;
+                record.WaitingBytes = bytes;
             }
 
-            topic.BeginWait();
+            lacksMetadata = LacksMetadata(record, topic);
+            topic.BeginWait(lacksMetadata);
             isWaiting = true;
             await topic.Turn.WaitAsync(deadline.Token).ConfigureAwait(false);
             try
@@ -101,7 +118,7 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
         {
             if (isWaiting)
             {
-                topic.EndWait();
+                topic.EndWait(lacksMetadata);
             }
 
             if (reserved > 0)
@@ -109,16 +126,17 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
                 accumulator.Memory.Release(reserved);
             }
 
-            if (counted > 0)
+            if (record.WaitingBytes > 0)
             {
-                _line.Release(counted);
+                _line.Release(record.WaitingBytes);
             }
         }
     }
 
-    /// <summary>Completes when all sends that are queued now have left the queue.</summary>
+    /// <summary>Completes when all sends that are queued now have left the queue, and the loop knows of their failures.</summary>
     public async Task WaitForQueuedSendsAsync(CancellationToken cancellation)
     {
+        await WaitForReportsAsync(cancellation).ConfigureAwait(false);
         foreach (TopicQueues topic in accumulator.Topics)
         {
             if (topic.HasWaiting)
@@ -126,6 +144,15 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
                 await topic.Turn.WaitAsync(cancellation).ConfigureAwait(false);
                 topic.Turn.Release();
             }
+        }
+    }
+
+    /// <summary>Waits for the <see cref="TopicQueues.LastReport"/> of every topic.</summary>
+    public async Task WaitForReportsAsync(CancellationToken cancellation)
+    {
+        foreach (TopicQueues topic in accumulator.Topics)
+        {
+            await topic.LastReport.WaitAsync(cancellation).ConfigureAwait(false);
         }
     }
 
@@ -146,6 +173,11 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
             queues.EndWait();
         }
     }
+
+    private int WaitingBytesOf(RecordScratch record) => (int)Math.Min(options.BufferMemory, (long)record.Capacity + OverheadBytes);
+
+    private bool LacksMetadata(RecordScratch record, TopicQueues topic) =>
+        topic.Find(cluster.View) is not { Error: ErrorCode.None } found || record.Partition >= found.Partitions.Length;
 
     private bool TryAppend(RecordScratch record, object? receiver, TopicQueues topic, TopicView view, ClusterView clusterView, ref int reserved) =>
         accumulator.TryAppend(record, receiver, topic, view, record.Partition ??= Choose(record, view, clusterView), ref reserved);

@@ -36,6 +36,6 @@ internal sealed class RecordSender(ProducerOptions options, RecordImport import,
     private void Send(ProducerRecord<byte[]?, byte[]?> record, DeliveryCallback callback)
     {
         cancellation.ThrowIfCancellationRequested();
-        _producer.Send(record, callback);
+        _producer.SendBlocking(record, callback);
     }
 }

@@ -197,6 +197,21 @@ public sealed class InterruptedTransactionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Send_that_fails_after_it_has_returned_fails_the_commit()
+    {
+        var answer = new TaskCompletionSource();
+        _cluster.On(ApiKey.Metadata, FakeReply.When(answer.Task));
+        var transaction = _producer.BeginTransaction();
+        await Task.Run(() => _producer.Send(new(new string('x', 20_000), "k", "v"))).WaitAsync(TimeSpan.FromSeconds(60));
+        Task commit = transaction.CommitAsync();
+
+        answer.SetResult();
+
+        Assert.Equal(ErrorCode.InvalidTopicException, (await Assert.ThrowsAsync<TransactionException>(() => _time.RunAsync(commit))).Code);
+        Assert.DoesNotContain(true, _committed);
+    }
+
+    [Fact]
     public async Task Scope_waits_for_a_commit_that_the_producer_has_begun()
     {
         var transaction = _producer.BeginTransaction();

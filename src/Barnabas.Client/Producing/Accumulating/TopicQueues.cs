@@ -11,6 +11,8 @@ internal sealed class TopicQueues(string name, RecordAccumulator accumulator, Ba
     private volatile PartitionQueue[] _partitions = [];
     private volatile Known? _known;
     private int _waiting;
+    private int _withoutMetadata;
+    private Task _lastReport = Task.CompletedTask;
     private int _batches;
     private long _lastUsedMs = nowMs;
 
@@ -29,6 +31,15 @@ internal sealed class TopicQueues(string name, RecordAccumulator accumulator, Ba
     /// <summary>Whether sends are waiting. If so, later ones have to queue behind them.</summary>
     public bool HasWaiting => Volatile.Read(ref _waiting) > 0;
 
+    /// <summary>Whether one of the waiting sends found no metadata for its partition when it was queued.</summary>
+    public bool HasWaitingWithoutMetadata => Volatile.Read(ref _withoutMetadata) > 0;
+
+    /// <summary>
+    /// Completes when every queued <c>Send</c> whose caller has returned is in the buffer, or has passed its failure to the
+    /// producer's loop. Each of them waits for the previous one, which keeps their callbacks in order.
+    /// </summary>
+    public Task LastReport => Volatile.Read(ref _lastReport);
+
     public PartitionQueue[] Partitions => _partitions;
 
     /// <summary>Counts a new batch for the topic.</summary>
@@ -46,9 +57,20 @@ internal sealed class TopicQueues(string name, RecordAccumulator accumulator, Ba
     /// <summary>Updates the estimate of how well the topic's records compress.</summary>
     public void OnCompressed(int recordBytes, int encodedBytes) => Target.Learn(recordBytes, encodedBytes, accumulator.FairBytes);
 
-    public void BeginWait() => Interlocked.Increment(ref _waiting);
+    public void BeginWait(bool lacksMetadata = false)
+    {
+        Interlocked.Add(ref _withoutMetadata, lacksMetadata ? 1 : 0);
+        Interlocked.Increment(ref _waiting);
+    }
 
-    public void EndWait() => Interlocked.Decrement(ref _waiting);
+    public void EndWait(bool lackedMetadata = false)
+    {
+        Interlocked.Add(ref _withoutMetadata, lackedMetadata ? -1 : 0);
+        Interlocked.Decrement(ref _waiting);
+    }
+
+    /// <summary>Replaces <see cref="LastReport"/>, and returns the previous one.</summary>
+    public Task ExchangeLastReport(Task next) => Interlocked.Exchange(ref _lastReport, next);
 
     /// <summary>Returns the topic's metadata in a view; null if the view has no partitions for it. The result is cached for the view.</summary>
     public TopicView? Find(ClusterView view)

@@ -13,6 +13,11 @@ namespace Barnabas.Client.Producing.Sending;
 /// </summary>
 internal sealed class DeliveryReporter(Action<RecordMetadata, KafkaException?>? interceptors, ILogger logger)
 {
+    /// <summary>Thousands of waiting records can fail for one reason, so each reason is logged once in this time.</summary>
+    private const int QuietMs = 10_000;
+
+    private readonly HashSet<(string Topic, string Reason)> _logged = [];
+    private long _loggedUntilMs = long.MinValue;
     private volatile int _thread;
 
     /// <summary>Whether the calling thread is inside a callback of this producer, and so must not wait for the producer.</summary>
@@ -31,8 +36,41 @@ internal sealed class DeliveryReporter(Action<RecordMetadata, KafkaException?>? 
         }
     }
 
-    /// <summary>Reports the outcome of one record.</summary>
-    public void Report(object? receiver, in RecordMetadata metadata, KafkaException? error)
+    /// <summary>Reports a record that failed after its <c>Send</c> had returned. Without a callback, the log gets the error.</summary>
+    public void Report(UnsentRecord record, long nowMs)
+    {
+        string topic = record.Metadata.TopicPartition.Topic;
+        if (record.Receiver is null or TracedSend { Receiver: null } && IsNews(topic, record.Error.Message, nowMs))
+        {
+            ProducerLog.Unsent(logger, topic, record.Error.Message);
+        }
+
+        _thread = Environment.CurrentManagedThreadId;
+        try
+        {
+            Report(record.Receiver, record.Metadata, record.Error);
+        }
+        finally
+        {
+            _thread = 0;
+        }
+    }
+
+    private bool IsNews(string topic, string reason, long nowMs)
+    {
+        lock (_logged)
+        {
+            if (nowMs >= _loggedUntilMs)
+            {
+                _logged.Clear();
+                _loggedUntilMs = nowMs + QuietMs;
+            }
+
+            return _logged.Add((topic, reason));
+        }
+    }
+
+    private void Report(object? receiver, in RecordMetadata metadata, KafkaException? error)
     {
         interceptors?.Invoke(metadata, error);
         if (receiver is TracedSend traced)

@@ -16,6 +16,8 @@ internal readonly record struct LoopEvent(LoopEventKind Kind)
 
     public ProducerIdentity Identity { get; init; }
 
+    public UnsentRecord? Unsent { get; init; }
+
     public FlushRequest? Flush { get; init; }
 
     /// <summary>Whether partitions must be added to the next transaction explicitly (AddPartitionsToTxn).</summary>

@@ -8,6 +8,7 @@ internal enum LoopEventKind
     GotProducerId,
     NoProducerId,
     RefreshedMetadata,
+    Unsent,
     Flush,
     TransactionReady,
     Announced,

@@ -29,6 +29,8 @@ internal sealed class ProducerLoop : IDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Action<ProduceCall, ProduceOutcome> _onOutcome;
     private readonly List<TaskCompletionSource> _idleWaits = [];
+    private readonly Lock _unsentGate = new();
+    private bool _hasStopped;
     private bool _isRefreshing;
     private volatile bool _isClosing;
     private volatile bool _hasSent;
@@ -80,6 +82,21 @@ internal sealed class ProducerLoop : IDisposable
     /// <summary>Fails all records that are not delivered yet. Completes when no request with records is in flight any more.</summary>
     public Task DiscardAsync(KafkaException reason) => PostAsync(new(LoopEventKind.Discard) { Error = reason });
 
+    /// <summary>Reports a record that never reached the buffer: on the loop, like all callbacks, unless the loop has stopped.</summary>
+    public void ReportUnsent(UnsentRecord record)
+    {
+        lock (_unsentGate)
+        {
+            if (!_hasStopped)
+            {
+                Post(new(LoopEventKind.Unsent) { Unsent = record });
+                return;
+            }
+        }
+
+        _reporter.Report(record, _nowMs());
+    }
+
     public Task FlushAsync()
     {
         var flush = new FlushRequest();
@@ -122,6 +139,11 @@ internal sealed class ProducerLoop : IDisposable
             _hasFailed = true;
             ProducerLog.LoopFailed(_logger, e);
             AbortAll(new KafkaException(ErrorCode.UnknownServerError, "The producer failed: " + e.Message, e));
+        }
+
+        lock (_unsentGate)
+        {
+            _hasStopped = true;
         }
 
         // Fail the records that were appended after the last step, by sends that began before the loop stopped.
@@ -199,6 +221,9 @@ internal sealed class ProducerLoop : IDisposable
             case LoopEventKind.RefreshedMetadata:
                 _isRefreshing = false;
                 FailIfRefused(-1, happened.Error);
+                break;
+            case LoopEventKind.Unsent:
+                _reporter.Report(happened.Unsent!, _nowMs());
                 break;
             case LoopEventKind.Flush:
                 _machine.Flush(happened.Flush!);
@@ -316,6 +341,11 @@ internal sealed class ProducerLoop : IDisposable
         Report();
         while (_events.TryDequeue(out LoopEvent happened))
         {
+            if (happened.Unsent is { } unsent)
+            {
+                _reporter.Report(unsent, _nowMs());
+            }
+
             happened.Flush?.CompleteIfEmpty();
             happened.Done?.TrySetResult();
         }
