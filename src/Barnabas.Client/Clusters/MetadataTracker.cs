@@ -21,7 +21,9 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
     private const int MaxRequestedName = short.MaxValue / 3;
 
     private readonly HashSet<string> _topics = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _unasked = new(StringComparer.Ordinal);
     private string[] _expectedAmongAll = [];
+    private bool _keepsBackoff;
     private bool _wantsAll;
     private bool _awaitsDeclared;
     private bool _wanted = true;
@@ -40,14 +42,24 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
     /// <summary>Adds a topic to the metadata requests; returns true if the view does not know it yet.</summary>
     public bool Add(string topic)
     {
-        _topics.Add(topic);
         bool isNew = View.FindTopic(topic) is null;
+        if (_topics.Add(topic) && isNew)
+        {
+            _unasked.Add(topic);
+        }
+
         _wanted |= isNew;
         return isNew;
     }
 
     /// <summary>Removes unused topics from the metadata requests (<c>metadata.max.idle.ms</c>). They leave the view with the next response.</summary>
-    public void Forget(Predicate<string> isUnused) => _topics.RemoveWhere(isUnused);
+    public void Forget(Predicate<string> isUnused)
+    {
+        _topics.RemoveWhere(isUnused);
+
+        // A topic that is dropped before each request would be new again and again, and never meet a back-off.
+        _keepsBackoff = !_unasked.IsSubsetOf(_topics);
+    }
 
     /// <summary>Switches between requests for all topics of the cluster and for the added topics only.</summary>
     public void WantAll(bool all)
@@ -61,9 +73,15 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
 
     /// <summary>
     /// Returns when to send the next request, in milliseconds on the caller's clock; never before the back-off after the last failure or answer is over.
+    /// The back-off after an answer does not hold up a topic that has never been requested.
     /// </summary>
     public long NextRequestMs(long nowMs)
     {
+        if (_unasked.Count > 0 && !_keepsBackoff && FailingSinceMs is null)
+        {
+            return nowMs;
+        }
+
         long due = _wanted || _lastAnswerMs == long.MinValue ? nowMs : _lastAnswerMs + Math.Min(maxAgeMs, MaxAgeMs);
         return Math.Max(due, _notBeforeMs);
     }
@@ -72,6 +90,7 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
     public MetadataRequest Request()
     {
         _wanted = false;
+        _unasked.Clear();
         _expectedAmongAll = _wantsAll ? [.. _topics] : [];
 
         // One flag covers all topics of a request, so requests for missing declared topics take turns with those that create.

@@ -62,7 +62,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         long NowMs() => _time.MonotonicMs;
         _accumulator = new(options, new Random(random.Next()), NowMs, wakeup.Signal);
         // A few more requests than allowed for records: those for metadata and a producer id share the connections, and must not take the place of records.
-        _cluster = new(options, new Random(random.Next()), allowAutoCreation: true, options.MaxInFlightRequestsPerConnection + 3, _accumulator.IsIdle);
+        _cluster = new(options, new Random(random.Next()), allowAutoCreation: true, options.MaxInFlightRequestsPerConnection + 3, _accumulator.ShrinkIfIdle);
         _appender = new(options, _cluster, _accumulator, Partitioner, _closing.Token);
         _reporter = new(_interceptors.OnAcknowledgement, _logger);
         _telemetry = new(options.ClientId);

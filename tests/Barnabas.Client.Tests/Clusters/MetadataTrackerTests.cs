@@ -21,16 +21,43 @@ public sealed class MetadataTrackerTests
     }
 
     [Fact]
-    public void New_topic_makes_a_request_due_after_the_pause()
+    public void New_topic_makes_a_request_due_at_once()
     {
         Answer(Response(), 1000);
         Assert.True(_tracker.Add("a"));
-        Assert.InRange(_tracker.NextRequestMs(1000), 1080, 1120);
+        Assert.Equal(1000, _tracker.NextRequestMs(1000));
         Assert.Equal(["a"], _tracker.Request().Topics!.Select(topic => topic.Name!));
 
         Assert.False(Answer(Response(Topic("a", leader: 1, epoch: 0)), 1200));
         Assert.False(_tracker.Add("a"));
         Assert.Equal(1200 + MaxAge, _tracker.NextRequestMs(1200));
+    }
+
+    [Fact]
+    public void New_topic_skips_the_backoff_only_once_and_not_after_a_failure()
+    {
+        _tracker.Add("a");
+        Assert.Single(_tracker.Request().Topics!);
+        Answer(Response(), 1000);
+        Assert.True(_tracker.Add("a"));
+        Assert.InRange(_tracker.NextRequestMs(1000), 1080, 1120);
+
+        _tracker.OnFailure(2000);
+        _tracker.Add("b");
+        Assert.InRange(_tracker.NextRequestMs(2000), 2080, 2240);
+    }
+
+    [Fact]
+    public void Topic_that_is_dropped_before_its_request_does_not_skip_the_backoff_again()
+    {
+        _tracker.Add("a");
+        _tracker.Forget(static _ => true);
+        Assert.Empty(_tracker.Request().Topics!);
+        Answer(Response(), 1000);
+
+        _tracker.Add("a");
+
+        Assert.InRange(_tracker.NextRequestMs(1000), 1080, 1120);
     }
 
     [Fact]

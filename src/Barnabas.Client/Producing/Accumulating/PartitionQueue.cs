@@ -148,6 +148,15 @@ internal sealed class PartitionQueue(TopicQueues topic, int partition, RecordAcc
         }
     }
 
+    /// <summary>Frees the room that an earlier backlog needed.</summary>
+    public void Shrink()
+    {
+        lock (_gate)
+        {
+            _batches.TrimExcess();
+        }
+    }
+
     /// <summary>Rejects all further records.</summary>
     public void Close()
     {

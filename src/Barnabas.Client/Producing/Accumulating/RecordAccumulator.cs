@@ -51,7 +51,7 @@ internal sealed class RecordAccumulator
 
     public IEnumerable<TopicQueues> Topics => _topics.Values;
 
-    /// <summary>The largest batch in bytes for which every partition can still have several in memory.</summary>
+    /// <summary>The largest batch in bytes for which every partition in use can still have several in memory.</summary>
     public long FairBytes => Memory.TotalBytes / BatchesOfEach / Math.Max(1, Volatile.Read(ref _queues));
 
     public static KafkaException Closed() => new(ErrorCode.UnknownServerError, "The producer is closed.");
@@ -72,8 +72,17 @@ internal sealed class RecordAccumulator
         return _lastTopic = topic;
     }
 
-    /// <summary>Whether nothing has been sent to a topic for <c>metadata.max.idle.ms</c>.</summary>
-    public bool IsIdle(string topic) => !_topics.TryGetValue(topic, out TopicQueues? queues) || queues.IsUnusedSince(_nowMs() - _options.MetadataMaxIdleMs);
+    /// <summary>Shrinks a topic that nothing has been sent to for <c>metadata.max.idle.ms</c>; returns false if it is in use.</summary>
+    public bool ShrinkIfIdle(string topic)
+    {
+        if (_topics.TryGetValue(topic, out TopicQueues? queues) && !queues.IsUnusedSince(_nowMs() - _options.MetadataMaxIdleMs))
+        {
+            return false;
+        }
+
+        queues?.Shrink();
+        return true;
+    }
 
     /// <summary>Returns the maximum size in bytes of a batch that holds only this record.</summary>
     public static int SizeAlone(RecordScratch record) => checked(RecordBatchHeader.Size + RecordOverhead + record.TailSize);
@@ -154,7 +163,7 @@ internal sealed class RecordAccumulator
 
     public bool TryTakeListed([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out PartitionQueue? queue) => _listed.TryDequeue(out queue);
 
-    public void OnQueuesMade(int count) => Interlocked.Add(ref _queues, count);
+    public void AddQueuesInUse(int count) => Interlocked.Add(ref _queues, count);
 
     public void Wake() => _wake();
 

@@ -14,6 +14,7 @@ internal sealed class TopicQueues(string name, RecordAccumulator accumulator, Ba
     private int _withoutMetadata;
     private Task _lastReport = Task.CompletedTask;
     private int _batches;
+    private int _countedQueues;
     private long _lastUsedMs = nowMs;
 
     public string Name { get; } = name;
@@ -47,12 +48,28 @@ internal sealed class TopicQueues(string name, RecordAccumulator accumulator, Ba
     {
         Volatile.Write(ref _lastUsedMs, nowMs);
         Interlocked.Increment(ref _batches);
+        CountQueues(_partitions.Length);
     }
 
     public void OnBatchReturned() => Interlocked.Decrement(ref _batches);
 
     /// <summary>Whether the topic has neither batches nor waiting sends, and its last batch was started before <paramref name="ms"/>.</summary>
     public bool IsUnusedSince(long ms) => Volatile.Read(ref _batches) == 0 && !HasWaiting && Volatile.Read(ref _lastUsedMs) < ms;
+
+    /// <summary>
+    /// Gives up what an idle topic does not need: its metadata, its share of the buffer, and the room in its queues. The
+    /// sequence numbers stay, because the brokers would take a batch that starts again at 0 for a duplicate.
+    /// </summary>
+    public void Shrink()
+    {
+        _known = null;
+        Sticky.Load = null;
+        CountQueues(0);
+        foreach (PartitionQueue queue in _partitions)
+        {
+            queue.Shrink();
+        }
+    }
 
     /// <summary>Updates the estimate of how well the topic's records compress.</summary>
     public void OnCompressed(int recordBytes, int encodedBytes) => Target.Learn(recordBytes, encodedBytes, accumulator.FairBytes);
@@ -76,9 +93,9 @@ internal sealed class TopicQueues(string name, RecordAccumulator accumulator, Ba
     public TopicView? Find(ClusterView view)
     {
         Known? known = _known;
-        if (known is null || !ReferenceEquals(known.View, view))
+        if (known is null || known.ViewVersion != view.Version)
         {
-            _known = known = new(view, view.FindTopic(Name) is { Partitions.IsEmpty: false } topic ? topic : null);
+            _known = known = new(view.Version, view.FindTopic(Name) is { Partitions.IsEmpty: false } topic ? topic : null);
         }
 
         return known.Topic;
@@ -88,6 +105,14 @@ internal sealed class TopicQueues(string name, RecordAccumulator accumulator, Ba
     {
         PartitionQueue[] partitions = _partitions;
         return partition < partitions.Length ? partitions[partition] : Grow(partition);
+    }
+
+    private void CountQueues(int count)
+    {
+        if (Volatile.Read(ref _countedQueues) != count)
+        {
+            accumulator.AddQueuesInUse(count - Interlocked.Exchange(ref _countedQueues, count));
+        }
     }
 
     private PartitionQueue Grow(int partition)
@@ -105,12 +130,12 @@ internal sealed class TopicQueues(string name, RecordAccumulator accumulator, Ba
                 }
 
                 _partitions = partitions;
-                accumulator.OnQueuesMade(partitions.Length - known);
             }
 
             return partitions[partition];
         }
     }
 
-    private sealed record Known(ClusterView View, TopicView? Topic);
+    /// <summary>Does not hold the view, or each quiet topic would keep its own copy of all topics alive.</summary>
+    private sealed record Known(long ViewVersion, TopicView? Topic);
 }

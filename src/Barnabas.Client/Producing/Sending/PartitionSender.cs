@@ -32,7 +32,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     private bool _isUnresolved;
     private int _onWire;
     private long _taken;
-    private ClusterView? _view;
+    private long _viewVersion = -1;
 
     /// <summary>Outcomes that wait for those of earlier batches, because callbacks come in the order of the records.</summary>
     private readonly List<CompletedBatch> _unreported = [];
@@ -63,12 +63,12 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
 
     public void Look(ClusterView view)
     {
-        if (ReferenceEquals(view, _view))
+        if (view.Version == _viewVersion)
         {
             return;
         }
 
-        _view = view;
+        _viewVersion = view.Version;
         TopicView? topic = view.FindTopic(Partition.Topic);
         PartitionView? partition = topic?.Find(Partition.Partition);
         Leader = partition is { LeaderId: >= 0 } && view.Brokers.ContainsKey(partition.LeaderId) ? partition.LeaderId : -1;

@@ -303,6 +303,12 @@ internal sealed class SenderSimulation
             _tooLargeAbove = _random.Next(1, 8);
         }
 
+        // An idle topic may be shrunk just as its next record comes.
+        if (_now % 7 == 0)
+        {
+            _accumulator.Topic(Topic).Shrink();
+        }
+
         if (!_isCalm)
         {
             After(_random.Next(1, 100), LastMetadataError);
