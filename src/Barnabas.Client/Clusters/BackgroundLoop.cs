@@ -40,7 +40,7 @@ internal abstract class BackgroundLoop(TimeProvider time, string? threadName = n
         {
             _watched = watched;
             _watched?.Updated += Wakeup.Signal;
-            _running = Task.Run(RunToEndAsync);
+            _running = OwnContext.Run(RunToEndAsync);
         }
     }
 

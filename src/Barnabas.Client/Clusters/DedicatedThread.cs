@@ -24,6 +24,7 @@ internal sealed class DedicatedThread(TimeProvider time, string name, Action<boo
     private const int Busy = 2;
 
     private readonly AutoResetEvent _wake = new(false);
+    private volatile bool _isStopped;
     private int _state;
     private long _alarmMs = Never;
     private long _asleepUntilMs = IsAwake;
@@ -60,6 +61,14 @@ internal sealed class DedicatedThread(TimeProvider time, string name, Action<boo
         }
     }
 
+    /// <summary>Clears the alarm, and lets the thread exit as soon as it is idle. Later work still runs, on a new thread.</summary>
+    public void Stop()
+    {
+        _isStopped = true;
+        SetAlarm(Never);
+        _wake.Set();
+    }
+
     private bool TryStart(int state)
     {
         if (Interlocked.CompareExchange(ref _state, state, Absent) != Absent)
@@ -89,7 +98,7 @@ internal sealed class DedicatedThread(TimeProvider time, string name, Action<boo
                 Interlocked.Exchange(ref _state, Idle);
                 endMs = time.MonotonicMs + KeepAliveMs;
             }
-            else if (nowMs < endMs || Volatile.Read(ref _alarmMs) != Never)
+            else if ((nowMs < endMs && !_isStopped) || Volatile.Read(ref _alarmMs) != Never)
             {
                 Sleep(nowMs, endMs);
             }

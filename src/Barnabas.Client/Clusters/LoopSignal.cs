@@ -32,7 +32,7 @@ internal sealed class LoopSignal : IValueTaskSource, IDisposable
         }
         else
         {
-            _timer = time.CreateTimer(static wakeup => ((LoopSignal)wakeup!).Signal(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _timer = OwnContext.CreateTimer(time, static wakeup => ((LoopSignal)wakeup!).Signal(), this);
         }
     }
 
@@ -96,7 +96,7 @@ internal sealed class LoopSignal : IValueTaskSource, IDisposable
     public void Dispose()
     {
         _timer?.Dispose();
-        _thread?.SetAlarm(long.MaxValue);
+        _thread?.Stop();
     }
 
     void IValueTaskSource.GetResult(short token)

@@ -220,7 +220,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
             throw Closed();
         }
 
-        _loop ??= Task.Run(RunAsync);
+        _loop ??= OwnContext.Run(RunAsync);
         _wake.Signal();
     }
 

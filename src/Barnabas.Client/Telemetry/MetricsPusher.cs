@@ -97,7 +97,7 @@ internal sealed partial class MetricsPusher : IAsyncDisposable
         {
             lock (_gate)
             {
-                _loop ??= Task.Run(RunAsync);
+                _loop ??= OwnContext.Run(RunAsync);
             }
         }
     }

@@ -354,7 +354,11 @@ internal sealed class BrokerLink : IAsyncDisposable
                     throw Failure(_refusal?.Message ?? $"The connection to {Node} failed a moment ago; the next attempt is in {_notBeforeMs - now} ms.", _refusal);
                 }
 
-                _connecting = ConnectAsync();
+                // The connection, its timer and its receiving loop outlive this caller, so they must not get its log scopes.
+                using (ExecutionContext.SuppressFlow())
+                {
+                    _connecting = ConnectAsync();
+                }
             }
 
             connecting = _connecting;

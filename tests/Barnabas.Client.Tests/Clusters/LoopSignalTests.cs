@@ -17,6 +17,26 @@ public sealed class LoopSignalTests
     }
 
     [Fact]
+    public async Task Thread_exits_when_the_signal_is_disposed()
+    {
+        var wakeup = new LoopSignal(TimeProvider.System, "own");
+        Task<Thread> resumed = ResumeAsync();
+        wakeup.Signal();
+        Thread thread = await resumed.WaitAsync(Bound);
+
+        wakeup.Dispose();
+
+        // A thread that is merely idle stays for ten seconds.
+        Assert.True(await Task.Run(() => thread.Join(TimeSpan.FromSeconds(8))));
+
+        async Task<Thread> ResumeAsync()
+        {
+            await wakeup.WaitAsync(long.MaxValue).ConfigureAwait(false);
+            return Thread.CurrentThread;
+        }
+    }
+
+    [Fact]
     public async Task No_signal_is_lost_between_threads()
     {
         int count = Tier.Choose(2000, 20_000, 20_000);

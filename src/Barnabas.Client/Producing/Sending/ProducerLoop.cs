@@ -50,7 +50,7 @@ internal sealed class ProducerLoop : IDisposable
         _nowMs = nowMs;
         _logger = logger;
         _onOutcome = OnOutcome;
-        Ended = Task.Run(RunAsync);
+        Ended = OwnContext.Run(RunAsync);
     }
 
     /// <summary>Completes when nothing is left to do after <see cref="Close"/> or <see cref="Abort"/>.</summary>
