@@ -45,6 +45,9 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
         _producer = _producer with { MetadataMaxAgeMs = Math.Min(_producer.MetadataMaxAgeMs, MaxMetadataAgeMs) };
         _producer = options.Producer?.Invoke(_producer) ?? _producer;
         _producer = _producer with { KeySerializer = null, ValueSerializer = null, Acks = Acks.All, EnableIdempotence = true };
+
+        // The relay flushes after its last row. With a linger time that is set, its first row does not leave in a request of its own.
+        _producer = _producer with { LingerMs = _producer.LingerMs };
         if (_producer.TransactionalId is { } shared && database.Tenant is { } tenant)
         {
             // The relays of two databases would fence each other.

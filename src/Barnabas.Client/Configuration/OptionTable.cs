@@ -99,7 +99,7 @@ internal sealed class OptionTable<TOptions>
 
     /// <summary>Returns the properties that differ from their defaults, under Kafka's names.</summary>
     public IReadOnlyDictionary<string, string> ToProperties(TOptions options) => _bindings.Values
-        .Select(binding => (binding.Key, Value: binding.Get(options), Standard: binding.Get(_standard)))
+        .Select(binding => (binding.Key, Value: binding.Get(options), Standard: binding.IsExplicit?.Invoke(options) == true ? null : binding.Get(_standard)))
         .Where(static pair => pair.Value is not null && pair.Value != pair.Standard)
         .OrderBy(static pair => pair.Key, StringComparer.Ordinal)
         .ToDictionary(static pair => pair.Key, static pair => pair.Value!, StringComparer.Ordinal);

@@ -16,6 +16,8 @@ public sealed record ProducerOptions : ClientOptions
     /// <summary>A broker recognises a duplicate only among the last five batches of a producer in a partition.</summary>
     internal const int MaxInFlightWithIdempotence = 5;
 
+    private readonly int? _batchSize;
+    private readonly long? _lingerMs;
     private readonly int? _deliveryTimeoutMs;
     private readonly bool? _enableIdempotence;
 
@@ -40,11 +42,25 @@ public sealed record ProducerOptions : ClientOptions
         init => _enableIdempotence = value;
     }
 
-    /// <summary><c>batch.size</c>: the size in bytes up to which records of one partition are sent together. 0 sends each record on its own.</summary>
-    public int BatchSize { get; init; } = 16_384;
+    /// <summary>
+    /// <c>batch.size</c>: the size in bytes up to which records of one partition are sent together. 0 sends each record on its own. Unless it is set, batches
+    /// grow beyond the default while a partition has a backlog.
+    /// </summary>
+    public int BatchSize
+    {
+        get => _batchSize ?? 16_384;
+        init => _batchSize = value;
+    }
 
-    /// <summary><c>linger.ms</c>: how long a batch that is not full waits for more records.</summary>
-    public long LingerMs { get; init; } = 5;
+    /// <summary>
+    /// <c>linger.ms</c>: how long a batch that is not full waits for more records. Unless it is set, a record of <c>SendAsync</c> does not wait while its broker
+    /// has no request in flight.
+    /// </summary>
+    public long LingerMs
+    {
+        get => _lingerMs ?? 5;
+        init => _lingerMs = value;
+    }
 
     /// <summary><c>buffer.memory</c>: how many bytes batches may take in memory until they are acknowledged.</summary>
     public long BufferMemory { get; init; } = 33_554_432;
@@ -112,6 +128,10 @@ public sealed record ProducerOptions : ClientOptions
     /// <summary><c>transaction.timeout.ms</c>: the brokers abort a transaction that takes longer.</summary>
     public int TransactionTimeoutMs { get; init; } = 60_000;
 
+    internal bool IsBatchSizeSet => _batchSize is not null;
+
+    internal bool IsLingerSet => _lingerMs is not null;
+
     internal bool IsIdempotenceAsked => _enableIdempotence == true;
 
     /// <summary>
@@ -134,7 +154,10 @@ public sealed record ProducerOptions : ClientOptions
     /// <exception cref="Errors.ClientConfigurationException">A value is not accepted; the message names the key, the value and what is allowed.</exception>
     public static ProducerOptions FromProperties(IEnumerable<KeyValuePair<string, string>> properties, ILoggerFactory? logging = null) => ProducerTable.Table.FromProperties(properties, logging);
 
-    /// <summary>Returns the options that differ from the defaults as Kafka's properties, by their dotted names.</summary>
+    /// <summary>
+    /// Returns the options that differ from the defaults as Kafka's properties, by their dotted names. <c>batch.size</c> and <c>linger.ms</c> are included
+    /// whenever they are set.
+    /// </summary>
     public IReadOnlyDictionary<string, string> ToProperties() => ProducerTable.Table.ToProperties(this);
 
     /// <summary>Writes the properties that <c>ToString</c> shows: the keys that differ from their defaults, with secrets hidden.</summary>

@@ -31,8 +31,10 @@ internal static class ProducerTable
         new("value.serializer", static options => NameOf(options.ValueSerializer), static (options, name) => options with { ValueSerializer = SerializerOf("value.serializer", name) }),
         Bind<ProducerOptions>.Name("acks", AcksNames, static options => options.Acks, static (options, value) => options with { Acks = value }),
         Bind<ProducerOptions>.Flag("enable.idempotence", static options => options.EnableIdempotence, static (options, value) => options with { EnableIdempotence = value }),
-        Bind<ProducerOptions>.Int("batch.size", static options => options.BatchSize, static (options, value) => options with { BatchSize = value }),
-        Bind<ProducerOptions>.Long("linger.ms", static options => options.LingerMs, static (options, value) => options with { LingerMs = value }),
+        Bind<ProducerOptions>.Int("batch.size", static options => options.BatchSize, static (options, value) => options with { BatchSize = value })
+            with { IsExplicit = static options => options.IsBatchSizeSet },
+        Bind<ProducerOptions>.Long("linger.ms", static options => options.LingerMs, static (options, value) => options with { LingerMs = value })
+            with { IsExplicit = static options => options.IsLingerSet },
         Bind<ProducerOptions>.Long("buffer.memory", static options => options.BufferMemory, static (options, value) => options with { BufferMemory = value }),
         Bind<ProducerOptions>.Long("max.block.ms", static options => options.MaxBlockMs, static (options, value) => options with { MaxBlockMs = value }),
         Bind<ProducerOptions>.Int("max.request.size", static options => options.MaxRequestSize, static (options, value) => options with { MaxRequestSize = value }),

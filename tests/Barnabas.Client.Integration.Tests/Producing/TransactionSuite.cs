@@ -131,6 +131,28 @@ public abstract class TransactionSuite(TargetCluster target) : ClusterSuite(targ
         Assert.Equal(["again"], await ReadCommittedAsync(topic, 1, 1));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_backlog_passes_a_topic_that_refuses_grown_batches(bool isTransactional)
+    {
+        const int Count = 5000;
+        string topic = await CreateTopicAsync("narrow", 1, ("max.message.bytes", "20000"));
+        string[] values = [.. Enumerable.Range(0, Count).Select(static i => $"{i}".PadRight(300))];
+        await using var producer = Producer<string?, string>(new() { TransactionalId = isTransactional ? topic : null });
+        if (isTransactional)
+        {
+            await producer.InitTransactionsAsync(Token);
+            producer.BeginTransaction();
+        }
+
+        await producer.PartitionsForAsync(topic, Token);
+        await Task.WhenAll(values.Select(value => producer.SendAsync(new(topic, null, value), Token)));
+        await (isTransactional ? producer.CommitTransactionAsync(Token) : Task.CompletedTask);
+
+        Assert.Equal(values, await ReadCommittedAsync(topic, 1, Count));
+    }
+
     [Fact]
     public async Task A_send_that_nobody_awaits_cannot_be_missing_from_a_commit()
     {

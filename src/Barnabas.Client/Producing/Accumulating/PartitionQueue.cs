@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Partitioning;
@@ -59,6 +60,12 @@ internal sealed class PartitionQueue(TopicQueues topic, int partition, RecordAcc
             if (last is not null)
             {
                 sticky?.OnAppended(Partition.Partition, last.Size - before, last.IsFull, view);
+                if (!last.IsAwaited && accumulator.IsAwaited(receiver))
+                {
+                    last.IsAwaited = true;
+                    wakes = true;
+                }
+
                 wakes |= last.IsFull && CloseLast();
             }
         }
@@ -72,7 +79,7 @@ internal sealed class PartitionQueue(TopicQueues topic, int partition, RecordAcc
     }
 
     /// <summary>Whether the first batch can be sent now. If not, <paramref name="readyAtMs"/> is the end of its linger time.</summary>
-    public bool IsReady(long nowMs, long lingerMs, bool isUrgent, out long readyAtMs)
+    public bool IsReady(long nowMs, long lingerMs, bool isUrgent, bool isBrokerIdle, out long readyAtMs)
     {
         lock (_gate)
         {
@@ -82,7 +89,8 @@ internal sealed class PartitionQueue(TopicQueues topic, int partition, RecordAcc
                 return false;
             }
 
-            readyAtMs = isUrgent || first.IsClosed || first.IsDue ? nowMs : first.CreatedMs + lingerMs;
+            bool isDue = isUrgent || first.IsClosed || first.IsDue || (first.IsAwaited && isBrokerIdle);
+            readyAtMs = isDue ? nowMs : first.CreatedMs + lingerMs;
             return readyAtMs <= nowMs;
         }
     }
@@ -100,6 +108,45 @@ internal sealed class PartitionQueue(TopicQueues topic, int partition, RecordAcc
             Detach(first);
             return first;
         }
+    }
+
+    /// <summary>Like <see cref="Take()"/>, but joins the closed batches behind the first with it, as far as the limits allow.</summary>
+    public ProducerBatch? Take(in JoinLimits limits)
+    {
+        if (limits.MaxBytes == 0 || Count < limits.MinBatches)
+        {
+            return Take();
+        }
+
+        List<ProducerBatch> parts = [];
+        long bytes = 0;
+        lock (_gate)
+        {
+            foreach (ProducerBatch batch in _batches)
+            {
+                ProducerBatch first = _batches.Peek();
+                long joined = bytes + batch.MaxSizeAfter(first);
+                if (!batch.IsClosed || joined > limits.MaxBytes || batch.CreatedMs - first.CreatedMs > limits.MaxSpanMs)
+                {
+                    break;
+                }
+
+                parts.Add(batch);
+                bytes = joined;
+            }
+
+            if (parts.Count < limits.MinBatches)
+            {
+                return Take();
+            }
+
+            for (int i = 0; i < parts.Count; i++)
+            {
+                _batches.Dequeue();
+            }
+        }
+
+        return accumulator.Join(CollectionsMarshal.AsSpan(parts), (int)bytes);
     }
 
     /// <summary>Takes the first batch if it was created by <paramref name="createdMs"/>; otherwise only reports when it was created.</summary>

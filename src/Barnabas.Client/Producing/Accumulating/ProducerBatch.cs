@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Sending;
@@ -13,12 +14,16 @@ internal sealed class ProducerBatch
 {
     private const int InitialDeliveries = 16;
 
+    /// <summary>Larger arrays, and those of grown batches, are rented, because every instance that is kept for reuse would end up with one.</summary>
+    private const int MaxOwnDeliveries = 2048;
+
     private byte[] _buffer = [];
     private int _limit;
     private int _length;
     private long _baseTimestamp;
     private long _maxTimestamp;
     private RecordDelivery[] _deliveries = new RecordDelivery[InitialDeliveries];
+    private RecordDelivery[]? _ownDeliveries;
     private PooledBuffer? _compressed;
     private bool _isTransactional;
     private CompressionCodec _codec;
@@ -38,6 +43,12 @@ internal sealed class ProducerBatch
 
     /// <summary>Whether to send the batch without lingering, because of a flush.</summary>
     public bool IsDue { get; set; }
+
+    /// <summary>Whether a caller awaits one of its records, so that it lingers only while its broker is busy.</summary>
+    public bool IsAwaited { get; set; }
+
+    /// <summary>Whether it was joined from several batches, or is a part of such a batch.</summary>
+    public bool IsGrown { get; private set; }
 
     public ReadOnlySpan<RecordDelivery> Deliveries => _deliveries.AsSpan(0, Count);
 
@@ -63,6 +74,12 @@ internal sealed class ProducerBatch
     public int LeaderEpoch { get; set; }
 
     public bool IsOnWire { get; set; }
+
+    /// <summary>Whether no later batch of the partition may be sent while this one is in flight, because it may be too large.</summary>
+    public bool IsTrial { get; set; }
+
+    /// <summary>Whether it is in flight behind a grown batch that was too large, so that its sequence numbers come too early.</summary>
+    public bool FollowsSplit { get; set; }
 
     /// <summary>The position of its first record among all records of the partition, in the order in which they left the queue.</summary>
     public long Order { get; set; }
@@ -104,20 +121,15 @@ internal sealed class ProducerBatch
     public bool TryAppend(RecordScratch record, object? receiver)
     {
         long timestampDelta = Count == 0 ? 0 : record.Timestamp - _baseTimestamp;
-        int body = 1 + Varint.SizeOf(timestampDelta) + Varint.SizeOf(Count) + record.TailSize;
+        int body = BodySize(timestampDelta, record.TailSize);
         int size = Varint.SizeOf(body) + body;
         if (IsClosed || (Count > 0 && size > _limit - _length) || size > _buffer.Length - _length)
         {
             return false;
         }
 
-        Span<byte> target = _buffer.AsSpan(_length, size);
-        int written = Varint.Write(target, body);
-        target[written++] = 0;
-        written += Varint.Write(target[written..], timestampDelta);
-        written += Varint.Write(target[written..], Count);
-        written += record.WriteTail(target[written..]);
-        _length += written;
+        WriteHead(body, timestampDelta);
+        _length += record.WriteTail(_buffer.AsSpan(_length));
         if (Count == 0)
         {
             _baseTimestamp = record.Timestamp;
@@ -126,7 +138,7 @@ internal sealed class ProducerBatch
         _maxTimestamp = Math.Max(_maxTimestamp, record.Timestamp);
         if (Count == _deliveries.Length)
         {
-            Array.Resize(ref _deliveries, 2 * Count);
+            ReserveDeliveries(Count + 1);
         }
 
         _deliveries[Count++] = new(receiver, record.Timestamp, record.KeySize, record.ValueSize);
@@ -134,6 +146,50 @@ internal sealed class ProducerBatch
     }
 
     public void Close() => IsClosed = true;
+
+    /// <summary>
+    /// Returns the most bytes that its records take in a batch that begins with <paramref name="first"/>. There, the offset
+    /// delta of a record may be two bytes longer, its length one byte, and its timestamp delta as much as the shift takes.
+    /// </summary>
+    public long MaxSizeAfter(ProducerBatch first) =>
+        _length + ((long)Count * (3 + Varint.SizeOf(_baseTimestamp - first._baseTimestamp)));
+
+    /// <summary>
+    /// Takes over the records, the reserved memory and the flushes of a closed batch that has not been sealed. The buffer must
+    /// have room for <see cref="MaxSizeAfter"/>. The caller releases the other batch.
+    /// </summary>
+    public void Absorb(ProducerBatch other)
+    {
+        IsGrown = true;
+        _baseTimestamp = Count == 0 ? other._baseTimestamp : _baseTimestamp;
+        _maxTimestamp = Math.Max(_maxTimestamp, other._maxTimestamp);
+        ReserveDeliveries(Count + other.Count);
+        other.Deliveries.CopyTo(_deliveries.AsSpan(Count));
+        ReadOnlySpan<byte> records = other._buffer.AsSpan(RecordBatchHeader.Size, other._length - RecordBatchHeader.Size);
+        for (int i = 0; i < other.Count; i++)
+        {
+            long timestamp = other._deliveries[i].Timestamp;
+            int start = 0;
+            Varint.TryRead(records, ref start, out int body);
+            int head = 1 + Varint.SizeOf(timestamp - other._baseTimestamp) + Varint.SizeOf(i);
+            ReadOnlySpan<byte> tail = records.Slice(start + head, body - head);
+            records = records[(start + body)..];
+
+            long timestampDelta = timestamp - _baseTimestamp;
+            WriteHead(BodySize(timestampDelta, tail.Length), timestampDelta);
+            tail.CopyTo(_buffer.AsSpan(_length));
+            _length += tail.Length;
+            Count++;
+        }
+
+        if (other.Flushes is { } flushes)
+        {
+            (Flushes ??= []).AddRange(flushes);
+        }
+
+        ReservedBytes += other.ReservedBytes;
+        other.ReservedBytes = 0;
+    }
 
     /// <summary>Assigns the batch its producer identity and sequence numbers; without an identity there are none.</summary>
     public void Assign(ProducerIdentity identity, int baseSequence, bool isTransactional)
@@ -174,8 +230,12 @@ internal sealed class ProducerBatch
         // The iterator below needs a header for the uncompressed records; if the batch was compressed, the buffer has none yet.
         WriteHeader(_buffer.AsSpan(0, _length), CompressionCodec.None);
         int half = Count / 2;
+        // The second half has another base timestamp, which may lengthen each of its deltas.
+        int secondBytes = _length + ((Count - half) * (1 + Varint.SizeOf(_deliveries[half].Timestamp - _baseTimestamp)));
         first.Start(Queue, rent(_length), _length, ReservedBytes, CreatedMs);
-        second.Start(Queue, rent(_length), _length, 0, CreatedMs);
+        second.Start(Queue, rent(secondBytes), secondBytes, 0, CreatedMs);
+        first.IsGrown = IsGrown;
+        second.IsGrown = IsGrown;
         ReservedBytes = 0;
         int index = 0;
         foreach (Record record in new RecordIterator(_buffer.AsMemory(RecordBatchHeader.Size, _length - RecordBatchHeader.Size), new RecordBatchHeader(_buffer)))
@@ -188,6 +248,7 @@ internal sealed class ProducerBatch
         foreach (ProducerBatch part in (ReadOnlySpan<ProducerBatch>)[first, second])
         {
             part.Close();
+            part.IsTrial = IsGrown;
             part.Attempts = Attempts;
             part.LastError = LastError;
             part.Flushes = Flushes is null ? null : [.. Flushes];
@@ -207,7 +268,9 @@ internal sealed class ProducerBatch
     {
         byte[] buffer = _buffer;
         Queue.Topic.OnBatchReturned();
-        Array.Clear(_deliveries, 0, Count);
+        ReturnDeliveries();
+        _deliveries = _ownDeliveries ?? _deliveries;
+        _ownDeliveries = null;
         _buffer = [];
         _compressed?.Dispose();
         _compressed = null;
@@ -220,9 +283,48 @@ internal sealed class ProducerBatch
         LeaderEpoch = 0;
         ReservedBytes = 0;
         IsClosed = IsDue = IsSealed = IsOnWire = IsDone = IsReported = IsFree = false;
+        IsAwaited = IsGrown = IsTrial = FollowsSplit = false;
         Identity = ProducerIdentity.None;
         BaseSequence = Sequence.None;
         return buffer;
+    }
+
+    private int BodySize(long timestampDelta, int tailSize) => 1 + Varint.SizeOf(timestampDelta) + Varint.SizeOf(Count) + tailSize;
+
+    /// <summary>Writes the next record's length, attributes, and the deltas of timestamp and offset.</summary>
+    private void WriteHead(int bodySize, long timestampDelta)
+    {
+        Span<byte> target = _buffer.AsSpan(_length);
+        int written = Varint.Write(target, bodySize);
+        target[written++] = 0;
+        written += Varint.Write(target[written..], timestampDelta);
+        written += Varint.Write(target[written..], Count);
+        _length += written;
+    }
+
+    private void ReserveDeliveries(int count)
+    {
+        if (count <= _deliveries.Length)
+        {
+            return;
+        }
+
+        count = Math.Max(count, 2 * _deliveries.Length);
+        bool rents = IsGrown || count > MaxOwnDeliveries;
+        RecordDelivery[] larger = rents ? ArrayPool<RecordDelivery>.Shared.Rent(count) : new RecordDelivery[count];
+        Deliveries.CopyTo(larger);
+        ReturnDeliveries();
+        _ownDeliveries ??= rents ? _deliveries : null;
+        _deliveries = larger;
+    }
+
+    private void ReturnDeliveries()
+    {
+        Array.Clear(_deliveries, 0, Count);
+        if (_ownDeliveries is not null)
+        {
+            ArrayPool<RecordDelivery>.Shared.Return(_deliveries);
+        }
     }
 
     private void WriteHeaders()

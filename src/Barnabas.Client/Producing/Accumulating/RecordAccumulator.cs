@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Partitioning;
+using Barnabas.Client.Records;
+using Barnabas.Client.Telemetry;
 using Barnabas.Network.Frames;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -141,6 +143,25 @@ internal sealed class RecordAccumulator
             return _unused.TryPop(out ProducerBatch? batch) ? batch : new();
         }
     }
+
+    /// <summary>Replaces closed batches of one partition by a single one, whose records take at most <paramref name="bytes"/>.</summary>
+    public ProducerBatch Join(ReadOnlySpan<ProducerBatch> batches, int bytes)
+    {
+        ProducerBatch joined = Rent();
+        joined.Start(batches[0].Queue, _buffers.Rent(bytes), bytes, 0, batches[0].CreatedMs);
+        foreach (ProducerBatch batch in batches)
+        {
+            joined.Absorb(batch);
+            Return(batch);
+        }
+
+        joined.Close();
+        return joined;
+    }
+
+    /// <summary>Whether a caller waits for the outcome, and has not asked for a linger time.</summary>
+    public bool IsAwaited(object? receiver) =>
+        !_options.IsLingerSet && receiver is TaskCompletionSource<RecordMetadata> or TracedSend { Receiver: TaskCompletionSource<RecordMetadata> };
 
     public byte[] RentBuffer(int size) => _buffers.Rent(size);
 

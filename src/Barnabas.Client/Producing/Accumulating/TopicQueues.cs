@@ -1,5 +1,6 @@
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Producing.Partitioning;
+using Barnabas.Client.Producing.Sending;
 using Barnabas.Protocol.Records;
 
 namespace Barnabas.Client.Producing.Accumulating;
@@ -20,6 +21,9 @@ internal sealed class TopicQueues(string name, RecordAccumulator accumulator, Ba
     public string Name { get; } = name;
 
     public BatchTarget Target { get; } = target;
+
+    /// <summary>Used only by the producer's loop.</summary>
+    public BatchGrowth Growth { get; } = new();
 
     /// <summary>Replaces the producer's <c>compression.type</c>. Set before the records are appended.</summary>
     public CompressionCodec? Codec { get; set; }

@@ -15,10 +15,11 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
     /// <summary>The first error for which a batch of the current transaction was given up; null if there is none.</summary>
     public KafkaException? FirstRefusal { get; set; }
 
-    public void OnAnswer(ProducerBatch batch, in BatchResponse answer, long nowMs, SenderActions actions)
+    public void OnAnswer(ProducerBatch batch, in BatchResponse answer, bool isSlow, long nowMs, SenderActions actions)
     {
         PartitionSender partition = batch.Queue.Sender!;
         partition.OnAnswered(batch);
+        AdjustGrowth(batch, answer.Error, isSlow);
         // If replicas do not acknowledge in time, they may have another leader by now, and this one is cut off and does not know it.
         actions.RefreshMetadata |= ErrorTable.Get(answer.Error).RefreshesMetadata || answer.Error == ErrorCode.RequestTimedOut;
         if (IsWritten(answer.Error))
@@ -31,11 +32,12 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
             partition.OnGivenUp(batch);
             Free(batch, default, actions);
         }
-        else if (answer.IsUnsent)
+        else if (answer.IsUnsent || (batch.FollowsSplit && answer.Error == ErrorCode.OutOfOrderSequenceNumber))
         {
+            // The failure is not the batch's own, so it costs none of its retries.
             batch.RetryAtMs = nowMs;
         }
-        else if (answer.Error == ErrorCode.MessageTooLarge && batch.Count > 1)
+        else if (IsTooLarge(batch, answer.Error))
         {
             Split(batch, partition, nowMs, actions);
         }
@@ -95,6 +97,27 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
     {
         batch.IsDone = true;
         batch.Queue.Sender!.Tell(ended, actions);
+    }
+
+    /// <summary>Whether smaller batches might pass. A grown batch can also exceed a small <c>segment.bytes</c>.</summary>
+    private static bool IsTooLarge(ProducerBatch batch, ErrorCode error) =>
+        batch.Count > 1 && (error == ErrorCode.MessageTooLarge || (error == ErrorCode.RecordListTooLarge && batch.IsGrown));
+
+    private static void AdjustGrowth(ProducerBatch batch, ErrorCode error, bool isSlow)
+    {
+        BatchGrowth growth = batch.Queue.Topic.Growth;
+        if (IsTooLarge(batch, error))
+        {
+            growth.OnTooLarge(batch.Size);
+        }
+        else if (isSlow)
+        {
+            growth.OnSlow(batch.Size);
+        }
+        else if (error == ErrorCode.None)
+        {
+            growth.OnAccepted(batch.Size);
+        }
     }
 
     private KafkaException ErrorOf(ProducerBatch batch, in BatchResponse answer)

@@ -27,6 +27,9 @@ internal sealed class BrokerSender(int id)
     /// <summary>Whether its connection is being closed because it no longer leads any partition.</summary>
     public bool IsAbandoned { get; set; }
 
+    /// <summary>How many of its partitions have batches to send. They share the room in a request.</summary>
+    public int WaitingPartitions { get; set; }
+
     /// <summary>The request that is currently being filled.</summary>
     public ProduceCall? Filling { get; set; }
 

@@ -14,6 +14,9 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     /// <summary>How many batches of a producer a broker remembers per partition, to recognise duplicates.</summary>
     private const int MaxUnfinishedBatches = 5;
 
+    /// <summary>Joining shortens a record's <c>delivery.timeout.ms</c> by at most this fraction.</summary>
+    private const int JoinSpanDivisor = 100;
+
     /// <summary>
     /// The unfinished batches that have left the queue: they are in flight or wait for a retry. With idempotence, in the order of their sequence numbers.
     /// </summary>
@@ -31,6 +34,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     /// <summary>Whether a failed batch may still have been written; the responses to the next batches will show.</summary>
     private bool _isUnresolved;
     private int _onWire;
+    private int _trialsOnWire;
     private long _taken;
     private long _viewVersion = -1;
 
@@ -80,10 +84,10 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     /// Returns the batch to send now. If there is none, returns null and the time to look again, which is <see cref="long.MaxValue"/> if something else has to
     /// happen first.
     /// </summary>
-    public ProducerBatch? TakeReady(ProducerIdentity identity, long nowMs, bool isUrgent, out long readyAtMs)
+    public ProducerBatch? TakeReady(ProducerIdentity identity, BrokerSender broker, long nowMs, bool isUrgent, out long readyAtMs)
     {
         readyAtMs = long.MaxValue;
-        if (NeedsNewEpoch || (settings.KeepsOrderByWaiting && _onWire > 0))
+        if (NeedsNewEpoch || _trialsOnWire > 0 || (settings.KeepsOrderByWaiting && _onWire > 0))
         {
             return null;
         }
@@ -98,7 +102,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
             return null;
         }
 
-        return Queue.IsReady(nowMs, settings.LingerMs, isUrgent, out readyAtMs) ? TakeNew(identity) : null;
+        return Queue.IsReady(nowMs, settings.LingerMs, isUrgent, broker.InFlight == 0, out readyAtMs) ? TakeNew(identity, broker) : null;
     }
 
     /// <summary>Marks a batch as in flight.</summary>
@@ -106,7 +110,9 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     {
         batch.IsOnWire = true;
         batch.LeaderEpoch = LeaderEpoch;
+        batch.FollowsSplit = false;
         _onWire++;
+        _trialsOnWire += batch.IsTrial ? 1 : 0;
     }
 
     /// <summary>Marks a batch as no longer in flight, because its response has arrived or never will.</summary>
@@ -114,6 +120,7 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     {
         batch.IsOnWire = false;
         _onWire--;
+        _trialsOnWire -= batch.IsTrial ? 1 : 0;
     }
 
     /// <summary>Removes a batch that was written, by this attempt or an earlier one.</summary>
@@ -156,6 +163,10 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
         int place = _underWay.IndexOf(batch);
         _underWay[place] = first;
         _underWay.Insert(place + 1, second);
+        for (int i = place + 2; batch.IsGrown && i < _underWay.Count; i++)
+        {
+            _underWay[i].FollowsSplit = true;
+        }
     }
 
     /// <summary>Renumbers the unfinished batches in a new epoch. Nothing may be in flight.</summary>
@@ -258,14 +269,21 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
         return readyAtMs <= nowMs ? batch : null;
     }
 
-    private ProducerBatch? TakeNew(ProducerIdentity identity)
+    private ProducerBatch? TakeNew(ProducerIdentity identity, BrokerSender broker)
     {
-        ProducerBatch? batch = Queue.Take();
+        BatchGrowth growth = Queue.Topic.Growth;
+        int share = Math.Min(settings.MaxGrownBytes, settings.MaxRequestSize / Math.Max(1, broker.WaitingPartitions));
+        var limits = new JoinLimits(
+            MaxBytes: Math.Min(share, growth.LimitBytes(settings.ReplacedBatches)),
+            MinBatches: 2L * settings.ReplacedBatches,
+            MaxSpanMs: settings.DeliveryTimeoutMs / JoinSpanDivisor);
+        ProducerBatch? batch = Queue.Take(limits);
         if (batch is null)
         {
             return null;
         }
 
+        batch.IsTrial = batch.IsGrown && (!settings.IsIdempotent || !growth.IsProven(batch.Size));
         Number(batch);
         if (settings.IsIdempotent)
         {

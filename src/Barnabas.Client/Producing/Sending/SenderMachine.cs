@@ -55,13 +55,7 @@ internal sealed class SenderMachine
         TakeListed();
         Expire(nowMs, actions);
         StartEpochs(actions);
-        bool hasWork = false;
-        foreach (PartitionSender partition in _partitions)
-        {
-            partition.Look(view);
-            hasWork |= partition.Waiting > 0;
-        }
-
+        bool hasWork = Look(view);
         if (hasWork && _settings is { IsIdempotent: true, IsTransactional: false })
         {
             _identity.Poll(nowMs, actions);
@@ -211,9 +205,10 @@ internal sealed class SenderMachine
             broker.NotBeforeMs = Math.Max(broker.NotBeforeMs, nowMs + throttled.ThrottleTimeMs);
         }
 
+        bool isSlow = (outcome.Error is not null && !outcome.IsUnsent) || nowMs - call.SentAtMs > _settings.PromptMs;
         for (int i = 0; i < call.Count; i++)
         {
-            _outcomes.OnAnswer(call[i], ResponseFor(call, i, outcome), nowMs, actions);
+            _outcomes.OnAnswer(call[i], ResponseFor(call, i, outcome), isSlow, nowMs, actions);
         }
     }
 
@@ -230,6 +225,28 @@ internal sealed class SenderMachine
         }
 
         return call.ResponseFor(index, response) is { } answer ? new(answer) : new(ErrorCode.UnknownServerError) { Message = "The broker's response does not include the partition." };
+    }
+
+    /// <summary>Finds the leaders, and counts their waiting partitions; returns false if no batch waits.</summary>
+    private bool Look(ClusterView view)
+    {
+        foreach (BrokerSender broker in _brokers.Values)
+        {
+            broker.WaitingPartitions = 0;
+        }
+
+        bool hasWork = false;
+        foreach (PartitionSender partition in _partitions)
+        {
+            partition.Look(view);
+            hasWork |= partition.Waiting > 0;
+            if (partition is { Waiting: > 0, Leader: >= 0 })
+            {
+                Broker(partition.Leader).WaitingPartitions++;
+            }
+        }
+
+        return hasWork;
     }
 
     private void TakeListed()
@@ -334,7 +351,7 @@ internal sealed class SenderMachine
 
     private bool Fill(BrokerSender broker, PartitionSender partition, bool isUrgent, long nowMs, SenderActions actions)
     {
-        ProducerBatch? batch = partition.TakeReady(_identity.Current, nowMs, isUrgent, out long readyAtMs);
+        ProducerBatch? batch = partition.TakeReady(_identity.Current, broker, nowMs, isUrgent, out long readyAtMs);
         if (batch is null)
         {
             actions.WakeBy(readyAtMs);

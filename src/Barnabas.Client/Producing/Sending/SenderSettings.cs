@@ -12,6 +12,10 @@ internal sealed record SenderSettings
         MaxInFlight = options.MaxInFlightRequestsPerConnection;
         MaxRequestSize = options.MaxRequestSize;
         LingerMs = options.LingerMs;
+        // Without acknowledgements, the producer would not learn that a topic has refused a larger batch.
+        MaxGrownBytes = options.IsBatchSizeSet || options.Acks == Acks.None
+            ? 0
+            : (int)Math.Min(BatchGrowth.MaxBytes, options.BufferMemory / BatchGrowth.BatchesInBuffer);
         DeliveryTimeoutMs = options.DeliveryTimeoutMs;
         Retries = options.Retries;
         Codec = options.CompressionType;
@@ -45,6 +49,18 @@ internal sealed record SenderSettings
     public int MaxRequestSize { get; }
 
     public long LingerMs { get; }
+
+    /// <summary>The limit for a batch that grows under a backlog, uncompressed; 0 if batches do not grow.</summary>
+    public int MaxGrownBytes { get; }
+
+    /// <summary>
+    /// How many batches in flight a grown one replaces. Without sequence numbers, a batch could overtake one that is too large,
+    /// so a grown batch is always sent alone.
+    /// </summary>
+    public int ReplacedBatches => IsIdempotent ? 1 : MaxInFlight;
+
+    /// <summary>Batches grow only while responses come within this time.</summary>
+    public int PromptMs => RequestTimeoutMs / BatchGrowth.PromptDivisor / ReplacedBatches;
 
     public long DeliveryTimeoutMs { get; }
 

@@ -34,6 +34,8 @@ internal sealed class ModelPartition
         foreach (var record in records)
         {
             Log.Add(BitConverter.ToInt32(record.ValueSpan));
+            Assert.Equal(Log[^1], (int)record.Timestamp);
+            Assert.InRange(record.Timestamp, 0, header.MaxTimestamp);
         }
 
         return answer;

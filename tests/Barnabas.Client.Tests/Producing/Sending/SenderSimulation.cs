@@ -4,6 +4,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Producing.Accumulating;
 using Barnabas.Client.Producing.Sending;
+using Barnabas.Client.Records;
 using Barnabas.Client.Serialization;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -21,11 +22,6 @@ internal sealed class SenderSimulation
 
     private static readonly ErrorCode[] NotWritten = [ErrorCode.NotEnoughReplicas, ErrorCode.KafkaStorageError, ErrorCode.ThrottlingQuotaExceeded];
     private static readonly ErrorCode[] PerhapsWritten = [ErrorCode.NotEnoughReplicasAfterAppend, ErrorCode.RequestTimedOut];
-    private static readonly ISerializer<int> Values = Serializers.From<int>(static (value, target) =>
-    {
-        BitConverter.TryWriteBytes(target.GetSpan(4), value);
-        target.Advance(4);
-    });
 
     private readonly Random _random;
     private readonly SimulatedFaults _faults;
@@ -33,7 +29,7 @@ internal sealed class SenderSimulation
     private readonly RecordAccumulator _accumulator;
     private readonly SenderMachine _machine;
     private readonly SenderActions _actions = new();
-    private readonly DeliveryReporter _reporter = new(null, NullLogger.Instance);
+    private readonly DeliveryReporter _reporter;
     private readonly RecordScratch _scratch = new();
     private readonly PriorityQueue<Action, (long, long)> _events = new();
     private readonly Dictionary<int, ModelConnection> _connections = [];
@@ -43,6 +39,7 @@ internal sealed class SenderSimulation
     private long _now;
     private long _scheduled;
     private int _tooLargeAbove = int.MaxValue;
+    private int _misdirected;
     private bool _isCalm;
 
     public SenderSimulation(int seed, SimulatedFaults faults, ProducerOptions options, int partitions = 3)
@@ -57,10 +54,32 @@ internal sealed class SenderSimulation
         Told = [.. Partitions.Select(static _ => new List<(int, long, KafkaException?)>())];
         _leaders = [.. Partitions.Select(_ => _random.Next(1, 3))];
         _epochs = new int[partitions];
+        _reporter = new((metadata, error) => Told[metadata.Partition].Add(((int)metadata.Timestamp, metadata.Offset, error)), NullLogger.Instance);
+        if (options.TransactionalId is not null)
+        {
+            _machine.OnTransactionReady(new(1000, 0), announces: false);
+        }
+
         See();
     }
 
+    public SimulatedLoad Load { get; init; } = new();
+
+    /// <summary>The topic's <c>max.message.bytes</c>, by the number of requests so far.</summary>
+    public Func<int, int> MaxMessageBytes { get; init; } = static _ => int.MaxValue;
+
+    public ErrorCode TooLarge { get; init; } = ErrorCode.MessageTooLarge;
+
+    /// <summary>The time that a request needs for each kilobyte.</summary>
+    public int MsPerKilobyte { get; init; }
+
     public ModelPartition[] Partitions { get; }
+
+    public int LargestBatchBytes { get; private set; }
+
+    public int TooLargeBatches { get; private set; }
+
+    public long SlowestRequestMs { get; private set; }
 
     /// <summary>By partition, in the order of the sends.</summary>
     public List<int>[] Sent { get; }
@@ -78,7 +97,7 @@ internal sealed class SenderSimulation
         int value = 0;
         void Send()
         {
-            for (int burst = _random.Next(1, 30); burst > 0 && value < records; burst--)
+            for (int burst = _random.Next(1, Load.MaxBurst); burst > 0 && value < records; burst--)
             {
                 Append(value++, _random.Next(Partitions.Length));
             }
@@ -102,16 +121,28 @@ internal sealed class SenderSimulation
                 _tooLargeAbove = int.MaxValue;
             }
         }
+
+        Assert.Equal(0, _misdirected);
     }
 
+    /// <summary>The value is also in the lower half of the timestamp, which ties each outcome and stored record to its send.</summary>
     private void Append(int value, int partition)
     {
         Sent[partition].Add(value);
-        _scratch.Encode<object?, int>(new(Topic, partition, 0, null, value), 0, Serializers.Null, Values);
-        DeliveryCallback callback = (metadata, error) => Told[metadata.Partition].Add((value, metadata.Offset, error));
+        long timestamp = value + (Load.HasWildTimestamps ? (long)_random.Next(3) << _random.Next(32, 61) : 0);
+        byte[] bytes = new byte[Load.MaxValueBytes > 4 ? _random.Next(4, Load.MaxValueBytes) : 4];
+        _random.NextBytes(bytes.AsSpan(4));
+        BitConverter.TryWriteBytes(bytes, value);
+        _scratch.Encode<object?, byte[]?>(new(Topic, partition, timestamp, null, bytes), timestamp, Serializers.Null, Serializers.Bytes);
+        object receiver = (DeliveryCallback)((metadata, _) => _misdirected += metadata.Timestamp == timestamp ? 0 : 1);
+        if (Load.AwaitedEvery > 0 && value % Load.AwaitedEvery == 0)
+        {
+            receiver = new TaskCompletionSource<RecordMetadata>();
+        }
+
         int reserved = 0;
         TopicQueues topic = _accumulator.Topic(Topic);
-        Assert.True(_accumulator.TryAppend(_scratch, callback, topic, _view.FindTopic(Topic)!, partition, ref reserved));
+        Assert.True(_accumulator.TryAppend(_scratch, receiver, topic, _view.FindTopic(Topic)!, partition, ref reserved));
     }
 
     /// <summary>One thing happens; then the machine is polled.</summary>
@@ -205,7 +236,8 @@ internal sealed class SenderSimulation
         // What is on the wire are copies: the machine may change its batches later.
         ProduceRequest request = ProduceRequest.Decode(Encoded(call), 12);
         connection.Unanswered.Add(call);
-        connection.FreeAtMs = Math.Max(connection.FreeAtMs, _now) + Delay();
+        connection.FreeAtMs = Math.Max(connection.FreeAtMs, _now) + Delay() + (call.Bytes / 1000 * MsPerKilobyte);
+        SlowestRequestMs = Math.Max(SlowestRequestMs, connection.FreeAtMs - _now);
         void Arrive()
         {
             // A stream: behind what did not arrive nothing arrives.
@@ -253,6 +285,7 @@ internal sealed class SenderSimulation
     private ProduceResponse.PartitionProduceResponse Answer(int broker, ProduceRequest.PartitionProduceData partition)
     {
         ErrorCode refused = ErrorCode.None;
+        LargestBatchBytes = Math.Max(LargestBatchBytes, partition.Records.Memory.Length);
         if (_leaders[partition.Index] != broker)
         {
             refused = ErrorCode.NotLeaderOrFollower;
@@ -260,6 +293,11 @@ internal sealed class SenderSimulation
         else if (new Protocol.Records.RecordBatchHeader(partition.Records.Memory.Span).RecordCount > _tooLargeAbove)
         {
             refused = ErrorCode.MessageTooLarge;
+        }
+        else if (partition.Records.Memory.Length > MaxMessageBytes(Requests))
+        {
+            refused = TooLarge;
+            TooLargeBatches++;
         }
         else if (Fails(_faults.Refused))
         {
