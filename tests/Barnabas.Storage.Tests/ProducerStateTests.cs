@@ -339,6 +339,33 @@ public sealed class ProducerStateTests
         Assert.Equal(0, Assert.Single(log.ActiveProducers()).CurrentTransactionStartOffset);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_last_five_batches_are_duplicates_after_a_clean_stop(bool hasRolled)
+    {
+        using var fixture = new LogFixture();
+        for (int batch = 0; batch < 7; batch++)
+        {
+            Send(fixture, sequence: 2 * batch, records: 2);
+        }
+
+        if (hasRolled)
+        {
+            fixture.Log.Roll();
+        }
+
+        Assert.Equal(ErrorCode.None, fixture.Log.Close());
+        PartitionLog log = fixture.Open(clean: true);
+        AppendResult[] retries =
+            [.. Enumerable.Range(1, 6).Select(batch => log.AppendAsLeader(Batch.Of(2, producerId: Producer, epoch: 0, sequence: 2 * batch), 0))];
+        log.CloseHandles();
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, retries[0].ErrorCode);
+        Assert.Equal([4, 6, 8, 10, 12], retries.Where(static retry => retry.IsDuplicate).Select(static retry => retry.BaseOffset));
+        Assert.Equal(13, Assert.Single(log.ActiveProducers()).LastSequence);
+    }
+
     [Fact]
     public void Corrupt_snapshot_is_passed_over()
     {

@@ -7,6 +7,10 @@ namespace Barnabas.Storage.Producers;
 /// The bytes of a <c>.snapshot</c> file (Kafka's ProducerSnapshot, version 1): the version as int16, the CRC-32C of everything after it as uint32, the number
 /// of entries as int32, and the entries. Stateless.
 /// </summary>
+/// <remarks>
+/// An entry has one batch, but a producer may retry five. So a producer can have several entries in a row, the oldest batch first.
+/// Apache Kafka and earlier releases let each entry replace the one before, and so load what they would have written.
+/// </remarks>
 internal static class ProducerSnapshotFile
 {
     private const short Version = 1;
@@ -14,24 +18,23 @@ internal static class ProducerSnapshotFile
     private const int EntriesOffset = 6;
     private const int EntrySize = 46;
 
-    public static byte[] Write(Dictionary<long, ProducerStateEntry> producers)
+    public static byte[] Write(Dictionary<long, ProducerStateEntry> producers, bool hasAllBatches)
     {
-        byte[] bytes = new byte[EntriesOffset + 4 + (producers.Count * EntrySize)];
+        int count = producers.Count + (hasAllBatches ? producers.Values.Sum(static entry => entry.EarlierBatches) : 0);
+        byte[] bytes = new byte[EntriesOffset + 4 + (count * EntrySize)];
         BinaryPrimitives.WriteInt16BigEndian(bytes, Version);
-        BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(EntriesOffset), producers.Count);
-        int position = EntriesOffset + 4;
+        BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(EntriesOffset), count);
+        Span<byte> rest = bytes.AsSpan(EntriesOffset + 4);
         foreach (ProducerStateEntry entry in producers.Values)
         {
-            Span<byte> to = bytes.AsSpan(position, EntrySize);
-            BinaryPrimitives.WriteInt64BigEndian(to, entry.ProducerId);
-            BinaryPrimitives.WriteInt16BigEndian(to[8..], entry.Epoch);
-            BinaryPrimitives.WriteInt32BigEndian(to[10..], entry.LastSequence);
-            BinaryPrimitives.WriteInt64BigEndian(to[14..], entry.LastDataOffset);
-            BinaryPrimitives.WriteInt32BigEndian(to[22..], entry.LastOffsetDelta);
-            BinaryPrimitives.WriteInt64BigEndian(to[26..], entry.LastTimestamp);
-            BinaryPrimitives.WriteInt32BigEndian(to[34..], entry.CoordinatorEpoch);
-            BinaryPrimitives.WriteInt64BigEndian(to[38..], entry.CurrentTransactionFirstOffset);
-            position += EntrySize;
+            for (int i = 0; hasAllBatches && i < entry.EarlierBatches; i++)
+            {
+                // Other software expires each entry by its timestamp, and an earlier entry must not outlive the last one.
+                BatchMetadata batch = entry.BatchAt(i);
+                rest = WriteEntry(rest, entry, batch with { Timestamp = Math.Min(batch.Timestamp, entry.LastTimestamp) });
+            }
+
+            rest = WriteEntry(rest, entry, new BatchMetadata(entry.LastSequence, entry.LastDataOffset, entry.LastOffsetDelta, entry.LastTimestamp));
         }
 
         BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(CrcOffset), Crc32C.Compute(bytes.AsSpan(EntriesOffset)));
@@ -71,7 +74,13 @@ internal static class ProducerSnapshotFile
         for (int i = 0; i < count; i++)
         {
             ReadOnlySpan<byte> from = bytes.Slice(EntriesOffset + 4 + (i * EntrySize), EntrySize);
-            var entry = new ProducerStateEntry(BinaryPrimitives.ReadInt64BigEndian(from));
+            long producerId = BinaryPrimitives.ReadInt64BigEndian(from);
+            if (i == 0 || into[^1].ProducerId != producerId)
+            {
+                into.Add(new ProducerStateEntry(producerId));
+            }
+
+            ProducerStateEntry entry = into[^1];
             short epoch = BinaryPrimitives.ReadInt16BigEndian(from[8..]);
             long lastOffset = BinaryPrimitives.ReadInt64BigEndian(from[14..]);
             long timestamp = BinaryPrimitives.ReadInt64BigEndian(from[26..]);
@@ -85,9 +94,22 @@ internal static class ProducerSnapshotFile
             entry.Touch(timestamp);
             entry.CoordinatorEpoch = BinaryPrimitives.ReadInt32BigEndian(from[34..]);
             entry.CurrentTransactionFirstOffset = BinaryPrimitives.ReadInt64BigEndian(from[38..]);
-            into.Add(entry);
         }
 
         return true;
+    }
+
+    /// <summary>Returns the space after the entry.</summary>
+    private static Span<byte> WriteEntry(Span<byte> to, ProducerStateEntry entry, BatchMetadata batch)
+    {
+        BinaryPrimitives.WriteInt64BigEndian(to, entry.ProducerId);
+        BinaryPrimitives.WriteInt16BigEndian(to[8..], entry.Epoch);
+        BinaryPrimitives.WriteInt32BigEndian(to[10..], batch.LastSequence);
+        BinaryPrimitives.WriteInt64BigEndian(to[14..], batch.LastOffset);
+        BinaryPrimitives.WriteInt32BigEndian(to[22..], batch.OffsetDelta);
+        BinaryPrimitives.WriteInt64BigEndian(to[26..], batch.Timestamp);
+        BinaryPrimitives.WriteInt32BigEndian(to[34..], entry.CoordinatorEpoch);
+        BinaryPrimitives.WriteInt64BigEndian(to[38..], entry.CurrentTransactionFirstOffset);
+        return to[EntrySize..];
     }
 }

@@ -48,7 +48,7 @@ internal sealed class ProducerSnapshots
 
         using (IDiskFile file = _disk.Open(PathOf(offset), create: true))
         {
-            byte[] bytes = producers.Snapshot();
+            byte[] bytes = producers.Snapshot(hasAllBatches: true);
             file.SetLength(bytes.Length);
             file.Write(bytes, 0);
         }

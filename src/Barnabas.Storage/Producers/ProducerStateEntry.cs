@@ -42,7 +42,13 @@ internal sealed class ProducerStateEntry(long producerId)
 
     public int LastOffsetDelta => _count == 0 ? 0 : Last.OffsetDelta;
 
+    /// <summary>How many remembered batches precede the last one.</summary>
+    public int EarlierBatches => Math.Max(_count - 1, 0);
+
     private ref readonly BatchMetadata Last => ref _batches[(_first + _count - 1) % BatchesKept];
+
+    /// <summary>A remembered batch. The oldest has the index 0.</summary>
+    public BatchMetadata BatchAt(int index) => _batches[(_first + index) % BatchesKept];
 
     /// <summary>The last offset of the latest committed batch of this epoch, -1 if the epoch has no batch, or null if that is unknown.</summary>
     public long? LastCommittedOffset(long highWatermark)
@@ -60,7 +66,7 @@ internal sealed class ProducerStateEntry(long producerId)
             return _evictedOffset < highWatermark ? _evictedOffset : null;
         }
 
-        // A snapshot has only the last batch, so others may precede the remembered ones.
+        // A snapshot may have only the last batch, so others may precede the remembered ones.
         return _count == 0 || _batches[_first].FirstSequence == 0 ? LastDataOffset : null;
     }
 

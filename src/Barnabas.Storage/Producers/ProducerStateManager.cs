@@ -218,7 +218,7 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
         Admissions.Expire(now, expirationMs);
     }
 
-    public byte[] Snapshot() => ProducerSnapshotFile.Write(_producers);
+    public byte[] Snapshot(bool hasAllBatches = false) => ProducerSnapshotFile.Write(_producers, hasAllBatches);
 
     /// <summary>
     /// Returns more than a snapshot has: all remembered batches, each of which a producer may retry after a crash, and the

@@ -2,6 +2,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Logs;
+using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
@@ -17,7 +18,9 @@ public sealed class SegmentLeaseTests
     public async Task Lease_has_what_the_sealed_files_have(bool losesSnapshots)
     {
         using LogFixture fixture = WithTransactions();
-        byte[] snapshot = FileOf(fixture, 6, LogFileNames.Snapshot);
+        List<ProducerStateEntry> producers = [];
+        Assert.True(ProducerSnapshotFile.TryRead(FileOf(fixture, 6, LogFileNames.Snapshot), producers, out _));
+        byte[] snapshot = ProducerSnapshotFile.Write(producers.ToDictionary(static entry => entry.ProducerId), hasAllBatches: false);
         Array.ForEach(losesSnapshots ? Directory.GetFiles(fixture.Path, "*.snapshot") : [], File.Delete);
 
         using SegmentLease lease = (await fixture.Log.Tiering.LeaseAsync(2))!;
