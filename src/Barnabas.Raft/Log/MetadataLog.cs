@@ -51,6 +51,8 @@ public sealed class MetadataLog : IDisposable
         LoadSnapshots();
         WritePartitionMetadata();
         _log = OpenSegments();
+        DropUnreadableSnapshots();
+
         // The log may also be longer than the snapshot and yet end in an older epoch: then it belongs to a history that the snapshot has replaced.
         if (LatestSnapshot is { } latest && new OffsetAndEpoch(_log.LogEndOffset, _log.Epochs.LatestEpoch).CompareTo(latest) < 0)
         {
@@ -434,6 +436,48 @@ public sealed class MetadataLog : IDisposable
         return batches;
     }
 
+    /// <summary>Falls back to an older snapshot, or to none, if the log has every record from there up to the latest snapshot.</summary>
+    private void DropUnreadableSnapshots()
+    {
+        var unreadable = _snapshots.Reverse().Where(static id => id.Offset > 0)
+            .Select(id => (Id: id, Error: ErrorOf(id))).TakeWhile(static one => one.Error is not null).ToList();
+        if (unreadable is not [var latest, ..])
+        {
+            return;
+        }
+
+        long fallback = _snapshots.Reverse().ElementAtOrDefault(unreadable.Count).Offset;
+        int epoch = _log.Epochs.Entries.LastOrDefault(entry => entry.StartOffset < latest.Id.Offset).Epoch;
+        if (StartOffset > fallback || EndOffset < latest.Id.Offset || epoch != latest.Id.Epoch)
+        {
+            _log.CloseHandles();
+            throw new RaftStorageException(
+                $"{latest.Error} No other file has that metadata. Restore the snapshot from a backup. If a majority of the controllers "
+                + $"runs without this node, move {Directory} out of the log directories instead, and the node copies the metadata.");
+        }
+
+        foreach ((OffsetAndEpoch id, string? error) in unreadable)
+        {
+            QuorumLog.SnapshotDropped(_options.Storage.Logger, error!);
+            _disk.DeleteFile(Path.Combine(Directory, SnapshotFileName.Of(id)));
+            _snapshots.Remove(id);
+        }
+    }
+
+    /// <summary>Returns why a snapshot cannot be read, or null if it can.</summary>
+    private string? ErrorOf(OffsetAndEpoch id)
+    {
+        try
+        {
+            Snapshot.Check(_disk, Path.Combine(Directory, SnapshotFileName.Of(id)));
+            return null;
+        }
+        catch (Exception failure) when (failure is RaftStorageException or UnauthorizedAccessException or (IOException and not FileInUseException))
+        {
+            return failure.Message;
+        }
+    }
+
     private bool IsIntact(OffsetAndEpoch id)
     {
         if (id == _damaged)
@@ -443,17 +487,17 @@ public sealed class MetadataLog : IDisposable
 
         try
         {
-            Snapshot.Check(_disk, Path.Combine(Directory, SnapshotFileName.Of(id)));
-            return true;
+            if (ErrorOf(id) is not { } error)
+            {
+                return true;
+            }
+
+            _damaged = id;
+            QuorumLog.OlderSnapshotsKept(_options.Storage.Logger, Directory, error);
+            return false;
         }
         catch (FileInUseException)
         {
-            return false;
-        }
-        catch (Exception failure) when (failure is RaftStorageException or IOException)
-        {
-            _damaged = id;
-            QuorumLog.OlderSnapshotsKept(_options.Storage.Logger, Directory, failure.Message);
             return false;
         }
     }

@@ -10,6 +10,9 @@ internal static partial class QuorumLog
     [LoggerMessage(LogLevel.Error, "The latest snapshot in {Directory} cannot be read, so the older ones stay until there is a new one. Check the disk. {Reason}")]
     public static partial void OlderSnapshotsKept(ILogger logger, string directory, string reason);
 
+    [LoggerMessage(LogLevel.Warning, "{Reason} The log has the same metadata, so the snapshot is deleted. Check the disk")]
+    public static partial void SnapshotDropped(ILogger logger, string reason);
+
     [LoggerMessage(
         LogLevel.Warning,
         "controller.quorum.voters has changed from the voters {Before} to {After}. Restart every node with this setting, and let all voters catch up, before "

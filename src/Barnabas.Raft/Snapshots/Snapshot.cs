@@ -48,7 +48,7 @@ public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState V
                 RecordBatchFault fault = RecordBatchValidator.Check(bytes.Span, out int size);
                 if (fault != RecordBatchFault.None)
                 {
-                    throw new RaftStorageException($"The snapshot {path} is damaged at byte {position}: {fault}. Delete it if an older snapshot or the complete log exists.");
+                    throw new RaftStorageException($"The snapshot {path} is damaged at byte {position}: {fault}.");
                 }
 
                 if ((records is not null || new RecordBatchHeader(bytes.Span).Attributes.IsControl) && decoder.Decode(bytes) is { } batch)

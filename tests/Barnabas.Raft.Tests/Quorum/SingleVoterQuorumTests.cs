@@ -96,7 +96,6 @@ public sealed class SingleVoterQuorumTests : IDisposable
             first.Clean();
         }
 
-        File.Delete(damaged);
         using SingleVoterQuorum second = Open(retentionBytes: 1);
         var listener = new Listener();
         second.Start(listener);
@@ -107,24 +106,53 @@ public sealed class SingleVoterQuorumTests : IDisposable
         Assert.Equal(["00000000000000000004-0000000001.checkpoint"], Directory.GetFiles(log, "*.checkpoint").Select(Path.GetFileName));
     }
 
-    [Fact]
-    public void Damaged_snapshot_is_refused_by_name()
+    [Theory]
+    [InlineData(1, "A@0", "2:b 3:c")]
+    [InlineData(2, null, "1:a 2:b 3:c")]
+    public void Start_replays_the_log_instead_of_empty_snapshots(int emptied, string? loaded, string replayed)
     {
         using (SingleVoterQuorum first = Open())
         {
             first.Start(new Listener());
-            first.Append(Values("a"));
-            first.Flush();
+            AppendInSegments(first, "a", "b", "c");
             first.CompleteSnapshot(first.WriteSnapshot(1, 1, 0, Values("A")));
+            first.CompleteSnapshot(first.WriteSnapshot(3, 1, 0, Values("A", "B", "C")));
         }
 
-        string path = Directory.GetFiles(MetadataLog.PathIn(_directory.Path), "*.checkpoint")[0];
+        Array.ForEach(Snapshots()[^emptied..], static path => File.WriteAllBytes(path, []));
+        using SingleVoterQuorum second = Open();
+        var listener = new Listener();
+        second.Start(listener);
+
+        Assert.Equal((loaded, replayed), (listener.Snapshot, string.Join(' ', listener.Batches)));
+        Assert.Equal(2 - emptied, Snapshots().Length);
+    }
+
+    /// <summary>A recovery of the quorum writes a snapshot of a later epoch, which the log beside it does not lead to.</summary>
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(0, 2)]
+    public void Damaged_snapshot_that_the_log_cannot_replace_is_kept_and_refused_by_name(long retentionBytes, int epoch)
+    {
+        using (SingleVoterQuorum first = Open(retentionBytes))
+        {
+            first.Start(new Listener());
+            AppendInSegments(first, "a", "b", "c");
+            first.CompleteSnapshot(first.WriteSnapshot(1, 1, 0, Values("A")));
+            first.CompleteSnapshot(first.WriteSnapshot(3, epoch, 0, Values("A", "B", "C")));
+            _time.Advance(TimeSpan.FromDays(1));
+            first.Clean();
+        }
+
+        string path = Snapshots()[^1];
         byte[] bytes = File.ReadAllBytes(path);
         bytes[^30] ^= 1;
         File.WriteAllBytes(path, bytes);
-        using SingleVoterQuorum second = Open();
-        RaftStorageException failure = Assert.Throws<RaftStorageException>(() => second.Start(new Listener()));
+
+        RaftStorageException failure = Assert.Throws<RaftStorageException>(() => Open());
         Assert.Contains(path, failure.Message);
+        Assert.Contains("Restore the snapshot", failure.Message);
+        Assert.True(File.Exists(path));
     }
 
     [Fact]
@@ -274,6 +302,8 @@ public sealed class SingleVoterQuorumTests : IDisposable
     }
 
     private static ReadOnlyMemory<byte>[] Values(params string[] values) => [.. values.Select(v => (ReadOnlyMemory<byte>)System.Text.Encoding.UTF8.GetBytes(v))];
+
+    private string[] Snapshots() => [.. Directory.GetFiles(MetadataLog.PathIn(_directory.Path), "*.checkpoint").Order(StringComparer.Ordinal)];
 
     /// <summary>Waits longer than metadata.log.segment.ms before each value, so that it starts a segment.</summary>
     private void AppendInSegments(SingleVoterQuorum quorum, params string[] values)
