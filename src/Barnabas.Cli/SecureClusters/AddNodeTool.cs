@@ -47,7 +47,7 @@ internal sealed class AddNodeTool(ClusterTool cluster) : SecureClusterTool(clust
             }
 
             directory.AddNode(files, plan, authority, node, run.Context);
-            if (node <= ClusterPlan.Controllers)
+            if (node <= ClusterPlan.Controllers || run.Has(Replace))
             {
                 directory.MarkAsReplacement(node);
             }

@@ -50,7 +50,9 @@ internal sealed class FormatTool : Tool
     private Option<bool> IgnoreFormatted { get; } = Flags.Switch("--ignore-formatted", "Skips directories that are already formatted, and formats the others.");
 
     private Option<bool> Replace { get; } = Flags.Switch(
-        "--replace", "The node replaces a lost node or disk: it joins the cluster, takes over its vote, and never creates a cluster. Skips formatted directories.");
+        "--replace",
+        "The node replaces a lost node or disk: it joins the cluster, takes over its vote, and never creates a cluster. "
+        + "Lost partitions without another replica start empty. Skips formatted directories.");
 
     private Option<string?> Release { get; } =
         Flags.Text("--release-version", "release", "The release whose features the cluster starts with, for example 4.4 (default: 4.3).");
@@ -83,6 +85,14 @@ internal sealed class FormatTool : Tool
                 && ReplacementMark.Write(FileDisk.Instance, LogDirectory.FullPath(configuration.MetadataLogDir)))
             {
                 run.Results.Tell($"Node {configuration.NodeId} will copy the metadata from the active controller before it votes.");
+            }
+
+            if (run.Has(Replace) && configuration.IsBroker)
+            {
+                foreach (string directory in empty.Select(LogDirectory.FullPath).Intersect(configuration.LogDirs.Select(LogDirectory.FullPath)))
+                {
+                    ReplacementMark.Write(FileDisk.Instance, directory);
+                }
             }
 
             if (empty.Length == 0)

@@ -9,6 +9,8 @@ internal static class DiskProblems
 
     private const double LowShare = 0.15;
     private const long LowBytes = 1L << 30;
+    private const double LargeShare = 0.1;
+    private const double NotableShare = 0.01;
 
     public static Problem Failed(int node, string path) => ProblemKind.DiskFailed.Of(
         $"The log directory {path} of node {node} has failed.", $"Repair or replace the disk, and restart node {node}.") with
@@ -29,5 +31,24 @@ internal static class DiskProblems
             Nodes = [node],
             Details = [$"{BalanceText.Size(free)} of {BalanceText.Size(total)} are free."],
         };
+    }
+
+    /// <summary>Returns null unless the strays take a tenth of the disk, or a notable share that exceeds the free space.</summary>
+    public static Problem? LargeStrays(int node, string path, long total, long free, IReadOnlyCollection<(string Path, long Bytes, bool Expires)> strays)
+    {
+        long bytes = strays.Sum(static stray => stray.Bytes);
+        if (total <= 0 || bytes < Math.Clamp(free, total * NotableShare, total * LargeShare))
+        {
+            return null;
+        }
+
+        Problem problem = ProblemKind.StraysLarge.Of(
+            $"Stray directories take {BalanceText.Size(bytes)} of the {BalanceText.Size(total)} of {path} on node {node}.",
+            "Delete those that expire, and those of topics that you have deleted or moved. Any other may be the only copy of its "
+            + "records: see docs/operate/salvage.md. The node needs no restart.");
+        var details = from stray in strays
+                      orderby stray.Bytes descending, stray.Path
+                      select $"{stray.Path} has {BalanceText.Size(stray.Bytes)}, and {(stray.Expires ? "expires" : "stays until you delete it")}.";
+        return problem with { Nodes = [node], Details = [.. details.Take(Problem.MaxDetails)] };
     }
 }

@@ -22,6 +22,7 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public static readonly ProblemKind ReplicaDamaged = Warning("replica-damaged");
     public static readonly ProblemKind PartitionsUnderReplicated = Warning("partitions-under-replicated");
     public static readonly ProblemKind DiskNearlyFull = Warning("disk-nearly-full");
+    public static readonly ProblemKind StraysLarge = Warning("strays-large");
     public static readonly ProblemKind BackupFailing = Warning("backup-failing");
     public static readonly ProblemKind TieringFailing = Warning("tiering-failing");
     public static readonly ProblemKind MirrorIncomplete = Warning("mirror-incomplete");

@@ -6,13 +6,14 @@ namespace Barnabas.Raft.Quorum;
 
 /// <summary>
 /// A file beside the metadata log of a controller that replaces a lost one. Until the controller has copied the metadata
-/// and taken over the vote, the file keeps it from creating a cluster. Stateless.
+/// and taken over the vote, the file keeps it from creating a cluster. In a broker's new log directory, the same file says
+/// that the old disk is gone for good. Stateless.
 /// </summary>
 internal static class ReplacementMark
 {
     public const string FileName = "replaces-lost-node";
 
-    private const string Explanation = "This node only joins its cluster. It deletes this file when it votes.\n";
+    private const string Explanation = "This node only joins its cluster. It deletes this file when it has taken over from the lost node.\n";
     private const string Copied = "metadata=copied";
 
     /// <summary>The mark that a start writes lies within the log, so that it goes away when the operator restores the log.</summary>

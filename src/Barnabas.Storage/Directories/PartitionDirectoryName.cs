@@ -10,7 +10,7 @@ internal static class PartitionDirectoryName
     /// <summary>The log was deleted, and its files are waiting to be deleted.</summary>
     public const string Deleted = "-delete";
 
-    /// <summary>The log does not belong on this broker. An operator has to delete it by hand.</summary>
+    /// <summary>The log does not belong on this broker. Unless it expires, an operator has to delete it.</summary>
     public const string Stray = "-stray";
 
     /// <summary>The log is being moved to this log directory, and is not complete yet.</summary>

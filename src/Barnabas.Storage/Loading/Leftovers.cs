@@ -5,7 +5,8 @@ namespace Barnabas.Storage.Loading;
 
 /// <summary>
 /// Cleans up what an interrupted deletion or compaction left in a partition directory. Deletes <c>.deleted</c> files, except notes, and
-/// <c>.cleaned</c> files. A <c>.swap</c> segment is complete, so it replaces the segments that it was compacted from. Stateless.
+/// <c>.cleaned</c> files. A <c>.swap</c> segment is complete, so it replaces the segments that it was compacted from. A stray that was
+/// renamed back loses its expiry. Stateless.
 /// </summary>
 internal static class Leftovers
 {
@@ -35,6 +36,7 @@ internal static class Leftovers
             bool snapshotOfMetadata = name.EndsWith(".checkpoint" + LogFileNames.Deleted, StringComparison.Ordinal);
             if ((name.EndsWith(LogFileNames.Deleted, StringComparison.Ordinal) && !snapshotOfMetadata)
                 || name.EndsWith(LogFileNames.Cleaned, StringComparison.Ordinal)
+                || name == Salvage.ExpiryMarker
                 || (name.EndsWith(Temporary, StringComparison.Ordinal) && !name.EndsWith(".checkpoint" + Temporary, StringComparison.Ordinal)))
             {
                 disk.DeleteFile(Path.Combine(directory, name));

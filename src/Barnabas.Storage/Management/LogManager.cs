@@ -68,6 +68,9 @@ public sealed class LogManager : IDisposable
     /// <summary>The logs that the start did not find, with the offsets that they had reached. Their topics may be deleted.</summary>
     internal Dictionary<TopicPartition, long> Missing { get; } = [];
 
+    /// <inheritdoc cref="LogManagerOptions.IsCleanupPaused"/>
+    internal bool IsCleanupPaused => _options.IsCleanupPaused();
+
     internal SalvageCounts Salvages => _context.Salvages;
 
     /// <summary>Whether the file system of any log directory ignores the case of names.</summary>
@@ -162,7 +165,7 @@ public sealed class LogManager : IDisposable
 
     /// <summary>
     /// Removes a log that does not seem to belong on this broker. Its files are kept in a directory whose name ends in
-    /// <c>-stray</c>, until someone deletes them by hand.
+    /// <c>-stray</c>.
     /// </summary>
     /// <param name="partition">The partition of the log.</param>
     /// <param name="directory">The new path of its directory, or null if there was an error.</param>

@@ -32,6 +32,9 @@ public sealed record LogManagerOptions
     /// <summary><c>producer.id.expiration.check.interval.ms</c></summary>
     public long ProducerExpirationCheckIntervalMs { get; init; } = 600_000;
 
+    /// <summary>Whether the whole node must delete nothing by itself. Called from any thread.</summary>
+    internal Func<bool> IsCleanupPaused { get; init; } = static () => false;
+
     /// <summary>Holds the <see cref="Management.RememberedEnds"/>.</summary>
     internal Disk.IHostMemory? HostMemory { get; init; }
 

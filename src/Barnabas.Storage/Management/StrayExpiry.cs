@@ -5,8 +5,8 @@ using Barnabas.Storage.Loading;
 namespace Barnabas.Storage.Management;
 
 /// <summary>
-/// Deletes the copies of unconfirmed records, which any restart of a busy leader may leave, and the strays that no cut has
-/// finished. Stateless.
+/// Deletes the copies of unconfirmed records, which any restart of a busy leader may leave, the replicas that were removed while
+/// the broker was down, and the strays that no cut has finished. Stateless.
 /// </summary>
 internal static class StrayExpiry
 {
@@ -40,12 +40,21 @@ internal static class StrayExpiry
         bool HasExpired(string stray, LogConfig config)
         {
             string marker = Path.Combine(stray, Salvage.ExpiryMarker);
+            if (manager.IsCleanupPaused || !context.Disk.FileExists(marker))
+            {
+                return false;
+            }
+
+            // A whole log is a removed replica, which a running broker would have deleted at once.
+            long ageMs = now - context.Disk.LastModified(marker);
+            if (context.Disk.FileExists(Path.Combine(stray, PartitionMetadataFile.FileName)))
+            {
+                return directory.Room.IsFull || ageMs >= MinAgeMs;
+            }
 
             // On a full disk, expired records need no copy.
             long minAgeMs = directory.Room.IsFull && config.Expires ? 0 : MinAgeMs;
-            return config is { IsProvisional: false, IsCleanupPaused: false, RetentionMs: >= 0 }
-                && context.Disk.FileExists(marker)
-                && now - context.Disk.LastModified(marker) >= Math.Max(config.RetentionMs, minAgeMs);
+            return config is { IsProvisional: false, IsCleanupPaused: false, RetentionMs: >= 0 } && ageMs >= Math.Max(config.RetentionMs, minAgeMs);
         }
     }
 }

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage.Disk;
@@ -95,5 +96,18 @@ public abstract class TwoDisksBench : IAsyncLifetime
         await QuorumSite.UntilAsync(() => !Disk.Files("/a").Any(static name => name.EndsWith("-moved", StringComparison.Ordinal)));
     }
 
-    private protected Task<long> ProduceAsync() => ZooKeeperSite.ProduceAsync(Node, Topic);
+    private protected Task<long> ProduceAsync(string topic = Topic) => ZooKeeperSite.ProduceAsync(Node, topic);
+
+    /// <summary>Sets what a recovery of the quorum sets.</summary>
+    private protected async Task PauseCleanupAsync()
+    {
+        var pause = new IncrementalAlterConfigsRequest.AlterConfigsResource
+        {
+            ResourceType = (sbyte)ConfigResourceType.Broker,
+            ResourceName = "",
+            Configs = [new() { Name = "barnabas.log.cleanup.paused", Value = "true" }],
+        };
+        var response = await ZooKeeperSite.CallAsync(Node, new IncrementalAlterConfigsRequest { Resources = [pause] }, 1);
+        Assert.Equal(ErrorCode.None, response.Responses[0].ErrorCode);
+    }
 }

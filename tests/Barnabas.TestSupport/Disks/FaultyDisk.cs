@@ -42,6 +42,9 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
     /// <summary>What the volume says of itself, if not the truth.</summary>
     public long? Usable { get; set; }
 
+    /// <summary>The size that the disk reports together with <see cref="Usable"/>.</summary>
+    public long Total { get; init; } = long.MaxValue;
+
     /// <summary>With so many files open, the process can open no other.</summary>
     public int MayBeOpen { get; set; } = int.MaxValue;
 
@@ -178,7 +181,7 @@ internal sealed class FaultyDisk(IDisk? below = null) : IDisk
 
     public IDisposable? TryLock(string path) => _disk.TryLock(path);
 
-    public (long Total, long Usable) Space(string path) => Usable is { } usable ? (long.MaxValue, usable) : _disk.Space(path);
+    public (long Total, long Usable) Space(string path) => Usable is { } usable ? (Total, usable) : _disk.Space(path);
 
     private void Change()
     {

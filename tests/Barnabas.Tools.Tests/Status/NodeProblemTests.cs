@@ -115,7 +115,9 @@ public sealed class NodeProblemTests
 
         await person.SeesAmongOthersAsync("records-set-aside", kept);
         disk.DeleteDirectory($"/data/{kept}");
-        await person.SeesNoProblemAsync();
+
+        // The only replica has started empty, which is a loss of its own.
+        await person.SeesAsync("replica-damaged");
     }
 
     [Fact]

@@ -135,7 +135,9 @@ internal sealed partial class ElectionsPart : BackgroundPart
         MetadataImage image = _metadata.Image();
         foreach (var (id, candidates) in await CompareAsync(image, image.Topics.ById.Values, index: -1).ConfigureAwait(false))
         {
-            inspection.Awaited[id] = candidates.Awaited();
+            inspection.Awaited[id] = candidates.AreAllLost
+                ? $"{candidates.Awaited()}. To give up the records instead, run `{Candidates.ForcedElection(id.Topic, id.Index)}`"
+                : candidates.Awaited();
         }
     }
 

@@ -101,7 +101,8 @@ internal static class StartRules
 
         if (facts.Directories.FirstOrDefault(directory => directory.ClusterId is null && HoldsData(directory)) is { } used)
         {
-            return $"{used.Path} holds data but no {MetaProperties.FileName}: it is not a log directory of this cluster. Set log.dirs to an empty directory.";
+            return $"{used.Path} holds data but no {MetaProperties.FileName}. If the directory belongs to this node, restore that file from a backup, or "
+                + "write the file again as docs/reference/data-directory.md describes. Otherwise set log.dirs to an empty directory.";
         }
 
         if (MisplacedLogs(facts).FirstOrDefault() is { } other)

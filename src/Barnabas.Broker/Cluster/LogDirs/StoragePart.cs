@@ -91,6 +91,7 @@ internal sealed class StoragePart : NodePart
             Context = storage,
             HostMemory = configuration.ZooKeeper.ReportsCleanStops ? _node.Options.HostMemory : null,
             ConfigOf = _ => config,
+            IsCleanupPaused = () => _node.Current.IsCleanupPaused,
             RecoveryThreadsPerDirectory = configuration.NumRecoveryThreadsPerDataDir,
             InitialTaskDelayMs = configuration.LogInitialTaskDelayMs,
             RetentionCheckIntervalMs = configuration.LogRetentionCheckIntervalMs,

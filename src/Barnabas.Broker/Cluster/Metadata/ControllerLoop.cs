@@ -60,6 +60,9 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     /// <summary>The latest committed and published metadata.</summary>
     public MetadataImage Image => _metadata.Image;
 
+    /// <inheritdoc cref="MetadataFollower.TopicsBeforeStart"/>
+    internal TopicsImage TopicsBeforeStart => _metadata.TopicsBeforeStart;
+
     public QuorumDescription Quorum => _quorum.Describe();
 
     /// <summary>The <see cref="Image"/> reflects everything below this offset. Unlike its provenance, this counts control records too.</summary>

@@ -64,6 +64,13 @@ internal interface INodeMetadata : IAsyncDisposable
     /// <summary>Null if the metadata alone says which logs to delete.</summary>
     RetainedLogs? RetainedLogs { get; }
 
+    /// <summary>
+    /// The topics that this node knew before its start, if the present metadata provably continues that history. A replica that
+    /// has left since was then removed on purpose. Empty without that proof.
+    /// </summary>
+    /// <exception cref="IOException">The disk of the metadata log failed.</exception>
+    TopicsImage VerifiedTopics { get; }
+
     /// <summary>Fails if the node cannot follow the metadata any more, and must stop.</summary>
     Task Completion { get; }
 

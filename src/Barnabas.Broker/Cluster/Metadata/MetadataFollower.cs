@@ -20,11 +20,16 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     private readonly MetadataReplay _replay = new();
     private readonly List<IMetadataPublisher> _publishers = [];
     private volatile MetadataImage _image = MetadataImage.Empty;
+    private readonly long _endBeforeStart = quorum.NextOffset;
+    private volatile TopicsImage _topicsBeforeStart = TopicsImage.Empty;
     private long _bytesSinceSnapshot;
     private long _lastSnapshotMs = time.MonotonicMs;
 
     /// <summary>The latest committed metadata.</summary>
     public MetadataImage Image => _image;
+
+    /// <summary>The topics according to the part of the log that this node had before its start. Thread-safe.</summary>
+    public TopicsImage TopicsBeforeStart => _topicsBeforeStart;
 
     /// <summary>The state after everything committed so far, which a new active controller starts from.</summary>
     public MetadataReplay Replayed => _replay;
@@ -51,7 +56,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
         }
         else
         {
-            _image = _replay.Image;
+            SetImage(_replay.Image);
         }
     }
 
@@ -98,9 +103,18 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
         }
     }
 
+    private void SetImage(MetadataImage image)
+    {
+        _image = image;
+        if (image.Provenance.LastOffset < _endBeforeStart)
+        {
+            _topicsBeforeStart = image.Topics;
+        }
+    }
+
     private void Publish(MetadataChange change)
     {
-        _image = change.Image;
+        SetImage(change.Image);
         if (IsPublishing)
         {
             foreach (IMetadataPublisher publisher in _publishers)

@@ -213,6 +213,10 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     public RetainedLogs? RetainedLogs => null;
 
+    /// <summary>A node keeps a copy of its log whenever it follows a leader that it cannot verify.</summary>
+    public TopicsImage VerifiedTopics =>
+        MetadataStrays.In(_options.Disk, LogDirectory.FullPath(_options.Configuration.MetadataLogDir)).Any() ? TopicsImage.Empty : Loop.TopicsBeforeStart;
+
     public long BrokerEpoch => _membership?.BrokerEpoch ?? -1;
 
     public long? Heartbeats => _membership?.Heartbeats ?? 0;

@@ -122,6 +122,8 @@ internal sealed class ZooKeeperMetadata : INodeMetadata, IMetadataPublisher
 
     public RetainedLogs RetainedLogs { get; }
 
+    public TopicsImage VerifiedTopics => TopicsImage.Empty;
+
     public UnverifiedCopies? Copies => _quorum?.Copies;
 
     public Task Completion => _quorum is null ? _loop.Completion : Task.WhenAny(_loop.Completion, _quorum.Completion).Unwrap();

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Publishing;
@@ -49,6 +50,11 @@ internal sealed partial class PartitionPublisher(
     /// </summary>
     public IReadOnlyDictionary<(Guid TopicId, int Partition), string> Waiting => _waiting;
 
+    public required ReplacedDisks Replaced { get; init; }
+
+    /// <inheritdoc cref="INodeMetadata.VerifiedTopics"/>
+    public required Func<TopicsImage> VerifiedTopics { get; init; }
+
     /// <summary>Whether a log waits to be deleted or reconfigured at the next change of the metadata. Readable from any thread.</summary>
     public bool HasDueWork => stalled.HasDueDeletions || _wasUnverified != configuration.IsMetadataUnverified || _appliedPauses != PauseRevision;
 
@@ -59,7 +65,7 @@ internal sealed partial class PartitionPublisher(
         if (!_hasMetadata)
         {
             foreign.Adopt(change.Image);
-            _strays.SetAsideAll(change.Image.Topics);
+            _strays.SetAsideAll(change.Image.Topics, logs.IsCleanupPaused ? TopicsImage.Empty : VerifiedTopics());
             logs.RestoreHighWatermarks();
         }
 
@@ -96,6 +102,11 @@ internal sealed partial class PartitionPublisher(
 
         // The controller knows of the losses now. Finding them again would make every later restart unclean.
         logs.Checkpoints.PendingLosses = [];
+        if (!_hasMetadata)
+        {
+            Replaced.Forget();
+        }
+
         _hasMetadata = true;
     }
 
@@ -335,7 +346,9 @@ internal sealed partial class PartitionPublisher(
         }
 
         var directory = homes.DirectoryOf(id, replica.New);
-        if (homes.MustWait(id, replica.New, IsNew(replica)))
+
+        // While the cleanup is paused, the metadata may have lost a move, and another broker may have the records.
+        if (homes.MustWait(id, replica.New, IsNew(replica), Replaced.AreConfirmed && !logs.IsCleanupPaused))
         {
             return null;
         }
@@ -366,7 +379,7 @@ internal sealed partial class PartitionPublisher(
         partition.Configure(topic.Log, topic.MinInSyncReplicas);
         if (_unchecked.Remove((replica.TopicId, replica.Partition)))
         {
-            CheckForLoss(partition);
+            CheckForLoss(partition, isOnlyReplica: replica.New.Replicas.Length == 1);
         }
 
         return partition;
@@ -381,11 +394,17 @@ internal sealed partial class PartitionPublisher(
         }
     }
 
-    private void CheckForLoss(Partition partition)
+    private void CheckForLoss(Partition partition, bool isOnlyReplica)
     {
         if (logs.Missing.ContainsKey(partition.Id) || partition.Log.WasDamaged)
         {
             partition.Repair.OnLoss();
+
+            // The status already has a hole, and the operator knows of a log that has waited for a decision.
+            if (isOnlyReplica && !_hasMetadata && partition.Log.Damage.From is null)
+            {
+                _strays.MarkLoss(partition.Log);
+            }
         }
         else if (retained is not null && logs.LacksCommitted(partition.Log))
         {

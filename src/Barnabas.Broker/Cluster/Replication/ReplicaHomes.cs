@@ -30,7 +30,8 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
     /// <param name="id">The partition.</param>
     /// <param name="assigned">Its state.</param>
     /// <param name="isNew">Whether this broker is known to have had no log of the replica yet.</param>
-    public bool MustWait(TopicPartition id, PartitionRegistration assigned, bool isNew)
+    /// <param name="isReplaced">Whether the operator has given up the missing directories.</param>
+    public bool MustWait(TopicPartition id, PartitionRegistration assigned, bool isNew, bool isReplaced)
     {
         if (DirectoryOf(id, assigned) is not null)
         {
@@ -40,7 +41,7 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
         Guid home = DirectoryIdOf(id, assigned);
         if (logs.Get(id) is not { } found)
         {
-            return MustWaitWithoutLog(id, assigned, home, isNew);
+            return MustWaitWithoutLog(id, assigned, home, isNew, isReplaced);
         }
 
         bool isOutdated = MayBeOutdated(id, assigned);
@@ -93,11 +94,17 @@ internal sealed class ReplicaHomes(int brokerId, LogManager logs, Action<Replica
     /// A disk may have failed or not be mounted. A new, empty log would look as if all records were lost, and would be in the
     /// way when the directory returns.
     /// </summary>
-    private bool MustWaitWithoutLog(TopicPartition id, PartitionRegistration assigned, Guid home, bool isNew)
+    private bool MustWaitWithoutLog(TopicPartition id, PartitionRegistration assigned, Guid home, bool isNew, bool isReplaced)
     {
         bool isUnknown = home == KafkaUuid.UnassignedDirectory || home == KafkaUuid.MigratingDirectory || home == WithdrawnReplicas.NoLogYet;
         if (IsRefilled(assigned) || (isUnknown && (isNew || AreAllOnline)))
         {
+            return false;
+        }
+
+        if (assigned.Replicas.Length == 1 && isReplaced)
+        {
+            report(new ReplicationEvent.OnlyReplicaReplaced(id, KafkaUuid.ToText(home)));
             return false;
         }
 

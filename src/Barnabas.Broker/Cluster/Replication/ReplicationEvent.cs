@@ -1,4 +1,5 @@
 using Barnabas.Client.Clusters;
+using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
@@ -9,11 +10,14 @@ namespace Barnabas.Broker.Replication;
 /// <summary>The events of replicas that are assigned, copied or moved.</summary>
 internal static class ReplicationEvent
 {
-    public sealed record Stray(TopicPartition Partition, string TopicId, string Directory) : ReplicaEvent(Partition, LogLevel.Warning)
+    public sealed record Stray(TopicPartition Partition, string TopicId, string Directory, bool Expires)
+        : ReplicaEvent(Partition, LogLevel.Warning)
     {
         protected override string Predicate =>
             $"is on disk with topic id {TopicId}, but is not assigned to this broker: its files are kept in {Directory}. "
-            + "Unless the topic was deleted or the partition was moved, they may be the only copy";
+            + (Expires
+                ? "The topic was deleted or the partition was moved, so the broker deletes them after a week, or when the disk is full"
+                : "Unless the topic was deleted or the partition was moved, they may be the only copy");
     }
 
     public sealed record Doubled(TopicPartition Partition, string Directory) : ReplicaEvent(Partition, LogLevel.Warning)
@@ -34,8 +38,8 @@ internal static class ReplicationEvent
         protected override string Predicate =>
             $"is offline: its log belongs in the log directory with id {DirectoryId}, which is not available, and the log in {Found} may be "
             + "outdated. Check that every disk is mounted, and restart with all log directories. If that disk is lost, start the other replicas. "
-            + "If they are lost too, unregister their brokers, and go on with the log that was found: run barnabas leader-election "
-            + "--election-type unclean for this partition";
+            + "If they are lost too, unregister their brokers, and go on with the log that was found: "
+            + Candidates.ForcedElection(Partition.Topic, Partition.Partition);
     }
 
     public sealed record FoundElsewhere(TopicPartition Partition, string DirectoryId, string Found) : ReplicaEvent(Partition, LogLevel.Warning)
@@ -71,7 +75,13 @@ internal static class ReplicationEvent
     {
         protected override string Predicate =>
             $"is offline: its log is in the log directory with id {DirectoryId}, which is not available, and it has no other replica. Restart with that "
-            + "directory, or give up the records and start it empty with barnabas leader-election --election-type unclean";
+            + $"directory, or give up the records and start it empty: {Candidates.ForcedElection(Partition.Topic, Partition.Partition)}";
+    }
+
+    public sealed record OnlyReplicaReplaced(TopicPartition Partition, string DirectoryId) : ReplicaEvent(Partition, LogLevel.Warning)
+    {
+        protected override string Predicate =>
+            $"starts empty: its only replica was in the log directory with id {DirectoryId}, which was replaced. Its records on that disk are lost";
     }
 
     public sealed record AwaitsLeader(TopicPartition Partition, string DirectoryId) : ReplicaEvent(Partition, LogLevel.Information)

@@ -75,7 +75,11 @@ internal sealed partial class ReplicationPart : BackgroundPart
         var catchUps = new StoreCatchUps(source.PublishAgainAsync, storage.Context.Threads, Tasks);
         Publisher = new(
             ContextOfReplicas(disks), Partitions, withdrawn, logs, homes, foreign, stalled, storage.Context.Disk, _fetchers, catchUps, node.Current,
-            source.RetainedLogs, _logger);
+            source.RetainedLogs, _logger)
+        {
+            Replaced = new ReplacedDisks(node.Configuration, logs, storage.Context.Disk),
+            VerifiedTopics = () => source.VerifiedTopics,
+        };
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, Tasks, Report, _logger);
         Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
         Tasks.Every("handing over stalled replicas", CheckInterval, CheckStalls);

@@ -60,6 +60,15 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
         return problem with { Nodes = [node], Partitions = [NameOf(partition)], Details = [$"Broker {node} keeps them in {directory}"] };
     }
 
+    private static Problem Lost(int node, string directory, TopicPartition partition)
+    {
+        Problem problem = ProblemKind.ReplicaDamaged.Of(
+            $"Broker {node} has lost flushed records of partitions that have no other replica.",
+            "The broker's log has the first lost offset, and names any damaged bytes that were kept. Check the disk, and produce again "
+            + "the records that you need. Then delete the directory that records the loss.");
+        return problem with { Nodes = [node], Partitions = [NameOf(partition)], Details = [$"The loss is recorded in {directory}"] };
+    }
+
     private void CheckReplicas(Inspection inspection)
     {
         if (unhealthy.Damaged().Select(static replica => NameOf(replica.Id)).ToArray() is [_, ..] damaged)
@@ -99,10 +108,24 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
             inspection.Report(problem);
         }
 
+        List<(string Path, long Bytes, bool Expires)> strays = [];
         foreach (var (stray, partition) in StrayDirectories.In(Disk, path))
         {
-            CheckStray(inspection, stray, partition, Salvage.CommittedMarker, CommittedRecords);
-            CheckStray(inspection, stray, partition, Salvage.UncleanMarker, DoubtfulRecords);
+            try
+            {
+                string[] files = Disk.Files(stray);
+                CheckStray(inspection, stray, partition, files);
+                strays.Add((stray, files.Sum(name => Disk.FileLength(Path.Combine(stray, name))), files.Contains(Salvage.ExpiryMarker)));
+            }
+            catch (IOException gone) when (gone is FileNotFoundException or DirectoryNotFoundException)
+            {
+                // The broker or the operator is changing this stray, and the next check will see the result.
+            }
+        }
+
+        if (DiskProblems.LargeStrays(node, path, total, free, strays) is { } large)
+        {
+            inspection.Report(large);
         }
 
         CheckUnverified(inspection, path);
@@ -140,12 +163,22 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
         inspection.Report(problem with { Nodes = [inspection.NodeId], Partitions = partitions, Details = [list] });
     }
 
-    private void CheckStray(Inspection inspection, string stray, TopicPartition partition, string markerName, string text)
+    private void CheckStray(Inspection inspection, string stray, TopicPartition partition, string[] files)
     {
-        string marker = Path.Combine(stray, markerName);
-        if (Disk.FileExists(marker))
+        int node = inspection.NodeId;
+
+        // A cut that has yet to move its segments also has only the marker, but no topic's id in its name.
+        bool isLoss = files is [Salvage.CommittedMarker];
+        if (isLoss && !metadata().Topics.ById.Keys.Any(id => stray.Contains($".{id:N}-", StringComparison.Ordinal)))
         {
-            inspection.Report(SetAside(inspection.NodeId, stray, partition, text) with { SinceMs = Disk.LastModified(marker) });
+            return;
+        }
+
+        foreach (string marker in files.Where(static name => name is Salvage.CommittedMarker or Salvage.UncleanMarker))
+        {
+            string text = marker == Salvage.CommittedMarker ? CommittedRecords : DoubtfulRecords;
+            Problem problem = isLoss ? Lost(node, stray, partition) : SetAside(node, stray, partition, text);
+            inspection.Report(problem with { SinceMs = Disk.LastModified(Path.Combine(stray, marker)) });
         }
     }
 }

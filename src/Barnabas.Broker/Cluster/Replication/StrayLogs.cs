@@ -55,7 +55,9 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
     /// Sets aside logs on disk that do not belong on this broker, because their topic was deleted or moved away while the broker was down. Otherwise a new
     /// topic of the same name would find them. A log without a topic id (after a crash right after its creation) belongs to the topic of its name.
     /// </summary>
-    public void SetAsideAll(TopicsImage topics)
+    /// <param name="topics">The first metadata.</param>
+    /// <param name="verified">Earlier metadata that it continues. Only a replica that was assigned there expires.</param>
+    public void SetAsideAll(TopicsImage topics, TopicsImage verified)
     {
         foreach (var id in logs.Moving.Unreported.Partitions.Where(id => topics.Partition(id.Topic, id.Partition)?.Replicas.Contains(context.BrokerId) != true))
         {
@@ -73,9 +75,15 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
                 continue;
             }
 
-            if (retained is null || MayBeLastCopy(log, assigned))
+            if (MayBeLastCopy(log, assigned))
             {
                 SetAsideRemoved(log, assigned);
+            }
+            else if (retained is null)
+            {
+                bool expires = verified.Partition(log.TopicId, index)?.Replicas.Contains(context.BrokerId) == true
+                    && TryMark(log, log.DirectoryPath, Salvage.ExpiryMarker);
+                TrySetAside(log, expires: expires);
             }
             else
             {
@@ -94,12 +102,12 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         TrySetAside(log);
     }
 
-    public bool TrySetAside(PartitionLog log, bool isDoubled = false)
+    public bool TrySetAside(PartitionLog log, bool isDoubled = false, bool expires = false)
     {
         bool isDone = logs.SetAside(log.TopicPartition, out string? directory) == ErrorCode.None;
         if (isDone)
         {
-            OnSetAside(log, directory!, isDoubled);
+            OnSetAside(log, directory!, isDoubled, expires);
         }
 
         return isDone;
@@ -118,6 +126,13 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         }
 
         context.Report(new ReplicationEvent.CopiedAnew(id, stray));
+    }
+
+    /// <summary>Leaves a stray without records, so that the status reports a loss that no replica can repair.</summary>
+    public void MarkLoss(PartitionLog log)
+    {
+        string name = PartitionDirectoryName.Of(log.TopicPartition, log.TopicId, PartitionDirectoryName.Stray);
+        TryMark(log, Path.Combine(logs.DirectoryOf(log).DirectoryPath, name), Salvage.CommittedMarker);
     }
 
     private SalvageReason? ReasonToKeep(PartitionLog? log, PartitionRegistration? state)
@@ -149,10 +164,22 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
 
     private void Mark(PartitionLog log, SalvageReason reason)
     {
-        LogDirectory home = logs.DirectoryOf(log);
-        string marker = Path.Combine(log.DirectoryPath, Salvage.MarkerOf(reason)!);
-        logs.Guarded(home, () => home.Room.WithReserve(() => disk.Open(marker, create: true).Dispose()));
+        TryMark(log, log.DirectoryPath, Salvage.MarkerOf(reason)!);
         logs.Salvages.Add(reason);
+    }
+
+    /// <summary>Returns false if the disk of the log has failed or is full, which is logged.</summary>
+    private bool TryMark(PartitionLog log, string directory, string marker)
+    {
+        LogDirectory home = logs.DirectoryOf(log);
+        bool isMarked = false;
+        logs.Guarded(home, () => home.Room.WithReserve(() =>
+        {
+            disk.CreateDirectory(directory);
+            disk.Open(Path.Combine(directory, marker), create: true).Dispose();
+            isMarked = true;
+        }));
+        return isMarked;
     }
 
     /// <summary>Leaves each partition that is in several log directories its current log, or none if that is not certain.</summary>
@@ -223,12 +250,12 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         }
     }
 
-    private void OnSetAside(PartitionLog log, string directory, bool isDoubled)
+    private void OnSetAside(PartitionLog log, string directory, bool isDoubled, bool expires = false)
     {
         Add(directory);
         context.Report(isDoubled
             ? new ReplicationEvent.Doubled(log.TopicPartition, directory)
-            : new ReplicationEvent.Stray(log.TopicPartition, KafkaUuid.ToText(log.TopicId), directory));
+            : new ReplicationEvent.Stray(log.TopicPartition, KafkaUuid.ToText(log.TopicId), directory, expires));
     }
 
     /// <summary>Lists the log directories once, so that creating a log does not have to.</summary>

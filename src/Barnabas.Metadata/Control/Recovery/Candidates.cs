@@ -1,4 +1,5 @@
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Control.Recovery;
 
@@ -46,6 +47,23 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
         : _partition.Replicas.Where(replica => !HasLog(replica) && !(replica == LastLeader ? IsLastLeaderReplaced : IsGivenUp(replica)));
 
     private bool AreAllLogsKnown => HasLog(LastLeader) && _partition.Replicas.All(replica => HasLog(replica) || IsCovered(replica));
+
+    /// <summary>Whether only a missing log directory or a forced election can give the partition a leader.</summary>
+    public bool AreAllLost => BrokerToRestartOn(image.Cluster, _partition) is not null;
+
+    public static string ForcedElection(string topic, int index) =>
+        $"barnabas leader-election --bootstrap-server HOST:PORT --election-type unclean --topic {topic} --partition {index}";
+
+    /// <summary>If every registered replica has lost its log directory, returns one of those brokers that is running.</summary>
+    public static BrokerRegistration? BrokerToRestartOn(ClusterImage cluster, PartitionRegistration partition)
+    {
+        BrokerRegistration[] brokers = [.. partition.Replicas.Select(cluster.Broker).OfType<BrokerRegistration>()];
+        return brokers.All(HasLostDirectory) ? brokers.FirstOrDefault(broker => cluster.IsActive(broker.Id)) : null;
+
+        // LOST marks a replica that its broker has withdrawn, and whose records are still there.
+        bool HasLostDirectory(BrokerRegistration broker) =>
+            partition.DirectoryOf(broker.Id) is var directory && directory != KafkaUuid.LostDirectory && !broker.IsOnline(directory);
+    }
 
     /// <summary>Whether the reports prove that no replica has a committed record that this replica lacks.</summary>
     public bool IsProvenBest(int replica) => AreAllLogsKnown && !MayHaveSuccessors && Best(_partition.Replicas).Contains(replica);
@@ -109,7 +127,11 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
         if (_partition.Replicas.Any(MayLead))
         {
             yield return "to elect the best available log now, and give up any records that only the others have, run: "
-                + $"barnabas leader-election --bootstrap-server HOST:PORT --election-type unclean --topic {topic.Name} --partition {index}";
+                + ForcedElection(topic.Name, index);
+        }
+        else if (AreAllLost)
+        {
+            yield return $"if no such directory can return, give up the records, and run: {ForcedElection(topic.Name, index)}";
         }
     }
 
@@ -120,6 +142,11 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
 
     public string Awaited()
     {
+        if (AreAllLost)
+        {
+            return $"the missing log directory of {Names("or", _partition.Replicas)}";
+        }
+
         if (!_partition.IsLastInSyncDoubted && _partition.Isr.Union(_partition.EligibleLeaderReplicas).ToArray() is [_, ..] complete)
         {
             return $"{Names("or", complete)}, which had every acknowledged record";

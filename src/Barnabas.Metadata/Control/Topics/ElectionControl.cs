@@ -1,8 +1,8 @@
+using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Control.Topics;
 
@@ -116,22 +116,12 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
     /// If every replica has lost its log directory, moves one to a directory that is online, where its broker creates an empty log. The disk may only be
     /// unmounted, so this takes a request that names the partition. Apache Kafka never does this, so nobody expects it of an election for all partitions.
     /// </summary>
-    private static void RestartIfLost(ClusterImage cluster, PartitionRegistration partition, PartitionChange change)
+    private static void RestartEmpty(BrokerRegistration chosen, PartitionChange change)
     {
-        BrokerRegistration[] brokers = [.. partition.Replicas.Select(cluster.Broker).OfType<BrokerRegistration>()];
-        if (!brokers.All(HasLostDirectory) || brokers.FirstOrDefault(broker => cluster.IsActive(broker.Id)) is not { } chosen)
-        {
-            return;
-        }
-
         change.Relocation = (chosen.Id, chosen.Directories.MinBy(directory => chosen.CordonedDirectories?.Contains(directory) == true));
         change.IsAcceptableLeader = broker => broker == chosen.Id;
         change.Isr = change.Isr.Remove(chosen.Id);
         change.UncleanShutdownReplica = chosen.Id;
-
-        // LOST marks a replica that its broker has withdrawn, and whose records are still there.
-        bool HasLostDirectory(BrokerRegistration broker) =>
-            partition.DirectoryOf(broker.Id) is var directory && directory != KafkaUuid.LostDirectory && !broker.IsOnline(directory);
     }
 
     private ApiError Elect(MetadataImage image, string name, int index, Election election, bool isNamed, List<VersionedRecord> records)
@@ -154,9 +144,15 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
         PartitionChange change = rules.Change(image, topic, index);
         change.Election = election;
         change.IsOverdue = true;
-        if (election == Election.Unclean && isNamed)
+        if (election == Election.Unclean && Candidates.BrokerToRestartOn(image.Cluster, partition) is { } chosen)
         {
-            RestartIfLost(image.Cluster, partition, change);
+            if (!isNamed)
+            {
+                string remedy = $"To give up the records, name the partition: {Candidates.ForcedElection(name, index)}";
+                return new ApiError(ErrorCode.EligibleLeadersNotAvailable, $"No replica has its log directory. {remedy}");
+            }
+
+            RestartEmpty(chosen, change);
         }
 
         if (change.Build() is { } record)
