@@ -63,26 +63,6 @@ public sealed class LostFilesTests : IDisposable
         await Person.SeesNoProblemAsync();
     }
 
-    [Theory]
-    [InlineData(10)]
-    [InlineData(int.MaxValue)]
-    public async Task Lost_records_of_an_only_replica_are_reported_until_the_operator_has_seen_them(int lostBytes)
-    {
-        await WriteTwoRecordsAsync();
-        using (FileStream segment = File.OpenWrite(Path.Combine(Data, "orders-0", "00000000000000000000.log")))
-        {
-            segment.SetLength(Math.Max(segment.Length - lostBytes, 0));
-        }
-
-        await (await StartAsync()).DisposeAsync();
-        await using var restarted = await StartAsync();
-
-        var problem = await Person.SeesAsync("replica-damaged");
-        Assert.Contains("orders", $"{problem["topics"]}");
-        Directory.Delete($"{problem["details"]![0]}".Split("recorded in ")[1], recursive: true);
-        await Person.SeesNoProblemAsync();
-    }
-
     [Fact]
     public async Task Node_without_its_meta_properties_starts_when_the_file_is_written_again()
     {

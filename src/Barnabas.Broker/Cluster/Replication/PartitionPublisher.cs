@@ -379,7 +379,7 @@ internal sealed partial class PartitionPublisher(
         partition.Configure(topic.Log, topic.MinInSyncReplicas);
         if (_unchecked.Remove((replica.TopicId, replica.Partition)))
         {
-            CheckForLoss(partition, isOnlyReplica: replica.New.Replicas.Length == 1);
+            CheckForLoss(partition);
         }
 
         return partition;
@@ -394,17 +394,11 @@ internal sealed partial class PartitionPublisher(
         }
     }
 
-    private void CheckForLoss(Partition partition, bool isOnlyReplica)
+    private void CheckForLoss(Partition partition)
     {
         if (logs.Missing.ContainsKey(partition.Id) || partition.Log.WasDamaged)
         {
             partition.Repair.OnLoss();
-
-            // The status already has a hole, and the operator knows of a log that has waited for a decision.
-            if (isOnlyReplica && !_hasMetadata && partition.Log.Damage.From is null)
-            {
-                _strays.MarkLoss(partition.Log);
-            }
         }
         else if (retained is not null && logs.LacksCommitted(partition.Log))
         {

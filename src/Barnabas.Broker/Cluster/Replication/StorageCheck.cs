@@ -60,15 +60,6 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
         return problem with { Nodes = [node], Partitions = [NameOf(partition)], Details = [$"Broker {node} keeps them in {directory}"] };
     }
 
-    private static Problem Lost(int node, string directory, TopicPartition partition)
-    {
-        Problem problem = ProblemKind.ReplicaDamaged.Of(
-            $"Broker {node} has lost flushed records of partitions that have no other replica.",
-            "The broker's log has the first lost offset, and names any damaged bytes that were kept. Check the disk, and produce again "
-            + "the records that you need. Then delete the directory that records the loss.");
-        return problem with { Nodes = [node], Partitions = [NameOf(partition)], Details = [$"The loss is recorded in {directory}"] };
-    }
-
     private void CheckReplicas(Inspection inspection)
     {
         if (unhealthy.Damaged().Select(static replica => NameOf(replica.Id)).ToArray() is [_, ..] damaged)
@@ -165,19 +156,10 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
 
     private void CheckStray(Inspection inspection, string stray, TopicPartition partition, string[] files)
     {
-        int node = inspection.NodeId;
-
-        // A cut that has yet to move its segments also has only the marker, but no topic's id in its name.
-        bool isLoss = files is [Salvage.CommittedMarker];
-        if (isLoss && !metadata().Topics.ById.Keys.Any(id => stray.Contains($".{id:N}-", StringComparison.Ordinal)))
-        {
-            return;
-        }
-
         foreach (string marker in files.Where(static name => name is Salvage.CommittedMarker or Salvage.UncleanMarker))
         {
             string text = marker == Salvage.CommittedMarker ? CommittedRecords : DoubtfulRecords;
-            Problem problem = isLoss ? Lost(node, stray, partition) : SetAside(node, stray, partition, text);
+            Problem problem = SetAside(inspection.NodeId, stray, partition, text);
             inspection.Report(problem with { SinceMs = Disk.LastModified(Path.Combine(stray, marker)) });
         }
     }

@@ -82,7 +82,7 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
             else if (retained is null)
             {
                 bool expires = verified.Partition(log.TopicId, index)?.Replicas.Contains(context.BrokerId) == true
-                    && TryMark(log, log.DirectoryPath, Salvage.ExpiryMarker);
+                    && TryMark(log, Salvage.ExpiryMarker);
                 TrySetAside(log, expires: expires);
             }
             else
@@ -128,13 +128,6 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
         context.Report(new ReplicationEvent.CopiedAnew(id, stray));
     }
 
-    /// <summary>Leaves a stray without records, so that the status reports a loss that no replica can repair.</summary>
-    public void MarkLoss(PartitionLog log)
-    {
-        string name = PartitionDirectoryName.Of(log.TopicPartition, log.TopicId, PartitionDirectoryName.Stray);
-        TryMark(log, Path.Combine(logs.DirectoryOf(log).DirectoryPath, name), Salvage.CommittedMarker);
-    }
-
     private SalvageReason? ReasonToKeep(PartitionLog? log, PartitionRegistration? state)
     {
         if (log is null || state is null || log.LogEndOffset <= log.LogStartOffset)
@@ -164,19 +157,18 @@ internal sealed class StrayLogs(ReplicationContext context, LogManager logs, IDi
 
     private void Mark(PartitionLog log, SalvageReason reason)
     {
-        TryMark(log, log.DirectoryPath, Salvage.MarkerOf(reason)!);
+        TryMark(log, Salvage.MarkerOf(reason)!);
         logs.Salvages.Add(reason);
     }
 
     /// <summary>Returns false if the disk of the log has failed or is full, which is logged.</summary>
-    private bool TryMark(PartitionLog log, string directory, string marker)
+    private bool TryMark(PartitionLog log, string marker)
     {
         LogDirectory home = logs.DirectoryOf(log);
         bool isMarked = false;
         logs.Guarded(home, () => home.Room.WithReserve(() =>
         {
-            disk.CreateDirectory(directory);
-            disk.Open(Path.Combine(directory, marker), create: true).Dispose();
+            disk.Open(Path.Combine(log.DirectoryPath, marker), create: true).Dispose();
             isMarked = true;
         }));
         return isMarked;
