@@ -129,7 +129,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             {
                 _lastUsedMs = Now;
                 _isRequested = false;
-                _connecting = ConnectAsync();
+                _connecting = ConnectInOwnContextAsync();
                 _ = ObserveAsync(_options.Connection.Threads.Share((Task)_connecting));
             }
         }
@@ -354,17 +354,22 @@ internal sealed class BrokerLink : IAsyncDisposable
                     throw Failure(_refusal?.Message ?? $"The connection to {Node} failed a moment ago; the next attempt is in {_notBeforeMs - now} ms.", _refusal);
                 }
 
-                // The connection, its timer and its receiving loop outlive this caller, so they must not get its log scopes.
-                using (ExecutionContext.SuppressFlow())
-                {
-                    _connecting = ConnectAsync();
-                }
+                _connecting = ConnectInOwnContextAsync();
             }
 
             connecting = _connecting;
         }
 
         return connecting.IsCompletedSuccessfully ? connecting : connecting.WaitAsync(cancellation);
+    }
+
+    /// <summary>The connection, its timer and its receiving loop outlive the caller, so they must not get its log scopes.</summary>
+    private Task<BrokerSession> ConnectInOwnContextAsync()
+    {
+        using (ExecutionContext.SuppressFlow())
+        {
+            return ConnectAsync();
+        }
     }
 
     private async Task<BrokerSession> ConnectAsync()
