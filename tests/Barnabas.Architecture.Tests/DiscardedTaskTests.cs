@@ -38,6 +38,9 @@ public sealed class DiscardedTaskTests
         "KafkaConnection calls DropAsync",
         "Turn calls PassWhenReachedAsync",
 
+        // Only marks a failed early connection as observed. The link keeps the attempt, and the next request connects again.
+        "BrokerLink calls ObserveAsync",
+
         // They log their failure. Each may close its own connection, which therefore cannot wait for it.
         "ServerConnection calls CancelRequestsAsync",
         "SessionRenewal calls Run",

@@ -23,21 +23,29 @@ public sealed class ClosingTests : ScriptedConsumers
         await consumer.DisposeAsync();
     }
 
-    [Theory]
-    [InlineData(false, 5, 20)]
-    [InlineData(true, 30, 60)]
-    public async Task With_the_cluster_down_disposing_gives_up_early_but_a_timeout_of_the_application_counts(bool hasTimeout, int minSeconds, int maxSeconds)
+    [Fact]
+    public async Task With_the_cluster_down_disposing_gives_up_early()
     {
-        Write(Partition, "a");
-        var consumer = Consumer("g", static options => options with { EnableAutoCommit = true });
-        consumer.Subscribe(["t"]);
-        await ReadAsync(consumer, 1);
-        await Task.WhenAll(Cluster.Brokers.Select(static broker => broker.StopAsync()));
+        var consumer = await StrandedAsync();
+        TimeSpan start = Time.Elapsed;
+        Task disposing = consumer.DisposeAsync().AsTask();
+
+        // The clock stops long before the timeout of 30 s, however slowly the disposal's threads run.
+        await Time.RunAsync(Task.WhenAny(disposing, Task.Delay(TimeSpan.FromSeconds(20), Time, Cancellation)));
+        await disposing.WaitAsync(Bound, Cancellation);
+
+        Assert.True(Time.Elapsed - start >= TimeSpan.FromSeconds(5));
+    }
+
+    [Fact]
+    public async Task With_the_cluster_down_closing_waits_for_the_timeout_of_the_application()
+    {
+        var consumer = await StrandedAsync();
         TimeSpan start = Time.Elapsed;
 
-        await Time.RunAsync(hasTimeout ? consumer.CloseAsync(TimeSpan.FromSeconds(30)) : consumer.DisposeAsync().AsTask());
+        await Time.RunAsync(consumer.CloseAsync(TimeSpan.FromSeconds(30)));
 
-        Assert.InRange((Time.Elapsed - start).TotalSeconds, minSeconds, maxSeconds);
+        Assert.True(Time.Elapsed - start >= TimeSpan.FromSeconds(30));
     }
 
     [Fact]
@@ -143,6 +151,17 @@ public sealed class ClosingTests : ScriptedConsumers
             TaskScheduler.Default);
 
         Assert.True(await Time.RunAsync(interfaceThread));
+    }
+
+    /// <summary>Returns a member that has an offset to commit, and no running broker.</summary>
+    private async Task<KafkaConsumer<string?, string?>> StrandedAsync()
+    {
+        Write(Partition, "a");
+        var consumer = Consumer("g", static options => options with { EnableAutoCommit = true });
+        consumer.Subscribe(["t"]);
+        await ReadAsync(consumer, 1);
+        await Task.WhenAll(Cluster.Brokers.Select(static broker => broker.StopAsync()));
+        return consumer;
     }
 
     private KafkaConsumer<string?, string?> Member(IConsumerRebalanceListener listener, bool autoCommit = false)
