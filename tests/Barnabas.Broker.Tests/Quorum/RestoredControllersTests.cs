@@ -1,4 +1,3 @@
-using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Client.Administration.Configs;
