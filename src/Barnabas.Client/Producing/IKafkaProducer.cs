@@ -33,8 +33,8 @@ public interface IKafkaProducer<TKey, TValue> : ITransactionalProducer, IAsyncDi
     /// <summary>
     /// Buffers a record and returns. This is the cheapest way to send: in steady state it allocates nothing. Either the call throws, or the callback is called
     /// once. If the topic's metadata is missing, the record waits for it in the background for up to <c>max.block.ms</c>. A failure then goes to the callback,
-    /// or to the log if there is none, and fails the commit of a transaction. The call blocks for up to that time if the buffer is full, if the waiting records
-    /// take as much as <c>buffer.memory</c>, or if an asynchronous serializer has to wait. Inside a callback of the same producer it never blocks.
+    /// or to the log if there is none. The call blocks for up to that time if the buffer is full, if the waiting records take as much as <c>buffer.memory</c>,
+    /// or if an asynchronous serializer has to wait. A transactional producer also blocks for metadata. Inside a callback of the same producer it never blocks.
     /// </summary>
     /// <param name="record">Must not be changed before the call returns.</param>
     /// <param name="callback">Receives the outcome, in the order of the sends to a partition.</param>

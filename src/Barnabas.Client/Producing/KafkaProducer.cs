@@ -125,8 +125,11 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         }
     }
 
-    public void Send(ProducerRecord<TKey, TValue> record, DeliveryCallback? callback = null) =>
-        Send(record, callback, SendMode.BlocksForMemory);
+    public void Send(ProducerRecord<TKey, TValue> record, DeliveryCallback? callback = null)
+    {
+        // A commit would time out together with a record that waits for a missing topic, and so leave its transaction in doubt.
+        Send(record, callback, _transactions is null ? SendMode.BlocksForMemory : SendMode.Blocks);
+    }
 
     /// <summary>
     /// Like <c>Send</c>, but also blocks for the metadata, and throws if it does not come, as Java's producer does. For

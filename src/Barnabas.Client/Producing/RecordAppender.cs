@@ -82,7 +82,9 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
             lacksMetadata = LacksMetadata(record, topic);
             topic.BeginWait(lacksMetadata);
             isWaiting = true;
-            await topic.Turn.WaitAsync(deadline.Token).ConfigureAwait(false);
+
+            // The sends ahead have earlier deadlines. One of them may wait in vain for its own partition, which must not fail this one.
+            await topic.Turn.WaitAsync(deadline.Interrupted).ConfigureAwait(false);
             try
             {
                 await serializing.WaitAsync(deadline.Token).ConfigureAwait(false);

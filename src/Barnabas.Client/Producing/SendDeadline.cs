@@ -16,6 +16,7 @@ internal sealed class SendDeadline : IDisposable
     private readonly CancellationToken _closing;
     private readonly CancellationToken _aborted;
     private readonly CancellationTokenSource _over;
+    private readonly CancellationTokenSource _interrupted;
     private readonly CancellationTokenSource _any;
 
     /// <summary><paramref name="hasRecord"/> is false if the caller only waits for metadata.</summary>
@@ -26,10 +27,14 @@ internal sealed class SendDeadline : IDisposable
             : ("max.block.ms", options.MaxBlockMs);
         (_caller, _closing, _aborted) = (caller, closing, aborted);
         _over = new(TimeSpan.FromMilliseconds(Math.Min(_limitMs, int.MaxValue)), options.Time);
-        _any = CancellationTokenSource.CreateLinkedTokenSource(_over.Token, caller, closing, aborted);
+        _interrupted = CancellationTokenSource.CreateLinkedTokenSource(caller, closing, aborted);
+        _any = CancellationTokenSource.CreateLinkedTokenSource(_over.Token, _interrupted.Token);
     }
 
     public CancellationToken Token => _any.Token;
+
+    /// <summary>Like <see cref="Token"/>, but without the time limit.</summary>
+    public CancellationToken Interrupted => _interrupted.Token;
 
     /// <summary>Returns the exception that tells the caller why the wait ended.</summary>
     /// <param name="cancelled">The exception that ended the wait.</param>
@@ -50,6 +55,7 @@ internal sealed class SendDeadline : IDisposable
     public void Dispose()
     {
         _any.Dispose();
+        _interrupted.Dispose();
         _over.Dispose();
     }
 }

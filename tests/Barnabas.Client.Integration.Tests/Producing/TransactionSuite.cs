@@ -131,6 +131,23 @@ public abstract class TransactionSuite(TargetCluster target) : ClusterSuite(targ
         Assert.Equal(["again"], await ReadCommittedAsync(topic, 1, 1));
     }
 
+    [Fact]
+    public async Task An_invalid_record_in_a_backlog_fails_no_record_of_another_batch()
+    {
+        const int Count = 300;
+        const int Keyless = 250;
+        string topic = await CreateTopicAsync("keyed", 1, ("cleanup.policy", "compact"));
+        string[] values = [.. Enumerable.Range(0, Count).Select(static i => $"{i}".PadRight(20_000))];
+        await using var producer = Producer<string?, string>(new());
+        await producer.PartitionsForAsync(topic, Token);
+
+        Task[] sends = [.. values.Select((value, i) => producer.SendAsync(new(topic, i == Keyless ? null : $"{i}", value), Token))];
+        await Assert.ThrowsAnyAsync<KafkaException>(() => Task.WhenAll(sends));
+
+        Assert.Equal([Keyless], Enumerable.Range(0, Count).Where(i => sends[i].IsFaulted));
+        Assert.Equal(values.Where(static (_, i) => i != Keyless), await ReadCommittedAsync(topic, 1, Count - 1));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

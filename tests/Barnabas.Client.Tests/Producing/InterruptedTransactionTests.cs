@@ -197,17 +197,15 @@ public sealed class InterruptedTransactionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Send_that_fails_after_it_has_returned_fails_the_commit()
+    public async Task Send_without_metadata_throws_so_that_the_transaction_can_be_aborted()
     {
-        var answer = new TaskCompletionSource();
-        _cluster.On(ApiKey.Metadata, FakeReply.When(answer.Task));
         var transaction = _producer.BeginTransaction();
-        await Task.Run(() => _producer.Send(new(new string('x', 20_000), "k", "v"))).WaitAsync(TimeSpan.FromSeconds(60));
-        Task commit = transaction.CommitAsync();
 
-        answer.SetResult();
+        Task sending = Task.Run(() => _producer.Send(new(new string('x', 20_000), "k", "v")));
 
-        Assert.Equal(ErrorCode.InvalidTopicException, (await Assert.ThrowsAsync<TransactionException>(() => _time.RunAsync(commit))).Code);
+        Assert.Equal(ErrorCode.InvalidTopicException, (await Assert.ThrowsAsync<KafkaException>(() => _time.RunAsync(sending))).Code);
+        await _time.RunAsync(transaction.DisposeAsync().AsTask());
+        await _time.RunAsync(_producer.BeginTransaction().DisposeAsync().AsTask());
         Assert.DoesNotContain(true, _committed);
     }
 

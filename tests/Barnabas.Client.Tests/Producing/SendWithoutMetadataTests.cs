@@ -70,8 +70,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
         await producer.FlushAsync().WaitAsync(Bound);
 
         Assert.All(_log.Texts, static line => Assert.Contains("records for t were not sent, and have no callback", line));
-        // The first record waited for the metadata, and the others for their turn, which is another reason.
-        Assert.InRange(_log.Lines.Count, 1, 2);
+        Assert.Single(_log.Lines);
     }
 
     [Fact]
@@ -87,16 +86,19 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Send_does_not_block_behind_a_record_for_a_missing_partition()
+    public async Task Send_neither_blocks_nor_fails_behind_a_record_for_a_missing_partition()
     {
         await using var producer = Producer();
         await _time.RunAsync(producer.PartitionsForAsync("t"));
         Task missing = producer.SendAsync(new("t", 17, null, "k", "v"));
 
-        await SendAsync(producer, "t", 0, 1);
+        await SendAsync(producer, "t", 0, 100);
 
         Assert.False(missing.IsCompleted);
-        await Assert.ThrowsAsync<KafkaTimeoutException>(() => _time.RunAsync(missing, TimeSpan.FromSeconds(10)));
+        _time.Advance(TimeSpan.FromSeconds(5));
+        await Assert.ThrowsAsync<KafkaTimeoutException>(() => missing.WaitAsync(Bound));
+        await producer.FlushAsync().WaitAsync(Bound);
+        Assert.Equal(Enumerable.Range(0, 100).Select(static i => (i, (long)i)), _told.Select(static told => (told.Number, told.Offset)));
     }
 
     [Fact]

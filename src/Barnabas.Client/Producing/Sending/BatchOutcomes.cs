@@ -37,7 +37,7 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
             // The failure is not the batch's own, so it costs none of its retries.
             batch.RetryAtMs = nowMs;
         }
-        else if (IsTooLarge(batch, answer.Error))
+        else if (IsTooLarge(batch, answer.Error) || HasGrownAroundInvalidRecord(batch, answer.Error))
         {
             Split(batch, partition, nowMs, actions);
         }
@@ -102,6 +102,13 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
     /// <summary>Whether smaller batches might pass. A grown batch can also exceed a small <c>segment.bytes</c>.</summary>
     private static bool IsTooLarge(ProducerBatch batch, ErrorCode error) =>
         batch.Count > 1 && (error == ErrorCode.MessageTooLarge || (error == ErrorCode.RecordListTooLarge && batch.IsGrown));
+
+    /// <summary>An invalid record must fail no more records than an ordinary batch holds. In a transaction it fails all of them anyway.</summary>
+    private bool HasGrownAroundInvalidRecord(ProducerBatch batch, ErrorCode error) =>
+        error is ErrorCode.InvalidRecord or ErrorCode.InvalidTimestamp
+        && batch is { IsGrown: true, Count: > 1 }
+        && batch.Size > batch.Queue.Topic.Target.Bytes
+        && !settings.IsTransactional;
 
     private static void AdjustGrowth(ProducerBatch batch, ErrorCode error, bool isSlow)
     {
