@@ -90,6 +90,34 @@ public sealed class RestoredControllersTests
         Task<KafkaBroker> StartBrokerAsync() => site.StartBrokerAsync(1, null, options => options with { Disk = disk }, FrequentRetention);
     }
 
+    [Fact]
+    public async Task Producer_ids_in_the_logs_are_not_handed_out_again()
+    {
+        var controllerDisk = new MemoryDisk(TimeProvider.System);
+        var disk = new MemoryDisk(TimeProvider.System);
+        await using QuorumSite site = await QuorumSite.StartAsync(options => options with { Disk = controllerDisk });
+        KafkaBroker broker = await site.StartBrokerAsync(1, null, options => options with { Disk = disk });
+        await QuorumSite.CreateTopicAsync(broker, "orders", 1);
+        Action restore = Snapshot(controllerDisk, QuorumSite.MetadataDirectory);
+        Assert.Equal(0, await SendFromNewProducerAsync(broker));
+        await broker.KillAsync();
+        await site.Controller.KillAsync();
+        restore();
+
+        await site.StartControllerAgainAsync(options => options with { Disk = controllerDisk });
+        broker = await site.StartBrokerAsync(1, null, options => options with { Disk = disk });
+        await QuorumSite.UntilAsync(() => site.Controller.Image.ProducerIds.NextProducerId > 0);
+
+        Assert.Equal(1, await SendFromNewProducerAsync(broker));
+    }
+
+    private static async Task<long> SendFromNewProducerAsync(KafkaBroker broker)
+    {
+        var options = new ProducerOptions { BootstrapServers = $"127.0.0.1:{broker.Listeners[0].Port}" };
+        await using var producer = new KafkaProducer<string, string>(options);
+        return (await producer.SendAsync(new("orders", "alice", "a book"))).Offset;
+    }
+
     private static async Task SetRetentionAsync(KafkaBroker broker, long ms)
     {
         await using var admin = ZooKeeperSite.AdminOf(broker);

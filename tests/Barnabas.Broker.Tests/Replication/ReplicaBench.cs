@@ -40,6 +40,8 @@ public abstract class ReplicaBench : IDisposable
 
     private protected Partition Replica { get; set; }
 
+    private protected bool IsMetadataUnverified { get; set; }
+
     private protected string Home => Logs.Directories[0].DirectoryPath;
 
     private protected string[] Strays =>
@@ -82,7 +84,7 @@ public abstract class ReplicaBench : IDisposable
     private protected Partition Host(long highWatermark)
     {
         var log = Logs.GetOrCreate(Id, Guid.AllBitsSet, new LogConfig { SegmentBytes = 4 * BatchBytes, RetentionMs = -1 });
-        var context = StandaloneReplication.Of(2, TimeProvider.System, Threads.System);
+        var context = StandaloneReplication.Of(2, TimeProvider.System, Threads.System) with { IsMetadataUnverified = () => IsMetadataUnverified };
         return new(Id, log.TopicId, log, highWatermark, context);
     }
 

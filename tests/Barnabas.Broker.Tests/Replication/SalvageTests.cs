@@ -193,6 +193,38 @@ public sealed class SalvageTests : ReplicaBench
     }
 
     [Fact]
+    public void Follower_with_unverified_metadata_keeps_the_records_that_its_leader_has_deleted()
+    {
+        IsMetadataUnverified = true;
+
+        Assert.Equal(ErrorCode.None, Replica.AsFollower.Append(default, leaderEpoch: 1, highWatermark: 10, logStart: 10));
+        Assert.Equal(0, Replica.Log.LogStartOffset);
+
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, Replica.AsFollower.StartOver(20, leaderEpoch: 1));
+        RunBackground();
+        Assert.Equal(ErrorCode.None, Replica.AsFollower.StartOver(20, leaderEpoch: 1));
+        Assert.Equal(Batches(0, 10), Kept());
+    }
+
+    [Theory]
+    [InlineData(5, 0)] // The log is emptied.
+    [InlineData(6, 6)]
+    public void Follower_with_unverified_metadata_waits_on_a_full_disk_and_then_leaves_one_stray(int shared, int kept)
+    {
+        IsMetadataUnverified = true;
+        Assign(State(leader: 1, Epoch, isr: [1]));
+        FillDisk(batches: 1);
+        Assert.Equal((ErrorCode.ReplicaNotAvailable, 0), (DivergeTwice(shared, leaderStart: shared), Strays.Length));
+        RunBackground();
+
+        Disk.MakeRoom();
+        Logs.Directories[0].Room.Check();
+
+        Assert.Equal(ErrorCode.None, DivergeTwice(shared, leaderStart: shared));
+        Assert.Equal(Batches(kept, 10), Kept());
+    }
+
+    [Fact]
     public void Replica_that_was_in_sync_through_the_election_cuts_uncommitted_records_at_once()
     {
         Assign(State(leader: 1, Epoch, isr: [1, 2]));

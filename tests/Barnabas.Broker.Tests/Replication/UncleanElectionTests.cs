@@ -187,17 +187,20 @@ public sealed class UncleanElectionTests : ReplicaBench
         Assert.Equal(hasExpired, Assert.Single(Events.OfType<LogEvent.NotSalvaged>()).HasExpired);
     }
 
-    [Fact]
-    public void Lack_of_room_excuses_no_record_above_the_start_of_the_leader()
+    [Theory]
+    [InlineData(3, false, 3)]
+    [InlineData(20, true, 0)]
+    public void Lack_of_room_excuses_no_record_above_the_start_of_the_leader_or_under_unverified_metadata(long leaderStart, bool isUnverified, int kept)
     {
         Assign(PassedOver);
+        IsMetadataUnverified = isUnverified;
         Disk.Room = 5 * BatchBytes;
 
-        CatchUp(leaderStart: 3);
+        CatchUp(leaderStart);
 
-        Assert.Equal(3, Replica.Log.LogEndOffset);
-        Assert.Equal(Batches(3, 10), Kept());
-        Assert.Equal(3, Assert.Single(Events.OfType<LogEvent.NotSalvaged>()).End);
+        Assert.Equal(leaderStart, Replica.Log.LogEndOffset);
+        Assert.Equal(Batches(kept, 10), Kept());
+        Assert.Equal(Math.Min(leaderStart, 10), Assert.Single(Events.OfType<LogEvent.NotSalvaged>()).End);
     }
 
     [Fact]

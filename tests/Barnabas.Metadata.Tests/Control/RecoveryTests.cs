@@ -48,6 +48,17 @@ public sealed class RecoveryTests
         }
     }
 
+    [Fact]
+    public void A_log_from_before_a_rollback_of_the_metadata_leads_in_a_later_epoch_than_its_own()
+    {
+        CrashAll();
+        Return(1, "700 0@0");
+        Return(2, "700 0@0");
+        Return(3, "900 0@0 40@800");
+
+        Assert.Equal((3, 41), (Partition.Leader, Partition.LeaderEpoch));
+    }
+
     [Theory]
     [InlineData(1, true, 0, 2)]
     [InlineData(1, false, 0, Nobody)]

@@ -51,6 +51,11 @@ internal sealed class MaintenancePart : BackgroundPart
     public override Task StartAsync(CancellationToken cancellation)
     {
         new StorageLoop(_storage.Logs, CheckAsync, _node.Configuration.ReplicaHighWatermarkCheckpointIntervalMs, Tasks).Start();
+        if (_node.Current.IsMetadataUnverified && _node.Configuration.IsBroker)
+        {
+            Tasks.StartLoop("skipping lost producer ids", () => LostProducerIds.SkipAsync(_node.Id, _metadata, _storage.Logs));
+        }
+
         if (_node.Configuration.LogCleanerEnable)
         {
             new CleanerLoop(_storage.Logs, _holds, _node.Current, Tasks).Start();

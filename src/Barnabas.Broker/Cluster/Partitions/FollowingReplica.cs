@@ -113,6 +113,11 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// </summary>
     public ErrorCode PrepareToDrop(long offset, int leaderEpoch, bool mayEmpty = false)
     {
+        if (mayEmpty && KeepIfUnverified(leaderEpoch) is { } waiting)
+        {
+            return waiting;
+        }
+
         if (Math.Max(offset, Log.LocalLogStartOffset) < leadership.HighWatermark)
         {
             return Log.Salvage.Keep(offset, leaderEpoch, SalvageReason.Committed, mayEmpty);
@@ -136,7 +141,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// <summary>The same if the leader has deleted the earlier records. If room is short, those go too, with their segment.</summary>
     public ErrorCode TruncateAfterDeleted(long offset, int leaderEpoch)
     {
-        var error = PrepareToDrop(offset, leaderEpoch, mayEmpty: true);
+        var error = PrepareToDrop(offset, leaderEpoch, mayEmpty: !context.IsMetadataUnverified());
         if (error != ErrorCode.None)
         {
             return error;
@@ -148,6 +153,11 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// <summary>Drops all records, because the log of the epoch's leader starts after them.</summary>
     public ErrorCode StartOver(long offset, int leaderEpoch)
     {
+        if (KeepIfUnverified(leaderEpoch) is { } waiting)
+        {
+            return waiting;
+        }
+
         var error = Truncated(Log.TruncateFullyAndStartAt(offset, leaderEpoch));
         if (error == ErrorCode.KafkaStorageError && offset >= Log.LogEndOffset && !Log.Salvage.AwaitsSegments)
         {
@@ -163,8 +173,11 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// </summary>
     public void MakeRoomBelow(long offset, long leaderStart, int leaderEpoch)
     {
-        long start = Math.Min(leaderStart, Math.Min(offset - 1, leadership.HighWatermark));
-        Log.Retention.GiveUpIfFull(start, leaderEpoch);
+        if (!context.IsMetadataUnverified())
+        {
+            long start = Math.Min(leaderStart, Math.Min(offset - 1, leadership.HighWatermark));
+            Log.Retention.GiveUpIfFull(start, leaderEpoch);
+        }
     }
 
     /// <summary>Called before a refusal is applied that says how far the leader has deleted. See <see cref="DeletedBelowField"/>.</summary>
@@ -183,7 +196,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// <summary>Drops all records, and continues after a remote segment of the epoch's leader.</summary>
     /// <exception cref="InvalidDataException">The end state is damaged.</exception>
     public ErrorCode Restart(RemoteSegment segment, SegmentEndState endState, long logStart, int leaderEpoch) =>
-        Truncated(Log.Tiering.RestartAfter(segment, endState, logStart, leaderEpoch));
+        KeepIfUnverified(leaderEpoch) ?? Truncated(Log.Tiering.RestartAfter(segment, endState, logStart, leaderEpoch));
 
     private ErrorCode NoteAligned(UncleanElection unclean, int leaderEpoch) =>
         unclean.Epoch >= 0 && unclean.IsAfter(Log.AlignedEpoch) ? Log.Note(NoteKind.Aligned, leaderEpoch) : ErrorCode.None;
@@ -194,11 +207,18 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
         && elected.LeaderRecoveryState != PartitionRegistration.Recovering
         && leadership.IsInSync(elected.Leader);
 
+    /// <summary>The leader may have deleted records by outdated settings. Returns an error until they are set aside.</summary>
+    private ErrorCode? KeepIfUnverified(int leaderEpoch) =>
+        context.IsMetadataUnverified()
+        && Log.Salvage.Keep(0, leaderEpoch, SalvageReason.Committed, mayEmpty: true) is not ErrorCode.None and var error
+            ? error
+            : null;
+
     /// <summary>The log notes its new start before the next fetch confirms it.</summary>
     private void FollowLogStart(long logStart)
     {
         long offset = Math.Min(logStart, leadership.HighWatermark);
-        if (offset > Log.DeletedBelow && Log.DeleteRecords(offset) == ErrorCode.None)
+        if (offset > Log.DeletedBelow && !context.IsMetadataUnverified() && Log.DeleteRecords(offset) == ErrorCode.None)
         {
             Log.Retention.PostSyncStart();
         }

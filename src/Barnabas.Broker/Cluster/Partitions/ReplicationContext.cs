@@ -71,6 +71,9 @@ internal sealed record ReplicationContext
     /// <summary>Whether a replica is among the <see cref="WithdrawnReplicas"/>.</summary>
     public required Func<TopicPartition, bool> IsWithdrawn { get; init; }
 
+    /// <summary>Whether leaders may delete records by outdated settings, which this broker's followers must not repeat.</summary>
+    public Func<bool> IsMetadataUnverified { get; init; } = static () => false;
+
     /// <summary>Asks the controller to change an ISR. Never waits.</summary>
     public required Action<Partition, IsrChange> Propose { get; init; }
 }

@@ -208,6 +208,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         OnRefused = disks.OnRefused,
         OnDamaged = Unhealthy.OnDamaged,
         IsWithdrawn = _storage.Withdrawn.Contains,
+        IsMetadataUnverified = () => _node.Current.IsMetadataUnverified,
         Throttle = Throttles.Leader,
         ReplicaNear = RackAwareSelection.IsNamed(_node.Configuration.ReplicaSelectorClass)
             ? (rack, followers) => RackAwareSelection.Choose(_metadata.Image().Cluster, rack, _node.Id, followers)

@@ -51,6 +51,9 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
     /// <summary>Whether only a missing log directory or a forced election can give the partition a leader.</summary>
     public bool AreAllLost => BrokerToRestartOn(image.Cluster, _partition) is not null;
 
+    /// <summary>The highest leader epoch in the reported logs, or a negative number if none has an epoch.</summary>
+    public int LastEpoch => _partition.Replicas.Where(HasLog).Select(replica => logOf(replica)!.LastEpoch).DefaultIfEmpty(-1).Max();
+
     public static string ForcedElection(string topic, int index) =>
         $"barnabas leader-election --bootstrap-server HOST:PORT --election-type unclean --topic {topic} --partition {index}";
 

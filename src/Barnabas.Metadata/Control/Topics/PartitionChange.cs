@@ -176,7 +176,10 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         }
 
         Result = partition.Merge(record);
-        if (!StartsFromDisk(record.Leader) || Result.LeaderEpoch >= MinEpochFromDisk)
+
+        // After a rollback of the metadata, a log may have later epochs than the partition.
+        int minEpoch = StartsFromDisk(record.Leader) ? Math.Max(MinEpochFromDisk, Candidates?.LastEpoch + 1 ?? 0) : 0;
+        if (Result.LeaderEpoch >= minEpoch)
         {
             return new VersionedRecord(record, MetadataVersion.PartitionChangeRecordVersion);
         }
@@ -185,8 +188,8 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         // that replicas have recorded count only in the epoch after their leader's.
         Result = Result with
         {
-            LeaderEpoch = MinEpochFromDisk,
-            Unclean = Result.Unclean.Epoch == Result.LeaderEpoch ? Result.Unclean with { Epoch = MinEpochFromDisk } : Result.Unclean,
+            LeaderEpoch = minEpoch,
+            Unclean = Result.Unclean.Epoch == Result.LeaderEpoch ? Result.Unclean with { Epoch = minEpoch } : Result.Unclean,
         };
         return new VersionedRecord(Result.ToRecord(topicId, partitionId, MetadataVersion), MetadataVersion.PartitionRecordVersion);
     }
