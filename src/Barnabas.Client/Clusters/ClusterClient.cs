@@ -349,13 +349,13 @@ public sealed class ClusterClient : IAsyncDisposable
     }
 
     /// <summary>
-    /// While a JoinGroup or SyncGroup holds up the coordination link, other group requests take the ordinary link, so that commits and LeaveGroup do not wait
-    /// until all members have joined.
+    /// While a JoinGroup or SyncGroup holds up the coordination link, other group requests take another link, so that commits and LeaveGroup wait neither
+    /// until all members have joined nor behind a fetch.
     /// </summary>
     private BrokerLink LinkFor(int broker, bool isCoordination, bool isHeld)
     {
         BrokerLink link = _links.Get(broker, View, isCoordination ? LinkUse.Coordination : LinkUse.Ordinary);
-        return isCoordination && !isHeld && link.IsHeld ? _links.Get(broker, View) : link;
+        return isCoordination && !isHeld && link.IsHeld ? LinkPastFetch(broker) : link;
     }
 
     /// <summary>A broker may refuse a further connection, for example at <c>max.connections.per.ip</c>. Then the request waits behind the fetch.</summary>
