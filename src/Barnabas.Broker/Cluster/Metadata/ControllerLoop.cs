@@ -54,7 +54,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         _controller = controller;
         _time = time;
         _logger = logger;
-        _metadata = new MetadataFollower(options, quorum, Post, time, logger);
+        _metadata = new MetadataFollower(options, quorum, Post, time, logger) { EndBeforeStart = quorum.NextOffset };
     }
 
     /// <summary>The latest committed and published metadata.</summary>

@@ -20,13 +20,15 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     private readonly MetadataReplay _replay = new();
     private readonly List<IMetadataPublisher> _publishers = [];
     private volatile MetadataImage _image = MetadataImage.Empty;
-    private readonly long _endBeforeStart = quorum.NextOffset;
     private volatile TopicsImage _topicsBeforeStart = TopicsImage.Empty;
     private long _bytesSinceSnapshot;
     private long _lastSnapshotMs = time.MonotonicMs;
 
     /// <summary>The latest committed metadata.</summary>
     public MetadataImage Image => _image;
+
+    /// <summary>The end of the log that this node had before its start.</summary>
+    public long EndBeforeStart { private get; init; }
 
     /// <summary>The topics according to the part of the log that this node had before its start. Thread-safe.</summary>
     public TopicsImage TopicsBeforeStart => _topicsBeforeStart;
@@ -106,7 +108,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     private void SetImage(MetadataImage image)
     {
         _image = image;
-        if (image.Provenance.LastOffset < _endBeforeStart)
+        if (image.Provenance.LastOffset < EndBeforeStart)
         {
             _topicsBeforeStart = image.Topics;
         }
