@@ -227,6 +227,17 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         return result;
     }
 
+    /// <summary>May read the first segment's index, so it runs within a change, which handles a failed disk.</summary>
+    private void ReportFutureTimestamp(long now)
+    {
+        LogSegment first = state.Segments.First;
+        if (first.BaseOffset != _reportedFutureBase && SegmentRetention.WaitsForFuture(first, state.Config, now))
+        {
+            _reportedFutureBase = first.BaseOffset;
+            state.Context.Report(new LogEvent.FutureTimestamp(state.TopicPartition, first.BaseOffset, first.LargestTimestamp));
+        }
+    }
+
     private int DeleteExpired(long now)
     {
         if (!state.IsWritable)
@@ -254,17 +265,12 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
                 RemoveActive();
                 deleted++;
             }
+
+            ReportFutureTimestamp(now);
         });
         if (deleted > 0)
         {
             state.Context.Report(new LogEvent.DeletedSegments(state.TopicPartition, deleted, reason, state.LogStartOffset));
-        }
-
-        LogSegment first = state.Segments.First;
-        if (first.BaseOffset != _reportedFutureBase && SegmentRetention.WaitsForFuture(first, state.Config, now))
-        {
-            _reportedFutureBase = first.BaseOffset;
-            state.Context.Report(new LogEvent.FutureTimestamp(state.TopicPartition, first.BaseOffset, first.LargestTimestamp));
         }
 
         return deleted;
