@@ -133,8 +133,6 @@ internal sealed class BrokerLink : IAsyncDisposable
                 _ = ObserveAsync(_options.Connection.Threads.Share((Task)_connecting));
             }
         }
-
-        static async Task ObserveAsync(Task connecting) => await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>
@@ -362,6 +360,8 @@ internal sealed class BrokerLink : IAsyncDisposable
 
         return connecting.IsCompletedSuccessfully ? connecting : connecting.WaitAsync(cancellation);
     }
+
+    private static async Task ObserveAsync(Task connecting) => await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>The connection, its timer and its receiving loop outlive the caller, so they must not get its log scopes.</summary>
     private Task<BrokerSession> ConnectInOwnContextAsync()

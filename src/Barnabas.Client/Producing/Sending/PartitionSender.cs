@@ -153,7 +153,8 @@ internal sealed class PartitionSender(PartitionQueue queue, SenderSettings setti
     /// <returns>Whether they are lost for good, so that a new epoch is needed; otherwise an earlier batch is still unfinished.</returns>
     public bool OnGap(ProducerBatch batch)
     {
-        NeedsNewEpoch |= _underWay.IndexOf(batch) == 0;
+        // A former leader's late response may be about a gap that a retry at the new leader has closed.
+        NeedsNewEpoch |= _underWay.IndexOf(batch) == 0 && batch.LeaderEpoch >= LeaderEpoch;
         return NeedsNewEpoch;
     }
 
