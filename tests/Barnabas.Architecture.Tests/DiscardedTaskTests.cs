@@ -39,7 +39,7 @@ public sealed class DiscardedTaskTests
         "Turn calls PassWhenReachedAsync",
 
         // Only marks a failed early connection as observed. The link keeps the attempt, and the next request connects again.
-        "BrokerLink calls ObserveAsync",
+        "LinkConnector calls ObserveAsync",
 
         // They log their failure. Each may close its own connection, which therefore cannot wait for it.
         "ServerConnection calls CancelRequestsAsync",

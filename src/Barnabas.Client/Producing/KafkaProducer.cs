@@ -70,7 +70,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         _pusher = new(options, _cluster, _metrics.Pushed.All, _logger);
         var settings = new SenderSettings(options);
         var machine = new SenderMachine(settings, _accumulator, new Backoff(options.RetryBackoffMs, options.RetryBackoffMaxMs, new Random(random.Next())));
-        _loop = new(options, _cluster, _accumulator, machine, _reporter, _metrics, wakeup, NowMs, _logger);
+        _loop = new(_cluster, _accumulator, machine, _reporter, _metrics, wakeup, NowMs, _logger);
         if (options.TransactionalId is not null)
         {
             _transactions = new(options, new(options, _cluster, new Random(random.Next()), _closing.Token), _loop, () => FlushAsync(), _logger);

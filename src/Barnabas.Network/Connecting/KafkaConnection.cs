@@ -129,8 +129,8 @@ public sealed class KafkaConnection : IAsyncDisposable
         SendAsync(request, _options.RequestTimeout, cancellationToken);
 
     /// <summary>Sends a request that the broker may hold (a long poll), with <paramref name="timeout"/> instead of request.timeout.ms.</summary>
-    public async Task<ResponseFrame> SendAsync(MessageWriter request, TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        (await SendAsync(request, expectsResponse: true, timeout, cancellationToken).ConfigureAwait(false))!;
+    public Task<ResponseFrame> SendAsync(MessageWriter request, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        SendAsync(request, expectsResponse: true, timeout, cancellationToken)!;
 
     /// <summary>
     /// Sends a request like <see cref="SendAsync(MessageWriter, CancellationToken)"/>, but hands the response to a receiver, without a task in between.

@@ -2,9 +2,7 @@ using System.Collections.Concurrent;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Accumulating;
-using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Producing.Sending;
@@ -15,7 +13,6 @@ namespace Barnabas.Client.Producing.Sending;
 /// </summary>
 internal sealed class ProducerLoop : IDisposable
 {
-    private readonly ProducerOptions _options;
     private readonly ClusterClient _cluster;
     private readonly RecordAccumulator _accumulator;
     private readonly SenderMachine _machine;
@@ -27,7 +24,7 @@ internal sealed class ProducerLoop : IDisposable
     private readonly SenderActions _actions = new();
     private readonly ConcurrentQueue<LoopEvent> _events = new();
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Action<ProduceCall, ProduceOutcome> _onOutcome;
+    private readonly ProducerRequests _requests;
     private readonly List<TaskCompletionSource> _idleWaits = [];
     private readonly Lock _unsentGate = new();
     private bool _hasStopped;
@@ -38,9 +35,8 @@ internal sealed class ProducerLoop : IDisposable
     private volatile KafkaException? _abortion;
 
     public ProducerLoop(
-        ProducerOptions options, ClusterClient cluster, RecordAccumulator accumulator, SenderMachine machine, DeliveryReporter reporter, ProducerMetrics metrics, LoopSignal wakeup, Func<long> nowMs, ILogger logger)
+        ClusterClient cluster, RecordAccumulator accumulator, SenderMachine machine, DeliveryReporter reporter, ProducerMetrics metrics, LoopSignal wakeup, Func<long> nowMs, ILogger logger)
     {
-        _options = options;
         _cluster = cluster;
         _accumulator = accumulator;
         _machine = machine;
@@ -49,7 +45,7 @@ internal sealed class ProducerLoop : IDisposable
         _wakeup = wakeup;
         _nowMs = nowMs;
         _logger = logger;
-        _onOutcome = OnOutcome;
+        _requests = new(cluster, happened => Post(happened), OnOutcome, logger, _stopping.Token);
         Ended = OwnContext.Run(RunAsync);
     }
 
@@ -187,7 +183,7 @@ internal sealed class ProducerLoop : IDisposable
         switch (happened.Kind)
         {
             case LoopEventKind.Produced:
-                Learn(happened.Call!, happened.Outcome);
+                _requests.Learn(happened.Call!, happened.Outcome);
                 long nowMs = _nowMs();
                 _metrics.Pushed.OnOutcome(happened.Call!, happened.Outcome, nowMs);
                 _machine.OnOutcome(happened.Call!, happened.Outcome, nowMs, _actions);
@@ -251,20 +247,11 @@ internal sealed class ProducerLoop : IDisposable
         }
     }
 
-    /// <summary>Applies the current leaders that a broker names when it rejects batches because it is not their leader (KIP-951).</summary>
-    private void Learn(ProduceCall call, in ProduceOutcome outcome)
-    {
-        if (outcome.Response is { NodeEndpoints: { Count: > 0 } nodes } response)
-        {
-            _cluster.Learn(call.LeadersIn(response), nodes.ToDictionary(static node => node.NodeId, static node => new BrokerNode(node.NodeId, node.Host, node.Port, node.Rack)));
-        }
-    }
-
     private void CarryOut()
     {
         foreach (int broker in _actions.Connect)
         {
-            _ = ConnectAsync(broker);
+            _ = _requests.ConnectAsync(broker);
         }
 
         _actions.Suspected.ForEach(_cluster.Suspect);
@@ -272,12 +259,12 @@ internal sealed class ProducerLoop : IDisposable
         _hasSent |= _actions.Calls.Count > 0;
         foreach (ProduceCall call in _actions.Calls)
         {
-            Send(call);
+            _requests.Send(call);
         }
 
         if (_actions.RequestProducerId)
         {
-            _ = RequestProducerIdAsync();
+            _ = _requests.RequestProducerIdAsync();
         }
 
         if (_actions.Announce.Count > 0)
@@ -288,7 +275,7 @@ internal sealed class ProducerLoop : IDisposable
         if (_actions.RefreshMetadata && !_isRefreshing)
         {
             _isRefreshing = true;
-            _ = RefreshMetadataAsync([.. _actions.LeaderlessTopics]);
+            _ = _requests.RefreshMetadataAsync([.. _actions.LeaderlessTopics]);
         }
 
         Report();
@@ -381,123 +368,5 @@ internal sealed class ProducerLoop : IDisposable
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Post(happened with { Done = done });
         return Task.WhenAny(done.Task, Ended);
-    }
-
-    private async Task ConnectAsync(int broker)
-    {
-        try
-        {
-            await _cluster.VersionsAsync(broker, _stopping.Token).ConfigureAwait(false);
-            Post(new(LoopEventKind.Connected) { Broker = broker });
-        }
-        catch (Exception e)
-        {
-            // Catch everything, here and in the other tasks beside the loop: nothing is sent to the broker until the outcome is known.
-            Post(new(LoopEventKind.ConnectFailed) { Broker = broker, Error = e as KafkaException });
-        }
-    }
-
-    private void Send(ProduceCall call)
-    {
-        if (_options.Acks == Acks.None)
-        {
-            _ = TellAsync(call);
-            return;
-        }
-
-        call.OnOutcome = _onOutcome;
-        try
-        {
-            if (!_cluster.TrySend(call.Broker, ApiKey.Produce, call, call.SizeHint, call))
-            {
-                // The connection was closed since the last request, perhaps because it was idle.
-                KafkaException error = new(ErrorCode.NetworkException, "The connection was lost before the request was sent.");
-                Post(new(LoopEventKind.Produced) { Call = call, Outcome = new(null, error) { IsUnsent = true } });
-            }
-        }
-        catch (KafkaException e)
-        {
-            PostLost(call, e);
-        }
-        catch (Exception e)
-        {
-            PostLost(call, new(ErrorCode.NetworkException, e.Message, e));
-        }
-    }
-
-    private async Task TellAsync(ProduceCall call)
-    {
-        try
-        {
-            await _cluster.TellAsync(call.Broker, ApiKey.Produce, call.In, _stopping.Token).ConfigureAwait(false);
-            Post(new(LoopEventKind.Produced) { Call = call });
-        }
-        catch (KafkaException e)
-        {
-            PostLost(call, e);
-        }
-        catch (Exception e)
-        {
-            PostLost(call, new(ErrorCode.NetworkException, e.Message, e));
-        }
-    }
-
-    /// <summary>
-    /// Reports a failed request. Every error but an unsupported version becomes retriable, because it may be transient, even if the broker is missing from the
-    /// metadata.
-    /// </summary>
-    private void PostLost(ProduceCall call, KafkaException error)
-    {
-        error = error.Code == ErrorCode.UnsupportedVersion ? error : new(ErrorCode.NetworkException, error.Message, error);
-        Post(new(LoopEventKind.Produced) { Call = call, Outcome = new(null, error) });
-    }
-
-    private async Task RequestProducerIdAsync()
-    {
-        try
-        {
-            var request = new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = int.MaxValue };
-            var response = await _cluster.SendToAnyAsync(request, _stopping.Token).ConfigureAwait(false);
-            Post(response.ErrorCode == ErrorCode.None
-                ? new(LoopEventKind.GotProducerId) { Identity = new(response.ProducerId, response.ProducerEpoch) }
-                : new(LoopEventKind.NoProducerId) { Error = new(response.ErrorCode) });
-        }
-        catch (KafkaException e)
-        {
-            Post(new(LoopEventKind.NoProducerId) { Error = e });
-        }
-        catch (Exception e)
-        {
-            Post(new(LoopEventKind.NoProducerId) { Error = new(ErrorCode.NetworkException, e.Message, e) });
-        }
-    }
-
-    /// <param name="topics">
-    /// Topics whose leaders are unknown. They are added to the metadata again, because they may have been dropped as idle just before their records came
-    /// (<c>metadata.max.idle.ms</c>).
-    /// </param>
-    private async Task RefreshMetadataAsync(string[] topics)
-    {
-        try
-        {
-            _cluster.AddTopics(topics);
-            await _cluster.RefreshAsync(_stopping.Token).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
-        {
-            // The producer has been closed.
-            return;
-        }
-        catch (KafkaException e)
-        {
-            Post(new(LoopEventKind.RefreshedMetadata) { Error = e });
-            return;
-        }
-        catch (Exception e)
-        {
-            ProducerLog.RefreshFailed(_logger, e);
-        }
-
-        Post(new(LoopEventKind.RefreshedMetadata));
     }
 }
