@@ -107,6 +107,21 @@ public sealed partial class JsonNameTests
         Assert.InRange(values, 2, JsonMismatchWatch.SampleInterval);
     }
 
+    [Theory]
+    [InlineData("""{"customer":"alice"}""", """{"customers":"alice"}""")]
+    [InlineData("""{"new":1,"customer":"alice"}""", """{"new":1,"other":"alice"}""")]
+    public void A_mismatch_that_begins_almost_like_the_sample_fails(string sample, string mismatch)
+    {
+        var reader = Deserializers.Json<Bill>();
+        for (int i = 0; i <= JsonMismatchWatch.SampleInterval; i++)
+        {
+            Read(reader, sample);
+        }
+
+        Assert.Throws<JsonException>(() => Read(reader, mismatch));
+        Assert.Equal("alice", Read(reader, sample).Customer);
+    }
+
     private static T Read<T>(IDeserializer<T> reader, string json) => reader.Deserialize(Encoding.UTF8.GetBytes(json), isNull: false, "bills", null);
 
     private sealed record Bill(string Customer, decimal TotalAmount);

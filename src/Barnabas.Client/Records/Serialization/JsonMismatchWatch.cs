@@ -8,11 +8,13 @@ namespace Barnabas.Client.Records.Serialization;
 /// <summary>
 /// Refuses a JSON object of which no property matches the type, and warns of a property that matches only in another naming
 /// style. System.Text.Json would drop both in silence. Reading all names would parse the value a second time, so that is done
-/// only for a sample. The other values are read up to their first matching name, which is usually the first. Thread-safe.
+/// only for a sample. A value that begins like the last sample needs no reading, and any other is read up to its first matching
+/// name. Thread-safe.
 /// </summary>
 internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logger, TimeProvider time)
 {
     private const int MaxNameLength = 256;
+    private const int MaxOpeningBytes = 256;
 
     /// <summary>This many values are read in full at the start, and then one in this many. A prime, so that it does not follow a cycle of writers.</summary>
     internal const int SampleInterval = 101;
@@ -25,19 +27,37 @@ internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logge
     /// <summary>Not synchronized, because a lost count only shifts the sample.</summary>
     private long _values;
 
-    /// <param name="json">At the start of valid JSON.</param>
+    /// <summary>The bytes of the last sample up to and including its first matching name.</summary>
+    private byte[]? _opening;
+
+    /// <summary>Returns a reader for whatever JSON the type's own options may accept.</summary>
+    public static Utf8JsonReader Open(ReadOnlySpan<byte> bytes, JsonTypeInfo type) => new(
+        bytes,
+        new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = type.Options.MaxDepth });
+
+    /// <param name="bytes">Valid JSON.</param>
     /// <param name="topic">The record's topic.</param>
     /// <param name="actual">The type of the value that was read, if a discriminator may have chosen it.</param>
     /// <exception cref="JsonException">The object would be read as empty.</exception>
-    public void Check(Utf8JsonReader json, string topic, Type? actual)
+    public void Check(ReadOnlySpan<byte> bytes, string topic, Type? actual)
     {
-        if (_names.Count == 0 || !json.Read() || json.TokenType != JsonTokenType.StartObject)
+        long count = _values++;
+        bool isSample = count < SampleInterval || count % SampleInterval == 0;
+        bool beginsLikeSample = _opening is { } opening && bytes.StartsWith(opening);
+        if (_names.Count > 0 && (isSample || !beginsLikeSample))
+        {
+            ReadNames(bytes, topic, actual, isSample);
+        }
+    }
+
+    private void ReadNames(ReadOnlySpan<byte> bytes, string topic, Type? actual, bool isSample)
+    {
+        Utf8JsonReader json = Open(bytes, type);
+        if (!json.Read() || json.TokenType != JsonTokenType.StartObject)
         {
             return;
         }
 
-        long count = _values++;
-        bool isSample = count < SampleInterval || count % SampleInterval == 0;
         bool hasMatch = false;
         bool hasOthers = false;
         Span<char> buffer = stackalloc char[MaxNameLength];
@@ -49,6 +69,11 @@ internal sealed partial class JsonMismatchWatch(JsonTypeInfo type, ILogger logge
                 if (!isSample)
                 {
                     return;
+                }
+
+                if (!hasMatch && json.BytesConsumed <= MaxOpeningBytes)
+                {
+                    _opening = bytes[..(int)json.BytesConsumed].ToArray();
                 }
 
                 hasMatch = true;

@@ -33,7 +33,7 @@ internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type, JsonMismatchWa
         try
         {
             T? value = type is JsonTypeInfo<T> same ? JsonSerializer.Deserialize(bytes, same) : (T?)JsonSerializer.Deserialize(bytes, type);
-            Watch.Check(Open(bytes), topic, type.PolymorphismOptions is null ? null : value?.GetType());
+            Watch.Check(bytes, topic, type.PolymorphismOptions is null ? null : value?.GetType());
             return value;
         }
         catch (JsonException failure) when (UnknownDiscriminatorOf(bytes) is { } name)
@@ -48,8 +48,7 @@ internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type, JsonMismatchWa
         }
     }
 
-    private Utf8JsonReader Open(ReadOnlySpan<byte> bytes) => new(
-        bytes, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = type.Options.MaxDepth });
+    private Utf8JsonReader Open(ReadOnlySpan<byte> bytes) => JsonMismatchWatch.Open(bytes, type);
 
     /// <summary>Throws for malformed JSON, which an exception filter takes for no match.</summary>
     private string? UnknownDiscriminatorOf(ReadOnlySpan<byte> bytes)
