@@ -155,20 +155,29 @@ public sealed class ClusterClient : IAsyncDisposable
         TimeSpan? timeout = null,
         bool isCoordination = false)
         where TResponse : class, IResponse, IMessageType<TResponse>, new() =>
-        OrRefreshAsync(() => LinkFor(broker, isCoordination, isHeld: timeout is not null).AskAsync(key, request, cancellation, highestVersion, timeout), broker);
+        ExchangeAsync<TResponse>(
+            broker,
+            () => LinkFor(broker, isCoordination, isHeld: timeout is not null),
+            link => link.ExchangeAsync(key, request, highestVersion, timeout, isDirect: false, cancellation));
 
     /// <summary>
     /// Like <see cref="AskAsync"/>, but the caller continues on the thread that receives the response, so it must be quick and must not block.
     /// </summary>
     internal Task<BrokerAnswer<TResponse>> AskDirectlyAsync<TResponse>(int broker, ApiKey key, Func<short, IRequest<TResponse>> request, short highestVersion, CancellationToken cancellation)
         where TResponse : class, IResponse, IMessageType<TResponse>, new() =>
-        OrRefreshAsync(() => _links.Get(broker, View).AskAsync(key, request, cancellation, highestVersion, isDirect: true), broker);
+        ExchangeAsync<TResponse>(
+            broker,
+            () => _links.Get(broker, View),
+            link => link.ExchangeAsync(key, request, highestVersion, timeout: null, isDirect: true, cancellation));
 
     /// <summary>Like <see cref="AskAsync"/>, but takes a second connection if the broker may be holding a fetch on the ordinary one.</summary>
     internal Task<BrokerAnswer<TResponse>> AskPastFetchAsync<TResponse>(
         int broker, ApiKey key, Func<short, IRequest<TResponse>> request, short highestVersion, CancellationToken cancellation)
         where TResponse : class, IResponse, IMessageType<TResponse>, new() =>
-        OrRefreshAsync(() => LinkPastFetch(broker).AskAsync(key, request, cancellation, highestVersion), broker);
+        ExchangeAsync<TResponse>(
+            broker,
+            () => LinkPastFetch(broker),
+            link => link.ExchangeAsync(key, request, highestVersion, timeout: null, isDirect: false, cancellation));
 
     /// <summary>Sends a request to one broker, for a response without byte or record fields.</summary>
     public async Task<TResponse> SendAsync<TResponse>(int broker, IRequest<TResponse> request, CancellationToken cancellation)
@@ -325,12 +334,22 @@ public sealed class ClusterClient : IAsyncDisposable
         }
     }
 
+    /// <summary>Awaits inline, because the first response of each type may well arrive while this method is being suspended.</summary>
+    private async Task<BrokerAnswer<TResponse>> ExchangeAsync<TResponse>(
+        int broker, Func<BrokerLink> choose, Func<BrokerLink, Task<EncodedAnswer>> exchange)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new()
+    {
+        BrokerLink? link = null;
+        EncodedAnswer answer = await new InlineAwait<EncodedAnswer>(OrRefreshAsync(() => exchange(link = choose()), broker));
+        return link!.Decode<TResponse>(answer);
+    }
+
     /// <summary>Requests a metadata refresh if the connection failed, because the metadata may be out of date.</summary>
     private async Task<T> OrRefreshAsync<T>(Func<Task<T>> ask, int? broker = null)
     {
         try
         {
-            return await ask().ConfigureAwait(false);
+            return await new InlineAwait<T>(ask());
         }
         catch (KafkaException e) when (e.Code == ErrorCode.NetworkException)
         {

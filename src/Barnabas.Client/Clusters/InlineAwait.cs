@@ -17,3 +17,15 @@ internal readonly struct InlineAwait(Task task) : INotifyCompletion
 
     public void GetResult() => task.GetAwaiter().GetResult();
 }
+
+/// <inheritdoc cref="InlineAwait"/>
+internal readonly struct InlineAwait<T>(Task<T> task) : INotifyCompletion
+{
+    public bool IsCompleted => task.IsCompleted;
+
+    public InlineAwait<T> GetAwaiter() => this;
+
+    public void OnCompleted(Action continuation) => new InlineAwait(task).OnCompleted(continuation);
+
+    public T GetResult() => task.GetAwaiter().GetResult();
+}

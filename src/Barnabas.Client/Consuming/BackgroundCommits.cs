@@ -101,7 +101,7 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
         using var either = CancellationTokenSource.CreateLinkedTokenSource(bound.Token, abandoned);
         try
         {
-            await committed.CommitAsync(offsets, begun, member, either.Token, waitsForTopics).ConfigureAwait(false);
+            await new InlineAwait(committed.CommitAsync(offsets, begun, member, either.Token, waitsForTopics));
         }
         catch (KafkaException e)
         {

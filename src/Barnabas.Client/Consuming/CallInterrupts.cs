@@ -62,7 +62,7 @@ internal sealed class CallInterrupts(ConsumerOptions options, LoopSignal poll, C
                 _call = either;
             }
 
-            return await call(either.Token).ConfigureAwait(false);
+            return await new InlineAwait<T>(call(either.Token));
         }
         catch (OperationCanceledException e) when (e is not WakeupException && !cancellation.IsCancellationRequested)
         {

@@ -343,14 +343,14 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         using ConcurrentUseGuard.Use use = Enter();
         var all = offsets is null ? _assignment.Positions() : _assignment.WithTopicIds(offsets);
         _autoCommit.OnCommit(all.Keys);
-        await _wakeups.RunAsync(
+        await new InlineAwait(_wakeups.RunAsync(
             async bound =>
             {
                 await new InlineAwait(_commits.DrainAsync(bound));
-                await _committed.CommitAsync(all, Member, () => Member, bound).ConfigureAwait(false);
+                await new InlineAwait(_committed.CommitAsync(all, Member, () => Member, bound));
                 return true;
             },
-            cancellation).ConfigureAwait(false);
+            cancellation));
         _commits.Tell(all);
         CallBack();
     }

@@ -48,7 +48,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
         MemberIdentity current = begun;
         string? unknown = null;
         short lastVersion = offsets.Values.All(static offset => offset.TopicId != Guid.Empty) ? short.MaxValue : LastVersionWithNames;
-        await WithCoordinatorAsync(
+        await new InlineAwait(WithCoordinatorAsync(
             async node =>
             {
                 if (current.IsOutside)
@@ -58,9 +58,8 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
 
                 OffsetCommitRequest request = Request(offsets, current);
                 long start = options.Time.GetTimestamp();
-                using var answer = await cluster.AskAsync(
-                    node, ApiKey.OffsetCommit, version => ForVersion(request, version), cancellation, lastVersion, isCoordination: true)
-                    .ConfigureAwait(false);
+                using var answer = await new InlineAwait<BrokerAnswer<OffsetCommitResponse>>(cluster.AskAsync(
+                    node, ApiKey.OffsetCommit, version => ForVersion(request, version), cancellation, lastVersion, isCoordination: true));
                 commitLatency.Record(options.Time.GetElapsedTime(start).TotalMilliseconds);
                 var refused = Refusals(request, answer.Response)
                     .OrderBy(static a => a.partition.ErrorCode == ErrorCode.UnknownTopicOrPartition)
@@ -100,7 +99,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
 
                 return (RetriableOrThrow(error, new(refused.Name, refused.partition.PartitionIndex)), false);
             },
-            cancellation).ConfigureAwait(false);
+            cancellation));
         if (unknown is not null)
         {
             throw new KafkaException(ErrorCode.UnknownTopicOrPartition, $"The offsets of {unknown} were not committed: the topic may have been deleted.");
@@ -270,7 +269,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
             try
             {
                 int node = await cluster.FindCoordinatorAsync(CoordinatorType.Group, GroupId, cancellation).ConfigureAwait(false);
-                var (error, result) = await ask(node).ConfigureAwait(false);
+                var (error, result) = await new InlineAwait<(ErrorCode, TResult?)>(ask(node));
                 if (error == ErrorCode.None)
                 {
                     return result!;
