@@ -17,6 +17,9 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     /// <summary>The unused buffers that all connections keep together. It covers the responses that a consumer with default options has on a backlog.</summary>
     private const long MaxIdleBytes = 32 * 1024 * 1024;
 
+    /// <summary>How long a broker that was silent is the last choice for a request that any broker can answer.</summary>
+    private const long SilenceMemoryMs = 10_000;
+
     private readonly BrokerLinkOptions _options = new()
     {
         ClientId = options.ClientId,
@@ -46,6 +49,7 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
     private readonly Dictionary<int, BrokerLink> _links = [];
     private readonly Dictionary<int, BrokerLink> _coordinationLinks = [];
     private readonly Dictionary<int, BrokerLink> _overtakingLinks = [];
+    private readonly Dictionary<int, long> _silentAtMs = [];
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _bootstrapped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private BrokerLink? _firstConnected;
@@ -62,6 +66,18 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
 
     /// <summary>Completes when the first connection is ready for requests.</summary>
     public Task Bootstrapped => _bootstrapped.Task;
+
+    /// <summary>Whether a broker has been silent recently.</summary>
+    public bool HasSilent
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _silentAtMs.Count > 0 && _silentAtMs.Keys.Any(id => SilentAtMs(id) != long.MinValue);
+            }
+        }
+    }
 
     /// <inheritdoc cref="BrokerLinkOptions.Check"/>
     public ClusterCheck? Check { get; init; }
@@ -159,12 +175,54 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
         }
     }
 
+    /// <summary>Closes all connections to a broker, whatever they are for.</summary>
+    public void AbandonAll(int id)
+    {
+        lock (_gate)
+        {
+            foreach (var links in new[] { _links, _coordinationLinks, _overtakingLinks })
+            {
+                if (links.Remove(id, out BrokerLink? link))
+                {
+                    _ = link.DisposeAsync().AsTask();
+                }
+            }
+        }
+    }
+
+    /// <summary>Notes that a response of a broker is overdue.</summary>
+    public void MarkSilent(int id)
+    {
+        lock (_gate)
+        {
+            _silentAtMs[id] = options.Time.MonotonicMs;
+        }
+    }
+
+    /// <inheritdoc cref="BrokerLink.ThrottledUntilMs"/>
+    public long ThrottledUntilMs(int id) =>
+        All().Where(link => link.Node.Id == id).Select(static link => link.ThrottledUntilMs).Append(long.MinValue).Max();
+
+    /// <summary>
+    /// Returns a second link to the broker if it may be holding a fetch on the ordinary one. A broker may refuse a further
+    /// connection, for example at <c>max.connections.per.ip</c>. Then the request waits behind the fetch.
+    /// </summary>
+    public BrokerLink PastFetch(BrokerLink ordinary) =>
+        ordinary.IsHeld && Get(ordinary.Node, LinkUse.Overtaking) is { IsUnreachable: false } second ? second : ordinary;
+
+    /// <summary>How many nodes <see cref="LeastLoaded"/> chooses from.</summary>
+    public int CountNodes(ClusterView view) => view.Brokers.IsEmpty ? _bootstrap.Length : view.Brokers.Count;
+
     /// <summary>
     /// Picks the broker for a request that any broker can answer: the connected one with the fewest requests in flight, else one that is not connected, else
-    /// one that is connecting; at random among equals. Null if all brokers are in back-off. <paramref name="suspect"/> is picked only if there is no other
-    /// broker.
+    /// one that is connecting; at random among equals. Brokers that were silent come last. Null if all brokers are in back-off. <paramref name="suspect"/>
+    /// is picked only if there is no other broker.
     /// </summary>
-    public BrokerLink? LeastLoaded(ClusterView view, int? suspect = null)
+    public BrokerLink? LeastLoaded(ClusterView view, int? suspect = null) =>
+        (suspect is { } id ? LeastLoadedExcept(view, [id]) : null) ?? LeastLoadedExcept(view, []);
+
+    /// <summary>Like <see cref="LeastLoaded"/>, but never picks an excluded broker.</summary>
+    public BrokerLink? LeastLoadedExcept(ClusterView view, List<int> excluded)
     {
         BrokerNode[] nodes = view.Brokers.IsEmpty ? [.. _bootstrap] : NodesOf(view);
         lock (_gate)
@@ -174,19 +232,34 @@ internal sealed class BrokerLinks(ClientOptions options, int maxInFlight, Random
 
         BrokerLink? best = null;
         LinkState bestState = LinkState.Paused;
+        long earliestSilenceMs = long.MaxValue;
         int leastInFlight = 0;
-        foreach (BrokerNode node in nodes.Where(node => node.Id != suspect))
+        foreach (BrokerNode node in nodes.Where(node => !excluded.Contains(node.Id)))
         {
             BrokerLink link = Get(node);
             LinkState state = link.State;
             int inFlight = link.InFlight;
-            if (state < bestState || (state == bestState && inFlight < leastInFlight))
+            long silenceMs = SilentAtMs(node.Id);
+            bool isIdler = state < bestState || (state == bestState && inFlight < leastInFlight);
+            if (state != LinkState.Paused && (silenceMs < earliestSilenceMs || (silenceMs == earliestSilenceMs && isIdler)))
             {
-                (best, bestState, leastInFlight) = (link, state, inFlight);
+                best = link;
+                bestState = state;
+                earliestSilenceMs = silenceMs;
+                leastInFlight = inFlight;
             }
         }
 
-        return best is null && suspect is not null ? LeastLoaded(view) : best;
+        return best;
+    }
+
+    /// <summary>When the broker was last found silent; <see cref="long.MinValue"/> unless that was recently.</summary>
+    private long SilentAtMs(int id)
+    {
+        lock (_gate)
+        {
+            return _silentAtMs.TryGetValue(id, out long atMs) && options.Time.MonotonicMs - atMs < SilenceMemoryMs ? atMs : long.MinValue;
+        }
     }
 
     private BrokerLink NewLink(BrokerNode node, LinkUse use)

@@ -4,7 +4,6 @@ using Barnabas.Network.Brokers;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -20,7 +19,10 @@ public sealed class ClusterClient : IAsyncDisposable
     private readonly BrokerLinks _links;
     private readonly MetadataLoop _metadata;
     private readonly FencedBrokerDetector _fencing;
+    private readonly SilentBrokers _silent;
+    private readonly HedgedRequests _hedged;
     private readonly CoordinatorCache _coordinators = new();
+    private readonly CoordinatorLookup _lookup;
 
     /// <param name="options">The client's settings.</param>
     /// <param name="random">For jitter and for the choice among equal brokers; the client owns it from here on.</param>
@@ -45,6 +47,9 @@ public sealed class ClusterClient : IAsyncDisposable
         };
         _metadata = new(options, _links, tracker, isUnused, asksControllers, logger);
         _fencing = new(_links, _metadata, options.Time, logger);
+        _silent = new(options, _links, _metadata, logger);
+        _hedged = new(options, _links);
+        _lookup = new(this, _links, _coordinators);
     }
 
     /// <summary>Raised after a metadata response has produced a newer view, on the thread that received the response.</summary>
@@ -88,6 +93,21 @@ public sealed class ClusterClient : IAsyncDisposable
     /// <summary>Sends the next metadata request to a different broker, because this one may have lost the leadership of its partitions.</summary>
     internal void Suspect(int broker) => _metadata.Suspect(broker);
 
+    /// <inheritdoc cref="BrokerLinks.MarkSilent"/>
+    internal void MarkSilent(int broker) => _links.MarkSilent(broker);
+
+    /// <inheritdoc cref="SilentBrokers.WatchLeader"/>
+    internal IDisposable? WatchLeader(int broker, ClusterView view, long heldMs = 0) => _silent.WatchLeader(broker, view, heldMs);
+
+    /// <summary>Notes the throttle time in a response to <see cref="TrySend"/>, during which the broker reads no request.</summary>
+    internal void Throttle(int broker, int ms)
+    {
+        if (View.Brokers.TryGetValue(broker, out BrokerNode? node))
+        {
+            _links.Get(node).Throttle(ms);
+        }
+    }
+
     /// <inheritdoc cref="FencedBrokerDetector.CheckIfDue"/>
     internal Task? CheckFencingIfDue(CancellationToken cancellation) => _fencing.CheckIfDue(cancellation);
 
@@ -102,6 +122,9 @@ public sealed class ClusterClient : IAsyncDisposable
             _links.Get(broker).BeginConnecting();
         }
     }
+
+    /// <summary>Opens the connection that <see cref="AskAsync"/> takes for coordination.</summary>
+    internal void BeginConnectingForCoordination(BrokerNode broker) => _links.Get(broker, LinkUse.Coordination).BeginConnecting();
 
     /// <summary>Closes the connection to a broker that does not respond. Requests that wait for it fail.</summary>
     internal void Abandon(int broker) => _links.Abandon(broker);
@@ -205,6 +228,12 @@ public sealed class ClusterClient : IAsyncDisposable
         where TResponse : class, IResponse, IMessageType<TResponse>, new() =>
         OrRefreshAsync(() => Idlest().AskAsync(key, request, cancellation));
 
+    /// <summary>Like <see cref="AskAnyAsync"/>, for a request that may be sent twice: see <see cref="HedgedRequests"/>.</summary>
+    internal Task<BrokerAnswer<TResponse>> AskHedgedAsync<TResponse>(
+        ApiKey key, Func<short, IRequest<TResponse>> request, CancellationToken cancellation)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new() =>
+        OrRefreshAsync(() => _hedged.AskAsync(Idlest(), View, key, request, cancellation));
+
     /// <summary>Sends a request to the least loaded broker, for a response without byte or record fields.</summary>
     public async Task<TResponse> SendToAnyAsync<TResponse>(IRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
@@ -237,66 +266,20 @@ public sealed class ClusterClient : IAsyncDisposable
 
     /// <summary>Returns the id of the broker that coordinates a group or transactional id.</summary>
     /// <exception cref="KafkaException">The broker's error, for example COORDINATOR_NOT_AVAILABLE; or no broker could be reached.</exception>
-    public async ValueTask<int> FindCoordinatorAsync(CoordinatorType type, string key, CancellationToken cancellation)
-    {
-        if (_coordinators.Find(type, key, View) is { } known)
-        {
-            return known;
-        }
-
-        IRequest<FindCoordinatorResponse> Request(short version) => CoordinatorCache.RequestFor(type, key, version);
-        Task brokers = RequireBrokersAsync(cancellation).AsTask();
-        var early = await AskBootstrapAsync(brokers, Request, cancellation).ConfigureAwait(false);
-        await brokers.ConfigureAwait(false);
-        int node;
-        using (var answer = early ?? await AskAnyAsync(ApiKey.FindCoordinator, Request, cancellation).ConfigureAwait(false))
-        {
-            node = CoordinatorCache.Read(answer.Response, answer.Version, key);
-        }
-
-        if (!View.Brokers.ContainsKey(node))
-        {
-            RequestUpdate();
-            throw new KafkaException(ErrorCode.CoordinatorNotAvailable, $"The coordinator of {key} is broker {node}, which the cluster's metadata does not name yet.");
-        }
-
-        if (early is not null && View.Brokers.TryGetValue(node, out BrokerNode? coordinator))
-        {
-            // Metadata requests need a connection to some broker, and this one may well lead partitions too.
-            BeginConnecting([coordinator]);
-        }
-
-        _coordinators.Remember(type, key, node);
-        return node;
-    }
+    public ValueTask<int> FindCoordinatorAsync(CoordinatorType type, string key, CancellationToken cancellation) =>
+        _lookup.FindAsync(type, key, cancellation);
 
     /// <summary>
     /// Looks up the coordinators of many keys in one request, and caches them. <see cref="FindCoordinatorAsync"/> looks up those that are still missing, and
     /// reports their errors.
     /// </summary>
     /// <exception cref="KafkaException">No broker could be reached.</exception>
-    internal async Task CacheCoordinatorsAsync(CoordinatorType type, IEnumerable<string> keys, CancellationToken cancellation)
-    {
-        List<string> missing = [.. keys.Where(key => _coordinators.Find(type, key, View) is null)];
-        if (missing.Count < 2)
-        {
-            return;
-        }
+    internal Task CacheCoordinatorsAsync(CoordinatorType type, IEnumerable<string> keys, CancellationToken cancellation) =>
+        _lookup.CacheAsync(type, keys, cancellation);
 
-        await RequireBrokersAsync(cancellation).ConfigureAwait(false);
-        int broker = LeastLoaded();
-        BrokerVersions versions = await OrRefreshAsync(() => VersionsAsync(broker, cancellation).AsTask(), broker).ConfigureAwait(false);
-        if (versions.Find(ApiKey.FindCoordinator) is not { Highest: >= CoordinatorCache.FirstVersionOfMany })
-        {
-            return;
-        }
-
-        var response = await SendAsync(broker, new FindCoordinatorRequest { KeyType = (sbyte)type, CoordinatorKeys = missing }, cancellation).ConfigureAwait(false);
-        foreach (var found in response.Coordinators.Where(static found => found.ErrorCode == ErrorCode.None))
-        {
-            _coordinators.Remember(type, found.Key, found.NodeId);
-        }
-    }
+    /// <summary>Watches a request to a coordinator until the result is disposed: see <see cref="SilentBrokers"/>.</summary>
+    internal IDisposable? WatchCoordinator(CoordinatorType type, string key, int broker, long heldMs = 0) =>
+        _silent.Watch(broker, View, heldMs, () => _lookup.HasMovedAsync(type, key, broker));
 
     /// <summary>Caches a coordinator that has named the key in another response.</summary>
     internal void RememberCoordinator(CoordinatorType type, string key, int broker) => _coordinators.Remember(type, key, broker);
@@ -310,30 +293,6 @@ public sealed class ClusterClient : IAsyncDisposable
         await _links.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Sends a new client's first lookup of a coordinator on the bootstrap connection, right behind the first metadata request. That saves three round trips.
-    /// Returns null if the caller has to ask a broker instead.
-    /// </summary>
-    private async Task<BrokerAnswer<FindCoordinatorResponse>?> AskBootstrapAsync(
-        Task brokers, Func<short, IRequest<FindCoordinatorResponse>> request, CancellationToken cancellation)
-    {
-        await Task.WhenAny(brokers, _links.Bootstrapped).ConfigureAwait(false);
-        if (_links.TakeBootstrapLink() is not { } link)
-        {
-            return null;
-        }
-
-        try
-        {
-            return await link.AskAsync(ApiKey.FindCoordinator, request, cancellation).ConfigureAwait(false);
-        }
-        catch (KafkaException)
-        {
-            // The metadata request explains better what is wrong with this node, for example that it is a controller.
-            return null;
-        }
-    }
-
     /// <summary>Awaits inline, because the first response of each type may well arrive while this method is being suspended.</summary>
     private async Task<BrokerAnswer<TResponse>> ExchangeAsync<TResponse>(
         int broker, Func<BrokerLink> choose, Func<BrokerLink, Task<EncodedAnswer>> exchange)
@@ -345,7 +304,7 @@ public sealed class ClusterClient : IAsyncDisposable
     }
 
     /// <summary>Requests a metadata refresh if the connection failed, because the metadata may be out of date.</summary>
-    private async Task<T> OrRefreshAsync<T>(Func<Task<T>> ask, int? broker = null)
+    internal async Task<T> OrRefreshAsync<T>(Func<Task<T>> ask, int? broker = null)
     {
         try
         {
@@ -377,12 +336,7 @@ public sealed class ClusterClient : IAsyncDisposable
         return isCoordination && !isHeld && link.IsHeld ? LinkPastFetch(broker) : link;
     }
 
-    /// <summary>A broker may refuse a further connection, for example at <c>max.connections.per.ip</c>. Then the request waits behind the fetch.</summary>
-    private BrokerLink LinkPastFetch(int broker)
-    {
-        BrokerLink ordinary = _links.Get(broker, View);
-        return ordinary.IsHeld && _links.Get(broker, View, LinkUse.Overtaking) is { IsUnreachable: false } second ? second : ordinary;
-    }
+    private BrokerLink LinkPastFetch(int broker) => _links.PastFetch(_links.Get(broker, View));
 
     private BrokerLink Idlest(int? suspect = null) =>
         _links.LeastLoaded(View, suspect) ?? throw new KafkaException(ErrorCode.NetworkException, "No broker can be reached at the moment.");

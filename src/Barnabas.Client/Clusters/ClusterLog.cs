@@ -22,4 +22,10 @@ internal static partial class ClusterLog
 
     [LoggerMessage(21, LogLevel.Warning, "{Explanation}")]
     public static partial void AdvertisedAddress(ILogger logger, string explanation);
+
+    [LoggerMessage(30, LogLevel.Information, "Broker {Broker} has not responded for {Ms} ms and another has taken over, so its connections are closed")]
+    public static partial void Replaced(ILogger logger, int broker, long ms);
+
+    [LoggerMessage(31, LogLevel.Debug, "Broker {Broker} does not respond, and no other broker has said whether it was replaced: {Reason}")]
+    public static partial void NoWordOnSilence(ILogger logger, int broker, string reason);
 }

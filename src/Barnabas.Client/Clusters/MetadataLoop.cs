@@ -20,6 +20,7 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
 
     private readonly CancellationTokenSource _closing = new();
     private readonly LoopSignal _wake = new(options.Time);
+    private readonly HedgedRequests _hedged = new(options, links);
     private readonly Lock _gate = new();
 
     // Guarded by _gate.
@@ -312,7 +313,8 @@ internal sealed class MetadataLoop(ClientOptions options, BrokerLinks links, Met
     {
         try
         {
-            return await link.AskAsync(ApiKey.Metadata, version => RequestFor(request, version), _closing.Token).ConfigureAwait(false);
+            return await _hedged.AskAsync(link, _view, ApiKey.Metadata, version => RequestFor(request, version), _closing.Token)
+                .ConfigureAwait(false);
         }
         catch (KafkaException e) when (e.Code == ErrorCode.UnsupportedVersion)
         {

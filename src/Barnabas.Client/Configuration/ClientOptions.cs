@@ -110,8 +110,19 @@ public abstract record ClientOptions
     /// <summary>Whether the client may send heartbeats, which must not wait for the thread pool.</summary>
     internal virtual bool JoinsGroups => false;
 
+    /// <summary>
+    /// How long a response may be overdue before other brokers are asked. A test's clock may jump by seconds while a
+    /// response is on its way, so on such a clock the limit follows the timeout that the test has chosen. It also stays
+    /// above the two seconds that a manual clock skips by itself.
+    /// </summary>
+    internal int SuspectAfterMs => HasRealTimers ? 750 : Math.Max(2_100, RequestTimeoutMs / 2);
+
     /// <summary>Whether the application creates a topic itself, so that a metadata request must not create it with the defaults.</summary>
     internal Func<ClientOptions, string, bool>? IsDeclaredTopic { get; init; }
+
+    /// <summary>Also true for a clock that only changes the date.</summary>
+    private bool HasRealTimers => Time == TimeProvider.System
+        || new Func<TimerCallback, object?, TimeSpan, TimeSpan, ITimer>(Time.CreateTimer).Method.DeclaringType == typeof(TimeProvider);
 
     /// <summary>Creates what opens this client's connections.</summary>
     internal IBrokerDialer CreateDialer() => ClientTls.Protect(Dialer ?? new SocketDialer(Time), this);

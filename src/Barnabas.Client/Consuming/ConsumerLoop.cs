@@ -138,7 +138,7 @@ internal sealed class ConsumerLoop(
 
         foreach (PlannedFetch fetch in planned)
         {
-            Track(FetchAsync(fetch));
+            Track(FetchAsync(fetch, view));
         }
 
         if (cluster.CheckFencingIfDue(Stopping) is { } check)
@@ -209,11 +209,12 @@ internal sealed class ConsumerLoop(
         }
     }
 
-    private async Task FetchAsync(PlannedFetch planned)
+    private async Task FetchAsync(PlannedFetch planned, ClusterView view)
     {
         var outcome = FetchOutcome.None;
         try
         {
+            using IDisposable? watch = cluster.WatchLeader(planned.Node, view, planned.Overtakes ? 0 : options.FetchMaxWaitMs);
             long start = options.Time.GetTimestamp();
             short highest = planned.HasTopicIds ? short.MaxValue : LastFetchVersionWithNames;
             Func<short, IRequest<FetchResponse>> request = version => planned.Request(options, version);

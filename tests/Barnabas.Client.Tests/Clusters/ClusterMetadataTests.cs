@@ -93,8 +93,9 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Broker_that_is_silent_costs_the_request_timeout()
+    public async Task Only_bootstrap_address_that_is_silent_costs_the_request_timeout()
     {
+        _bench.Options = _bench.Options with { BootstrapServers = _bench.Cluster.BootstrapServers.Split(',')[0] };
         _bench.Cluster.Next(ApiKey.Metadata, FakeReply.Never);
         var waiting = _bench.NewClient().RequireBrokersAsync(ClientBench.Token).AsTask();
         await _bench.Cluster.AskedAsync(ApiKey.Metadata);

@@ -28,7 +28,9 @@ public sealed class CutOffLeaderTests
         fake.Broker(2).Next(ApiKey.Produce, unacknowledged);
         fake.Broker(2).On(ApiKey.Produce, FakeReply.When(elsewhere, unacknowledged));
         fake.Partition("orders", 0).MoveTo(3);
-        await time.RunAsync(producer.SendAsync(new("orders", "bob", "a lamp")));
+
+        // Only backoffs pass, so no broker seems silent.
+        await time.RunAsync(producer.SendAsync(new("orders", "bob", "a lamp")), TimeSpan.FromMilliseconds(125));
 
         Assert.Equal(before, fake.Broker(2).Count(ApiKey.Metadata));
         Assert.Equal(1, fake.Broker(3).Count(ApiKey.Produce));

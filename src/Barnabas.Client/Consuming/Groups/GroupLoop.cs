@@ -28,6 +28,9 @@ internal sealed class GroupLoop(
     /// </summary>
     private const int JoinSlackMs = 5000;
 
+    /// <summary>If a rebalance takes longer, other brokers are asked now and then whether the coordinator has moved.</summary>
+    private const int UsualRebalanceMs = 5000;
+
     private readonly TimeSpan _joinTimeout = TimeSpan.FromMilliseconds(Math.Max(options.RequestTimeoutMs, options.MaxPollIntervalMs + (long)JoinSlackMs));
     private volatile Exception? _failure;
     private bool _awaitsInstance;
@@ -254,6 +257,8 @@ internal sealed class GroupLoop(
     private async Task<IResponse> SendAsync(MembershipStep.Ask ask, CancellationToken cancellation)
     {
         int node = await cluster.FindCoordinatorAsync(CoordinatorType.Group, options.GroupId!, cancellation).ConfigureAwait(false);
+        long heldMs = ask.Key is ApiKey.JoinGroup or ApiKey.SyncGroup ? UsualRebalanceMs : 0;
+        using IDisposable? watch = cluster.WatchCoordinator(CoordinatorType.Group, options.GroupId!, node, heldMs);
         return ask.Key switch
         {
             ApiKey.ConsumerGroupHeartbeat => await SendAsync<ConsumerGroupHeartbeatResponse>(node, ask, null, cancellation).ConfigureAwait(false),

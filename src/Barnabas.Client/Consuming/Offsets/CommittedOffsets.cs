@@ -269,6 +269,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
             try
             {
                 int node = await cluster.FindCoordinatorAsync(CoordinatorType.Group, GroupId, cancellation).ConfigureAwait(false);
+                using IDisposable? watch = cluster.WatchCoordinator(CoordinatorType.Group, GroupId, node);
                 var (error, result) = await new InlineAwait<(ErrorCode, TResult?)>(ask(node));
                 if (error == ErrorCode.None)
                 {

@@ -123,6 +123,7 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
         };
         try
         {
+            using IDisposable? watch = cluster.WatchLeader(node, view);
             using var listed = await cluster.AskPastFetchAsync(node, ApiKey.ListOffsets, _ => request, short.MaxValue, cancellation).ConfigureAwait(false);
             return listed.Response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition))).ToDictionary(
                 static answer => new TopicPartition(answer.Name, answer.partition.PartitionIndex),
@@ -160,6 +161,7 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
         };
         try
         {
+            using IDisposable? watch = cluster.WatchLeader(node, view);
             using var answer = await cluster.AskPastFetchAsync(node, ApiKey.OffsetForLeaderEpoch, Request, short.MaxValue, cancellation).ConfigureAwait(false);
             return answer.Response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Topic, partition))).ToDictionary(
                 static end => new TopicPartition(end.Topic, end.partition.Partition),

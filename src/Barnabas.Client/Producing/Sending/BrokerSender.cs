@@ -21,10 +21,13 @@ internal sealed class BrokerSender(int id)
     /// </summary>
     public Queue<ProduceCall> Unanswered { get; } = new();
 
+    /// <summary>When the broker last responded, or connecting to it began.</summary>
+    public long QuietSinceMs { get; set; } = Never;
+
     /// <summary>When other brokers were last asked whether this unresponsive one is still a leader.</summary>
     public long SuspectedAtMs { get; set; } = Never;
 
-    /// <summary>Whether its connection is being closed because it no longer leads any partition.</summary>
+    /// <summary>Whether its connection is being closed because it is silent and has lost a partition.</summary>
     public bool IsAbandoned { get; set; }
 
     /// <summary>How many of its partitions have batches to send. They share the room in a request.</summary>

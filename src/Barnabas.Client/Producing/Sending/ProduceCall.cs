@@ -52,8 +52,8 @@ internal sealed class ProduceCall(int broker) : IVersionedRequest, IRequest, IRe
     /// <summary>Called with the outcome, on any thread.</summary>
     public Action<ProduceCall, ProduceOutcome>? OnOutcome { get; set; }
 
-    /// <summary>Whether other brokers lead all of its partitions by now.</summary>
-    public bool HasOtherLeaders => _entries.TrueForAll(entry => entry.Batch.Queue.Sender is { Leader: >= 0 } partition && partition.Leader != Broker);
+    /// <summary>Whether another broker leads one of its partitions by now.</summary>
+    public bool HasOtherLeader => _entries.Exists(entry => entry.Batch.Queue.Sender is { Leader: >= 0 } partition && partition.Leader != Broker);
 
     ApiKey IRequest.ApiKey => ApiKey.Produce;
 

@@ -254,7 +254,7 @@ internal sealed class ProducerLoop : IDisposable
             _ = _requests.ConnectAsync(broker);
         }
 
-        _actions.Suspected.ForEach(_cluster.Suspect);
+        _actions.Suspected.ForEach(_cluster.MarkSilent);
         _actions.Abandoned.ForEach(_cluster.Abandon);
         _hasSent |= _actions.Calls.Count > 0;
         foreach (ProduceCall call in _actions.Calls)

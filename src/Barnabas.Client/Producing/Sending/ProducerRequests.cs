@@ -16,9 +16,14 @@ namespace Barnabas.Client.Producing.Sending;
 internal sealed class ProducerRequests(
     ClusterClient cluster, Action<LoopEvent> post, Action<ProduceCall, ProduceOutcome> onOutcome, ILogger logger, CancellationToken stopping)
 {
-    /// <summary>Applies the current leaders that a broker names when it rejects batches because it is not their leader (KIP-951).</summary>
+    /// <summary>Applies a response's throttle time, and the current leaders that it names for misdirected batches (KIP-951).</summary>
     public void Learn(ProduceCall call, in ProduceOutcome outcome)
     {
+        if (outcome.Response is { ThrottleTimeMs: > 0 and int throttleMs })
+        {
+            cluster.Throttle(call.Broker, throttleMs);
+        }
+
         if (outcome.Response is { NodeEndpoints: { Count: > 0 } nodes } response)
         {
             cluster.Learn(call.LeadersIn(response), nodes.ToDictionary(static node => node.NodeId, static node => new BrokerNode(node.NodeId, node.Host, node.Port, node.Rack)));
@@ -72,7 +77,8 @@ internal sealed class ProducerRequests(
         try
         {
             var request = new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = int.MaxValue };
-            var response = await cluster.SendToAnyAsync(request, stopping).ConfigureAwait(false);
+            using var answer = await cluster.AskHedgedAsync(ApiKey.InitProducerId, _ => request, stopping).ConfigureAwait(false);
+            InitProducerIdResponse response = answer.Response;
             post(response.ErrorCode == ErrorCode.None
                 ? new(LoopEventKind.GotProducerId) { Identity = new(response.ProducerId, response.ProducerEpoch) }
                 : new(LoopEventKind.NoProducerId) { Error = new(response.ErrorCode) });

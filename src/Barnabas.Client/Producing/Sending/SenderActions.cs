@@ -14,7 +14,7 @@ internal sealed class SenderActions
     /// <summary>Brokers that have not responded for a while. Metadata should be requested from other brokers.</summary>
     public List<int> Suspected { get; } = [];
 
-    /// <summary>Unresponsive brokers that no longer lead any partition. Their connections must be closed, so that their requests fail.</summary>
+    /// <summary>Unresponsive brokers that have lost a partition whose batch waits for them. Their connections must be closed, so that their requests fail.</summary>
     public List<int> Abandoned { get; } = [];
 
     /// <summary>Batches whose outcome is to be reported, in this order.</summary>

@@ -21,7 +21,7 @@ internal sealed class SenderMachine
     private readonly List<BrokerSender> _filling = [];
     private readonly QueueLoads _loads;
     private readonly TransactionScope _transaction = new();
-    private readonly SilentLeaders _silence = new();
+    private readonly SilentLeaders _silence;
     private int _first;
 
     public SenderMachine(SenderSettings settings, RecordAccumulator accumulator, Backoff backoff)
@@ -32,6 +32,7 @@ internal sealed class SenderMachine
         _identity = new(backoff);
         _outcomes = new(settings, accumulator, backoff);
         _loads = new(settings);
+        _silence = new(settings.SuspectAfterMs);
     }
 
     /// <summary>Whether the producer is closing, so that no batch lingers.</summary>
@@ -147,7 +148,7 @@ internal sealed class SenderMachine
         while (broker.Unanswered.TryPeek(out ProduceCall? first) && first.Outcome is { } known)
         {
             broker.Unanswered.Dequeue();
-            SilentLeaders.OnOutcome(broker, known);
+            SilentLeaders.OnOutcome(broker, known, nowMs);
             Apply(first, known, broker, nowMs, actions);
         }
     }
@@ -417,6 +418,7 @@ internal sealed class SenderMachine
             if (!broker.IsConnecting)
             {
                 broker.IsConnecting = true;
+                broker.QuietSinceMs = nowMs;
                 actions.Connect.Add(broker.Id);
             }
 

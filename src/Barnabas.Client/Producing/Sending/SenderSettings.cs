@@ -5,6 +5,8 @@ namespace Barnabas.Client.Producing.Sending;
 /// <summary>The options that the sender's machine uses. Immutable.</summary>
 internal sealed record SenderSettings
 {
+    private const int MaxSuspectAfterMs = 2_100;
+
     public SenderSettings(ProducerOptions options)
     {
         Acks = options.Acks;
@@ -21,6 +23,7 @@ internal sealed record SenderSettings
         Codec = options.CompressionType;
         CompressionLevel = options.CompressionLevel;
         RequestTimeoutMs = options.RequestTimeoutMs;
+        SuspectAfterMs = IsIdempotent ? Math.Min(options.SuspectAfterMs, MaxSuspectAfterMs) : MaxSuspectAfterMs;
         TransactionalId = options.TransactionalId;
         TransactionTimeoutMs = options.TransactionTimeoutMs;
         IsAdaptive = options.PartitionerAdaptivePartitioningEnable;
@@ -40,6 +43,12 @@ internal sealed record SenderSettings
 
     /// <summary>How long the broker may wait for the acknowledgements of the replicas.</summary>
     public int RequestTimeoutMs { get; }
+
+    /// <summary>
+    /// How long a broker may be silent before others are asked about it. Without idempotence that takes longer, because
+    /// giving up on a response may duplicate its records.
+    /// </summary>
+    public int SuspectAfterMs { get; }
 
     public int MaxInFlight { get; }
 

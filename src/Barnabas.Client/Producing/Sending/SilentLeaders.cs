@@ -1,3 +1,4 @@
+using Barnabas.Client.Clusters;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Producing.Sending;
@@ -6,20 +7,16 @@ namespace Barnabas.Client.Producing.Sending;
 /// Detects leaders that have stopped responding. A frozen machine does not close its connections, so requests to it would wait for <c>request.timeout.ms</c>,
 /// long after other brokers have taken over its partitions. Pure logic without I/O; part of the sender's machine.
 /// </summary>
-internal sealed class SilentLeaders
+/// <param name="suspectAfterMs">How long a broker may be silent before others are asked about it.</param>
+internal sealed class SilentLeaders(long suspectAfterMs)
 {
-    /// <summary>How long a broker may be silent before others are asked about it.</summary>
-    public const long SuspectAfterMs = 2_100;
-
-    /// <summary>The time until they are asked again.</summary>
-    private const long AskAgainMs = 250;
-
     /// <summary>Stops suspecting a broker that has responded with anything but a timeout.</summary>
-    public static void OnOutcome(BrokerSender broker, in ProduceOutcome outcome)
+    public static void OnOutcome(BrokerSender broker, in ProduceOutcome outcome, long nowMs)
     {
         if (outcome.Response?.Responses is [{ PartitionResponses: [{ ErrorCode: not ErrorCode.RequestTimedOut }, ..] }, ..])
         {
             broker.SuspectedAtMs = BrokerSender.Never;
+            broker.QuietSinceMs = nowMs;
         }
     }
 
@@ -27,33 +24,39 @@ internal sealed class SilentLeaders
     {
         foreach (BrokerSender broker in brokers)
         {
-            // The broker stays suspect after a timeout: the next connection or request does not restart the grace period.
-            bool isUnconfirmed = broker.SuspectedAtMs + SuspectAfterMs > nowMs;
-            bool isAwaited = broker.Unanswered.TryPeek(out ProduceCall? oldest) || (isUnconfirmed && broker.IsConnecting);
-            if (broker.IsAbandoned || !isAwaited)
+            bool isAwaited = broker.Unanswered.TryPeek(out ProduceCall? oldest)
+                ? !broker.IsAbandoned
+                : broker is { IsConnecting: true, WaitingPartitions: > 0 };
+            if (!isAwaited)
             {
                 continue;
             }
 
-            if (!isUnconfirmed && oldest!.SentAtMs + SuspectAfterMs > nowMs)
+            // The broker stays suspect after a timeout: the next connection or request does not restart the grace period.
+            bool isUnconfirmed = broker.SuspectedAtMs + suspectAfterMs > nowMs;
+
+            // While it throttles the client, a broker leaves the requests in flight unread.
+            long quietSinceMs = Math.Max(broker.QuietSinceMs, broker.NotBeforeMs);
+            long dueMs = Math.Max(quietSinceMs, oldest?.SentAtMs ?? BrokerSender.Never) + suspectAfterMs;
+            if (!isUnconfirmed && dueMs > nowMs)
             {
-                actions.WakeBy(oldest.SentAtMs + SuspectAfterMs);
+                actions.WakeBy(dueMs);
             }
-            else if (oldest is not null && broker.Unanswered.All(static call => call.HasOtherLeaders))
+            else if (broker.Unanswered.Any(static call => call.HasOtherLeader))
             {
                 broker.IsAbandoned = true;
                 actions.Abandoned.Add(broker.Id);
             }
             else
             {
-                if (broker.SuspectedAtMs + AskAgainMs <= nowMs)
+                if (broker.SuspectedAtMs + SilentBrokers.AskAgainMs <= nowMs)
                 {
                     broker.SuspectedAtMs = nowMs;
                     actions.Suspected.Add(broker.Id);
                     actions.RefreshMetadata = true;
                 }
 
-                actions.WakeBy(broker.SuspectedAtMs + AskAgainMs);
+                actions.WakeBy(broker.SuspectedAtMs + SilentBrokers.AskAgainMs);
             }
         }
     }

@@ -47,6 +47,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
             try
             {
                 int node = await cluster.FindCoordinatorAsync(CoordinatorType.Transaction, _id, closing).ConfigureAwait(false);
+                using IDisposable? watch = cluster.WatchCoordinator(CoordinatorType.Transaction, _id, node);
                 return (await cluster.VersionsAsync(node, closing).ConfigureAwait(false)).Features.GetValueOrDefault(Feature) >= FirstVersionWithEpochs;
             }
             catch (KafkaException failure) when (failure.IsRetriable)
@@ -150,6 +151,7 @@ internal sealed class TransactionCoordinatorClient(ProducerOptions options, Clus
             try
             {
                 int node = await cluster.FindCoordinatorAsync(type, of, closing).ConfigureAwait(false);
+                using IDisposable? watch = cluster.WatchCoordinator(type, of, node);
                 using var answer = await cluster.AskAsync(node, key, _ => request, closing, highestVersion).ConfigureAwait(false);
                 error = errorOf(answer.Response);
                 _awaitsEarlier = error == ErrorCode.ConcurrentTransactions;

@@ -142,6 +142,7 @@ internal sealed class HeartbeatLoop(
         // A close does not wait for a cluster that has never answered.
         await cluster.RequireBrokersAsync(_closing.Token).ConfigureAwait(false);
         int coordinator = await cluster.FindCoordinatorAsync(CoordinatorType.Group, _group, Stopping).ConfigureAwait(false);
+        using IDisposable? watch = cluster.WatchCoordinator(CoordinatorType.Group, _group, coordinator);
         using var answer = await cluster
             .AskAsync<ShareGroupHeartbeatResponse>(coordinator, ApiKey.ShareGroupHeartbeat, _ => request, Stopping, isCoordination: true)
             .ConfigureAwait(false);

@@ -200,9 +200,9 @@ internal sealed class ShareLoop : BackgroundLoop
         Activity.Current = null;
         CancellationToken abort = Stopping;
         List<ShareCall> calls = [];
-        while (!abort.IsCancellationRequested && Step(calls) is { } waitMs)
+        while (!abort.IsCancellationRequested && _cluster.View is var view && Step(view, calls) is { } waitMs)
         {
-            calls.ForEach(call => _ = SendAsync(call, abort));
+            calls.ForEach(call => _ = SendAsync(call, view, abort));
             calls.Clear();
             await Wakeup.WaitAsync(waitMs).ConfigureAwait(false);
         }
@@ -211,7 +211,7 @@ internal sealed class ShareLoop : BackgroundLoop
     }
 
     /// <summary>Returns how long to wait; null if the loop is to stop.</summary>
-    private long? Step(List<ShareCall> calls)
+    private long? Step(ClusterView view, List<ShareCall> calls)
     {
         try
         {
@@ -226,7 +226,7 @@ internal sealed class ShareLoop : BackgroundLoop
         (long NextMs, bool NeedsMetadata) step;
         lock (_gate)
         {
-            step = _machine.Step(_cluster.View, calls, now = Now);
+            step = _machine.Step(view, calls, now = Now);
             if (_machine.IsClosed || _end is not null)
             {
                 return null;
@@ -241,11 +241,11 @@ internal sealed class ShareLoop : BackgroundLoop
         return step.NextMs == long.MaxValue ? long.MaxValue : step.NextMs - now;
     }
 
-    private async Task SendAsync(ShareCall call, CancellationToken abort)
+    private async Task SendAsync(ShareCall call, ClusterView view, CancellationToken abort)
     {
         try
         {
-            ShareReply reply = await AskAsync(call, abort).ConfigureAwait(false);
+            ShareReply reply = await AskAsync(call, view, abort).ConfigureAwait(false);
             ReportRejected(reply);
             bool hasOrphans;
             lock (_gate)
@@ -297,9 +297,10 @@ internal sealed class ShareLoop : BackgroundLoop
         }
     }
 
-    private async Task<ShareReply> AskAsync(ShareCall call, CancellationToken abort)
+    private async Task<ShareReply> AskAsync(ShareCall call, ClusterView view, CancellationToken abort)
     {
         int broker = call.Session.Broker;
+        using IDisposable? watch = _cluster.WatchLeader(broker, view, call.Grant?.WaitMs ?? 0);
         try
         {
             if (call.Grant is not { } grant)
