@@ -46,7 +46,8 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
             var options = new AdminOptions { BootstrapServers = string.Join(',', running.Select(static node => node.Address)), Time = run.Context.Time };
             try
             {
-                status = await StatusRun.WaitAsync(run, waitMs ?? 0, () => Task.FromResult(options)).ConfigureAwait(false);
+                status = await StatusRun.WaitAsync(run, waitMs ?? 0, () => Task.FromResult(new StatusCheck(options, run.Context.Random)))
+                    .ConfigureAwait(false);
             }
             catch (KafkaException e)
             {

@@ -21,16 +21,22 @@ internal sealed record ControllerView
     public string? Unchecked { get; init; }
 
     /// <summary>Asks a broker, which forwards the requests to the leader of the quorum.</summary>
-    public static async Task<ControllerView> OfQuorumAsync(StatusCalls calls, int broker)
+    /// <param name="calls">Sends the requests.</param>
+    /// <param name="broker">The broker's id.</param>
+    /// <param name="isPermitted">Whether the user is known to have the permission, so that both requests can leave together.</param>
+    public static async Task<ControllerView> OfQuorumAsync(StatusCalls calls, int broker, bool isPermitted)
     {
         var request = new DescribeQuorumRequest { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] };
-        var response = (await calls.AskAsync(broker, request).ConfigureAwait(false)).Value;
+        var describing = calls.AskAsync(broker, request);
+        Task<ControllerView>? listing = isPermitted ? OfBrokerAsync(calls, broker) : null;
+        await Task.WhenAll(describing, listing ?? Task.CompletedTask).ConfigureAwait(false);
+        var response = (await describing.ConfigureAwait(false)).Value;
         return response switch
         {
             { ErrorCode: ErrorCode.ClusterAuthorizationFailed } =>
                 new ControllerView { Unchecked = "The quorum and reassignments: you lack the Describe permission on the cluster." },
             { Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }] } =>
-                await OfBrokerAsync(calls, broker).ConfigureAwait(false) with { Id = quorum.LeaderId, Quorum = quorum },
+                await (listing ?? OfBrokerAsync(calls, broker)).ConfigureAwait(false) with { Id = quorum.LeaderId, Quorum = quorum },
             _ => new ControllerView { IsMissing = true },
         };
     }

@@ -10,6 +10,7 @@ namespace Barnabas.Operations.Status;
 internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeProvider time, CancellationToken cancellation)
 {
     private const int MaxAttempts = 4;
+    private const int MaxPrepared = 5;
 
     private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(130);
 
@@ -31,6 +32,18 @@ internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeP
             using var answer = await cluster.AskAsync(broker, key, request, limit, isCoordination: mayBeHeld).ConfigureAwait(false);
             return read(answer.Response);
         });
+
+    /// <summary>
+    /// Opens the connections for requests that may be held, before it is known which broker gets them. In a large cluster
+    /// that would waste too many, so only the lowest ids are prepared, which are preferred among equals.
+    /// </summary>
+    public void PrepareHeldRequests()
+    {
+        foreach (BrokerNode broker in cluster.View.Brokers.Values.OrderBy(static broker => broker.Id).Take(MaxPrepared))
+        {
+            cluster.BeginConnectingForCoordination(broker);
+        }
+    }
 
     /// <summary>Allows for bootstrap addresses that do not respond.</summary>
     public Task<Attempt<ClusterView>> ConnectAsync() =>

@@ -35,6 +35,9 @@ internal sealed class StatusCheck : IAsyncDisposable
     /// <summary>Whether the brokers also count and report their traffic.</summary>
     public bool WithTraffic { get; init; }
 
+    /// <summary>Opens the first connection before the first run needs it.</summary>
+    public void BeginConnecting() => _cluster.BeginBootstrap();
+
     /// <exception cref="Client.Errors.KafkaException">No broker responds, or the login fails.</exception>
     public Task<ClusterStatus> RunAsync(CancellationToken cancellation)
     {

@@ -22,16 +22,26 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
 
     private IEnumerable<int> Responding => _replies.Where(static reply => reply.Value.HasResponded).Select(static reply => reply.Key);
 
+    private bool KnowsNoLeader => Responding.All(id => ReportOf(id)?.LeaderId < 0);
+
     public async Task<ClusterStatus> RunAsync()
     {
-        var (source, metadata) = await ReadMetadataAsync().ConfigureAwait(false);
-        var fenced = await FencedAsync(source).ConfigureAwait(false);
+        int source = await FindSourceAsync().ConfigureAwait(false);
         bool hasQuorum = (await calls.VersionsAsync(source).ConfigureAwait(false)).Require().Find(ApiKey.DescribeQuorum) is not null;
+
+        // These share one round trip.
+        var reading = calls.AskAsync<MetadataResponse, MetadataResponse>(
+            source, ApiKey.Metadata, static version => TopicMetadata.RequestFor(null, version), static response => response);
+        var listing = FencedAsync(source);
         var explaining = ReportOf(source) is null ? Task.FromResult(default(Attempt<StatusReply>)) : AskAsync(source, isForCluster: true);
-        var asking = ControllerAsync(source, hasQuorum, metadata.ControllerId);
-        await Task.WhenAll(explaining, asking).ConfigureAwait(false);
+        Task<ControllerView>? asking = hasQuorum && !KnowsNoLeader ? QuorumAsync(source) : null;
+        await Task.WhenAll(reading, listing, explaining, asking ?? Task.CompletedTask).ConfigureAwait(false);
+
+        MetadataResponse metadata = (await reading.ConfigureAwait(false)).Require();
+        await AskAllAsync(metadata.Brokers.Select(static broker => broker.NodeId).Except(_replies.Keys)).ConfigureAwait(false);
+        var fenced = await listing.ConfigureAwait(false);
         StatusReply whole = (await explaining.ConfigureAwait(false)).Value ?? new StatusReply();
-        ControllerView controller = await asking.ConfigureAwait(false);
+        ControllerView controller = await ControllerAsync(source, hasQuorum, metadata.ControllerId, asking).ConfigureAwait(false);
 
         var brokers = StatesOf(metadata, fenced.Select(static broker => broker.BrokerId), whole);
         StatusReply.NodeReport[] reports = [.. Responding.Order().Select(ReportOf).OfType<StatusReply.NodeReport>(), .. whole.Nodes.Skip(1)];
@@ -98,21 +108,18 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
 
     private StatusReply.NodeReport? ReportOf(int broker) => _replies[broker].Value?.Nodes.FirstOrDefault();
 
-    /// <summary>Reads the newest metadata, because a broker that is cut off still describes the cluster as it was.</summary>
-    private async Task<(int Source, MetadataResponse Metadata)> ReadMetadataAsync()
+    /// <summary>Finds the broker with the newest metadata, because one that is cut off still describes the cluster as it was.</summary>
+    private async Task<int> FindSourceAsync()
     {
-        await AskAllAsync((await calls.ConnectAsync().ConfigureAwait(false)).Require().Brokers.Keys).ConfigureAwait(false);
+        Task asking = AskAllAsync((await calls.ConnectAsync().ConfigureAwait(false)).Require().Brokers.Keys);
+        calls.PrepareHeldRequests();
+        await asking.ConfigureAwait(false);
         if (!Responding.Any())
         {
             throw _replies.Values.FirstOrDefault().Failure ?? new KafkaException(ErrorCode.BrokerNotAvailable, "No broker is in service.");
         }
 
-        int source = Responding.Order().MaxBy(id => (ReportOf(id)?.LeaderId >= 0, ReportOf(id)?.MetadataOffset));
-        MetadataResponse metadata = (await calls.AskAsync<MetadataResponse, MetadataResponse>(
-            source, ApiKey.Metadata, static version => TopicMetadata.RequestFor(null, version), static response => response)
-            .ConfigureAwait(false)).Require();
-        await AskAllAsync(metadata.Brokers.Select(static broker => broker.NodeId).Except(_replies.Keys)).ConfigureAwait(false);
-        return (source, metadata);
+        return Responding.Order().MaxBy(id => (ReportOf(id)?.LeaderId >= 0, ReportOf(id)?.MetadataOffset));
     }
 
     private async Task AskAllAsync(IEnumerable<int> brokers)
@@ -165,15 +172,18 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         return states;
     }
 
-    private async Task<ControllerView> ControllerAsync(int source, bool hasQuorum, int inZooKeeperMode)
+    /// <summary>A broker sends its report only to a user who may describe the cluster.</summary>
+    private Task<ControllerView> QuorumAsync(int source) => ControllerView.OfQuorumAsync(calls, source, isPermitted: ReportOf(source) is not null);
+
+    private async Task<ControllerView> ControllerAsync(int source, bool hasQuorum, int inZooKeeperMode, Task<ControllerView>? asking)
     {
-        bool isMissing = hasQuorum ? Responding.All(id => ReportOf(id)?.LeaderId < 0) : !Responding.Contains(inZooKeeperMode);
+        bool isMissing = hasQuorum ? KnowsNoLeader : !Responding.Contains(inZooKeeperMode);
         if (isMissing)
         {
             return new ControllerView { IsMissing = true };
         }
 
-        var asking = hasQuorum ? ControllerView.OfQuorumAsync(calls, source) : ControllerView.OfBrokerAsync(calls, inZooKeeperMode);
+        asking ??= hasQuorum ? QuorumAsync(source) : ControllerView.OfBrokerAsync(calls, inZooKeeperMode);
         ControllerView view = await asking.ConfigureAwait(false);
 
         // A leader without a majority resigns, so a node's word that it leads counts above a timeout.

@@ -52,14 +52,15 @@ internal static class StatusRun
     }
 
     /// <summary>Repeats the check until the cluster has settled. Once the time is up, returns or throws the last result.</summary>
-    public static async Task<ClusterStatus> WaitAsync(Invocation run, long waitMs, Func<Task<AdminOptions>> connect)
+    public static async Task<ClusterStatus> WaitAsync(Invocation run, long waitMs, Func<Task<StatusCheck>> connect)
     {
         long start = run.Context.Time.GetTimestamp();
         while (true)
         {
             try
             {
-                ClusterStatus status = await CheckAsync(run, await connect().ConfigureAwait(false)).ConfigureAwait(false);
+                await using StatusCheck check = await connect().ConfigureAwait(false);
+                ClusterStatus status = await check.RunAsync(run.Cancellation).ConfigureAwait(false);
                 if (status.IsSettled || IsOver())
                 {
                     return status;
@@ -86,13 +87,19 @@ internal static class StatusRun
         _ => Verdict.Healthy,
     };
 
-    private static async Task<AdminOptions> ConnectAsync(Invocation run, Connection connection)
+    private static async Task<StatusCheck> ConnectAsync(Invocation run, Connection connection)
     {
         using var timeout = new CancellationTokenSource(ProbeTimeout, run.Context.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, run.Cancellation);
         try
         {
-            return await connection.AdminOptionsAsync(run.Parsed, run.Context, either.Token).ConfigureAwait(false);
+            return await connection.OpenAsync(
+                run.Parsed,
+                run.Context,
+                options => new StatusCheck(options, run.Context.Random),
+                static check => check.BeginConnecting(),
+                isNodeFile: false,
+                either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {

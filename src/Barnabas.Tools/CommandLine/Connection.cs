@@ -131,25 +131,31 @@ internal sealed class Connection
     /// keys unknown to clients are not treated as mistakes.
     /// </summary>
     /// <exception cref="ToolException">No broker or controller responds.</exception>
-    public async Task<AdminClient> OpenAdminAsync(ParseResult parsed, ToolContext context, CancellationToken cancellation, bool isNodeFile = false)
+    public Task<AdminClient> OpenAdminAsync(ParseResult parsed, ToolContext context, CancellationToken cancellation, bool isNodeFile = false) =>
+        OpenAsync(parsed, context, static options => new AdminClient(options), static admin => admin.Cluster.BeginBootstrap(), isNodeFile, cancellation);
+
+    /// <summary>Like <see cref="OpenAdminAsync"/>, for any client that takes an admin client's options.</summary>
+    public async Task<T> OpenAsync<T>(
+        ParseResult parsed, ToolContext context, Func<AdminOptions, T> create, Action<T> beginConnecting, bool isNodeFile, CancellationToken cancellation)
+        where T : IAsyncDisposable
     {
         AdminOptions options = UncheckedAdminOptions(parsed, context, isNodeFile) with { Time = context.Time };
         if (!HasDefaults || options.SecurityProtocol != Network.Serving.SecurityProtocol.Plaintext)
         {
-            return new(await CheckedAsync(options, options.BootstrapControllers, parsed, context, cancellation).ConfigureAwait(false));
+            return create(await CheckedAsync(options, options.BootstrapControllers, parsed, context, cancellation).ConfigureAwait(false));
         }
 
         // The client connects during the check, which saves two round trips. With a login or TLS, a refusal would be logged twice.
-        var admin = new AdminClient(options with { AsksAllBrokers = OnlyReads(parsed) });
+        T client = create(options with { AsksAllBrokers = OnlyReads(parsed) });
         try
         {
-            admin.Cluster.BeginBootstrap();
+            beginConnecting(client);
             await CheckedAsync(options, options.BootstrapControllers, parsed, context, cancellation).ConfigureAwait(false);
-            return admin;
+            return client;
         }
         catch
         {
-            await admin.DisposeAsync().ConfigureAwait(false);
+            await client.DisposeAsync().ConfigureAwait(false);
             throw;
         }
     }
