@@ -10,12 +10,12 @@ internal static class ReadingLoads
 
     private const int PerSecond = 1000;
 
-    /// <summary>Reads the topic twice, and the first time warms up. The measurement begins with the first record.</summary>
+    /// <summary>Each pass reads the topic with a new consumer, and its measurement begins with the first record.</summary>
     public static async Task<Dictionary<string, double>> ReadAsync<T>(LoadRun run)
     {
         int filled = int.Parse(Environment.GetEnvironmentVariable(RecordsVariable)!);
-        Dictionary<string, double> result = [];
-        for (int pass = 0; pass < 2; pass++)
+        var passes = new Passes();
+        while (!passes.IsDone)
         {
             Figures? figures = null;
             int read = 0;
@@ -23,12 +23,16 @@ internal static class ReadingLoads
             {
                 figures ??= new Figures(run);
                 bool isOver = ++read == filled || (read % 1000 == 0 && figures.IsOver);
-                result = isOver ? figures.For(read) : result;
+                if (isOver)
+                {
+                    passes.Add(figures, figures.For(read));
+                }
+
                 return !isOver;
             });
         }
 
-        return result;
+        return passes.Result;
     }
 
     public static async Task<Dictionary<string, double>> FirstAsync(LoadRun run)
@@ -56,46 +60,46 @@ internal static class ReadingLoads
         return new() { ["peak resident memory, MB"] = process.PeakWorkingSet64 / 1e6 };
     }
 
-    /// <summary>
-    /// Producer and consumer share the process. The topic's one record shows that the consumer has joined, and the
-    /// first half of the others warms up.
-    /// </summary>
+    /// <summary>Producer and consumer share the process. The topic's one record shows that the consumer has joined.</summary>
     public static async Task<Dictionary<string, double>> PacedAsync(LoadRun run)
     {
-        int half = (int)(PerSecond * run.Duration.TotalSeconds);
         var records = Parcel.Records();
         using ISender sender = run.Client.CreateSender();
         var joined = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Dictionary<string, double> result = [];
+        var passes = new Passes();
         Figures? figures = null;
         List<double> latencies = [];
-        int read = 0;
         Task reading = run.Client.ReadAsync<string>(run.Topic, value =>
         {
-            joined.TrySetResult();
-            if (read++ <= half)
+            if (joined.TrySetResult())
             {
-                figures = read > half ? new Figures(run) : null;
                 return true;
             }
 
+            figures ??= new Figures(run);
             latencies.Add(Stopwatch.GetElapsedTime(long.Parse(value.AsSpan(0, value.IndexOf(' ')))).TotalMilliseconds);
-            result = latencies.Count == half ? figures!.For(latencies) : result;
-            return latencies.Count < half;
+            if (figures.IsOver)
+            {
+                passes.Add(figures, figures.For(latencies));
+                figures = null;
+                latencies.Clear();
+            }
+
+            return !passes.IsDone;
         });
         await await Task.WhenAny(joined.Task, reading);
-        await Task.Factory.StartNew(() => SendPaced(sender, run.Topic, records, 2 * half), TaskCreationOptions.LongRunning);
+        await Task.Factory.StartNew(() => SendPaced(sender, run.Topic, records, reading), TaskCreationOptions.LongRunning);
         await sender.FlushAsync();
         await reading;
-        return result;
+        return passes.Result;
     }
 
-    private static void SendPaced(ISender sender, string topic, (string Key, string Value)[] records, int count)
+    private static void SendPaced(ISender sender, string topic, (string Key, string Value)[] records, Task until)
     {
         long start = Stopwatch.GetTimestamp();
-        for (int sent = 0; sent < count; Thread.Sleep(1))
+        for (int sent = 0; !until.IsCompleted; Thread.Sleep(1))
         {
-            for (double due = Stopwatch.GetElapsedTime(start).TotalSeconds * PerSecond; sent < Math.Min(due, count); sent++)
+            for (double due = Stopwatch.GetElapsedTime(start).TotalSeconds * PerSecond; sent < due; sent++)
             {
                 var (key, value) = records[sent % records.Length];
                 sender.Send(topic, key, $"{Stopwatch.GetTimestamp()} {value}");
