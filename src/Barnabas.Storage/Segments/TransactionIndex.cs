@@ -12,7 +12,20 @@ internal sealed class TransactionIndex(SegmentFile file)
 {
     public const int EntrySize = 34;
 
+    /// <summary>Reads go through the entries in blocks of about a page.</summary>
+    internal const int BlockEntries = 120;
+
+    private const int BlockBytes = BlockEntries * EntrySize;
+
+    /// <summary>Its lock also guards <see cref="_highestMarkers"/>.</summary>
     private readonly List<byte> _pending = [];
+
+    /// <summary>
+    /// For each complete block that has been read, the highest marker offset in that block or an earlier one. A binary search of the
+    /// file itself would trust its order, and so could be led past good entries by a damaged one.
+    /// </summary>
+    private List<long>? _highestMarkers;
+
     private long _length = -1;
 
     public SegmentFile File => file;
@@ -75,17 +88,22 @@ internal sealed class TransactionIndex(SegmentFile file)
     /// <summary>Adds the transactions that affect a read of [fetchOffset, upperBound). Returns true if no later segment can contain more of them.</summary>
     public bool Collect(long fetchOffset, long upperBound, List<AbortedTransaction> into)
     {
-        foreach (AbortedTransaction transaction in ReadAll())
+        Span<byte> buffer = stackalloc byte[BlockBytes];
+        for (int block = FirstBlockWith(fetchOffset); TryReadBlock(block, buffer, out int length); block++)
         {
-            if (transaction.LastOffset >= fetchOffset && transaction.FirstOffset < upperBound)
+            for (int position = 0; position < length; position += EntrySize)
             {
-                into.Add(transaction);
-            }
+                AbortedTransaction transaction = Parse(buffer[position..]);
+                if (transaction.LastOffset >= fetchOffset && transaction.FirstOffset < upperBound)
+                {
+                    into.Add(transaction);
+                }
 
-            // Apache Kafka's followers may note an offset beyond the marker, which overlooks the producer's next transaction.
-            if (Math.Min(transaction.LastStableOffset, transaction.LastOffset + 1) >= upperBound)
-            {
-                return true;
+                // Apache Kafka's followers may note an offset beyond the marker, which overlooks the producer's next transaction.
+                if (Math.Min(transaction.LastStableOffset, transaction.LastOffset + 1) >= upperBound)
+                {
+                    return true;
+                }
             }
         }
 
@@ -98,12 +116,7 @@ internal sealed class TransactionIndex(SegmentFile file)
         var transactions = new AbortedTransaction[bytes.Length / EntrySize];
         for (int i = 0; i < transactions.Length; i++)
         {
-            ReadOnlySpan<byte> entry = bytes.AsSpan(i * EntrySize, EntrySize);
-            transactions[i] = new AbortedTransaction(
-                BinaryPrimitives.ReadInt64BigEndian(entry[2..]),
-                BinaryPrimitives.ReadInt64BigEndian(entry[10..]),
-                BinaryPrimitives.ReadInt64BigEndian(entry[18..]),
-                BinaryPrimitives.ReadInt64BigEndian(entry[26..]));
+            transactions[i] = Parse(bytes.AsSpan(i * EntrySize));
         }
 
         return transactions;
@@ -122,6 +135,11 @@ internal sealed class TransactionIndex(SegmentFile file)
         // Writes nothing, so that it works on a full disk.
         lock (_pending)
         {
+            if (_highestMarkers is { } markers && markers.Count > keep / BlockEntries)
+            {
+                CollectionsMarshal.SetCount(markers, keep / BlockEntries);
+            }
+
             int keptInMemory = (int)Math.Max((keep * EntrySize) - Length, 0);
             _pending.RemoveRange(keptInMemory, _pending.Count - keptInMemory);
             SetLength(Math.Min(keep * EntrySize, Length));
@@ -131,8 +149,12 @@ internal sealed class TransactionIndex(SegmentFile file)
     /// <summary>Keeps the first bytes of the file, so that recovery can rebuild the entries after them.</summary>
     public void Reset(long keptBytes = 0)
     {
-        _pending.Clear();
-        SetLength(keptBytes);
+        lock (_pending)
+        {
+            _highestMarkers = null;
+            _pending.Clear();
+            SetLength(keptBytes);
+        }
     }
 
     public void Sync(LogSyncer syncer)
@@ -174,6 +196,81 @@ internal sealed class TransactionIndex(SegmentFile file)
                 file.Release();
             }
         }
+    }
+
+    private static AbortedTransaction Parse(ReadOnlySpan<byte> entry) => new(
+        BinaryPrimitives.ReadInt64BigEndian(entry[2..]),
+        BinaryPrimitives.ReadInt64BigEndian(entry[10..]),
+        BinaryPrimitives.ReadInt64BigEndian(entry[18..]),
+        BinaryPrimitives.ReadInt64BigEndian(entry[26..]));
+
+    /// <summary>Returns the first block that may have a marker at or above an offset.</summary>
+    private int FirstBlockWith(long offset)
+    {
+        lock (_pending)
+        {
+            ReadOnlySpan<long> markers = CollectionsMarshal.AsSpan(_highestMarkers);
+            int found = markers.BinarySearch(offset);
+
+            // Blocks of a damaged index may have the same highest marker.
+            return found < 0 ? ~found : markers[..found].TrimEnd(offset).Length;
+        }
+    }
+
+    /// <summary>Returns false after the last block, and if the file has been closed or deleted.</summary>
+    private bool TryReadBlock(int block, Span<byte> buffer, out int length)
+    {
+        length = 0;
+        lock (_pending)
+        {
+            long start = (long)block * BlockBytes;
+            long written = Length;
+            if (start >= written + _pending.Count)
+            {
+                return false;
+            }
+
+            int inFile = (int)Math.Clamp(written - start, 0, BlockBytes);
+            if (inFile > 0)
+            {
+                if (!file.TryAcquire(out IDiskFile disk))
+                {
+                    return false;
+                }
+
+                try
+                {
+                    length = disk.Read(buffer[..inFile], start) / EntrySize * EntrySize;
+                }
+                finally
+                {
+                    file.Release();
+                }
+            }
+
+            ReadOnlySpan<byte> pending = CollectionsMarshal.AsSpan(_pending)[(int)Math.Max(start - written, 0)..];
+            pending = pending[..Math.Min(pending.Length, BlockBytes - inFile)];
+            pending.CopyTo(buffer[length..]);
+            length += pending.Length;
+            if (length == BlockBytes && block == (_highestMarkers?.Count ?? 0))
+            {
+                NoteHighestMarker(buffer);
+            }
+
+            return true;
+        }
+    }
+
+    private void NoteHighestMarker(ReadOnlySpan<byte> block)
+    {
+        _highestMarkers ??= [];
+        long highest = _highestMarkers.Count == 0 ? long.MinValue : _highestMarkers[^1];
+        for (int position = 0; position < block.Length; position += EntrySize)
+        {
+            highest = Math.Max(highest, Parse(block[position..]).LastOffset);
+        }
+
+        _highestMarkers.Add(highest);
     }
 
     private void SetLength(long length)
