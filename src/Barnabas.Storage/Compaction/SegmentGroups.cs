@@ -18,10 +18,12 @@ internal static class SegmentGroups
         {
             LogSegment segment = segments[i];
             long largestIndex = Math.Max(segment.OffsetIndex.File.Length, segment.TimeIndex.File.Length);
+
+            // An empty segment has no offsets to hold. Otherwise one would stay for every 2^31 offsets, and be rewritten in each run.
             if (group.Count > 0
                 && (bytes + segment.Size > config.SegmentBytes
                     || indexBytes + largestIndex > config.SegmentIndexBytes
-                    || !group[0].CanHold(segments[i + 1].BaseOffset - 1)))
+                    || (segment.Size > 0 && !group[0].CanHold(segments[i + 1].BaseOffset - 1))))
             {
                 groups.Add([.. group]);
                 group.Clear();

@@ -28,6 +28,7 @@ public sealed class LogManager : IDisposable
     private readonly ConcurrentQueue<Action> _releases = new();
     private readonly Lock _creation = new();
     private readonly LogMaintenance[] _upkeep;
+    private readonly CompactionPasses _compactions;
     private bool _stopped;
 
     private LogManager(LogManagerOptions options)
@@ -45,6 +46,7 @@ public sealed class LogManager : IDisposable
         Moving = new MovingLogs(this, _logs, _creation, _deleted, _context);
         Namesakes = new Namesakes(this, _logs, _creation);
         Checkpoints = new LogCheckpoints(_directories, () => AllLogs, GuardedUnlessStalled);
+        _compactions = new CompactionPasses(this, CurrentLogs, _context);
         _upkeep = [.. _directories.Select(directory => new LogMaintenance(this, directory, _deleted, options, _context))];
     }
 
@@ -228,32 +230,10 @@ public sealed class LogManager : IDisposable
 
     /// <summary>
     /// Compacts the log that needs it most, which takes longer for a larger log. Returns false if no log needs compaction or none can be compacted at the
-    /// moment. Several threads may call this: each gets a different log.
+    /// moment. The progress is in the checkpoints by then. Several threads may call this: each gets a different log.
     /// </summary>
-    public bool CompactNext(CompactionOptions options, CancellationToken cancellation = default)
-    {
-        long now = _context.Now;
-        IEnumerable<(PartitionLog Log, DirtyRange Dirty)> dirtiest = CurrentLogs
-            .Where(static log => log.Config.IsCompacted && !log.Activity.IsOverdue)
-            .Select(log => (Log: log, Dirty: log.Dirty(now)))
-            .Where(static candidate => candidate.Dirty is not null)
-            .Select(static candidate => (candidate.Log, candidate.Dirty!.Value))
-            .OrderByDescending(static candidate => candidate.Value.Ratio)
-            .ThenBy(static candidate => candidate.Log.DirectoryPath, StringComparer.Ordinal);
-        foreach ((PartitionLog log, DirtyRange dirty) in dirtiest)
-        {
-            if (log.TryCompact(dirty, options, cancellation))
-            {
-                // Move the recovery points past the compacted records. If recovery began with an older producer snapshot, a transaction that was open in it
-                // might never end, because the next compaction may remove its marker.
-                Checkpoints.Write(DirectoryOf(log), LogDirectory.RecoveryPointFile);
-                Checkpoints.Write(DirectoryOf(log), LogDirectory.CleanerOffsetFile);
-                return true;
-            }
-        }
-
-        return false;
-    }
+    public bool CompactNext(CompactionOptions options, CancellationToken cancellation = default) =>
+        _compactions.CompactNext(options, cancellation);
 
     public void CheckpointRecoveryPoints() => Checkpoints.Write(LogDirectory.RecoveryPointFile);
 

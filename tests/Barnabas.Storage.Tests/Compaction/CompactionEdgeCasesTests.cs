@@ -166,6 +166,28 @@ public sealed class CompactionEdgeCasesTests : IDisposable
     }
 
     [Fact]
+    public void Empty_segments_are_merged_however_far_apart_they_are()
+    {
+        const long Gap = 2L * int.MaxValue;
+        for (int i = 0; i < 5; i++)
+        {
+            byte[] batch = KeyedLog.BatchOf(new RecordBatchOptions { BaseOffset = i * Gap, PartitionLeaderEpoch = 0 }, Batch.Time, ("a", $"{i}"));
+            Assert.Equal(ErrorCode.None, Log.AppendAsFollower(batch).ErrorCode);
+        }
+
+        Log.UpdateHighWatermark(Log.LogEndOffset);
+        Assert.True(Log.RollAndCompact(_fixture.Now));
+        Log.Put(Batch.Time, ("b", "1"));
+        Assert.True(Log.RollAndCompact(_fixture.Now));
+
+        // The first, the one with the records, and the active one.
+        Assert.Equal(3, _fixture.Files().Count(static name => name.EndsWith(".log", StringComparison.Ordinal)));
+        PartitionLog reopened = _fixture.OpenAfterKill();
+        Assert.Equal([4 * Gap, (4 * Gap) + 1], LogFixture.ReadAll(reopened, from: 2 * Gap).Select(static record => record.Offset));
+        reopened.CloseHandles();
+    }
+
+    [Fact]
     public void Nothing_is_dirty_if_the_log_starts_inside_the_active_segment()
     {
         Log.Fill(3);
