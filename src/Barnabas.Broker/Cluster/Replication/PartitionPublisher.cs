@@ -84,14 +84,14 @@ internal sealed partial class PartitionPublisher(
         int pauses = PauseRevision;
         if (isUnverified != _wasUnverified || pauses != _appliedPauses)
         {
-            Reconfigure(static _ => true, change.Image);
+            Reconfigure(table.Topics, change.Image);
             _wasUnverified = isUnverified;
             _appliedPauses = pauses;
         }
 
         if (change.Delta.Configurations is { } changed)
         {
-            Reconfigure(topic => changed.ReconfiguresBrokers || changed.ChangedResources.Contains(ConfigResource.Topic(topic)), change.Image);
+            Reconfigure(changed.ReconfiguresBrokers ? table.Topics : HostedAmong(changed.ChangedResources), change.Image);
             fetchers.Resize(configuration.Value.NumReplicaFetchers, change.Image.Cluster);
         }
 
@@ -428,15 +428,17 @@ internal sealed partial class PartitionPublisher(
         return awaitsCreation || (_hasMetadata && replica.Old?.Replicas.Contains(context.BrokerId) != true);
     }
 
-    private void Reconfigure(Func<string, bool> isChanged, MetadataImage image)
-    {
-        foreach (var topic in table.Topics)
-        {
-            if (!isChanged(topic.Name))
-            {
-                continue;
-            }
+    /// <summary>In a fixed order, for the simulations.</summary>
+    private IEnumerable<HostedTopic> HostedAmong(IEnumerable<ConfigResource> resources) => resources
+        .Where(static resource => resource.Type == ConfigResourceType.Topic)
+        .Select(resource => table.FindTopic(resource.Name, Guid.Empty))
+        .OfType<HostedTopic>()
+        .OrderBy(static topic => topic.Id);
 
+    private void Reconfigure(IEnumerable<HostedTopic> topics, MetadataImage image)
+    {
+        foreach (var topic in topics)
+        {
             var settings = configuration.ForReplicas(topic.Name, image);
             if (LacksStoreFor(settings) != _tiered.Contains(topic.Id))
             {
