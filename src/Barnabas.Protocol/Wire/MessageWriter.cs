@@ -208,12 +208,20 @@ public sealed class MessageWriter : IDisposable
     public void WriteList<T>(List<T>? list, short version, bool flexible, bool nullable, string field)
         where T : IMessage
     {
-        if (WriteListStart(list, flexible, nullable, field))
+        if (!WriteListStart(list, flexible, nullable, field))
         {
-            foreach (T element in list)
-            {
-                element.Encode(this, version);
-            }
+            return;
+        }
+
+        if (list is FrozenList<T> frozen)
+        {
+            WriteRaw(frozen.BytesIn(version));
+            return;
+        }
+
+        foreach (T element in list)
+        {
+            element.Encode(this, version);
         }
     }
 

@@ -6,6 +6,7 @@ using Barnabas.Broker.Topics;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Tests.Topics;
 
@@ -80,6 +81,28 @@ public sealed class MetadataHandlerTests
         var after = described.Of(_controller.Image, InMemoryController.Listener, 12);
         Assert.Equal(2, after.Count);
         Assert.Same(before[0], after.Single(static topic => topic.Name == "orders"));
+    }
+
+    [Fact]
+    public void Shared_partitions_are_encoded_once_for_each_version()
+    {
+        _controller.Create("orders", partitions: 2);
+        var topic = Assert.Single(new DescribedTopics().Of(_controller.Image, InMemoryController.Listener, 12));
+        byte[] flexible = Encode(12);
+        byte[] older = Encode(8);
+
+        topic.Partitions[0].LeaderId++;
+
+        Assert.Equal(flexible, Encode(12));
+        Assert.Equal(older, Encode(8));
+        Assert.NotEqual(flexible, Encode(13));
+
+        byte[] Encode(short version)
+        {
+            using var writer = new MessageWriter();
+            topic.Encode(writer, version);
+            return writer.WrittenSpan.ToArray();
+        }
     }
 
     [Fact]

@@ -92,6 +92,12 @@ public sealed class MetadataHandler(
     private void AddAll(RequestContext context, MetadataRequest request, MetadataImage current, MetadataResponse response)
     {
         var all = _described.Of(current, context.Connection.ListenerName, context.ApiVersion);
+        if (context.Authorizer is null && !request.IncludeTopicAuthorizedOperations)
+        {
+            response.Topics = all;
+            return;
+        }
+
         response.Topics.EnsureCapacity(all.Count);
         foreach (var topic in all)
         {

@@ -4,6 +4,7 @@ using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Topics;
 
@@ -34,23 +35,12 @@ internal sealed class TopicMetadata(ListenerView view, short version, Func<strin
         TopicAuthorizedOperations = operations,
     };
 
-    public MetadataResponse.MetadataResponseTopic Of(TopicImage topic)
-    {
-        var response = new MetadataResponse.MetadataResponseTopic
-        {
-            Name = topic.Name,
-            TopicId = topic.Id,
-            IsInternal = TopicName.IsInternal(topic.Name),
-            TopicAuthorizedOperations = OperationsOn(topic.Name),
-        };
-        response.Partitions.EnsureCapacity(topic.Partitions.Length);
-        for (int index = 0; index < topic.Partitions.Length; index++)
-        {
-            response.Partitions.Add(Of(index, topic.Partitions[index]));
-        }
+    public MetadataResponse.MetadataResponseTopic Of(TopicImage topic) =>
+        Describe(topic, new List<MetadataResponse.MetadataResponsePartition>(topic.Partitions.Length));
 
-        return response;
-    }
+    /// <summary>Returns a description for many responses, whose partitions are encoded only once for each version.</summary>
+    public MetadataResponse.MetadataResponseTopic Shared(TopicImage topic) =>
+        Describe(topic, new FrozenList<MetadataResponse.MetadataResponsePartition>(topic.Partitions.Length));
 
     public MetadataResponse.MetadataResponseTopic Missing(string name, ErrorCode error) => new()
     {
@@ -59,6 +49,23 @@ internal sealed class TopicMetadata(ListenerView view, short version, Func<strin
         IsInternal = TopicName.IsInternal(name),
         TopicAuthorizedOperations = error == ErrorCode.TopicAuthorizationFailed ? AuthorizedOperations.NotAsked : OperationsOn(name),
     };
+
+    private MetadataResponse.MetadataResponseTopic Describe(TopicImage topic, List<MetadataResponse.MetadataResponsePartition> partitions)
+    {
+        for (int index = 0; index < topic.Partitions.Length; index++)
+        {
+            partitions.Add(Of(index, topic.Partitions[index]));
+        }
+
+        return new()
+        {
+            Name = topic.Name,
+            TopicId = topic.Id,
+            IsInternal = TopicName.IsInternal(topic.Name),
+            Partitions = partitions,
+            TopicAuthorizedOperations = OperationsOn(topic.Name),
+        };
+    }
 
     private int OperationsOn(string topic) => authorizedOperations?.Invoke(topic) ?? AuthorizedOperations.NotAsked;
 
