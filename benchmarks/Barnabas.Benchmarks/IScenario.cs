@@ -8,6 +8,12 @@ public interface IScenario
 {
     string Name { get; }
 
+    /// <summary>How often the test of the budget repeats the operation.</summary>
+    int Repetitions => 2000;
+
+    /// <summary>Whether other threads do part of the work, so that the allocations of the whole process count.</summary>
+    bool UsesOtherThreads => false;
+
     void SetUp();
 
     void Run();

@@ -19,5 +19,7 @@ public static class ScenarioCatalog
         new ConsumerRound("consumer-round-10", records: 10),
         new ConsumerRound("consumer-round-10-of-3000-partitions", records: 10, quiet: 2999),
         new ConsumerRound("consumer-round-1000", records: 1000),
+        new AllMetadata(),
+        new Scrape(),
     ];
 }

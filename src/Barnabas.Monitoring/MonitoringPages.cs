@@ -30,16 +30,16 @@ internal sealed class MonitoringPages(ILogger logger) : IDisposable
         _broker = broker;
     }
 
-    /// <summary>Returns the page at a path, or null if the path is unknown.</summary>
+    /// <summary>Returns the page at a path, which the caller disposes, or null if the path is unknown.</summary>
     public async Task<MonitoringPage?> FindAsync(string? path, string? authorization = null) => path switch
     {
         "/health/live" => Health(Failure),
         "/health/ready" => Health(_broker is { } broker ? Failure ?? broker.Monitor.WhyNotReady : Starting),
         "/health/caught-up" => Health(WhyNotCaughtUp()),
         "/health/pod" when PodStatus is { } status =>
-            new MonitoringPage(HttpStatusCode.OK, "application/json", Encoding.UTF8.GetBytes(status(WhyNotCaughtUp()))),
+            new MonitoringPage(HttpStatusCode.OK, "application/json", [Encoding.UTF8.GetBytes(status(WhyNotCaughtUp()))]),
         "/metrics" when _broker is { } broker =>
-            Refusal(broker.Monitor.Configuration, authorization) ?? new(HttpStatusCode.OK, PrometheusText.ContentType, await _metrics!.ScrapeAsync().ConfigureAwait(false)),
+            Refusal(broker.Monitor.Configuration, authorization) ?? await _metrics!.ScrapeAsync().ConfigureAwait(false),
         "/metrics" => Health(Starting),
         _ => null,
     };

@@ -4,7 +4,7 @@ using Prometheus;
 
 namespace Barnabas.Monitoring;
 
-/// <summary>The series of one instrument in a registry. The first measurement determines the names of the labels. Thread-safe.</summary>
+/// <summary>The series of one counter or histogram in a registry. The first measurement determines the names of the labels. Thread-safe.</summary>
 internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry registry)
 {
     private static readonly double[] DefaultBuckets = [1, 10, 100, 1000, 10_000];
@@ -28,9 +28,6 @@ internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry 
             case Counter counter:
                 (labels.IsEmpty ? (ICounter)counter : counter.WithLabels(labels)).Inc(value);
                 break;
-            case Gauge gauge:
-                gauge.WithLabels(labels).Set(value);
-                break;
             case Histogram histogram:
                 histogram.WithLabels(labels).Observe(value);
                 break;
@@ -44,7 +41,6 @@ internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry 
         string name = ExportedMetrics.PrometheusNameOf(instrument);
         string help = instrument.Description ?? instrument.Name;
         return ExportedMetrics.IsCounter(instrument) ? factory.CreateCounter(name, help, labels)
-            : instrument.IsObservable ? factory.CreateGauge(name, help, labels)
             : factory.CreateHistogram(name, help, labels, new() { Buckets = (instrument as Histogram<double>)?.Advice?.HistogramBucketBoundaries?.ToArray() ?? DefaultBuckets });
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Memory;
 using Barnabas.Monitoring;
 using Barnabas.WebConsole.Serving;
 using Microsoft.AspNetCore.Http;
@@ -12,12 +13,15 @@ internal static class MonitoringEndpoints
     public static async Task<bool> TryServeAsync(this MonitoringPages pages, HttpContext http)
     {
         var (request, response) = (http.Request, http.Response);
-        if (request.Method is not ("GET" or "HEAD") || await pages.FindAsync(request.Path.Value, request.Headers.Authorization) is not { } page)
+        using MonitoringPage? page = request.Method is "GET" or "HEAD"
+            ? await pages.FindAsync(request.Path.Value, request.Headers.Authorization)
+            : null;
+        if (page is null)
         {
             return false;
         }
 
-        (response.StatusCode, response.ContentType, response.ContentLength) = ((int)page.Status, page.ContentType, page.Body.Length);
+        (response.StatusCode, response.ContentType, response.ContentLength) = ((int)page.Status, page.ContentType, page.Length);
         response.Headers.CacheControl = "no-store";
         response.Headers.XContentTypeOptions = "nosniff";
         if (page.Status == HttpStatusCode.Unauthorized)
@@ -25,7 +29,17 @@ internal static class MonitoringEndpoints
             response.Headers.WWWAuthenticate = "Bearer";
         }
 
-        await response.WriteInPiecesAsync(page.Body);
+        using MemoryLease lease = HttpTransfer.Of(http).OpenLease();
+        if (page.Length > HttpTransfer.PieceBytes)
+        {
+            lease.Grow(page.Length);
+        }
+
+        foreach (ReadOnlyMemory<byte> piece in page.Pieces)
+        {
+            await response.Body.WriteAsync(piece);
+        }
+
         return true;
     }
 }

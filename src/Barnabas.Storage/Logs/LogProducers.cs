@@ -8,17 +8,20 @@ internal sealed class LogProducers(LogState state, LogAppends appends)
     /// <summary>How many producers the log remembers. Read without the lock, so it may be slightly out of date.</summary>
     public int Count => state.Producers.Count;
 
+    /// <summary>Like <see cref="Count"/>, but without the producers whose first transaction is still being verified.</summary>
+    public int WriterCount => state.Producers.Producers.Count;
+
     public IReadOnlyList<ActiveProducer> Active()
     {
         lock (state.AppendLock)
         {
-            return [.. state.Producers.Producers.Values.Select(entry => new ActiveProducer(
-                entry.ProducerId, entry.Epoch, entry.LastSequence, entry.LastTimestamp, entry.CoordinatorEpoch, entry.CurrentTransactionFirstOffset))];
+            return Describe(state.Producers.Producers.Values);
         }
     }
 
-    /// <summary>For metrics, which must not wait for a disk: empty while writes hang.</summary>
-    public IReadOnlyList<ActiveProducer> ActiveUnlessStalled() => UnlessStalled(Active) ?? [];
+    /// <summary>The producers with an open transaction. For metrics, which must not wait for a disk: empty while writes hang.</summary>
+    public ActiveProducer[] InTransactionUnlessStalled() =>
+        state.Producers.HasOpenTransactions ? UnlessStalled(() => Describe(state.Producers.InTransaction)) ?? [] : [];
 
     /// <summary>
     /// Returns null if a producer has a transaction open here; its next records need no further check. Otherwise the transaction must be verified with its
@@ -89,6 +92,12 @@ internal sealed class LogProducers(LogState state, LogAppends appends)
             state.AppendLock.Exit();
         }
     }
+
+    private static ActiveProducer[] Describe(IEnumerable<ProducerStateEntry> entries) =>
+    [
+        .. entries.Select(static entry => new ActiveProducer(
+            entry.ProducerId, entry.Epoch, entry.LastSequence, entry.LastTimestamp, entry.CoordinatorEpoch, entry.CurrentTransactionFirstOffset)),
+    ];
 
     /// <summary>Reads something under the append lock. Returns null instead of waiting for a write that hangs.</summary>
     private T? UnlessStalled<T>(Func<T> read)

@@ -28,6 +28,12 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
 
     public IReadOnlyDictionary<long, ProducerStateEntry> Producers => _producers;
 
+    /// <summary>The producers that have a transaction open.</summary>
+    public IEnumerable<ProducerStateEntry> InTransaction => _ongoing.Values.Select(id => _producers[id]);
+
+    /// <summary>May be read without the lock.</summary>
+    public bool HasOpenTransactions => _ongoing.Count > 0;
+
     /// <summary>Transactions that are being verified, or whose first records have not arrived yet.</summary>
     public TransactionAdmissions Admissions { get; } = new(counts);
 

@@ -8,9 +8,6 @@ namespace Barnabas.Budgets.Tests.Allocations;
 
 public sealed class AllocationBudgetTests
 {
-    private const int Warmup = 500;
-    private const int Operations = 2000;
-
     private static readonly Dictionary<string, long> Budgets = JsonSerializer.Deserialize<Dictionary<string, long>>(
         File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "allocation-budgets.json")))!;
 
@@ -25,10 +22,10 @@ public sealed class AllocationBudgetTests
         scenario.SetUp();
         try
         {
-            Run(scenario, Warmup);
-            long before = GC.GetAllocatedBytesForCurrentThread();
-            Run(scenario, Operations);
-            long perOperation = (GC.GetAllocatedBytesForCurrentThread() - before) / Operations;
+            Run(scenario, scenario.Repetitions / 4);
+            long before = AllocatedBy(scenario);
+            Run(scenario, scenario.Repetitions);
+            long perOperation = (AllocatedBy(scenario) - before) / scenario.Repetitions;
             Assert.True(perOperation <= budget, $"{name} allocates {perOperation} bytes an operation; its budget is {budget}.");
         }
         finally
@@ -40,6 +37,9 @@ public sealed class AllocationBudgetTests
     [Fact]
     public void Budget_without_a_scenario_is_an_error() =>
         Assert.Empty(Budgets.Keys.Except(ScenarioCatalog.All.Select(scenario => scenario.Name)));
+
+    private static long AllocatedBy(IScenario scenario) =>
+        scenario.UsesOtherThreads ? GC.GetTotalAllocatedBytes(precise: true) : GC.GetAllocatedBytesForCurrentThread();
 
     private static void Run(IScenario scenario, int times)
     {

@@ -141,6 +141,44 @@ public sealed partial class MetricsTests
     }
 
     [Fact]
+    public async Task Each_metric_and_series_is_written_once_also_if_names_are_escaped_alike()
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        using var scraper = new Scraper(cluster.Broker);
+        await cluster.CreateTopicAsync("orders");
+        await CommitAsync(cluster, "a\tb", partitions: 1, offset: 0);
+        await CommitAsync(cluster, @"a\u0009b", partitions: 1, offset: 0);
+
+        using MonitoringPage page = await scraper.PageAsync();
+
+        string[] lines = Scraper.TextOf(page).Split('\n');
+        Assert.Distinct(lines);
+        Assert.Contains("""kafka_consumergroup_members{consumergroup="a\\u0009b"} 0""", lines);
+        Assert.Contains("# TYPE kafka_consumergroup_members gauge", lines);
+        Assert.Contains("# TYPE kafka_server_brokertopicmetrics_bytesin_total counter", lines);
+    }
+
+    [Fact]
+    public async Task Page_stays_whole_until_its_last_reader_is_done()
+    {
+        await using var cluster = await KafkaCluster.StartAsync();
+        using var scraper = new Scraper(cluster.Broker);
+        await cluster.CreateTopicAsync("orders", 100);
+        MonitoringPage[] pages = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => scraper.PageAsync()));
+        using MonitoringPage slow = pages[2];
+        string text = Scraper.TextOf(slow);
+
+        pages[0].Dispose();
+        pages[0].Dispose();
+        pages[1].Dispose();
+        await cluster.Admin.DeleteTopicsAsync(["orders"]);
+        await scraper.ScrapeAsync();
+
+        Assert.True(slow.Pieces.Count > 2);
+        Assert.Equal(text, Scraper.TextOf(slow));
+    }
+
+    [Fact]
     public async Task Long_names_are_shortened_and_stay_apart()
     {
         await using var cluster = await KafkaCluster.StartAsync();

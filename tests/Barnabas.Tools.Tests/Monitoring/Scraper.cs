@@ -14,12 +14,23 @@ internal sealed class Scraper : IDisposable
 
     public Scraper(KafkaBroker broker) => _pages.Attach(broker);
 
-    public async Task<HttpStatusCode> StatusAsync(string path, string? authorization = null) => (await _pages.FindAsync(path, authorization))!.Status;
+    public async Task<HttpStatusCode> StatusAsync(string path, string? authorization = null)
+    {
+        using MonitoringPage? page = await _pages.FindAsync(path, authorization);
+        return page!.Status;
+    }
+
+    public static string TextOf(MonitoringPage page) => Encoding.UTF8.GetString([.. page.Pieces.SelectMany(static piece => piece.ToArray())]);
+
+    public async Task<MonitoringPage> PageAsync(string? authorization = null) => (await _pages.FindAsync("/metrics", authorization))!;
 
     /// <summary>Returns the values by name and labels, as they are written.</summary>
-    public async Task<Dictionary<string, double>> ScrapeAsync(string? authorization = null) =>
-        Encoding.UTF8.GetString((await _pages.FindAsync("/metrics", authorization))!.Body.Span).Split('\n').Where(static line => line is [not '#', ..])
+    public async Task<Dictionary<string, double>> ScrapeAsync(string? authorization = null)
+    {
+        using MonitoringPage page = await PageAsync(authorization);
+        return TextOf(page).Split('\n').Where(static line => line is [not '#', ..])
             .ToDictionary(static line => line[..line.LastIndexOf(' ')], static line => double.Parse(line[line.LastIndexOf(' ')..], CultureInfo.InvariantCulture));
+    }
 
     public void Dispose() => _pages.Dispose();
 }

@@ -26,31 +26,46 @@ internal sealed class TopicMetrics(int brokerId, Func<MetadataImage> image)
             "kafka.topic.partitions",
             "Partitions of a topic.",
             () => IsFirst(image()) ? image().Topics.ById.Values.Select(static topic => Instruments.Series(topic.Partitions.Length, "topic", topic.Name)) : []);
-        instruments.Gauges(Prefix + "replicas", "Replicas of a partition.", () => Each(static partition => partition.Replicas.Length));
-        instruments.Gauges(Prefix + "in_sync_replica", "Replicas in the ISR.", () => Each(static partition => partition.Isr.Length));
+        instruments.Gauges(Prefix + "replicas", "Replicas of a partition.", () => Each(Reported(), static state => state.Replicas.Length));
+        instruments.Gauges(Prefix + "in_sync_replica", "Replicas in the ISR.", () => Each(Reported(), static state => state.Isr.Length));
 
         // Trouble comes first, so that the limit on series does not hide it.
         instruments.Gauges(
             Prefix + "leader_is_preferred",
             "1 if the first replica leads, otherwise 0.",
-            () => Each(static partition => partition.Leader == partition.Replicas[0] ? 1 : 0).OrderBy(static series => series.Value));
+            () => Each(instruments.Highest(Reported(), static one => -IsPreferred(one.State)), IsPreferred));
         instruments.Gauges(
             Prefix + "under_replicated_partition",
             "1 if a replica is not in the ISR, otherwise 0.",
-            () => Each(static partition => partition.Isr.Length < partition.Replicas.Length ? 1 : 0).OrderByDescending(static series => series.Value));
+            () => Each(instruments.Highest(Reported(), static one => IsUnderReplicated(one.State)), IsUnderReplicated));
     }
+
+    private static long IsPreferred(PartitionRegistration state) => state.Leader == state.Replicas[0] ? 1 : 0;
+
+    private static long IsUnderReplicated(PartitionRegistration state) => state.Isr.Length < state.Replicas.Length ? 1 : 0;
+
+    private static IEnumerable<Measurement<long>> Each(IEnumerable<NamedPartition> some, Func<PartitionRegistration, long> read) =>
+        some.Select(one => Instruments.Series(read(one.State), "topic", one.Topic, "partition", one.Index));
 
     private bool IsFirst(MetadataImage current) =>
         current.Cluster.Brokers.Values.Where(static broker => !broker.Fenced).Min(static broker => (int?)broker.Id) == brokerId;
 
-    private IEnumerable<Measurement<long>> Each(Func<PartitionRegistration, long> read)
+    private IEnumerable<NamedPartition> Reported()
     {
-        var current = image();
+        MetadataImage current = image();
         bool isFirst = IsFirst(current);
-        return
-            from topic in current.Topics.ById.Values
-            from partition in topic.Partitions.Index()
-            where partition.Item.Leader == brokerId || (isFirst && partition.Item.Leader == PartitionRegistration.NoLeader)
-            select Instruments.Series(read(partition.Item), "topic", topic.Name, "partition", partition.Index);
+        foreach (TopicImage topic in current.Topics.ById.Values)
+        {
+            for (int index = 0; index < topic.Partitions.Length; index++)
+            {
+                PartitionRegistration state = topic.Partitions[index];
+                if (state.Leader == brokerId || (isFirst && state.Leader == PartitionRegistration.NoLeader))
+                {
+                    yield return new(topic.Name, index, state);
+                }
+            }
+        }
     }
+
+    private readonly record struct NamedPartition(string Topic, int Index, PartitionRegistration State);
 }

@@ -34,17 +34,17 @@ internal sealed class ReplicaMetrics(int brokerId, PartitionTable partitions, Fu
         instruments.Gauges(
             "kafka.cluster.partition.laststableoffsetlag",
             "Offsets that open transactions hide from read_committed consumers; absent if 0.",
-            () => Each(Led, static log => log.HighWatermark - log.LastStableOffset).Where(static lag => lag.Value > 0));
+            () => Each(Led.Where(static partition => HiddenIn(partition.Log) > 0), HiddenIn));
         instruments.Gauges(
             "kafka.cluster.partition.replicascount", "Replicas of a led partition.", () => EachLed(partition => StateOf(partition)?.Replicas.Length ?? 0));
         instruments.Gauges(
             "kafka.cluster.partition.atminisr",
             "1 for a led partition with no in-sync replica to spare, otherwise 0.",
-            () => Flags(static partition => partition.IsAtMinIsr));
+            () => Flags(instruments, static partition => partition.IsAtMinIsr));
         instruments.Gauges(
             "kafka.cluster.partition.underminisr",
             "1 for a led partition that refuses acks=all, otherwise 0.",
-            () => Flags(static partition => !partition.HasEnoughInSyncReplicas));
+            () => Flags(instruments, static partition => !partition.HasEnoughInSyncReplicas));
         instruments.Gauges(
             "kafka.topic.partition.current_offset", "High watermark of a led partition.", () => EachLed(static partition => partition.HighWatermark));
         instruments.Gauges("kafka.topic.partition.oldest_offset", "First offset of a led partition.", () => Each(Led, static log => log.LogStartOffset));
@@ -70,18 +70,26 @@ internal sealed class ReplicaMetrics(int brokerId, PartitionTable partitions, Fu
         }
     }
 
+    private static long HiddenIn(PartitionLog log) => Math.Max(log.HighWatermark - log.LastStableOffset, 0);
+
     private static IEnumerable<Measurement<long>> Each(IEnumerable<Partition> some, Func<PartitionLog, long> read) =>
-        some.Select(partition => Instruments.Series(read(partition.Log), "topic", partition.Id.Topic, "partition", partition.Id.Partition));
+        EachOf(some, partition => read(partition.Log));
 
     private static IEnumerable<Measurement<long>> Each(LogManager logs, Func<LogDirectory, long> read) =>
         logs.Directories.Where(static directory => directory.IsOnline).Select(directory => Instruments.Series(read(directory), "directory", directory.DirectoryPath));
 
-    private IEnumerable<Measurement<long>> EachLed(Func<Partition, long> read) =>
-        Led.Select(partition => Instruments.Series(read(partition), "topic", partition.Id.Topic, "partition", partition.Id.Partition));
+    private static IEnumerable<Measurement<long>> EachOf(IEnumerable<Partition> some, Func<Partition, long> read) =>
+        some.Select(partition => Instruments.Series(read(partition), "topic", partition.Id.Topic, "partition", partition.Id.Partition));
+
+    private IEnumerable<Measurement<long>> EachLed(Func<Partition, long> read) => EachOf(Led, read);
 
     /// <summary>Trouble comes first, so that the limit on series does not hide it.</summary>
-    private IEnumerable<Measurement<long>> Flags(Func<Partition, bool> isUnhealthy) =>
-        EachLed(partition => isUnhealthy(partition) ? 1 : 0).OrderByDescending(static series => series.Value);
+    private IEnumerable<Measurement<long>> Flags(Instruments instruments, Func<Partition, bool> isUnhealthy)
+    {
+        return EachOf(instruments.Highest(Led, Flag), Flag);
+
+        long Flag(Partition partition) => isUnhealthy(partition) ? 1 : 0;
+    }
 
     /// <summary>As in Kafka, replicas that a reassignment is still adding do not count.</summary>
     private bool IsUnderReplicated(Partition partition) => StateOf(partition) is { } state && state.Isr.Length < state.Replicas.Length - state.AddingReplicas.Length;

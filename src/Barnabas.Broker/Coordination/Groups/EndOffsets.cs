@@ -1,8 +1,8 @@
+using System.Runtime.InteropServices;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Peers;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
-using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage;
 
@@ -11,56 +11,70 @@ namespace Barnabas.Broker.Groups;
 /// <summary>Reads the offsets of partitions, in one request to each leader other than this broker. Thread-safe.</summary>
 internal sealed class EndOffsets(PartitionTable partitions, PeerQuestions peers, Func<MetadataImage> image)
 {
-    /// <summary>The high watermarks. Leaves out the partitions whose leader did not respond.</summary>
-    public Task<Dictionary<TopicPartition, long>> ReadAsync(IEnumerable<TopicPartition> wanted) =>
-        ReadAsync(wanted, static led => led.HighWatermark, ListOffsetsTimestamp.Latest);
+    /// <summary>Returns a table in which no partition is chosen yet.</summary>
+    public BoundsTable NewTable() => new(image().Topics);
 
-    /// <summary>Leaves out the partitions whose leader did not respond.</summary>
-    public async Task<Dictionary<TopicPartition, LogBounds>> ReadBoundsAsync(IEnumerable<TopicPartition> wanted)
+    /// <summary>Reads the offsets of the chosen partitions.</summary>
+    public Task FillAsync(BoundsTable table)
     {
-        var ends = await ReadAsync(wanted).ConfigureAwait(false);
-        var others = await Task.WhenAll(
-            ReadAsync(ends.Keys, static led => led.Log.LogStartOffset, ListOffsetsTimestamp.Earliest),
-            ReadAsync(ends.Keys, static led => led.Log.LastStableOffset, ListOffsetsTimestamp.Latest, isCommitted: true))
-            .ConfigureAwait(false);
-        return ends.ToDictionary(
-            static end => end.Key,
-            end => new LogBounds(Find(others[0], end.Key), Find(others[1], end.Key), end.Value));
+        Dictionary<int, List<TopicPartition>> byLeader = [];
+        foreach (var (topic, entries) in table.Topics)
+        {
+            for (int index = 0; index < entries.Length; index++)
+            {
+                if (entries[index].IsChosen && !TryReadLocal(topic, index, ref entries[index]))
+                {
+                    int leader = table.Image.Partition(topic, index)!.Leader;
+                    (CollectionsMarshal.GetValueRefOrAddDefault(byLeader, leader, out _) ??= []).Add(new TopicPartition(topic, index));
+                }
+            }
+        }
 
-        static long? Find(Dictionary<TopicPartition, long> offsets, TopicPartition id) =>
-            offsets.TryGetValue(id, out long offset) ? offset : null;
+        return Task.WhenAll(byLeader.Select(leader => FillFromAsync(leader.Key, leader.Value, table)));
     }
 
-    private async Task<Dictionary<TopicPartition, long>> ReadAsync(
-        IEnumerable<TopicPartition> wanted, Func<Partition, long> readLocal, long timestamp, bool isCommitted = false)
+    private bool TryReadLocal(string topic, int index, ref BoundsTable.Entry entry)
     {
-        Dictionary<TopicPartition, long> ends = [];
-        List<TopicPartition> elsewhere = [];
-        foreach (var id in wanted.Distinct())
+        if (partitions.Find(topic, index, out Partition? led) != ErrorCode.None)
         {
-            if (partitions.Find(id.Topic, id.Partition, out var led) == ErrorCode.None)
-            {
-                ends[id] = readLocal(led!);
-            }
-            else
-            {
-                elsewhere.Add(id);
-            }
+            return false;
         }
 
-        var topics = image().Topics;
-        var answers = await Task.WhenAll(elsewhere
-            .GroupBy(id => topics.Partition(id.Topic, id.Partition)?.Leader ?? PartitionRegistration.NoLeader)
-            .Select(leader => peers.AskAsync(leader.Key, RequestFor(leader, timestamp, isCommitted), static response => response.Topics))).ConfigureAwait(false);
-        foreach (var topic in answers.SelectMany(static answer => answer ?? []))
+        entry.End = led!.HighWatermark;
+        entry.Start = led.Log.LogStartOffset;
+        entry.Stable = led.Log.LastStableOffset;
+        return true;
+    }
+
+    private async Task FillFromAsync(int leader, List<TopicPartition> wanted, BoundsTable table)
+    {
+        await AskAsync(ListOffsetsTimestamp.Latest, isCommitted: false, static (topic, index, offset) => topic[index].End = offset)
+            .ConfigureAwait(false);
+        wanted.RemoveAll(id => table.Topics[id.Topic][id.Partition].End is null);
+        if (wanted.Count > 0)
         {
-            foreach (var partition in topic.Partitions.Where(static partition => partition.ErrorCode == ErrorCode.None))
-            {
-                ends[new(topic.Name, partition.PartitionIndex)] = partition.Offset;
-            }
+            await Task.WhenAll(
+                AskAsync(ListOffsetsTimestamp.Earliest, isCommitted: false, static (topic, index, offset) => topic[index].Start = offset),
+                AskAsync(ListOffsetsTimestamp.Latest, isCommitted: true, static (topic, index, offset) => topic[index].Stable = offset))
+                .ConfigureAwait(false);
         }
 
-        return ends;
+        async Task AskAsync(long timestamp, bool isCommitted, Action<BoundsTable.Entry[], int, long> note)
+        {
+            var answer = await peers.AskAsync(leader, RequestFor(wanted, timestamp, isCommitted), static response => response.Topics)
+                .ConfigureAwait(false);
+            foreach (var topic in answer ?? [])
+            {
+                BoundsTable.Entry[] entries = table.Topics.GetValueOrDefault(topic.Name, []);
+                foreach (var partition in topic.Partitions)
+                {
+                    if (partition.ErrorCode == ErrorCode.None && (uint)partition.PartitionIndex < (uint)entries.Length)
+                    {
+                        note(entries, partition.PartitionIndex, partition.Offset);
+                    }
+                }
+            }
+        }
     }
 
     private static ListOffsetsRequest RequestFor(IEnumerable<TopicPartition> wanted, long timestamp, bool isCommitted) => new()

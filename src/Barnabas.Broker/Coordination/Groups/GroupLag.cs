@@ -1,7 +1,6 @@
-using Barnabas.Coordination.Catalog;
-using Barnabas.Coordination.Groups;
+using System.Runtime.InteropServices;
+using Barnabas.Broker.Metrics;
 using Barnabas.Protocol.History;
-using Barnabas.Storage;
 
 namespace Barnabas.Broker.Groups;
 
@@ -10,98 +9,137 @@ internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvide
 {
     private readonly Lock _gate = new();
     private readonly long _began = time.GetTimestamp();
-    private Dictionary<TopicPartition, EndOffsetHistory> _histories = [];
+    private Dictionary<string, Watched[]> _watched = [];
 
     public int MaxSeries => maxSeries;
 
-    /// <summary>Copies the committed offsets and the subscriptions of some of a shard's groups. Runs on the shard's loop.</summary>
-    public static IEnumerable<Position> PositionsOf(GroupShard shard, ITopicCatalog topics, HashSet<string> groups)
+    /// <summary>Fills in the lag of each commit, and the totals of each topic.</summary>
+    public async Task MeasureAsync(ShardSample[] shards)
     {
-        Dictionary<(string Group, string Topic), Position> positions = [];
-        foreach (var current in shard.Offsets.Current(topics).Where(current => groups.Contains(current.Group)))
-        {
-            bool isSimple = shard.Groups.Find(current.Group) is not { ProtocolType.Length: > 0 };
-            positions[(current.Group, current.Topic)] = new Position(current.Group, current.Topic, current.Offsets)
-            {
-                Subscribed = isSimple ? 0 : topics.Find(current.Topic)?.PartitionCount ?? 0,
-            };
-        }
+        BoundsTable logs = endOffsets.NewTable();
+        Array.ForEach(shards, shard => ChoosePartitions(shard, logs));
+        await endOffsets.FillAsync(logs).ConfigureAwait(false);
 
-        foreach (var group in shard.Groups.All.Where(group => !group.IsEmpty && groups.Contains(group.Id)))
-        {
-            foreach (var topic in group.TopicsToCommit.Select(topics.Find).OfType<CatalogTopic>())
-            {
-                var position = positions.GetValueOrDefault((group.Id, topic.Name)) ?? new Position(group.Id, topic.Name, []);
-                positions[(group.Id, topic.Name)] = position with { Subscribed = topic.PartitionCount };
-            }
-        }
-
-        return positions.Values;
-    }
-
-    /// <summary>Returns the lag of each committed offset, largest first, and the totals that are fully known.</summary>
-    public async Task<(PartitionLag[] Lags, TopicLag[] Totals)> MeasureAsync(IReadOnlyList<Position> positions)
-    {
-        var logs = await endOffsets.ReadBoundsAsync(positions.SelectMany(static position => position.Partitions)).ConfigureAwait(false);
-        return (LagsOf(positions, logs), [.. positions.Select(position => TotalOf(position, logs)).OfType<TopicLag>()]);
-    }
-
-    private static TopicLag? TotalOf(Position position, Dictionary<TopicPartition, LogBounds> logs)
-    {
-        var commits = position.Offsets.Where(static at => at.Offset >= 0)
-            .ToDictionary(static at => at.Partition, static at => (long?)at.Offset);
-        var parts = position.Partitions
-            .Select(id => new GroupPosition(logs.GetValueOrDefault(id), commits.GetValueOrDefault(id.Partition))).ToList();
-        return parts.Exists(static part => part.Lag is null) ? null : new TopicLag(
-            position.Group,
-            position.Topic,
-            parts.Sum(static part => part.Lag ?? 0),
-            parts.Sum(static part => part.Committed is null ? part.Lag ?? 0 : 0),
-            parts.Sum(static part => part.Held),
-            parts.Sum(static part => part.DeletedUnread));
-    }
-
-    private PartitionLag[] LagsOf(IReadOnlyList<Position> positions, Dictionary<TopicPartition, LogBounds> logs)
-    {
-        var commits = positions
-            .SelectMany(static position => position.Offsets.Select(at => (position.Group, Id: new TopicPartition(position.Topic, at.Partition), at.Offset)))
-            .Where(static commit => commit.Offset >= 0).ToList();
-        var lags = commits
-            .Select(commit =>
-                new PartitionLag(commit.Group, commit.Id, commit.Offset, new GroupPosition(logs.GetValueOrDefault(commit.Id), commit.Offset).CommitToEnd))
-            .OrderByDescending(static lag => lag.Offsets).ToList();
+        var watched = logs.Topics.ToDictionary(static topic => topic.Key, static topic => new Watched[topic.Value.Length]);
+        Array.ForEach(shards, shard => AddOffsets(shard, logs, watched));
         lock (_gate)
         {
             long nowMs = (long)time.GetElapsedTime(_began).TotalMilliseconds;
-            _histories = lags.Select(static lag => lag.Partition).Distinct().Take(maxSeries)
-                .ToDictionary(static id => id, id => _histories.GetValueOrDefault(id) ?? new());
-            foreach (var (id, history) in _histories.Where(pair => logs.ContainsKey(pair.Key)))
-            {
-                history.Add(logs[id].End!.Value, nowMs);
-            }
-
-            return
-            [
-                .. from lag in lags
-                   let history = lag.Offsets is null ? null : _histories.GetValueOrDefault(lag.Partition)
-                   select lag with { Seconds = history?.AgeMs(lag.Committed, nowMs) / 1000 },
-            ];
+            ExtendHistories(logs, watched, nowMs);
+            _watched = watched;
+            Array.ForEach(shards, shard => AddSeconds(shard, watched, nowMs));
         }
     }
 
-    /// <summary>A group's committed offsets for a topic.</summary>
-    internal sealed record Position(string Group, string Topic, (int Partition, long Offset)[] Offsets)
+    private static void ChoosePartitions(ShardSample shard, BoundsTable logs)
     {
-        /// <summary>The topic's number of partitions if the group has had members, and otherwise 0.</summary>
-        public int Subscribed { get; init; }
+        foreach (ShardSample.TopicLag topic in shard.Topics)
+        {
+            BoundsTable.Entry[] entries = logs.Of(topic.Topic);
+            foreach (ShardSample.Commit commit in shard.CommitsOf(topic))
+            {
+                BoundsTable.Choose(entries, commit.Partition);
+            }
 
-        public IEnumerable<TopicPartition> Partitions => Offsets.Where(static at => at.Offset >= 0).Select(static at => at.Partition)
-            .Union(Enumerable.Range(0, Subscribed)).Select(index => new TopicPartition(Topic, index));
+            for (int partition = 0; partition < topic.Subscribed; partition++)
+            {
+                BoundsTable.Choose(entries, partition);
+            }
+        }
     }
 
-    /// <summary>The figures of <see cref="GroupPosition"/>, summed over a topic.</summary>
-    internal sealed record TopicLag(string Group, string Topic, long Backlog, long NeverCommitted, long Held, long DeletedUnread);
+    private static void AddOffsets(ShardSample shard, BoundsTable logs, Dictionary<string, Watched[]> watched)
+    {
+        foreach (ref ShardSample.TopicLag topic in CollectionsMarshal.AsSpan(shard.Topics))
+        {
+            BoundsTable.Entry[] entries = logs.Of(topic.Topic);
+            Watched[] partitions = watched[topic.Topic];
+            Span<ShardSample.Commit> commits = shard.CommitsOf(topic);
+            foreach (ref ShardSample.Commit commit in commits)
+            {
+                var position = new GroupPosition(BoundsTable.BoundsIn(entries, commit.Partition), commit.Offset);
+                commit.Lag = position.CommitToEnd ?? ShardSample.Unknown;
+                topic.Lag = Sum(topic.Lag, position.CommitToEnd);
+                AddToTotals(ref topic, position);
+                if ((uint)commit.Partition < (uint)partitions.Length)
+                {
+                    ref long? worst = ref partitions[commit.Partition].WorstLag;
+                    worst = Math.Max(worst ?? commit.Lag, commit.Lag);
+                }
+            }
 
-    /// <summary>How far a group is behind in a partition. Both figures are null if the leader did not respond.</summary>
-    internal sealed record PartitionLag(string Group, TopicPartition Partition, long Committed, long? Offsets, long? Seconds = null);
+            for (int partition = 0; partition < topic.Subscribed; partition++)
+            {
+                while (!commits.IsEmpty && commits[0].Partition < partition)
+                {
+                    commits = commits[1..];
+                }
+
+                if (commits.IsEmpty || commits[0].Partition != partition)
+                {
+                    AddToTotals(ref topic, new GroupPosition(BoundsTable.BoundsIn(entries, partition), Committed: null));
+                }
+            }
+        }
+    }
+
+    private static void AddToTotals(ref ShardSample.TopicLag topic, in GroupPosition position)
+    {
+        topic.Backlog = Sum(topic.Backlog, position.Lag);
+        topic.NeverCommitted += position.Committed is null ? position.Lag ?? 0 : 0;
+        topic.Held += position.Held;
+        topic.DeletedUnread += position.DeletedUnread;
+    }
+
+    private static long Sum(long total, long? part) =>
+        total == ShardSample.Unknown || part is null ? ShardSample.Unknown : total + part.Value;
+
+    private static void AddSeconds(ShardSample shard, Dictionary<string, Watched[]> watched, long nowMs)
+    {
+        foreach (ShardSample.TopicLag topic in shard.Topics)
+        {
+            Watched[] partitions = watched[topic.Topic];
+            foreach (ref ShardSample.Commit commit in shard.CommitsOf(topic))
+            {
+                EndOffsetHistory? history = commit.Lag == ShardSample.Unknown ? null : partitions[commit.Partition].History;
+                commit.Seconds = history is null ? ShardSample.Unknown : (int)(history.AgeMs(commit.Offset, nowMs) / 1000);
+            }
+        }
+    }
+
+    private static IEnumerable<(string Topic, int Partition, long Lag)> WithCommits(Dictionary<string, Watched[]> watched)
+    {
+        foreach (var (topic, partitions) in watched)
+        {
+            for (int partition = 0; partition < partitions.Length; partition++)
+            {
+                if (partitions[partition].WorstLag is { } lag)
+                {
+                    yield return (topic, partition, lag);
+                }
+            }
+        }
+    }
+
+    /// <summary>Only the partitions with the largest lags keep a history, which survives a leader that does not respond.</summary>
+    private void ExtendHistories(BoundsTable logs, Dictionary<string, Watched[]> watched, long nowMs)
+    {
+        foreach (var (topic, partition, _) in Ranking.Highest(WithCommits(watched), static one => one.Lag, maxSeries, out _))
+        {
+            Watched[] earlier = _watched.GetValueOrDefault(topic, []);
+            EndOffsetHistory history = (partition < earlier.Length ? earlier[partition].History : null) ?? new();
+            watched[topic][partition].History = history;
+            if (logs.Of(topic)[partition].End is { } end)
+            {
+                history.Add(end, nowMs);
+            }
+        }
+    }
+
+    private struct Watched
+    {
+        /// <summary>Null if no group has a commit in the partition.</summary>
+        public long? WorstLag;
+        public EndOffsetHistory? History;
+    }
 }

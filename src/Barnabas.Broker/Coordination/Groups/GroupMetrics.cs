@@ -14,7 +14,7 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, Memory
 {
     public void Declare(Instruments instruments, bool isLagByTopic)
     {
-        SampleCache<Figures> cache = new(new([], [], [], [], 0, []), TakeAsync, tasks);
+        SampleCache<Figures> cache = new(new Figures([], [], 0), TakeAsync, tasks);
         instruments.BeforeCollecting(cache.RefreshAsync);
         instruments.Gauges(
             "barnabas.groups",
@@ -23,87 +23,111 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, Memory
                 .Select(static count => Instruments.Series(count.Value, "protocol", count.Key.Protocol, "state", count.Key.State)));
         instruments.Gauges("kafka.consumergroup.members", "Members of a group.", () => Each(static group => group.Members));
         instruments.Gauges("barnabas.consumergroup.epoch", "Generation or epoch of a group, which rises with each rebalance.", () => Each(static group => group.Epoch));
-        instruments.Gauges("kafka.consumergroup.current_offset", "A group's committed offset.", () => ByPartition(static lag => lag.Committed));
+        instruments.Gauges(
+            "kafka.consumergroup.current_offset",
+            "A group's committed offset.",
+            () => ByPartition(cache.Latest.Commits, static one => one.Commit.Offset, static one => one.Commit.Lag));
 
         // Never both kinds of series, because every query that sums the metric would count the lag twice.
         instruments.Gauges(
             "kafka.consumergroup.lag",
             "Offsets from a group's commit to the high watermark; absent if unknown.",
-            () => isLagByTopic ? cache.Latest.Sums : ByPartition(static lag => lag.Offsets));
-        instruments.Gauges("kafka.consumergroup.lag_sum", "The lag summed over a topic; absent if a part is unknown.", () => cache.Latest.Sums);
+            () => isLagByTopic ? Sums() : Known(static one => one.Commit.Lag));
+        instruments.Gauges("kafka.consumergroup.lag_sum", "The lag summed over a topic; absent if a part is unknown.", Sums);
         instruments.Gauges(
             "barnabas.consumergroup.lag.seconds",
             "Estimated time for which the first record after a group's commit has been waiting.",
-            () => ByPartition(static lag => lag.Seconds).OrderByDescending(static series => series.Value));
+            () => Known(static one => one.Commit.Seconds));
         instruments.Gauge("barnabas.consumergroup.unknown_lags", "Pairs of group and topic whose lag is unknown, because a leader did not answer.", () => cache.Latest.UnknownLags);
         instruments.Gauges(
             "barnabas.consumergroup.backlog",
             "Offsets in the log that a group has not committed, also in subscribed partitions without a commit.",
-            () => ByTopic(static total => total.Backlog));
+            () => Totals(static total => total.Backlog));
         instruments.Gauges(
             "barnabas.consumergroup.backlog.held",
             "The part of the backlog that lies behind an open transaction.",
-            () => ByTopic(static total => total.Held));
+            () => Totals(static total => total.Held));
         instruments.Gauges(
             "barnabas.consumergroup.backlog.never_committed",
             "The part of the backlog in partitions without a commit.",
-            () => ByTopic(static total => total.NeverCommitted));
+            () => Totals(static total => total.NeverCommitted));
         instruments.Gauges(
             "barnabas.consumergroup.deleted_unread",
             "Offsets from a group's commit to the log start offset.",
-            () => ByTopic(static total => total.DeletedUnread));
+            () => Totals(static total => total.DeletedUnread));
 
-        IEnumerable<Measurement<long>> ByTopic(Func<GroupLag.TopicLag, long> read) => cache.Latest.Totals.OrderByDescending(read)
-            .Select(total => Instruments.Series(read(total), "consumergroup", total.Group, "topic", total.Topic));
+        IEnumerable<Measurement<long>> Each(Func<GroupSample, long> read) => cache.Latest.Shards.SelectMany(static shard => shard.Groups)
+            .Select(group => Instruments.Series(read(group), "consumergroup", group.Id));
 
-        IEnumerable<Measurement<long>> Each(Func<GroupSample, long> read) => cache.Latest.Groups.Select(group => Instruments.Series(read(group), "consumergroup", group.Id));
+        IEnumerable<Measurement<long>> Sums() =>
+            ByTopic(static topic => topic.HasCommits && topic.Lag != ShardSample.Unknown, static topic => topic.Lag);
 
-        IEnumerable<Measurement<long>> ByPartition(Func<GroupLag.PartitionLag, long?> read) =>
-            cache.Latest.Lags.Where(lag => read(lag) is not null).Select(lag => new Measurement<long>(
-                read(lag)!.Value, new("consumergroup", lag.Group), new("topic", lag.Partition.Topic), new("partition", lag.Partition.Partition)));
+        IEnumerable<Measurement<long>> Totals(Func<ShardSample.TopicLag, long> read) =>
+            ByTopic(static topic => topic.Backlog != ShardSample.Unknown, read);
+
+        IEnumerable<Measurement<long>> ByTopic(Func<ShardSample.TopicLag, bool> isKnown, Func<ShardSample.TopicLag, long> read) =>
+            instruments.Highest(cache.Latest.Topics.Where(isKnown), read)
+                .Select(topic => Instruments.Series(read(topic), "consumergroup", topic.Group, "topic", topic.Topic));
+
+        IEnumerable<Measurement<long>> Known(Func<NamedCommit, long> read) =>
+            ByPartition(cache.Latest.Commits.Where(one => read(one) != ShardSample.Unknown), read, read);
+
+        IEnumerable<Measurement<long>> ByPartition(IEnumerable<NamedCommit> commits, Func<NamedCommit, long> read, Func<NamedCommit, long> rank) =>
+            instruments.Highest(commits, rank).Select(one => new Measurement<long>(
+                read(one), new("consumergroup", one.Group), new("topic", one.Topic), new("partition", one.Commit.Partition)));
     }
 
     private async Task<Figures> TakeAsync()
     {
-        ConcurrentQueue<(GroupSample[] Groups, GroupLag.Position[] Positions)> shards = [];
+        ConcurrentQueue<ShardSample> samples = [];
         ConcurrentDictionary<(string Protocol, string State), int> counts = [];
         var room = new ScrapeRoom(memory, lag.MaxSeries);
         await groups.SampleAsync(
             (shard, decision) =>
             {
-                foreach (GroupSample group in shard.Groups.All.Select(GroupSample.Of))
+                foreach (var (kind, count) in shard.Groups.All.CountBy(static group => (group.TypeName, group.StateName)))
                 {
-                    counts.AddOrUpdate((group.Protocol, group.State), 1, static (_, count) => count + 1);
+                    counts.AddOrUpdate(kind, count, (_, others) => others + count);
                 }
 
-                GroupSample[] taken = [.. shard.Groups.All.Where(group => room.TryTake(shard, group)).Select(GroupSample.Of)];
-                shards.Enqueue((taken, [.. GroupLag.PositionsOf(shard, decision.Topics, [.. taken.Select(static group => group.Id)])]));
+                samples.Enqueue(new ShardSample(shard, decision.Topics, [.. shard.Groups.All.Where(group => room.TryTake(shard, group))], IsReported));
             },
             PeerQuestions.RequestTimeout,
             tasks.Time).ConfigureAwait(false);
-        GroupLag.Position[] positions = [.. shards.SelectMany(static shard => shard.Positions).Where(position => !IsEndedMirror(position))];
-        var (lags, totals) = await lag.MeasureAsync(positions).ConfigureAwait(false);
-        var topics = lags.ToLookup(static one => (one.Group, one.Partition.Topic), static one => one.Offsets);
 
-        // A sum with an unknown part is left out, because it would look better than it is.
-        Measurement<long>[] sums =
-        [
-            .. topics.Where(static topic => !topic.Contains(null))
-                .Select(static topic => Instruments.Series(topic.Sum() ?? 0, "consumergroup", topic.Key.Group, "topic", topic.Key.Topic))
-                .OrderByDescending(static series => series.Value),
-        ];
-        return new(counts.ToArray(), [.. shards.SelectMany(static shard => shard.Groups)], lags, sums, topics.Count - sums.Length + room.LeftOut, totals);
+        // The last shard would otherwise wait for the measurement of all.
+        await tasks.Threads.Yield().ConfigureAwait(false);
+        ShardSample[] shards = samples.ToArray();
+        await lag.MeasureAsync(shards).ConfigureAwait(false);
+        int unknown = shards.Sum(static shard => shard.Topics.Count(static topic => topic.Lag == ShardSample.Unknown));
+        return new(counts.ToArray(), shards, unknown + room.LeftOut);
     }
 
-    /// <summary>Such offsets only record where mirroring ended, so their lag would raise alerts until they expire.</summary>
-    private bool IsEndedMirror(GroupLag.Position position) => position.Group == MirrorProgress.Group
-        && image().Configurations.OfTopic(position.Topic).GetValueOrDefault(MirrorSetting.Key) == MirrorSetting.Ended;
+    /// <summary>The offsets of a mirror that has ended only record where, so their lag would raise alerts until they expire.</summary>
+    private bool IsReported(string group, string topic) => group != MirrorProgress.Group
+        || image().Configurations.OfTopic(topic).GetValueOrDefault(MirrorSetting.Key) != MirrorSetting.Ended;
 
-    private sealed record Figures(
-        KeyValuePair<(string Protocol, string State), int>[] Counts,
-        GroupSample[] Groups,
-        GroupLag.PartitionLag[] Lags,
-        Measurement<long>[] Sums,
-        int UnknownLags,
-        GroupLag.TopicLag[] Totals);
+    private readonly record struct NamedCommit(string Group, string Topic, ShardSample.Commit Commit);
+
+    private sealed record Figures(KeyValuePair<(string Protocol, string State), int>[] Counts, ShardSample[] Shards, int UnknownLags)
+    {
+        public IEnumerable<ShardSample.TopicLag> Topics => Shards.SelectMany(static shard => shard.Topics);
+
+        public IEnumerable<NamedCommit> Commits
+        {
+            get
+            {
+                foreach (ShardSample shard in Shards)
+                {
+                    foreach (ShardSample.TopicLag topic in shard.Topics)
+                    {
+                        for (int i = topic.Commits.Start.Value; i < topic.Commits.End.Value; i++)
+                        {
+                            yield return new(topic.Group, topic.Topic, shard.Commits[i]);
+                        }
+                    }
+                }
+            }
+        }
+    }
 }

@@ -7,7 +7,7 @@ using Barnabas.Coordination.Groups.Streams;
 namespace Barnabas.Broker.Groups;
 
 /// <summary>A copy of what the metrics need of a group, for use outside its coordinator. Immutable.</summary>
-internal sealed record GroupSample(string Id, string Protocol, string State, int Members, int Epoch)
+internal readonly record struct GroupSample(string Id, int Members, int Epoch)
 {
     /// <summary>Runs on the shard's loop.</summary>
     public static GroupSample Of(Group group)
@@ -20,6 +20,6 @@ internal sealed record GroupSample(string Id, string Protocol, string State, int
             StreamsGroup streams => (streams.Members.Count, streams.Epoch),
             _ => (0, 0),
         };
-        return new(group.Id, group.TypeName, group.StateName, members, epoch);
+        return new(group.Id, members, epoch);
     }
 }

@@ -4,12 +4,12 @@ using Barnabas.Memory;
 namespace Barnabas.Broker.Groups;
 
 /// <summary>
-/// Chooses the groups whose series one scrape computes. That takes several times the memory of their offsets, so with the
-/// state it has to stay within three quarters of the heap. Thread-safe.
+/// Chooses the groups whose series one scrape computes. Its sample, the one before it and the exported series have to stay
+/// within three quarters of the heap, together with the state. Thread-safe.
 /// </summary>
 internal sealed class ScrapeRoom(MemoryBudget memory, int maxSeries)
 {
-    private const int OffsetBytes = 250;
+    private const int OffsetBytes = 100;
     private const int TopicBytes = 500;
     private const int SeriesBytes = 900;
 
@@ -28,7 +28,7 @@ internal sealed class ScrapeRoom(MemoryBudget memory, int maxSeries)
         {
             long groups = _taken.Groups + 1;
             long topics = _taken.Topics + committed.Count;
-            long offsets = _taken.Offsets + committed.Sum(static topic => topic.Value.Count);
+            long offsets = _taken.Offsets + shard.Offsets.Committed.CountOf(group.Id);
 
             // Two metrics have a series for each group, five for each of its topics, and three for each offset.
             long series = (2 * Math.Min(groups, maxSeries)) + (5 * Math.Min(topics, maxSeries)) + (3 * Math.Min(offsets, maxSeries));

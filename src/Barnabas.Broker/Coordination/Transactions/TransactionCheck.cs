@@ -86,8 +86,7 @@ internal sealed class TransactionCheck(
     [
         .. from partition in partitions.Topics.SelectMany(static topic => topic.Hosted)
            where partition.Role.IsLeader && partition.Log.LastStableOffset < partition.HighWatermark && !IsMirror(partition.Id.Topic)
-           from producer in partition.Log.Producers.ActiveUnlessStalled()
-           where producer.CurrentTransactionStartOffset >= 0
+           from producer in partition.Log.Producers.InTransactionUnlessStalled()
            where producer.LastTimestamp < nowMs - node.Configuration.TransactionMaxTimeoutMs - GraceMs
            select (new PartitionName(partition.Id.Topic, partition.Id.Partition), producer),
     ];

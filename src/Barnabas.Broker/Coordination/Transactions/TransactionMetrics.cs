@@ -35,19 +35,22 @@ internal sealed class TransactionMetrics : IDisposable
             "LogAppendRetryQueueSize", () => _retried.Values.Count(static pending => pending.IsWritten), "{transaction}", "Transactions whose completion could not be recorded yet.");
         _meter.CreateObservableGauge(
             "ProducerIdCount",
-            () => Hosted().Sum(static partition => partition.Log.Producers.ActiveUnlessStalled().Count),
+            () => Hosted().Sum(static partition => partition.Log.Producers.WriterCount),
             "{producer}",
             "Producer ids that the replicas remember.");
         _meter.CreateObservableGauge(
             "PartitionsWithLateTransactionsCount",
-            () => Hosted().Count(partition => partition.Role.IsLeader && partition.Log.Producers.ActiveUnlessStalled().Any(IsLate)),
+            () => Hosted().Count(HasLate),
             "{partition}",
             "Led partitions with an open transaction whose last record is older than transaction.max.timeout.ms plus five minutes.");
 
         IEnumerable<Partition> Hosted() => partitions.Topics.SelectMany(static topic => topic.Hosted);
 
+        bool HasLate(Partition partition) =>
+            partition.Role.IsLeader && partition.Log.Producers.InTransactionUnlessStalled() is [_, ..] open && open.Any(IsLate);
+
         bool IsLate(ActiveProducer producer) =>
-            producer is { CurrentTransactionStartOffset: >= 0, LastTimestamp: > 0 } && time.GetUtcNow().ToUnixTimeMilliseconds() - producer.LastTimestamp > maxTimeoutMs + GraceMs;
+            producer.LastTimestamp > 0 && time.GetUtcNow().ToUnixTimeMilliseconds() - producer.LastTimestamp > maxTimeoutMs + GraceMs;
     }
 
     public void OnLoaded(long milliseconds) => _loadTime.Record(milliseconds);

@@ -62,6 +62,14 @@ internal sealed class Instruments(Meter meter, int maxSeries)
 
     public Counter<long> Counter(string name, string description) => meter.CreateCounter<long>(name, null, description);
 
+    /// <summary>Returns the items that get a series: all of them, or those with the highest ranks if there are too many.</summary>
+    public IEnumerable<T> Highest<T>(IEnumerable<T> items, Func<T, long> rank)
+    {
+        IEnumerable<T> chosen = Ranking.Highest(items, rank, maxSeries, out int leftOut);
+        Interlocked.Add(ref _omitted, leftOut);
+        return chosen;
+    }
+
     private IEnumerable<Measurement<long>> Limited(IEnumerable<Measurement<long>> all)
     {
         var labels = new LabelLimit();

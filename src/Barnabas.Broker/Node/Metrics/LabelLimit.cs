@@ -21,7 +21,7 @@ internal sealed class LabelLimit
         KeyValuePair<string, object?>[]? changed = null;
         for (int i = 0; i < series.Tags.Length; i++)
         {
-            if (series.Tags[i].Value is string text && (text.Length > MaxLength || PrintableText.Line(text).Length > MaxLength))
+            if (series.Tags[i].Value is string text && IsTooLong(text))
             {
                 changed ??= series.Tags.ToArray();
                 changed[i] = new(changed[i].Key, Shorten(text));
@@ -30,6 +30,9 @@ internal sealed class LabelLimit
 
         return changed is null ? series : new Measurement<long>(series.Value, changed);
     }
+
+    private static bool IsTooLong(string text) =>
+        text.Length > MaxLength || (text.AsSpan().ContainsAnyExceptInRange(' ', '~') && PrintableText.Line(text).Length > MaxLength);
 
     /// <summary>A hash of the whole name keeps names with the same beginning apart.</summary>
     private string Shorten(string text)

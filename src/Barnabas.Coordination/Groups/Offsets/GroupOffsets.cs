@@ -157,18 +157,6 @@ public sealed class GroupOffsets
         return _pending.Of(groupId).All(key => _committed.Contains(key) || batch.TryAppend(key));
     }
 
-    /// <summary>Copies the offsets that a fetch would return, by group and topic.</summary>
-    internal IEnumerable<(string Group, string Topic, (int Partition, long Offset)[] Offsets)> Current(ITopicCatalog topics) =>
-        from id in _committed.Groups
-        from topic in _committed.Of(id)
-        let topicId = topics.Find(topic.Key)?.Id ?? Guid.Empty
-        let offsets = Enumerable.Range(0, topic.Value.Count)
-            .Where(i => IsCurrent(topic.Key, topicId, topic.Value.Offsets[i]))
-            .Select(i => (topic.Value.Partitions[i], topic.Value.Offsets[i].Offset))
-            .ToArray()
-        where offsets.Length > 0
-        select (id, topic.Key, offsets);
-
     public bool TryGet(OffsetKey key, out CommittedOffset offset) => _committed.TryGet(key, out offset);
 
     /// <summary>Returns the offset that a fetch would return for the topic of this id.</summary>

@@ -17,6 +17,21 @@ internal sealed class OffsetTable
     /// <summary>The topics of a group. Each has at least one partition.</summary>
     public IReadOnlyDictionary<string, PartitionOffsets> Of(string group) => _groups.TryGetValue(group, out var topics) ? topics : None;
 
+    /// <summary>The number of a group's offsets in all topics.</summary>
+    public int CountOf(string group)
+    {
+        int count = 0;
+        if (_groups.TryGetValue(group, out var topics))
+        {
+            foreach (var (_, partitions) in topics)
+            {
+                count += partitions.Count;
+            }
+        }
+
+        return count;
+    }
+
     public bool Contains(in OffsetKey key) => TryGet(key, out _);
 
     public bool TryGet(in OffsetKey key, out CommittedOffset offset)

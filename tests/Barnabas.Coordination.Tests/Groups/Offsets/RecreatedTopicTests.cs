@@ -50,7 +50,9 @@ public sealed class RecreatedTopicTests
     {
         RecreateWhileDown();
 
-        Assert.Equal(["u"], _bench.Shard.Offsets.Current(_bench.Topics).Select(current => current.Topic));
+        var offsets = _bench.Shard.Offsets;
+        var current = offsets.Committed.Of("g").Where(topic => offsets.IsCurrent(topic.Key, _bench.Topics.Find(topic.Key)!.Id, topic.Value[0]));
+        Assert.Equal(["u"], current.Select(static topic => topic.Key));
     }
 
     [Fact]

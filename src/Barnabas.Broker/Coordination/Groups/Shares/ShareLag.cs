@@ -21,14 +21,19 @@ internal sealed class ShareLag(IShareStateStore store, EndOffsets endOffsets, Ti
         ShareStateResult[] summaries = await Task.WhenAll(calls.Select(static call => call.IsCompleted ? call : Task.FromResult(Late))).ConfigureAwait(false);
 
         // The ends are read last, so that they are not behind the start offsets.
-        var bounds = await endOffsets.ReadBoundsAsync(queues.Where((_, i) => HasLag(summaries[i])).Select(static queue => queue.Partition))
-            .ConfigureAwait(false);
+        BoundsTable bounds = endOffsets.NewTable();
+        foreach (Queue queue in queues.Where((_, i) => HasLag(summaries[i])))
+        {
+            BoundsTable.Choose(bounds.Of(queue.Topic), queue.Key.Partition);
+        }
+
+        await endOffsets.FillAsync(bounds).ConfigureAwait(false);
         return
         [
             .. queues.Zip(summaries, (queue, summary) => new Progress(
                 queue,
                 summary,
-                HasLag(summary) && bounds.GetValueOrDefault(queue.Partition) is { End: { } end } log
+                HasLag(summary) && BoundsTable.BoundsIn(bounds.Of(queue.Topic), queue.Key.Partition) is { End: { } end } log
                     ? LagOf(summary, log.Start ?? 0, end)
                     : null)),
         ];
