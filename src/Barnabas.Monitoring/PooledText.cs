@@ -5,13 +5,12 @@ namespace Barnabas.Monitoring;
 
 /// <summary>
 /// The text of one scrape, in pooled arrays. One array of many megabytes would be garbage that only a full collection frees.
-/// One thread writes the text. Then its readers share it, and the last one returns the arrays.
+/// One thread writes the text. Then its readers share it, and the last one returns the arrays. Each response counts the
+/// text in the memory budget; counting it earlier would show in the very metrics that it contains.
 /// </summary>
-internal sealed class PooledText(MemoryLease lease) : SequentialStream(FileAccess.Write)
+internal sealed class PooledText() : SequentialStream(FileAccess.Write)
 {
-    /// <summary>A short response must not fail, so the first array is not counted.</summary>
     private const int FirstBytes = 16 * 1024;
-
     private const int MaxArrayBytes = 1 << 20;
 
     private readonly List<byte[]> _arrays = [];
@@ -34,7 +33,6 @@ internal sealed class PooledText(MemoryLease lease) : SequentialStream(FileAcces
         }
     }
 
-    /// <exception cref="MemoryLimitException">There is no room.</exception>
     public override void Write(ReadOnlySpan<byte> buffer)
     {
         while (!buffer.IsEmpty)
@@ -64,23 +62,9 @@ internal sealed class PooledText(MemoryLease lease) : SequentialStream(FileAcces
 
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Ends the writing. Each response counts the text for its own client.</summary>
-    protected override void Dispose(bool disposing)
-    {
-        lease.Dispose();
-        base.Dispose(disposing);
-    }
-
     private void AddArray()
     {
-        int length = FirstBytes;
-        if (_arrays.Count > 0)
-        {
-            length = Math.Min(2 * _arrays[^1].Length, MaxArrayBytes);
-            lease.Grow(length);
-        }
-
-        _arrays.Add(SharedArrays.Rent(length));
+        _arrays.Add(SharedArrays.Rent(_arrays.Count == 0 ? FirstBytes : Math.Min(2 * _arrays[^1].Length, MaxArrayBytes)));
         _usedOfLast = 0;
     }
 }

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Runtime.ExceptionServices;
 using Barnabas.Broker.Monitoring;
-using Barnabas.Memory;
 using Microsoft.Extensions.Logging;
 using Prometheus;
 
@@ -71,7 +70,7 @@ internal sealed partial class PrometheusText : IDisposable
         {
             if (_scrape is null)
             {
-                var text = new PooledText(_node.Memory.Open(MemoryOwners.Node, MemoryUse.Metrics));
+                var text = new PooledText();
                 _scrape = (text, Task.Run(() => RenderAsync(text)));
             }
 
@@ -95,7 +94,6 @@ internal sealed partial class PrometheusText : IDisposable
         {
             lock (_gate)
             {
-                text.Dispose();
                 _scrape = null;
             }
         }
@@ -116,7 +114,7 @@ internal sealed partial class PrometheusText : IDisposable
         catch (AggregateException failure)
         {
             // The text may end in the middle of a line.
-            if (failure.InnerExceptions.FirstOrDefault(static one => one is MemoryLimitException or OutOfMemoryException) is { } noRoom)
+            if (failure.InnerExceptions.OfType<OutOfMemoryException>().FirstOrDefault() is { } noRoom)
             {
                 ExceptionDispatchInfo.Throw(noRoom);
             }

@@ -9,7 +9,6 @@ internal enum MemoryUse
     SendBuffers,
     Decompression,
     Http,
-    Metrics,
     Console,
     DeadLetters,
     RemoteReads,

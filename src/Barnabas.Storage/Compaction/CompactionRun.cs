@@ -63,7 +63,9 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
     public List<LogSegment> Write(LogSegment[] group, BatchFilter filter)
     {
         List<LogSegment> cleaned = [];
-        var output = new ArrayBufferWriter<byte>(options.BufferBytes);
+
+        // A whole buffer for each of many small logs would be garbage that only a full collection frees.
+        var output = new ArrayBufferWriter<byte>((int)Math.Min(options.BufferBytes, group.Sum(static segment => (long)segment.Size) + 1));
         long nextOffset = group[0].BaseOffset;
         try
         {

@@ -46,6 +46,9 @@ public sealed class FileDisk : IDisk
 
     public string[] Directories(string directory) => Names(Translated(directory, static d => Directory.GetDirectories(d)));
 
+    string[] IDisk.DirectoriesEndingIn(string directory, string suffix) =>
+        Names(Translated(directory, d => Directory.GetDirectories(d, $"*{suffix}")));
+
     public IDisposable? TryLock(string path) => Translated(path, FileLock.TryTake);
 
     public (long Total, long Usable) Space(string path)

@@ -87,6 +87,8 @@ internal sealed class ReserveDisk(IDisk disk, string favoured, params string[] c
 
     public string[] Directories(string directory) => disk.Directories(directory);
 
+    string[] IDisk.DirectoriesEndingIn(string directory, string suffix) => disk.DirectoriesEndingIn(directory, suffix);
+
     public IDisposable? TryLock(string path) => disk.TryLock(path);
 
     public (long Total, long Usable) Space(string path) => disk.Space(path);

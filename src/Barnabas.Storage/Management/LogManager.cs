@@ -123,6 +123,9 @@ public sealed class LogManager : IDisposable
 
     public PartitionLog? Get(TopicPartition partition) => _logs.GetValueOrDefault(partition);
 
+    /// <summary>Makes no copy, and may miss a log that is added meanwhile.</summary>
+    internal IEnumerable<PartitionLog> LogsIn(LogDirectory directory) => CurrentLogs.Where(log => log.Home == directory);
+
     /// <summary>Whether a partition has no log because the log's directory has failed since the start.</summary>
     internal bool WentOffline(TopicPartition partition, Guid topicId) =>
         Get(partition) is null && _wentOffline.TryGetValue(partition, out Guid owner) && !DirectoryNames.IsAnotherTopic(owner, topicId);

@@ -24,16 +24,14 @@ public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfigura
     protected override ValueTask<DescribeLogDirsResponse?> AnswerAsync(RequestContext context, DescribeLogDirsRequest request)
     {
         var asked = AskedFor(request);
-        var byDirectory = logs.Logs.Concat(logs.Moving.All)
-            .Where(log => asked is null || asked.Contains(log.TopicPartition))
-            .OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal)
-            .ToLookup(static log => Path.GetDirectoryName(log.DirectoryPath));
+        var wanted = logs.Logs.Concat(logs.Moving.All).Where(log => asked is null || asked.Contains(log.TopicPartition));
         var current = configuration();
         bool withRemote = RemoteSizes.IsMarked(request.UnknownTaggedFields);
         var response = new DescribeLogDirsResponse { UnknownTaggedFields = withRemote ? RemoteSizes.Mark() : null };
         foreach (var directory in logs.Directories)
         {
-            response.Results.Add(Describe(directory, byDirectory[directory.DirectoryPath], CordonedLogDirs.Contain(current, directory), withRemote));
+            var partitions = wanted.Where(log => log.Home == directory);
+            response.Results.Add(Describe(directory, partitions, CordonedLogDirs.Contain(current, directory), withRemote));
         }
 
         return new(response);
@@ -68,15 +66,13 @@ public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfigura
 
         result.IsCordoned = isCordoned;
 
-        // At the end of a move, the new log is for a moment among both the logs and the copies.
-        partitions = partitions.DistinctBy(static log => log.TopicPartition);
-        foreach (var topic in partitions.GroupBy(static log => log.TopicPartition.Topic, StringComparer.Ordinal))
+        // Topic by topic, because tables of all logs would be garbage that only a full collection frees.
+        var topics = partitions.GroupBy(static log => log.TopicPartition.Topic, StringComparer.Ordinal);
+        foreach (var topic in topics.OrderBy(static topic => topic.Key, StringComparer.Ordinal))
         {
-            result.Topics.Add(new()
-            {
-                Name = topic.Key,
-                Partitions = [.. topic.Select(log => Describe(log, withRemote))],
-            });
+            // At the end of a move, the new log is for a moment among both the logs and the copies.
+            var sorted = topic.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal).DistinctBy(static log => log.TopicPartition.Partition);
+            result.Topics.Add(new() { Name = topic.Key, Partitions = [.. sorted.Select(log => Describe(log, withRemote))] });
         }
 
         return result;

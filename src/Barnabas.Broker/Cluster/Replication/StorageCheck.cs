@@ -31,13 +31,12 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
     public Task RunAsync(Inspection inspection) => storage.Context.Threads.Run(() =>
     {
         CheckReplicas(inspection);
-        var logs = storage.Logs.Logs.ToLookup(FullDisks.DirectoryOf);
         var directories = storage.Logs.Directories.ToDictionary(static directory => directory.DirectoryPath);
         foreach (string path in directories.Keys.Union(metadataDirectory is null ? [] : [LogDirectory.FullPath(metadataDirectory)]))
         {
             try
             {
-                CheckDisk(inspection, path, directories.GetValueOrDefault(path), [.. logs[path]]);
+                CheckDisk(inspection, path, directories.GetValueOrDefault(path));
             }
             catch (IOException)
             {
@@ -72,9 +71,10 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
         }
     }
 
-    private void CheckDisk(Inspection inspection, string path, LogDirectory? directory, PartitionLog[] logs)
+    private void CheckDisk(Inspection inspection, string path, LogDirectory? directory)
     {
         int node = inspection.NodeId;
+        IEnumerable<PartitionLog> logs = directory is null ? [] : storage.Logs.LogsIn(directory);
         var partitions = logs.Select(static log => NameOf(log.TopicPartition));
         if (directory is { IsOnline: false })
         {

@@ -6,7 +6,6 @@ using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Telemetry;
 using Barnabas.Broker.Tiering;
-using Barnabas.Memory;
 
 namespace Barnabas.Broker.Monitoring;
 
@@ -22,8 +21,6 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
     public BrokerConfiguration Configuration => node.Configuration;
 
     public NodeHistory History => node.History;
-
-    public MemoryBudget Memory => node.Memory;
 
     public Instruments Instruments => node.Instruments;
 

@@ -106,6 +106,12 @@ internal sealed class WatchedDisk(IDisk disk, DiskWatch watch) : IDisk
         return disk.Directories(directory);
     }
 
+    string[] IDisk.DirectoriesEndingIn(string directory, string suffix)
+    {
+        using DiskActivity.Scope call = Begin(DiskCall.LookUp, directory);
+        return disk.DirectoriesEndingIn(directory, suffix);
+    }
+
     public IDisposable? TryLock(string path)
     {
         using DiskActivity.Scope call = Begin(DiskCall.Open, path);
