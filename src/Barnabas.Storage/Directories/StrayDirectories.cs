@@ -8,7 +8,7 @@ internal static class StrayDirectories
     /// <exception cref="IOException">The disk failed.</exception>
     public static IEnumerable<(string Path, TopicPartition Partition)> In(IDisk disk, string logDirectory)
     {
-        foreach (string name in disk.DirectoriesEndingIn(logDirectory, PartitionDirectoryName.Stray))
+        foreach (string name in ISuffixSearch.On(disk, logDirectory, PartitionDirectoryName.Stray))
         {
             if (PartitionDirectoryName.TryParse(name, PartitionDirectoryName.Stray, out TopicPartition partition))
             {

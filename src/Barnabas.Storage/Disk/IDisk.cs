@@ -43,10 +43,6 @@ public interface IDisk
     /// <summary>Names (not paths) of the directories in a directory, sorted.</summary>
     string[] Directories(string directory);
 
-    /// <summary>Like <see cref="Directories"/>. A real disk makes no strings for the other names, of which a log directory has thousands.</summary>
-    internal string[] DirectoriesEndingIn(string directory, string suffix) =>
-        Array.FindAll(Directories(directory), name => name.EndsWith(suffix, StringComparison.Ordinal));
-
     /// <summary>Locks a file against other processes until the result is disposed. Returns null if the file is already locked.</summary>
     IDisposable? TryLock(string path);
 

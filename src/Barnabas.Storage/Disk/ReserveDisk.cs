@@ -10,7 +10,7 @@ namespace Barnabas.Storage.Disk;
 /// <param name="disk">The real disk.</param>
 /// <param name="favoured">The directory that may use the reserve. The file is next to it.</param>
 /// <param name="companions">The names of files next to that directory that may use the reserve too.</param>
-internal sealed class ReserveDisk(IDisk disk, string favoured, params string[] companions) : IDisk
+internal sealed class ReserveDisk(IDisk disk, string favoured, params string[] companions) : IDisk, ISuffixSearch
 {
     public const string FileName = ".metadata-reserve";
 
@@ -87,7 +87,7 @@ internal sealed class ReserveDisk(IDisk disk, string favoured, params string[] c
 
     public string[] Directories(string directory) => disk.Directories(directory);
 
-    string[] IDisk.DirectoriesEndingIn(string directory, string suffix) => disk.DirectoriesEndingIn(directory, suffix);
+    string[] ISuffixSearch.DirectoriesEndingIn(string directory, string suffix) => ISuffixSearch.On(disk, directory, suffix);
 
     public IDisposable? TryLock(string path) => disk.TryLock(path);
 

@@ -81,7 +81,7 @@ internal sealed class LogSegment
             if (!Volatile.Read(ref _maxTimestampKnown))
             {
                 // A search reads this without the append lock, and must not overwrite what an append or a truncation has set in the meantime.
-                (long timestamp, long offset) = TimeIndex.LastEntry;
+                (long timestamp, long offset) = TimeIndex.PeekLastEntry();
                 lock (LoadingMaxTimestamp)
                 {
                     if (!_maxTimestampKnown)

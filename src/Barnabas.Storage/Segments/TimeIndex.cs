@@ -27,6 +27,22 @@ internal sealed class TimeIndex(SegmentFile file, long baseOffset) : SparseIndex
         }
     }
 
+    /// <summary>
+    /// Like <see cref="LastEntry"/>, but leaves a closed file closed. The first retention check reads every log's index once. Thousands of
+    /// new handles would displace the files that are in use, and make the next collections long.
+    /// </summary>
+    public (long Timestamp, long Offset) PeekLastEntry()
+    {
+        bool wasOpen = File.IsOpen;
+        (long Timestamp, long Offset) last = LastEntry;
+        if (!wasOpen)
+        {
+            File.CloseIfIdle();
+        }
+
+        return last;
+    }
+
     /// <summary>Adds an entry if the timestamp is above the last one. Otherwise does nothing.</summary>
     public void MaybeAppend(long timestamp, long offset)
     {

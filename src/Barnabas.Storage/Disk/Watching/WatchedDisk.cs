@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Barnabas.Storage.Disk.Watching;
 
 /// <summary>Reports each call to a disk to the <see cref="DiskActivity"/> of its directory. Thread-safe.</summary>
-internal sealed class WatchedDisk(IDisk disk, DiskWatch watch) : IDisk
+internal sealed class WatchedDisk(IDisk disk, DiskWatch watch) : IDisk, ISuffixSearch
 {
     private readonly ConcurrentDictionary<DiskActivity, (long Total, long Usable)> _lastSpace = [];
 
@@ -106,10 +106,10 @@ internal sealed class WatchedDisk(IDisk disk, DiskWatch watch) : IDisk
         return disk.Directories(directory);
     }
 
-    string[] IDisk.DirectoriesEndingIn(string directory, string suffix)
+    string[] ISuffixSearch.DirectoriesEndingIn(string directory, string suffix)
     {
         using DiskActivity.Scope call = Begin(DiskCall.LookUp, directory);
-        return disk.DirectoriesEndingIn(directory, suffix);
+        return ISuffixSearch.On(disk, directory, suffix);
     }
 
     public IDisposable? TryLock(string path)
