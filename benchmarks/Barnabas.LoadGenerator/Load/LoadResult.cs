@@ -25,6 +25,7 @@ public sealed record LoadResult(long Requests, long Bytes, TimeSpan Elapsed, IRe
             yield return new("p50 us", Percentile(0.5));
             yield return new("p99 us", Percentile(0.99));
             yield return new("p99.9 us", Percentile(0.999));
+            yield return new("slowest us", Percentile(1));
             if (Cpu is { } cpu)
             {
                 yield return new("CPU %", 100 * cpu / Elapsed);
