@@ -14,6 +14,9 @@ internal sealed class ClientThreads : Threads
 
     public override Action<Action> Completions => _post;
 
+    public override Action<Task, Action> Continuations { get; } =
+        static (task, continuation) => new InlineAwait(task).OnCompleted(continuation);
+
     public override void Post(Action work) => _post(work);
 
     public override Action<Action> Pool(string name, Func<int> limit) => System.Pool(name, limit);

@@ -3,6 +3,7 @@ using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
+using Barnabas.Threading;
 
 namespace Barnabas.Network.Brokers;
 
@@ -114,6 +115,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             long sentMs = Now;
             try
             {
+                await new PoolAvoidance(_options.Connection.Threads, sending);
                 ResponseFrame frame = await sending.ConfigureAwait(false);
                 _connector.OnResponse();
                 BrokerLinkLog.Answered(_options.Logger, key, version, Node, Now - sentMs);

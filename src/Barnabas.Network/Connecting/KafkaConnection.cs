@@ -169,7 +169,9 @@ public sealed class KafkaConnection : IAsyncDisposable
         Enqueue(request);
         try
         {
-            return await request.Answer!.Value.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+            Task<ResponseFrame?> answer = request.Answer!.Value.Task.WaitAsync(cancellationToken);
+            await new PoolAvoidance(_options.Threads, answer);
+            return await answer.ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {

@@ -12,6 +12,9 @@ internal abstract class Threads
     /// <summary>The scheduler for completions if the code that awaits them must not continue on the runtime's thread pool; null if it may.</summary>
     public virtual Action<Action>? Completions => null;
 
+    /// <summary>Runs a continuation after a task without the runtime's thread pool; null if an ordinary await will do.</summary>
+    public virtual Action<Task, Action>? Continuations => null;
+
     /// <summary>Runs short work soon, but not within this call. The work must catch its exceptions: one that escapes stops the process.</summary>
     public abstract void Post(Action work);
 

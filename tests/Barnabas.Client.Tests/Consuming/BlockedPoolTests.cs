@@ -27,7 +27,7 @@ public sealed class BlockedPoolTests
         await Task.Factory.StartNew(PollUntilResponses, TestContext.Current.CancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
             .WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
 
-        // A task that completes just as it is awaited continues on the pool, which is rare.
+        // A request that has to wait for its turn on the connection may continue on the pool, which is rare.
         Assert.InRange(responses.Count(static response => response is ("Heartbeat" or "OffsetCommit", true)), 0, 2);
 
         void PollUntilResponses()
