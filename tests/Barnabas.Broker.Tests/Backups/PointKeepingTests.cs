@@ -39,6 +39,33 @@ public sealed class PointKeepingTests
     }
 
     [Fact]
+    public void Point_is_not_thinned_out_if_it_alone_has_deleted_records()
+    {
+        _keeping = new PointKeeping(MinutesOfDay * Minute, 7 * MinutesOfDay * Minute);
+        Run(3, With(0, 100));
+        Run(2, With(100, 200));
+        Run(2, With(200, 300));
+        Run(2, With(200, 400));
+        Run(200, With(400, 400));
+
+        Assert.Equal([1, 3, 5, 9], Rounds.Where(static round => round < 10));
+        Run(MinutesOfDay, With(400, 400));
+        Assert.True(Rounds.First() > 10);
+    }
+
+    [Fact]
+    public void Ordinary_retention_keeps_only_one_further_point()
+    {
+        _keeping = new PointKeeping(MinutesOfDay * Minute, 7 * MinutesOfDay * Minute);
+        for (int start = 0; start < 200; start++)
+        {
+            Run(1, With(start, start + 10_000));
+        }
+
+        Assert.Single(_list.Kept, static kept => kept.HasOwnOffsets);
+    }
+
+    [Fact]
     public void Last_point_of_a_topic_outlives_the_history_but_only_with_that_topic()
     {
         Run(5, Consistent);
@@ -110,13 +137,17 @@ public sealed class PointKeepingTests
         Assert.ThrowsAny<JsonException>(() => BackupJson.Parse(stored, BackupJson.Default.RestorePoint));
     }
 
+    private static RestorePoint With(long start, long end) => Consistent with { Logs = [new SavedLog(Orders, 0, new LogCopy(1, start, start, end))] };
+
     private void Run(int rounds, RestorePoint state, bool hasLost = false)
     {
         for (int i = 0; i < rounds; i++)
         {
             long round = _list.Latest.Round + 1;
             RestorePoint next = state with { Round = round, TakenAtMs = round * Minute };
+            RestorePoint replaced = _list.Latest;
             _list = _list with { Kept = _keeping.After(_list, next, hasLost, $"{round}.point"), Latest = next };
+            _keeping = _keeping.Following(replaced, _list);
         }
     }
 }

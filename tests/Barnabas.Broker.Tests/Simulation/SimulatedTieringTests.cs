@@ -9,6 +9,8 @@ public sealed class SimulatedTieringTests
 {
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Choose(2, 3, 40))];
 
+    public static TheoryData<int> AgeingSeeds => [.. Enumerable.Range(1, Tier.Choose(1, 1, 12))];
+
     [Theory]
     [MemberData(nameof(Seeds))]
     public void Tiered_topics_keep_their_promises(int seed)
@@ -25,6 +27,20 @@ public sealed class SimulatedTieringTests
         Outcome outcome = RestoreRun.Run(seed);
 
         Assert.True(outcome.Failure is null, $"{outcome}");
+    }
+
+    [Theory]
+    [MemberData(nameof(AgeingSeeds))]
+    public async Task A_backup_of_five_weeks_uploads_its_records_twice_and_restores_every_point(int seed)
+    {
+        var run = new AgeingRun(seed);
+
+        Assert.Null(await run.RunAsync());
+
+        // Only the pack in which a log's new start lies is uploaded once more.
+        TestContext.Current.TestOutputHelper?.WriteLine($"{run.MeanUploads:0.00} uploads a record, and {run.OftenUploaded:P1} more than two.");
+        Assert.InRange(run.MeanUploads, 1, 2.02);
+        Assert.InRange(run.OftenUploaded, 0, 0.03);
     }
 
     [Fact]

@@ -46,6 +46,17 @@ internal sealed class PointAuditor(
             });
         }
 
+        KeptPoint oldest = list().Points.First(static point => point.IsWhole);
+        foreach (RecordWriter writer in writers.Where(static one => one.Topic is { IsUnclean: false, IsRecreated: false }))
+        {
+            left++;
+            client.Start(async () =>
+            {
+                await TryAsync(oldest, () => CheckJoinedAsync(writer));
+                left--;
+            });
+        }
+
         if (!world.RunFor(limit, () => left == 0))
         {
             world.Fail("Reading the restore points does not end.");
@@ -120,6 +131,22 @@ internal sealed class PointAuditor(
         var copy = await TopicCopy.FindAsync(segments, request with { Point = $"{point.Round}" }, topic.Name, null, CancellationToken.None);
         RequireNone([.. copy.Damage]);
         await client.PauseAsync(maxPause);
+        await CheckRecordsAsync(copy, logs, writer);
+    }
+
+    /// <summary>The restore across all points must have the records of each.</summary>
+    private async Task CheckJoinedAsync(RecordWriter writer)
+    {
+        TopicHistory history = await TopicHistory.SinceAsync(await HistoryAsync(), writer.Topic.Name, PointHistory.Start, CancellationToken.None);
+        TopicCopy copy = await TopicCopy.JoinAsync(segments, history, undoesCompaction: writer.Topic.IsCompacted, CancellationToken.None);
+        RequireNone([.. copy.Damage]);
+        var logs = from state in history.States from saved in state.Copies select new SavedLog(state.Topic.Id, saved.Key, saved.Value);
+        await CheckRecordsAsync(copy, logs, writer);
+    }
+
+    private async Task CheckRecordsAsync(TopicCopy copy, IEnumerable<SavedLog> logs, RecordWriter writer)
+    {
+        TopicPlan topic = writer.Topic;
         SortedDictionary<long, int>[] records = [.. copy.Partitions.Select(static _ => new SortedDictionary<long, int>())];
         await foreach (var (partition, batch) in copy.ReadCommittedAsync(static (_, _) => { }))
         {
@@ -132,7 +159,7 @@ internal sealed class PointAuditor(
                     where record.Key >= log.Copy.Start && record.Key < log.Copy.End
                     let mayBeCompacted = topic.IsCompacted && (topic.HasTombstones || !RecordWriter.HasOwnKey(record.Value))
                     where records[log.Partition].TryGetValue(record.Key, out int found) ? found != record.Value : !mayBeCompacted
-                    select $"Point {point.Round} lacks record {record.Value} at offset {record.Key} of {topic.Name}-{log.Partition}.";
+                    select $"Point {copy.Point.Round} lacks record {record.Value} at offset {record.Key} of {topic.Name}-{log.Partition}.";
         if (wrong.FirstOrDefault() is { } first)
         {
             world.Fail(first);

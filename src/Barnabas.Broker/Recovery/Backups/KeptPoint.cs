@@ -26,6 +26,10 @@ internal sealed record KeptPoint(string Name, KeptFor Reason, long Round, long T
         init;
     }
 
+    /// <summary>Whether it may be the only point with some deleted records, and so is not thinned out. Release 0.6.0 drops this.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOwnOffsets { get; init; }
+
     /// <inheritdoc cref="RestorePoint.MarkedAtMs"/>
     public long? MarkedAtMs { get; init; }
 

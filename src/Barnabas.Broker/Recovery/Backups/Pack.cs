@@ -13,6 +13,9 @@ internal sealed record PackIndex : BackupDocument
 /// <summary>An object with record batches of any partitions, as they are in the logs.</summary>
 internal sealed record Pack(string Name, int Size, IReadOnlyList<PackRange> Ranges);
 
+/// <summary>Names a <see cref="LogCopy"/>.</summary>
+internal readonly record struct CopyId(Guid TopicId, int Partition, long Generation);
+
 /// <summary>The batches of a <see cref="LogCopy"/> from one offset to another, which is exclusive.</summary>
 internal sealed record PackRange(Guid TopicId, int Partition, long Generation, long Start, long End)
 {
@@ -25,6 +28,9 @@ internal sealed record PackRange(Guid TopicId, int Partition, long Generation, l
 
     [JsonIgnore]
     public (Guid TopicId, int Partition) Key => (TopicId, Partition);
+
+    [JsonIgnore]
+    public CopyId Copy => new(TopicId, Partition, Generation);
 
     public static uint ChecksumOf(ReadOnlySpan<byte> bytes) => Crc32C.Compute(bytes);
 

@@ -10,21 +10,20 @@ namespace Barnabas.Broker.Backups;
 /// </summary>
 internal sealed class PackSweeper(PackStore store, PointList list, PointNeeds earlier, Random random, Threads threads)
 {
-    private const int IndexRanges = 20_000;
-
     /// <summary>A pack is rewritten when it is this many times as large as what is needed of it.</summary>
     private const double MaxBloat = 1.5;
 
     private readonly Dictionary<(Guid, int), SavedLog> _latest = list.Latest.Logs.ToDictionary(static log => log.Key);
     private readonly HashSet<((Guid, int), long)> _damaged = [];
-    private readonly List<(PackRange Range, byte[] Batches)> _gathered = [];
+    private readonly PackSorter _sorter = new(store, list.Latest, random);
+    private readonly Dictionary<string, IndexSummary> _summaries = [];
     private readonly List<Pack> _packs = [];
     private readonly List<string> _indexes = [];
 
     /// <summary>The listed objects that nothing has named so far, with their sizes.</summary>
     private Dictionary<string, long> _unnamed = [];
     private byte[] _buffer = [];
-    private long _gatheredBytes;
+    private bool _hasUnreadablePack;
     private string? _firstDamage;
 
     /// <summary>A full store refuses the new packs, which must not keep the garbage from being deleted.</summary>
@@ -33,12 +32,22 @@ internal sealed class PackSweeper(PackStore store, PointList list, PointNeeds ea
     /// <summary>The packs up to this round may belong to a lost index, which somebody may put back.</summary>
     private long _lostRound = -1;
 
-    /// <summary>Whether to rewrite every pack that has any unneeded record.</summary>
+    /// <summary>Whether to rewrite every pack that has any unneeded record. Only such a sweep reads all indexes.</summary>
     public bool ErasesAll { get; init; }
+
+    public SweepSizes Sizes { get; init; } = SweepSizes.For(list.Latest);
+
+    /// <summary>The <see cref="Summaries"/> of the last sweep.</summary>
+    public IReadOnlyDictionary<string, IndexSummary> Known { get; init; } = new Dictionary<string, IndexSummary>();
+
+    /// <summary>The indexes in which this sweep has left no work, by their names.</summary>
+    public IReadOnlyDictionary<string, IndexSummary> Summaries => _summaries;
 
     public PointNeeds Needs { get; private set; } = earlier;
 
     private long Round => list.Latest.Round;
+
+    private bool HasOpenIndex => _packs.Count > 0 || !_sorter.IsEmpty;
 
     /// <summary>Returns null if the new objects could not be written. <see cref="DeleteGarbageAsync"/> then throws the cause.</summary>
     public async Task<SweepResult?> CompactAsync()
@@ -51,20 +60,10 @@ internal sealed class PackSweeper(PackStore store, PointList list, PointNeeds ea
             _unnamed.Remove(kept.Name);
         }
 
-        foreach (string name in list.Indexes)
+        foreach (var (position, name) in list.Indexes.Index())
         {
-            _unnamed.Remove(name);
-            PackIndex? index = await store.ReadIndexAsync(name).ConfigureAwait(false);
-            await threads.Yield().ConfigureAwait(false);
-            if (index is not null)
-            {
-                CheckSizes(index);
-                await RewriteAsync(() => TakeAsync(name, index)).ConfigureAwait(false);
-            }
-            else if (IsLostIndexNeeded(name))
-            {
-                await RewriteAsync(() => KeepAsync(name)).ConfigureAwait(false);
-            }
+            bool precedesSmall = position + 1 < list.Indexes.Count && !IsLarge(Known.GetValueOrDefault(list.Indexes[position + 1])?.Ranges);
+            await SweepIndexAsync(name, mayJoin: HasOpenIndex || precedesSmall).ConfigureAwait(false);
         }
 
         await RewriteAsync(EndIndexAsync).ConfigureAwait(false);
@@ -99,6 +98,41 @@ internal sealed class PackSweeper(PackStore store, PointList list, PointNeeds ea
         }
     }
 
+    private async Task SweepIndexAsync(string name, bool mayJoin)
+    {
+        _unnamed.Remove(name, out long size);
+        if (!ErasesAll
+            && Known.TryGetValue(name, out IndexSummary? known)
+            && (IsLarge(known.Ranges) || !mayJoin)
+            && known.IsCurrent(size, _unnamed, Needs))
+        {
+            foreach (string pack in known.Packs)
+            {
+                _unnamed.Remove(pack);
+            }
+
+            _summaries[name] = known;
+            await RewriteAsync(() => KeepAsync(name)).ConfigureAwait(false);
+            return;
+        }
+
+        PackIndex? index = await store.ReadIndexAsync(name).ConfigureAwait(false);
+        await threads.Yield().ConfigureAwait(false);
+        if (index is not null)
+        {
+            CheckSizes(index);
+            await RewriteAsync(() => TakeAsync(name, size, index, mayJoin)).ConfigureAwait(false);
+        }
+        else if (IsLostIndexNeeded(name))
+        {
+            await RewriteAsync(() => KeepAsync(name)).ConfigureAwait(false);
+        }
+    }
+
+    private bool IsNew(Pack pack) => PackStore.RoundOf(pack.Name) > list.SweptRound;
+
+    private bool IsLarge(int? ranges) => ranges >= Sizes.IndexRanges / 2;
+
     private async Task RewriteAsync(Func<Task> step)
     {
         try
@@ -113,7 +147,7 @@ internal sealed class PackSweeper(PackStore store, PointList list, PointNeeds ea
 
     /// <summary>Small packs are joined only once. The records of an erased or excluded topic go however few they are.</summary>
     private bool IsWorthRewriting(Pack pack) =>
-        (pack.Size < PackWriter.SmallPackBytes && PackStore.RoundOf(pack.Name) > list.SweptRound)
+        (pack.Size < Sizes.SmallPackBytes && IsNew(pack))
         || pack.Ranges.Where(Needs.Includes).Sum(static range => (long)range.Length) * MaxBloat < pack.Size
         || pack.Ranges.Any(range => ErasesAll ? Needs.FirstOffsetIn(range) != range.Start : !Needs.HasLog(range.Key));
 
@@ -128,28 +162,47 @@ internal sealed class PackSweeper(PackStore store, PointList list, PointNeeds ea
         }
     }
 
-    private async Task TakeAsync(string name, PackIndex index)
+    private async Task TakeAsync(string name, long size, PackIndex index, bool mayJoin)
     {
-        bool isAlone = name == list.Indexes[^1] && _packs.Count + _gathered.Count == 0;
-        bool isLarge = index.Packs.Sum(static pack => pack.Ranges.Count) >= IndexRanges / 2;
-        if (Needs.LostPoint is not null || ((isAlone || isLarge) && !index.Packs.Any(IsWorthRewriting)))
+        bool staysApart = !mayJoin || IsLarge(index.Packs.Sum(static pack => pack.Ranges.Count));
+        if (Needs.LostPoint is not null || (staysApart && !index.Packs.Any(IsWorthRewriting)))
         {
+            Summarize(name, size, index.Packs);
             await KeepAsync(name).ConfigureAwait(false);
             return;
         }
 
-        foreach (Pack pack in index.Packs.Where(pack => pack.Ranges.Any(Needs.Includes)))
+        List<Pack> needed = [.. index.Packs.Where(pack => pack.Ranges.Any(Needs.Includes))];
+        int lastRewritten = needed.FindLastIndex(IsWorthRewriting);
+        foreach (var (position, pack) in needed.Index())
         {
-            if (!IsWorthRewriting(pack) || !await TryGatherAsync(pack).ConfigureAwait(false))
+            // An unsorted pack between two that are rewritten goes with them. Otherwise each would be sorted alone, into tiny packs.
+            bool isBetween = (position < lastRewritten || IsNew(pack)) && !PackSorter.IsSorted(pack) && _sorter.Precedes(pack);
+            bool isRewritten = isBetween || IsWorthRewriting(pack);
+            bool stays = !isRewritten || !await TryGatherAsync(pack).ConfigureAwait(false);
+            if (stays ? _sorter.Precedes(pack) : _sorter.Bytes >= Sizes.SortedBytes)
             {
-                await EndPackAsync().ConfigureAwait(false);
+                _packs.AddRange(await _sorter.FlushAsync().ConfigureAwait(false));
+            }
+
+            if (stays)
+            {
                 _packs.Add(pack);
             }
         }
 
-        if (_packs.Sum(static pack => pack.Ranges.Count) >= IndexRanges)
+        if (_packs.Sum(static pack => pack.Ranges.Count) >= Sizes.IndexRanges)
         {
             await EndIndexAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>After damage there may be work left, so the next sweep reads the index.</summary>
+    private void Summarize(string name, long size, IReadOnlyList<Pack> packs)
+    {
+        if (Needs.LostPoint is null && !_hasUnreadablePack)
+        {
+            _summaries[name] = new IndexSummary(packs, size, Needs);
         }
     }
 
@@ -180,48 +233,34 @@ internal sealed class PackSweeper(PackStore store, PointList list, PointNeeds ea
         if (!await store.TryReadAsync(pack, needed, _buffer).ConfigureAwait(false))
         {
             _buffer = [];
+            _hasUnreadablePack = true;
             OnDamaged(pack);
             return false;
         }
 
         foreach (PackRange range in needed)
         {
-            if (_gatheredBytes + range.Length > PackWriter.PackBytes)
-            {
-                await EndPackAsync().ConfigureAwait(false);
-            }
-
             long start = Needs.FirstOffsetIn(range)!.Value;
             ReadOnlyMemory<byte> batches = PackRange.Within(_buffer.AsMemory(range.Position, range.Length), start, range.End);
-            _gathered.Add((range with { Start = start }, batches.ToArray()));
-            _gatheredBytes += batches.Length;
+            _sorter.Add(range with { Start = start }, batches.ToArray());
         }
 
         return true;
     }
 
-    /// <summary>Grouping lets the ranges of one copy become one.</summary>
-    private async Task EndPackAsync()
-    {
-        await using var writer = new PackWriter(store, Round, random);
-        foreach (var (range, batches) in _gathered.GroupBy(static one => (one.Range.Key, one.Range.Generation)).SelectMany(static copy => copy))
-        {
-            await writer.AddAsync(range, batches).ConfigureAwait(false);
-        }
-
-        _packs.AddRange(await writer.FinishAsync().ConfigureAwait(false));
-        _gathered.Clear();
-        _gatheredBytes = 0;
-    }
-
     private async Task EndIndexAsync()
     {
-        await EndPackAsync().ConfigureAwait(false);
-        if (_packs.Count > 0)
+        if (!HasOpenIndex)
         {
-            _indexes.Add(await store.PutIndexAsync(Round, _packs, random).ConfigureAwait(false));
-            _packs.Clear();
+            return;
         }
+
+        _packs.AddRange(await _sorter.FlushAsync().ConfigureAwait(false));
+        long written = store.WrittenBytes;
+        string name = await store.PutIndexAsync(Round, _packs, random).ConfigureAwait(false);
+        Summarize(name, store.WrittenBytes - written, _packs);
+        _indexes.Add(name);
+        _packs.Clear();
     }
 
     private void OnDamaged(Pack pack)

@@ -19,6 +19,9 @@ internal sealed class PackWriter(PackStore store, long round, Random random) : I
     private readonly List<Pack> _packs = [];
     private ArrayBufferWriter<byte> _buffer = new();
 
+    /// <summary>The end of the packs' names.</summary>
+    public string Kind { get; init; } = "pack";
+
     public async Task AddAsync(PackRange range, ReadOnlyMemory<byte> batches)
     {
         if ((long)_buffer.WrittenCount + batches.Length > PackBytes)
@@ -73,7 +76,7 @@ internal sealed class PackWriter(PackStore store, long round, Random random) : I
         ReadOnlyMemory<byte> bytes = _buffer.WrittenMemory;
         var ranges = _ranges.ConvertAll(
             range => range with { Checksum = PackRange.ChecksumOf(bytes.Span.Slice(range.Position, range.Length)) });
-        var pack = new Pack(PackStore.NewName(round, "pack", random), bytes.Length, ranges);
+        var pack = new Pack(PackStore.NewName(round, Kind, random), bytes.Length, ranges);
         _packs.Add(pack);
         _ranges.Clear();
         _uploads.Enqueue((store.PutAsync(pack.Name, bytes), _buffer));

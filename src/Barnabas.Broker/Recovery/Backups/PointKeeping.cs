@@ -14,6 +14,9 @@ internal sealed record PointKeeping(long HistoryMs, long DeletedMs)
     private const long Day = 24 * Hour;
     private const int UnthinnedRounds = 60;
 
+    /// <summary>The logs of the last point with <see cref="KeptPoint.HasOwnOffsets"/>. Without them, more points stay than must.</summary>
+    public IReadOnlyList<SavedLog> Unthinned { get; init; } = [];
+
     public static PointKeeping Of(BrokerConfiguration settings, bool hasDefaultHistory)
     {
         long deletedMs = settings.Get(TieredStorageConfigs.RemoteStorageBackupDeletedRetentionMs);
@@ -28,7 +31,8 @@ internal sealed record PointKeeping(long HistoryMs, long DeletedMs)
         if (list.Latest.Round > 0)
         {
             Guid[] ended = [.. list.Latest.Logs.Select(static log => log.TopicId).Except(next.Logs.Select(static log => log.TopicId))];
-            points.Add(KeptPoint.Of(list.Latest, name, next.TakenAtMs) with { Topics = ended, PrecedesLoss = hasLost });
+            KeptPoint last = KeptPoint.Of(list.Latest, name, next.TakenAtMs);
+            points.Add(last with { Topics = ended, PrecedesLoss = hasLost, HasOwnOffsets = HasOwnOffsets(list.Latest, next) });
         }
 
         // A partition is usually offline before it loses records, so the point just before the loss is not consistent.
@@ -43,6 +47,10 @@ internal sealed record PointKeeping(long HistoryMs, long DeletedMs)
             ? Remaining([.. kept, shared with { Topics = [], PrecedesLoss = false }], next, next.TakenAtMs)
             : kept;
     }
+
+    /// <summary>Returns the rules for the next round, once a list has replaced the one with the given point.</summary>
+    public PointKeeping Following(RestorePoint replaced, PointList list) =>
+        list.Kept.Any(kept => kept.Round == replaced.Round && kept.HasOwnOffsets) ? this with { Unthinned = replaced.Logs } : this;
 
     public List<KeptPoint> Remaining(IReadOnlyList<KeptPoint> points, RestorePoint latest, long nowMs)
     {
@@ -74,10 +82,22 @@ internal sealed record PointKeeping(long HistoryMs, long DeletedMs)
             long age when point == lastConsistent && (point == lastUsable || age < Math.Max(DeletedMs, Hour)) => KeptFor.Consistency,
             long age when point is { IsWhole: true, PrecedesLoss: true } && age < DeletedMs => KeptFor.Loss,
             _ when point == lastUsable || history.Contains(point) => KeptFor.History,
-            long age when point is { IsWhole: true, Topics.Count: > 0 } && age < HistoryMs => KeptFor.History,
+            long age when point.IsWhole && (point.Topics.Count > 0 || point.HasOwnOffsets) && age < HistoryMs => KeptFor.History,
             long age when point.Topics.Count > 0 && age < DeletedMs => KeptFor.Deletion,
             _ => null,
         };
+    }
+
+    /// <summary>
+    /// Whether the next point lacks offsets that were saved after the last unthinned point. All points since that one have the
+    /// earlier offsets, so ordinary retention keeps hardly any further point.
+    /// </summary>
+    private bool HasOwnOffsets(RestorePoint point, RestorePoint next)
+    {
+        var starts = next.Logs.ToDictionary(static log => log.Key, static log => log.Copy.Start);
+        var safeEnds = Unthinned.ToDictionary(static log => (log.Key, log.Copy.Generation), static log => log.Copy.End);
+        return point.Logs.Any(log => Math.Min(starts.GetValueOrDefault(log.Key), log.Copy.End)
+            > Math.Max(log.Copy.Start, safeEnds.GetValueOrDefault((log.Key, log.Copy.Generation))));
     }
 
     /// <summary>One point stays in each period. The periods nest, so a longer one never wants a point that was thinned out.</summary>

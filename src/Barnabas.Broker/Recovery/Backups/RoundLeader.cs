@@ -46,6 +46,8 @@ internal sealed class RoundLeader(
 
     private readonly Random _random = node.NewRandom();
     private PointNeeds _needs = new();
+    private IReadOnlyDictionary<string, IndexSummary> _summaries = new Dictionary<string, IndexSummary>();
+    private IReadOnlyList<SavedLog> _unthinned = [];
     private long? _recoveredAt;
     private int _pauseLimitMs = FirstPauseLimitMs;
     private Sweep? _sweep;
@@ -93,12 +95,15 @@ internal sealed class RoundLeader(
             Outdated = [.. reports.OutdatedOf(broker, image.Topics)],
         }).ConfigureAwait(false);
         RestorePoint point = reports.ToPoint(setup, before, image.Topics, ClusterOf(image, first.LeaderEpoch));
-        list = await AddAsync(backup, list, point with { MarkedAtMs = markedAtMs }, reports).ConfigureAwait(false);
+        RestorePoint replaced = list.Latest;
+        PointKeeping keeping = PointKeeping.Of(node.Current.Value, list.HasDefaultHistory) with { Unthinned = _unthinned };
+        list = await AddAsync(backup, list, point with { MarkedAtMs = markedAtMs }, keeping, reports).ConfigureAwait(false);
         if (!await stored.TryReplaceAsync(backup, list, MayCompress(list.HistoryMs, reports)).ConfigureAwait(false))
         {
             return new RoundResult($"{backup.KeyOf(PointList.Name)} cannot be replaced. Check that the store honours If-Match.");
         }
 
+        _unthinned = keeping.Following(replaced, list).Unthinned;
         await AskAsync(reports, _ => new RoundQuery(RoundStep.Finish, token) { Consistent = AgeOf(list), Bytes = list.Bytes })
             .ConfigureAwait(false);
         SweepIfDue(new PackStore(backup, list.Series, tasks.Stopping), list);
@@ -173,6 +178,7 @@ internal sealed class RoundLeader(
             // Another leader takes the objects of this one's sweep for garbage.
             _sweep?.IsValid = false;
             _isSweepUrgent |= list.Bytes is null;
+            _unthinned = [];
         }
 
         return _sweep is { IsValid: true, Result: { } swept } && swept.Round > list.SweptRound ? swept.ApplyTo(list) : list;
@@ -223,10 +229,9 @@ internal sealed class RoundLeader(
     }
 
     /// <summary>Writes the objects that the next list names, and returns that list.</summary>
-    private async Task<PointList> AddAsync(BackupStore backup, PointList list, RestorePoint point, RoundReports reports)
+    private async Task<PointList> AddAsync(BackupStore backup, PointList list, RestorePoint point, PointKeeping keeping, RoundReports reports)
     {
         var packs = new PackStore(backup, list.Series, tasks.Stopping);
-        var keeping = PointKeeping.Of(node.Current.Value, list.HasDefaultHistory);
         string name = PackStore.NewName(point.Round, "point", _random);
         List<KeptPoint> kept = keeping.After(list, point, reports.HasLost, name);
         if (kept.Where(one => one.Name == name).MaxBy(static one => one.IsWhole) is { } added)
@@ -270,6 +275,7 @@ internal sealed class RoundLeader(
         var sweeper = new PackSweeper(packs, list, _needs, new Random(_random.Next()), tasks.Threads)
         {
             ErasesAll = Math.Abs(list.Latest.TakenAtMs - list.ErasedAtMs) >= ErasureIntervalMs,
+            Known = _summaries,
         };
         _sweep = sweep;
         sweep.Running = tasks.RunAsync("sweeping the backup", async () =>
@@ -278,6 +284,7 @@ internal sealed class RoundLeader(
             {
                 sweep.Result = await sweeper.CompactAsync().ConfigureAwait(false);
                 _needs = sweeper.Needs;
+                _summaries = sweeper.Summaries;
                 await sweeper.DeleteGarbageAsync().ConfigureAwait(false);
                 problems.OnSucceeded(TieringWork.BackupSweep, partition: null);
             }

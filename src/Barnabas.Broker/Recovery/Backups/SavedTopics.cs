@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata;
 using Barnabas.Storage.Tiering.Catalog;
@@ -15,6 +16,9 @@ internal static class SavedTopics
 
     /// <summary>Whether a restore reads the cluster's state from it, instead of copying it.</summary>
     public static bool HasState(string topic) => HasPositions(topic) || topic == InternalTopicSettings.Schemas;
+
+    public static bool IsTiered(SavedTopic topic) =>
+        bool.TryParse(topic.Settings.GetValueOrDefault(TopicConfigs.RemoteStorageEnable.Name), out bool isTiered) && isTiered;
 
     public static bool IsExcluded(string topic, IEnumerable<string> patterns) => CanSave(topic) && !HasState(topic)
         && patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, topic, ignoreCase: false));

@@ -17,6 +17,9 @@ internal sealed record ChosenPoint(PointList List, RestorePoint Point, bool Take
     /// <summary>Whether the topics and the settings go back to the point too, as they must to undo a mistake.</summary>
     public bool Rewinds { get; init; }
 
+    /// <summary>The offsets that no point has, if the copies have been joined from several points.</summary>
+    public IReadOnlyList<((Guid, int) Key, Hole Hole)> Gaps { get; init; } = [];
+
     public bool IsConsistent => Point.Flaw is null && !TakesAll;
 
     /// <summary>Whether the point is consistent, except perhaps for offline partitions.</summary>

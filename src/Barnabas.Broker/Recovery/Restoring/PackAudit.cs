@@ -14,11 +14,12 @@ internal sealed record PackAudit(
     /// <summary>The size of all objects of the series, whichever point needs them.</summary>
     public long ListedBytes { get; init; }
 
-    /// <summary>Compares the indexes with one listing. It reads no pack.</summary>
+    /// <summary>Compares the indexes with one listing. It reads no pack. Holes within the gaps are not damage.</summary>
     public static async Task<PackAudit> RunAsync(
         IObjectStore store,
         PackSource source,
         IReadOnlyDictionary<(Guid, int), LogCopy> copies,
+        IEnumerable<((Guid, int) Key, Hole Hole)> gaps,
         ClusterBackup cluster,
         CancellationToken cancellation)
     {
@@ -64,12 +65,14 @@ internal sealed record PackAudit(
         }
 
         var names = cluster.Topics.ToDictionary(static topic => topic.Id, static topic => topic.Name);
+        var expected = gaps.ToLookup(static gap => gap.Key, static gap => gap.Hole);
+        var lost = holes.FindAll(one => !expected[one.Key].Any(one.Hole.IsWithin));
         string[] damage =
         [
             .. from name in missing
-               where holes.Count > 0
+               where lost.Count > 0
                select $"{packs.KeyOf(name)} is missing or damaged.",
-            .. from one in holes
+            .. from one in lost
                select $"{names[one.Key.TopicId]}-{one.Key.Partition} has no pack for offsets {one.Hole}.",
         ];
         var byLog = holes.ToLookup(static one => one.Key, static one => one.Hole);

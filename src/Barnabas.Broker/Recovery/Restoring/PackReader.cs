@@ -27,6 +27,9 @@ internal sealed class PackReader(IObjectStore store, PackSource source, Cancella
     /// <summary>Gets the bytes that were read, and the sum of <see cref="LogCopy.Bytes"/>.</summary>
     public Action<long, long>? OnProgress { get; init; }
 
+    /// <summary>The holes that the audit has found. A copy goes on after them, also when it follows a sweep.</summary>
+    public ILookup<(Guid, int), Hole>? Holes { get; init; }
+
     /// <summary>Returns each copy's batches in order. They are valid until the next ones are asked for.</summary>
     public async IAsyncEnumerable<(PackRange Range, ReadOnlyMemory<byte> Batches)> ReadAsync(IReadOnlyDictionary<(Guid, int), LogCopy> copies)
     {
@@ -47,7 +50,7 @@ internal sealed class PackReader(IObjectStore store, PackSource source, Cancella
                 }
 
                 // The audit has seen only the first indexes, so a copy stops at a gap in later ones.
-                foreach (PackRange range in download.Ranges.Where(range => swept is null || range.Start <= left[range.Key].From))
+                foreach (PackRange range in download.Ranges.Where(range => swept is null || Continues(range, left[range.Key].From)))
                 {
                     Memory<byte> packed = download.Buffer.AsMemory(range.Position, range.Length);
                     if (PackRange.Within(packed, left[range.Key].From, left[range.Key].End) is { IsEmpty: false } batches)
@@ -69,6 +72,9 @@ internal sealed class PackReader(IObjectStore store, PackSource source, Cancella
                 "The restore point has expired while its records were read. Start over with another from barnabas restore --list.");
         }
     }
+
+    private bool Continues(PackRange range, long offset) =>
+        range.Start <= offset || Holes?[range.Key].Any(new Hole(offset, range.Start).IsWithin) == true;
 
     private async IAsyncEnumerable<Download> DownloadAsync(IEnumerable<string> indexes, Dictionary<(Guid, int), LogCopy> copies)
     {

@@ -33,7 +33,7 @@ internal static class PointSurvey
         }
 
         var source = new PackSource(facts.Id, chosen.List.Series, chosen.List.Indexes, Missing: []);
-        PackAudit audit = await PackAudit.RunAsync(store, source, copies, facts.Cluster, cancellation).ConfigureAwait(false);
+        PackAudit audit = await PackAudit.RunAsync(store, source, copies, chosen.Gaps, facts.Cluster, cancellation).ConfigureAwait(false);
         for (int i = 0; i < MaxRepeats && audit.Source.Missing.Count > 0; i++)
         {
             if (await source.AfterSweepAsync(store, cancellation).ConfigureAwait(false) is not { } moved)
@@ -42,7 +42,7 @@ internal static class PointSurvey
             }
 
             source = moved;
-            audit = await PackAudit.RunAsync(store, source, copies, facts.Cluster, cancellation).ConfigureAwait(false);
+            audit = await PackAudit.RunAsync(store, source, copies, chosen.Gaps, facts.Cluster, cancellation).ConfigureAwait(false);
         }
 
         var own = audit.Copies.Where(one => states.ContainsKey(one.Key)).ToDictionary();

@@ -1,5 +1,4 @@
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Topics;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.ShareState;
@@ -52,8 +51,7 @@ internal sealed class RestorePlanner
 
     private IEnumerable<SavedOffsets> OldOffsets => _facts.Offsets.SelectMany(static shard => shard?.Groups ?? []);
 
-    public static bool IsTiered(SavedTopic topic) =>
-        bool.TryParse(topic.Settings.GetValueOrDefault(TopicConfigs.RemoteStorageEnable.Name), out bool isTiered) && isTiered;
+    public static bool IsTiered(SavedTopic topic) => SavedTopics.IsTiered(topic);
 
     public static Restoration Plan(RestoreFacts facts, RestoreTarget target) => new RestorePlanner(facts, target).Run();
 

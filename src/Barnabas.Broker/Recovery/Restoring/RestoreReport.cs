@@ -41,6 +41,8 @@ internal sealed record PartitionReport(
 /// <summary><paramref name="End"/> is exclusive.</summary>
 internal sealed record Hole(long Start, long End)
 {
+    public bool IsWithin(Hole other) => Start >= other.Start && End <= other.End;
+
     public override string ToString() => $"{Start} to {End - 1}";
 }
 

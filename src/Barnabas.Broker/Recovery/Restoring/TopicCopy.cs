@@ -7,43 +7,50 @@ using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.Broker.Restoring;
 
-/// <summary>One topic as a restore point has it. It only reads the store, so it needs no claim. Owned by one task.</summary>
+/// <summary>
+/// One topic as a restore point has it, or as several have it together. It only reads the store, so it needs no claim. Owned by
+/// one task.
+/// </summary>
 internal sealed class TopicCopy
 {
     private readonly RemoteSegments _segments;
-    private readonly RestoreFacts _facts;
-    private readonly PartitionPlan[] _partitions;
+    private readonly CopyLayer[] _layers;
     private readonly CancellationToken _cancellation;
 
-    private TopicCopy(RemoteSegments segments, RestoreFacts facts, CancellationToken cancellation)
+    private TopicCopy(RemoteSegments segments, CopyLayer[] layers, CancellationToken cancellation)
     {
         _segments = segments;
-        _facts = facts;
+        _layers = layers;
         _cancellation = cancellation;
-
-        // A partition that comes from its segments alone must not begin below its log start.
-        var positions = Point.Logs.Where(log => log.TopicId == Topic.Id).ToLookup(
-            static log => log.Partition, static log => new SavedPosition(log.TopicId, log.Partition, 0, log.Copy.Start, log.Copy.End));
-        _partitions =
-        [
-            .. Topic.Partitions.Select((_, index) => PartitionPlanner.Plan(facts, Topic, index, [.. positions[index]], committed: 0, nowMs: 0)),
-        ];
     }
 
-    public SavedTopic Topic => _facts.Cluster.Topics[0];
+    /// <summary>As the last point has it.</summary>
+    public required SavedTopic Topic { get; init; }
 
-    public RestorePoint Point => _facts.Point!.Point;
+    public required IReadOnlyList<PartitionReport> Partitions { get; init; }
+
+    /// <summary>The last of the points.</summary>
+    public RestorePoint Point => Facts.Point!.Point;
 
     /// <summary>A sentence for each other point that has a topic of this name.</summary>
     public IReadOnlyList<string> Others { get; private init; } = [];
 
+    /// <summary>The points that have been joined; null for the copy of one point.</summary>
+    public TopicHistory? Joined { get; private init; }
+
+    /// <summary>The offsets that were deleted before any of the joined points had them. They are not <see cref="Damage"/>.</summary>
+    public IEnumerable<(int Partition, Hole Hole)> Gaps =>
+        from partition in Partitions
+        from hole in partition.Holes
+        where Facts.Point!.Gaps.Any(gap => gap.Key == (Topic.Id, partition.Partition) && hole.IsWithin(gap.Hole))
+        select (partition.Partition, hole);
+
     /// <summary>The transactions that <see cref="ReadCommittedAsync"/> has left out because the store lacks their outcome.</summary>
     public IReadOnlyList<AbortReport> Undecided { get; private set; } = [];
 
-    public IEnumerable<PartitionReport> Partitions => _partitions.Select(static partition => partition.Report);
+    public IEnumerable<string> Damage => _layers.SelectMany(static layer => layer.Damage).Union(Joined?.Unreadable ?? []);
 
-    public IEnumerable<string> Damage => RestoreWarnings.OfDamage(_facts, _partitions, isCopy: true)
-        .Concat(RestoreWarnings.OfMissingStarts(_facts.Cluster, _partitions.Select(static partition => partition.Log)));
+    private RestoreFacts Facts => _layers[^1].Facts;
 
     /// <inheritdoc cref="TopicSearch.FindAsync"/>
     public static async Task<TopicCopy> FindAsync(
@@ -52,10 +59,44 @@ internal sealed class TopicCopy
         PointHistory history = await PointHistory.RequireAsync(segments.Store, request.From, cancellation).ConfigureAwait(false);
         var (chosen, others) = await new TopicSearch(history, request, name, cancellation).FindAsync(liveId).ConfigureAwait(false);
         SavedTopic topic = chosen.Point.Cluster.Topics.First(topic => topic.Name == name);
-        var facts = new RestoreFacts(chosen.Point.Cluster with { Topics = [topic] }) { Id = history.Backup.Id, Point = chosen, IsCopy = true };
-        string prefix = ObjectKeys.PrefixOf(name, topic.Id);
-        facts = await new StoreSurvey(segments, cancellation).WithRecordsAsync(facts, [], prefix).ConfigureAwait(false);
-        return new TopicCopy(segments, facts, cancellation) { Others = others };
+        var survey = new StoreSurvey(segments, cancellation);
+        CopyLayer layer = await CopyLayer.ReadAsync(survey, history.Backup.Id, chosen, topic, limits: null).ConfigureAwait(false);
+        return new TopicCopy(segments, [layer], cancellation) { Topic = topic, Partitions = [.. layer.Reports], Others = others };
+    }
+
+    /// <summary>Collects all offsets that the points of a history have. The groups' offsets are those of its last point.</summary>
+    /// <param name="segments">The store.</param>
+    /// <param name="history">The points.</param>
+    /// <param name="undoesCompaction">Whether to take each offset from the earliest point that has it, instead of the latest.</param>
+    /// <param name="cancellation">Also ends the reads of the copy.</param>
+    public static async Task<TopicCopy> JoinAsync(
+        RemoteSegments segments, TopicHistory history, bool undoesCompaction, CancellationToken cancellation)
+    {
+        SavedTopic topic = history.States[^1].Topic;
+        RestorePoint last = TopicSearch.Only(await history.Points.ReadAsync(history.States[^1].Kept).ConfigureAwait(false), topic.Id);
+        JoinedLog[] logs = [.. topic.Partitions.Select((_, index) => JoinedLog.Of(history.States, index, undoesCompaction))];
+        List<((Guid, int) Key, Hole Hole)> gaps = [.. logs.SelectMany((log, index) => log.Gaps.Select(gap => ((topic.Id, index), gap)))];
+
+        // Earlier points may need segments although the topic is no longer tiered.
+        SavedTopic tiered = history.States.Select(static state => state.Topic).LastOrDefault(SavedTopics.IsTiered, topic);
+        SavedTopic surveyed = topic with { Settings = tiered.Settings };
+        var survey = new StoreSurvey(segments, cancellation);
+        List<CopyLayer> layers = [];
+        for (int depth = logs.Max(static log => log.Depth) - 1; depth >= 0; depth--)
+        {
+            SavedLog[] pieces = [.. logs.Select((log, index) => new SavedLog(topic.Id, index, log.PieceAt(depth)))];
+            RestorePoint point = last with { Logs = [.. last.Logs.Where(log => log.TopicId != topic.Id), .. pieces] };
+            var chosen = new ChosenPoint(history.Points.List, point, TakesAll: false) { Gaps = gaps };
+            long[] limits = [.. logs.Select(log => log.LimitAt(depth))];
+            layers.Add(await CopyLayer.ReadAsync(survey, history.Points.Backup.Id, chosen, surveyed, limits).ConfigureAwait(false));
+        }
+
+        return new TopicCopy(segments, [.. layers], cancellation)
+        {
+            Topic = topic,
+            Partitions = [.. logs.Select((_, index) => CopyLayer.Combine(layers, index))],
+            Joined = history,
+        };
     }
 
     /// <summary>Reads the offsets that groups had in the topic at the point. Their loss must not keep the records from coming back.</summary>
@@ -64,13 +105,13 @@ internal sealed class TopicCopy
         SavedTopic[] topics = [.. Point.Cluster.Topics.Where(static topic => SavedTopics.HasPositions(topic.Name))];
         var facts = new RestoreFacts(Point.Cluster with { Topics = topics })
         {
-            Id = _facts.Id,
+            Id = Facts.Id,
             Offsets = ShardsOf(TopicName.ConsumerOffsets),
             Queues = ShardsOf(TopicName.ShareGroupState),
         };
         try
         {
-            facts = await PointSurvey.AddAsync(facts, _facts.Point!, _segments.Store, _cancellation).ConfigureAwait(false);
+            facts = await PointSurvey.AddAsync(facts, Facts.Point!, _segments.Store, _cancellation).ConfigureAwait(false);
             return new TopicGroups(OfTopic(facts.Offsets), OfTopic(facts.Queues), facts.Packs!.Damage);
         }
         catch (ObjectStoreException failure) when (failure.Fault == StoreFault.Unreadable)
@@ -144,8 +185,7 @@ internal sealed class TopicCopy
         Undecided =
         [
             .. from one in open
-               let partition = _partitions[one.Key.Partition]
-               where one.Key.Stretch < partition.Report.Holes.Count || partition.Log.Packed?.Commits?.Contains(one.Key.Id) != true
+               where one.Key.Stretch < Partitions[one.Key.Partition].Holes.Count || !_layers[^1].Commits(one.Key.Partition, one.Key.Id)
                orderby one.Key.Partition, one.Value
                select new AbortReport(Topic.Name, one.Key.Partition, one.Key.Id, one.Value),
         ];
@@ -155,42 +195,14 @@ internal sealed class TopicCopy
 
     private async IAsyncEnumerable<Batch> ReadAsync()
     {
-        var scan = new SegmentScan(_segments, _cancellation);
-        foreach (var (log, _, history, _, _) in _partitions.Where(static partition => partition.Log.After is not null))
+        foreach (CopyLayer layer in _layers)
         {
-            long next = log.Start;
-            foreach (var segment in _facts.Stored[(log.TopicId, log.Partition)].Segments)
+            await foreach (var (partition, bytes) in layer.ReadAsync(_segments, _cancellation).ConfigureAwait(false))
             {
-                long end = history.AgreedEnd(segment);
-                if (end <= Math.Max(next, segment.StartOffset))
-                {
-                    continue;
-                }
-
-                await foreach (ReadOnlyMemory<byte> page in scan.ReadAsync(segment).ConfigureAwait(false))
-                {
-                    foreach (Batch batch in BatchesIn(log.Partition, page).Where(batch => batch.End > next && batch.End <= end))
-                    {
-                        yield return batch;
-                    }
-                }
-
-                next = end;
-            }
-        }
-
-        var reader = new PackReader(_segments.Store, _facts.Packs!.Source, _cancellation);
-        await foreach (var (range, batches) in reader.ReadAsync(_facts.Packs.Copies).ConfigureAwait(false))
-        {
-            foreach (Batch batch in BatchesIn(range.Partition, batches))
-            {
-                yield return batch;
+                yield return new Batch(partition, bytes, Partitions[partition].Holes);
             }
         }
     }
-
-    private IEnumerable<Batch> BatchesIn(int partition, ReadOnlyMemory<byte> batches) =>
-        SavedBatches.Each(batches).Select(bytes => new Batch(partition, bytes, _partitions[partition].Report.Holes));
 
     /// <summary>
     /// A producer between two holes of a partition. A hole may have had an abort marker, so the records before it must not take the

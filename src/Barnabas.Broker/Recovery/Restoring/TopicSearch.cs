@@ -31,6 +31,9 @@ internal sealed class TopicSearch(PointHistory history, RestoreRequest request, 
         Found? chosen = wish is null
             ? Choose(found, liveId ?? await SavedIdAsync().ConfigureAwait(false))
             : (await ReadAsync(List.Points.Where(point => $"{point.Round}" == wish)).ConfigureAwait(false)).FirstOrDefault();
+
+        // Whoever asks for a time knows that the topic has a later state.
+        found.RemoveAll(other => request.AtMs is not null && other.TopicId == chosen?.TopicId && other.Point.Round == List.Latest.Round);
         string[] others = [.. found.Where(other => other.Point.Round != chosen?.Point.Round).Select(Describe).Union(_unreadable)];
         if (chosen is null)
         {
@@ -103,7 +106,7 @@ internal sealed class TopicSearch(PointHistory history, RestoreRequest request, 
     }
 
     /// <summary>Keeps the topic and the groups' offsets. Other topics that were offline do not concern them.</summary>
-    private static RestorePoint Only(RestorePoint point, Guid id)
+    public static RestorePoint Only(RestorePoint point, Guid id)
     {
         SavedTopic[] topics = [.. point.Cluster.Topics.Where(topic => topic.Id == id || SavedTopics.HasPositions(topic.Name))];
         HashSet<Guid> ids = [.. topics.Select(static topic => topic.Id)];
