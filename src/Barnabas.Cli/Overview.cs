@@ -21,8 +21,8 @@ internal static class Overview
           schemas     register, compare and list schemas
 
         Running a cluster
-          cluster, balance, drain, can-stop, restore, configs, features, storage,
-          log-dirs, reassign-partitions, leader-election, metadata-quorum,
+          cluster, balance, drain, can-stop, restore, revert, configs, features,
+          storage, log-dirs, reassign-partitions, leader-election, metadata-quorum,
           mirror, kubernetes, zookeeper
 
         Security

@@ -9,7 +9,7 @@ public sealed class CatalogTests
     internal static readonly string[] OnlyOurs =
     [
         "produce", "consume", "profile", "top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "restore",
-        "mirror", "kubernetes", "console", "completion",
+        "revert", "mirror", "kubernetes", "console", "completion",
     ];
 
     public static TheoryData<string> Names() => [.. CommandCatalog.All().Select(static tool => tool.Name)];

@@ -60,8 +60,19 @@ internal static class RestoreText
     public static void Show(Presenter results, TopicCopy copy)
     {
         string flaw = copy.Point.Flaw is { } reason ? $" Partitions may be older than that, and transactions partial. {reason}" : "";
-        results.Tell($"Restore point {copy.Point.Round} has {copy.Topic.Name} as of {Time(copy.Point.TakenAtMs)}.{flaw}");
-        results.Show(Partitions(copy.Partitions), writer => WriteEach(writer, copy.Partitions.Select(Describe)));
+        if (copy.Joined?.States[0].Kept is { } first)
+        {
+            results.Tell($"Restore points {first.Round} to {copy.Point.Round} have {copy.Topic.Name} "
+                + $"from {Time(first.TakenAtMs)} to {Time(copy.Point.TakenAtMs)}.{flaw}");
+            results.Show(Partitions(copy.Partitions), writer => WriteEach(writer, copy.Partitions.Select(DescribeJoined)));
+        }
+        else
+        {
+            results.Tell($"Restore point {copy.Point.Round} has {copy.Topic.Name} as of {Time(copy.Point.TakenAtMs)}.{flaw}");
+            results.Show(Partitions(copy.Partitions), writer => WriteEach(writer, copy.Partitions.Select(Describe)));
+        }
+
+        results.Tell(copy.Gaps.Select(gap => $"{copy.Topic.Name}-{gap.Partition} has a gap: no restore point has offsets {gap.Hole}."));
         results.Tell(copy.Damage);
         results.Tell(copy.Others);
     }
@@ -99,12 +110,16 @@ internal static class RestoreText
 
     private static string Describe(PartitionReport partition)
     {
-        string kept = partition.Start < partition.End
-            ? $"offsets {partition.Start} to {partition.End - 1} come back"
-            : $"no saved records, so the partition is empty at offset {partition.End}";
         string lost = partition.Lost == 0 ? "any later records are not restored" : $"at least {Count(partition.Lost, "offset")} lost";
-        return $"{partition.Topic}-{partition.Partition}: {kept}; {lost}";
+        return $"{DescribeRange(partition)}; {lost}";
     }
+
+    private static string DescribeJoined(PartitionReport partition) =>
+        DescribeRange(partition) + (partition.Lost == 0 ? "" : $", except for {Count(partition.Lost, "offset")}");
+
+    private static string DescribeRange(PartitionReport partition) => partition.Start < partition.End
+        ? $"{partition.Topic}-{partition.Partition}: offsets {partition.Start} to {partition.End - 1} come back"
+        : $"{partition.Topic}-{partition.Partition}: no saved records, so the partition is empty at offset {partition.End}";
 
     private static string Describe(AbortReport open) =>
         $"{open.Topic}-{open.Partition}: the transaction of producer {open.ProducerId} from offset {open.FirstOffset} "

@@ -33,6 +33,7 @@ internal sealed class RestoreTool : Tool
     [
         "--config config/server.properties --verify --bootstrap-server localhost:9092",
         "--config config/server.properties --topic orders --bootstrap-server localhost:9092",
+        "--config config/server.properties --topic orders --since 2h --bootstrap-server localhost:9092",
         "--config config/server.properties --list",
         "--config config/server.properties --topic orders --at 2h --as orders-before --bootstrap-server localhost:9092",
         "--config config/server.properties --dry-run",
@@ -89,7 +90,7 @@ internal sealed class RestoreTool : Tool
 
     private Option<bool> Deep { get; } = Flags.Switch("--deep", "With --verify, also downloads all records and checks their checksums.");
 
-    private TopicRestore OneTopic { get; } = new();
+    private TopicRestore OneTopic => field ??= new TopicRestore(Connection);
 
     private Connection Connection { get; } = new()
     {
@@ -139,7 +140,7 @@ internal sealed class RestoreTool : Tool
     internal static IObjectStore Open(StoreAddress address, TimeProvider time, bool mayBeEmpty = false) =>
         ObjectStoreFactory.Open(address, new StoreContext(Threads.System, time) { ExpectsObjects = () => !mayBeEmpty });
 
-    private static StoreAddress AddressOf(BrokerConfiguration node, bool isOfRehearsal = false)
+    internal static StoreAddress AddressOf(BrokerConfiguration node, bool isOfRehearsal = false)
     {
         if (node.ZooKeeper.IsMode || node.ZooKeeper.IsMigrating)
         {
@@ -154,7 +155,7 @@ internal sealed class RestoreTool : Tool
             : $"The configuration names no store. Set {TieredStorageConfigs.RemoteStorageUrl.Name} {place}.");
     }
 
-    private static BrokerConfiguration OfContainer(string? file)
+    internal static BrokerConfiguration OfContainer(string? file)
     {
         try
         {
@@ -217,7 +218,7 @@ internal sealed class RestoreTool : Tool
 
         if (run.Has(OneTopic.Topic))
         {
-            return await OneTopic.RunAsync(run, Connection, segments, request).ConfigureAwait(false);
+            return await OneTopic.RunAsync(run, segments, request).ConfigureAwait(false);
         }
 
         using var progress = new RestoreProgress(run, static bytes => $"{bytes >> 20} MiB");
@@ -306,6 +307,7 @@ internal sealed class RestoreTool : Tool
         if (run.Has(OneTopic.Topic))
         {
             run.Refuse("--topic", ClusterId, Force, Brokers, Verify, Deep);
+            run.Refuse(OneTopic.Since.Name, run.Has(OneTopic.Since) ? [At, Point] : []);
             return null;
         }
 

@@ -9,43 +9,53 @@ using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Copying;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Settings;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Groups;
 using Barnabas.Tools.Running;
 using static Barnabas.Broker.Restoring.RestoreWords;
 
 namespace Barnabas.Cli.Restoring;
 
 /// <summary><c>barnabas restore --topic</c>: copies one topic from the backup into a new topic of a running cluster, at its old offsets.</summary>
-internal sealed class TopicRestore
+internal sealed class TopicRestore(Connection connection)
 {
-    private const string RetentionMs = "retention.ms";
     private const string CopyDisable = "remote.log.copy.disable";
     private const string FollowsTotal = "-2";
 
     /// <summary>While the records are copied, none may expire. A topic that is only compacted would not let its start be moved.</summary>
     private static readonly Dictionary<string, string> WhileCopying = new()
     {
-        ["cleanup.policy"] = "delete",
-        ["retention.bytes"] = "-1",
-        [RetentionMs] = "-1",
+        [Retention.Policy] = "delete",
+        [Retention.Size] = "-1",
+        [Retention.Time] = "-1",
     };
+
+    private readonly Confirmation _confirmation = new(connection);
 
     public Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "Brings back only this topic, into the running cluster.");
 
-    public IEnumerable<Option> Options => [Topic, As];
+    public Option<string?> Since { get; } = Flags.Text(
+        "--since", "time", "With --topic, all records that the topic has had since this time. Without --as, they replace the topic.");
+
+    public IEnumerable<Option> Options => [Topic, As, Since, _confirmation.Yes];
 
     private Option<string?> As { get; } = Flags.Text("--as", "topic", "With --topic, the topic to create (default: the same name).");
 
-    public async Task<int> RunAsync(Invocation run, Connection connection, RemoteSegments segments, RestoreRequest request)
+    public async Task<int> RunAsync(Invocation run, RemoteSegments segments, RestoreRequest request)
     {
         string saved = run.Require(Topic);
+        string name = run.Get(As) ?? saved;
+        long? sinceMs = SinceOf(run);
         await using AdminClient? admin = request.IsDryRun ? null : await run.OpenAdminAsync(connection).ConfigureAwait(false);
         Guid? liveId = admin is null ? null : await IdOfAsync(admin, saved, run.Cancellation).ConfigureAwait(false);
-        TopicCopy copy = await TopicCopy.FindAsync(segments, request, saved, liveId, run.Cancellation).ConfigureAwait(false);
+        TopicCopy copy = await FindAsync().ConfigureAwait(false);
         RestoreText.Show(run.Results, copy);
+        RestoredLimits limits = await LimitsOfAsync(copy, segments, request, run.Cancellation).ConfigureAwait(false);
+        run.Results.Tell(limits.Describe(name));
         TopicGroups groups = await copy.ReadGroupsAsync().ConfigureAwait(false);
         if (admin is null)
         {
@@ -60,46 +70,88 @@ internal sealed class TopicRestore
                 + "or add --accept-loss to restore the topic without those records.");
         }
 
-        string name = run.Get(As) ?? saved;
-        var writer = new CopyWriter(admin.Cluster);
-        if ((await writer.CheckAsync(run.Cancellation).ConfigureAwait(false)).Lacking is [var broker, ..])
+        if ((await new CopyWriter(admin.Cluster).CheckAsync(run.Cancellation).ConfigureAwait(false)).Lacking is [var broker, ..])
         {
             throw new ToolException($"Broker {broker} cannot take records at their old offsets. Upgrade that broker, "
                 + "and run the command again.");
         }
 
+        string again = sinceMs switch
+        {
+            null => $"--point {copy.Point.Round}",
+            PointHistory.Start => $"{Since.Name} start",
+            _ => $"{Since.Name} {sinceMs}",
+        };
+        bool replaces = sinceMs is not null && name == saved && liveId == copy.Topic.Id;
+        if (replaces)
+        {
+            var replacement = new TopicReplacement(run, admin, copy, FindAsync) { AcceptsLoss = request.AcceptsLoss };
+            await replacement.CheckAsync(groups).ConfigureAwait(false);
+            await _confirmation.RequireAsync(run, $"deletes {name}, and creates it again with its deleted and present records")
+                .ConfigureAwait(false);
+            (copy, groups) = await replacement.DeleteAsync().ConfigureAwait(false);
+            limits = await LimitsOfAsync(copy, segments, request, run.Cancellation).ConfigureAwait(false);
+            run.Context.Error.WriteLine($"The backup has all of {name}, which is now deleted. If this command fails, repeat it with {again}.");
+        }
+
+        await FillAsync(run, admin, copy, groups, new Target(name, limits.Policy, again)).ConfigureAwait(false);
+        if (!replaces)
+        {
+            run.Results.Tell("The offsets after the restore point will be used again, so reset any later ones that applications store elsewhere.");
+        }
+
+        return 0;
+
+        Task<TopicCopy> FindAsync() => sinceMs is { } time
+            ? JoinAsync(segments, request, saved, time, run.Cancellation)
+            : TopicCopy.FindAsync(segments, request, saved, liveId, run.Cancellation);
+    }
+
+    private static async Task<TopicCopy> JoinAsync(
+        RemoteSegments segments, RestoreRequest request, string name, long sinceMs, CancellationToken cancellation)
+    {
+        PointHistory points = await PointHistory.RequireAsync(segments.Store, request.From, cancellation).ConfigureAwait(false);
+        TopicHistory history = await TopicHistory.SinceAsync(points, name, sinceMs, cancellation).ConfigureAwait(false);
+        return await TopicCopy.JoinAsync(segments, history, history.BecameCompacted, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>The restore of one point does not depend on the others, so it does without those that cannot be read.</summary>
+    private static async Task<RestoredLimits> LimitsOfAsync(
+        TopicCopy copy, RemoteSegments segments, RestoreRequest request, CancellationToken cancellation)
+    {
+        TopicHistory? history = copy.Joined;
+        if (history is null)
+        {
+            PointHistory points = await PointHistory.RequireAsync(segments.Store, request.From, cancellation).ConfigureAwait(false);
+            history = await TopicHistory.UntilAsync(points, copy.Topic, copy.Point.Round, cancellation).ConfigureAwait(false);
+        }
+
+        return new RestoredLimits(history, copy.Topic, copy.Point.Cluster.DefaultRetention);
+    }
+
+    private static async Task FillAsync(Invocation run, AdminClient admin, TopicCopy copy, TopicGroups groups, Target target)
+    {
+        string name = target.Name;
         var setting = new MirrorSetting(MirrorSetting.Backup, admin.Cluster.View.ClusterId ?? "", copy.Topic.Id);
         SavedTopic topic = WithAcceptableSettings(run, copy.Topic) with { Name = name };
-        Guid id = await CreateAsync(run, admin, topic, copy, setting).ConfigureAwait(false);
-        using var appender = new TopicAppender(run, writer, name, id, setting, copy.Topic.Partitions.Count);
+        Guid id = await CreateAsync(run, admin, topic, target, setting).ConfigureAwait(false);
+        using var appender = new TopicAppender(run, new CopyWriter(admin.Cluster), name, id, setting, copy.Topic.Partitions.Count);
         try
         {
             await CopyAsync(run, admin, appender, copy, name).ConfigureAwait(false);
             await new GroupRestore(run, admin, name).RunAsync(groups).ConfigureAwait(false);
-            await ApplySettingsAsync(admin, topic, run.Cancellation).ConfigureAwait(false);
+            await ReleaseAsync(admin, target, run.Cancellation).ConfigureAwait(false);
         }
         catch
         {
-            run.Context.Error.WriteLine(Incomplete(name, copy));
+            run.Context.Error.WriteLine(target.Incomplete);
             throw;
         }
 
         await appender.WaitUntilReleasedAsync().ConfigureAwait(false);
         RestoreText.Show(run.Results, copy.Undecided);
         run.Results.Tell($"Copied {Count(appender.Records, "record")} into {name}, at their old offsets.");
-        run.Results.Tell("The offsets after the restore point will be used again, so reset any later ones that applications store elsewhere.");
-        string before = copy.Topic.Settings.GetValueOrDefault(RetentionMs) ?? $"{copy.Point.Cluster.DefaultRetention?.Ms}";
-        if (before != "-1" && topic.Settings.GetValueOrDefault("cleanup.policy") != "compact")
-        {
-            run.Results.Tell($"The topic has {RetentionMs}=-1, so that the restored records do not expire at once. "
-                + $"The value was {before}. Set that value again when the old records may expire.");
-        }
-
-        return 0;
     }
-
-    private static string Incomplete(string name, TopicCopy copy) =>
-        $"{name} is incomplete. Delete it, and run the command again with --point {copy.Point.Round}.";
 
     private static async Task<Guid> IdOfAsync(AdminClient admin, string name, CancellationToken cancellation)
     {
@@ -130,7 +182,7 @@ internal sealed class TopicRestore
         return saved with { Settings = settings };
     }
 
-    private static async Task<Guid> CreateAsync(Invocation run, AdminClient admin, SavedTopic saved, TopicCopy copy, MirrorSetting setting)
+    private static async Task<Guid> CreateAsync(Invocation run, AdminClient admin, SavedTopic saved, Target target, MirrorSetting setting)
     {
         string name = saved.Name;
         var cluster = await admin.DescribeClusterAsync(null, run.Cancellation).ConfigureAwait(false);
@@ -150,8 +202,8 @@ internal sealed class TopicRestore
             var resource = ConfigResource.Topic(name);
             var settings = (await admin.DescribeConfigsAsync([resource], null, run.Cancellation).ConfigureAwait(false))[resource];
             string? mirror = settings.IsSuccess ? settings.Value.Find(MirrorSetting.Key)?.Value : null;
-            string message = MirrorSetting.Parse(mirror)?.SourceCluster == MirrorSetting.Backup
-                ? $"Another restore is filling {name}, or was killed. In that case {Incomplete(name, copy)}"
+            string message = MirrorSetting.Parse(mirror) is { SourceCluster: MirrorSetting.Backup, IsOriginal: false }
+                ? $"Another restore is filling {name}, or was killed. In that case {target.Incomplete}"
                 : $"The cluster has a topic {name}, and a restore never overwrites a topic. Choose another name with --as.";
             throw new ToolException(message, failure);
         }
@@ -172,15 +224,14 @@ internal sealed class TopicRestore
         return id;
     }
 
-    private static async Task ApplySettingsAsync(AdminClient admin, SavedTopic saved, CancellationToken cancellation)
+    /// <summary>The limits of time and size stay lifted.</summary>
+    private static async Task ReleaseAsync(AdminClient admin, Target target, CancellationToken cancellation)
     {
         Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> changes = new()
         {
-            [ConfigResource.Topic(saved.Name)] =
+            [ConfigResource.Topic(target.Name)] =
             [
-                .. from key in WhileCopying.Keys
-                   where key != RetentionMs
-                   select saved.Settings.TryGetValue(key, out string? value) ? ConfigAlteration.Set(key, value) : ConfigAlteration.Delete(key),
+                target.Policy is { } policy ? ConfigAlteration.Set(Retention.Policy, policy) : ConfigAlteration.Delete(Retention.Policy),
                 ConfigAlteration.Delete(MirrorSetting.Key),
             ],
         };
@@ -209,5 +260,18 @@ internal sealed class TopicRestore
         }
 
         await appender.FlushAsync().ConfigureAwait(false);
+    }
+
+    private long? SinceOf(Invocation run) => run.Get(Since) switch
+    {
+        null => null,
+        "start" => PointHistory.Start,
+        var text => TimeArguments.Past(Since.Name, text, run.Context.NowMs, "start"),
+    };
+
+    /// <summary>The topic to create. <paramref name="Again"/> has the flags that repeat the restore.</summary>
+    private sealed record Target(string Name, string? Policy, string Again)
+    {
+        public string Incomplete => $"{Name} is incomplete. Delete it, and run the command again with {Again}.";
     }
 }

@@ -60,7 +60,7 @@ public sealed class TopicRestoreTests
         Assert.Equal([(1, "a1"), (2, "a2"), (6, "next")], await site.ReadAsync(Orders));
         var starts = await site.Kafka.Admin.ListOffsetsAsync(new Dictionary<TopicPartition, OffsetSpec> { [Orders] = OffsetSpec.Earliest });
         Assert.Equal(1, starts[Orders].Value.Offset);
-        Assert.Equal(["retention.ms"], site.Kafka.Broker.Image.Configurations.OfTopic("orders").Keys);
+        Assert.Equal(["retention.bytes", "retention.ms"], site.Kafka.Broker.Image.Configurations.OfTopic("orders").Keys);
     }
 
     [Fact]
@@ -177,7 +177,7 @@ public sealed class TopicRestoreTests
         (await RestoreAsync(site)).Succeeded();
         Assert.Equal([(0, "a0")], await site.ReadAsync(Orders));
         var restored = site.Kafka.Broker.Image.Configurations.OfTopic("orders");
-        Assert.Equal(("true", "5000000"), (restored["remote.log.copy.disable"], restored["retention.bytes"]));
+        Assert.Equal(("true", "-1"), (restored["remote.log.copy.disable"], restored["retention.bytes"]));
     }
 
     [Fact]
@@ -193,7 +193,7 @@ public sealed class TopicRestoreTests
 
         Assert.Contains("comes back without segment.bytes", (await RestoreAsync(site)).Succeeded().Out);
         Assert.Equal([(0, "a0")], await site.ReadAsync(Orders));
-        Assert.Equal(["retention.ms", "segment.ms"], site.Kafka.Broker.Image.Configurations.OfTopic("orders").Keys);
+        Assert.Equal(["retention.bytes", "retention.ms", "segment.ms"], site.Kafka.Broker.Image.Configurations.OfTopic("orders").Keys);
     }
 
     private static async Task FillAsync(LostCluster site, (string, string)[] settings, params string[] keys)

@@ -1,0 +1,82 @@
+using System.Text;
+using Barnabas.Cli.Restoring;
+
+namespace Barnabas.Tools.Tests.Restoring;
+
+/// <summary>What a revert appends. The timestamp of each record is its offset, unless a test says otherwise.</summary>
+public sealed class KeyChangesTests
+{
+    private readonly List<KeyedRecord> _log = [];
+
+    [Fact]
+    public async Task Keys_that_do_not_fit_in_memory_are_found_in_several_ranges_each_once()
+    {
+        string[] keys = [.. Enumerable.Range(0, 500).Select(static number => $"key-{number}")];
+        Array.ForEach(keys, key => Append(key, $"good {key}"));
+        Array.ForEach(keys, key => Append(key, "bad"));
+
+        List<KeyChanges> ranges = await FindAsync(TimeCut.At([500]), maxBytes: 20_000);
+
+        Assert.All(ranges, static range => Assert.InRange(range.Fates.Count(), 0, 50));
+        Assert.Equal(keys.Select(static key => $"{key}=good {key}").Order(), ranges.SelectMany(static range => range.Corrections).Select(Text).Order());
+    }
+
+    [Fact]
+    public async Task A_write_that_a_correction_overtakes_is_appended_again()
+    {
+        Append("a", "good");
+        Append("a", "bad");
+        KeyChanges changes = Assert.Single(await FindAsync(TimeCut.At([1])));
+        KeyedRecord correction = Assert.Single(changes.Corrections);
+
+        Append("a", "newer");
+        changes.OnAppended(correction, Append("a", "good"));
+        _log[2..].ForEach(changes.Add);
+
+        Assert.Equal("a=newer", Text(correction = Assert.Single(changes.Corrections)));
+        changes.OnAppended(correction, Append("a", "newer"));
+        changes.Add(_log[^1]);
+        Assert.Empty(changes.Corrections);
+    }
+
+    [Fact]
+    public async Task A_repeated_run_appends_only_what_is_missing()
+    {
+        Append("a", "good");
+        Append("b", "");
+        Array.ForEach(["a", "c", "d"], key => Append(key, "bad"));
+        Append("b", null);
+        Append("a", "good");
+        Append("c", null);
+
+        KeyChanges changes = Assert.Single(await FindAsync(TimeCut.At([2])));
+
+        Assert.Equal(["b=", "d=null"], changes.Corrections.Select(Text).Order());
+    }
+
+    [Fact]
+    public async Task Timestamps_count_only_between_the_restore_points_around_the_time()
+    {
+        Append("a", "from the future", timestamp: 1000);
+        Append("b", "good");
+        Append("a", "bad", timestamp: 1000);
+        Append("b", "from the past", timestamp: 0);
+
+        KeyChanges changes = Assert.Single(await FindAsync(new TimeCut(timeMs: 100, earliest: [1], latest: [3])));
+
+        Assert.Equal(["a=from the future", "b=good"], changes.Corrections.Select(Text).Order());
+    }
+
+    private static string Text(KeyedRecord record) =>
+        $"{Encoding.UTF8.GetString(record.Key)}={(record.Value is null ? "null" : Encoding.UTF8.GetString(record.Value))}";
+
+    private long Append(string key, string? value, long? timestamp = null)
+    {
+        byte[]? bytes = value is null ? null : Encoding.UTF8.GetBytes(value);
+        _log.Add(new KeyedRecord(0, _log.Count, timestamp ?? _log.Count, Encoding.UTF8.GetBytes(key), bytes, []));
+        return _log.Count - 1;
+    }
+
+    private async Task<List<KeyChanges>> FindAsync(TimeCut since, long maxBytes = long.MaxValue) =>
+        await KeyChanges.FindAsync(() => _log.ToAsyncEnumerable(), since, TimeCut.At([_log.Count]), maxBytes).ToListAsync();
+}

@@ -1,0 +1,181 @@
+using System.Text.RegularExpressions;
+using Barnabas.Client;
+using Barnabas.Client.Administration.Offsets;
+using Barnabas.Client.Records;
+using Barnabas.Tools.Tests.Running;
+
+namespace Barnabas.Tools.Tests.Restoring;
+
+/// <summary>Runs the commands of each section of docs/operate/undo.md, while the applications run for as long as the page allows.</summary>
+[Slow]
+public sealed class UndoPageTests
+{
+    private static readonly string Page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "operate", "undo.md"));
+
+    private static long NowMs => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+
+    [Fact]
+    public async Task A_topic_was_deleted()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("orders", 2);
+        await using var shop = new RunningShop(site, "orders");
+        shop.Start();
+        await shop.WorkAsync();
+        await shop.StopAsync();
+        await site.NextPointAsync();
+        (await RunAsync(site, "topics delete orders --yes")).Succeeded();
+        await Poll.UntilAsync("the deletion", LostCluster.Bound, () => site.Kafka.Broker.Image.Topics.Find("orders") is null);
+        string[] steps = StepsOf("A topic was deleted", count: 2);
+
+        Assert.Contains("the topic was deleted", (await RunAsync(site, steps[0])).Succeeded().Out);
+        (await RunAsync(site, steps[1])).Succeeded();
+
+        await FinishAsync(site, shop);
+    }
+
+    [Fact]
+    public async Task Records_were_deleted()
+    {
+        await using var site = await LostCluster.StartAsync(3, ("barnabas.remote.storage.backup.interval.ms", "500"));
+        await site.Kafka.CreateTopicAsync("orders", 2);
+        await using var shop = new RunningShop(site, "orders");
+        shop.Start();
+        await shop.WorkAsync();
+        await site.NextPointAsync();
+        long before = NowMs;
+        for (int i = 0; i < 3; i++)
+        {
+            await shop.WorkAsync();
+            var saved = shop.Acknowledged.Where(one => shop.Deliveries.ContainsKey(one.Key)).GroupBy(static one => one.Partition)
+                .ToDictionary(static all => new TopicPartition("orders", all.Key), static all => all.Max(static one => one.Offset) + 1);
+            await site.NextPointAsync();
+            (await site.Kafka.Admin.DeleteRecordsAsync(saved)).EnsureSuccess();
+        }
+
+        (await RunAsync(site, "topics set orders retention=30min --yes")).Succeeded();
+        await site.NextPointAsync();
+        string[] steps = [.. StepsOf("Records were deleted", count: 4).Select(step => step.Replace("2026-03-02T09:14", $"{before}"))];
+
+        Assert.Contains("retention.ms", (await RunAsync(site, steps[0])).Succeeded().Out);
+        (await RunAsync(site, steps[1])).Succeeded();
+        await site.NextPointAsync();
+        string preview = (await RunAsync(site, steps[2])).Succeeded().Out;
+        Assert.Matches("(?s)orders-0: offsets 0 to .*keeps 30 minutes.*keeps 30 days.*keeps its records forever", preview);
+        Assert.DoesNotContain("gap", preview);
+        Assert.Contains("Stop the consumers of these groups", (await RunAsync(site, $"{steps[3]} --yes")).Failed().Error);
+        await shop.WorkAsync();
+        await shop.StopAsync();
+        Assert.Contains("add --yes", (await RunAsync(site, steps[3])).Failed().Error);
+        (await RunAsync(site, $"{steps[3]} --yes")).Succeeded();
+
+        await FinishAsync(site, shop);
+    }
+
+    [Fact]
+    public async Task Wrong_values_were_written()
+    {
+        await using var site = await LostCluster.StartAsync(1, ("log.cleaner.backoff.ms", "50"));
+        await site.Kafka.CreateTopicAsync(
+            "prices", 2, ("cleanup.policy", "compact"), ("segment.ms", "100"), ("min.cleanable.dirty.ratio", "0"));
+        await using var producer = site.Kafka.CreateProducer<string, string?>();
+        await using var shop = new RunningShop(site, "prices");
+        shop.Start();
+        await WriteAsync("good", "changed", "removed", "fixed", "same", "untouched");
+        await site.NextPointAsync();
+        await WriteAsync("recent", "changed");
+        long since = await NextMillisecondAsync();
+        await site.NextPointAsync();
+        await WriteAsync("bad", "changed", "fixed", "same", "new");
+        await WriteAsync(null, "removed");
+        await WriteAsync("good", "same");
+        await Poll.UntilAsync("compaction", LostCluster.Bound, async () =>
+        {
+            await WriteAsync("bad", "filler");
+            return !(await ReadAsync(site, "prices")).Exists(static record => record.Value == "recent");
+        });
+        await site.NextPointAsync();
+        long until = await NextMillisecondAsync();
+        await WriteAsync("later", "fixed");
+        string[] steps = [.. StepsOf("Wrong values were written", count: 4)
+            .Select(step => step.Replace("2026-03-02T09:14", $"{since}").Replace("2026-03-02T09:40", $"{until}"))];
+
+        Assert.Contains("member", (await RunAsync(site, steps[0].Replace("pricing", "billing"))).Succeeded().Out);
+        string preview = (await RunAsync(site, steps[1])).Succeeded().Out;
+        Assert.Matches(@"(?s)earlier value: 2\s.*later value: 1\s.*already: 1\s", preview);
+        (await RunAsync(site, $"{steps[2]} --yes")).Succeeded();
+        Assert.Contains("There is nothing to revert", (await RunAsync(site, steps[2])).Succeeded().Out);
+        await shop.WorkAsync();
+        await shop.StopAsync();
+
+        // The shop's own keys of the period are undone too, as the page warns.
+        var latest = (await ReadAsync(site, "prices")).GroupBy(static record => record.Key).Select(static all => all.Last())
+            .Where(static record => record.Value is not null).ToList();
+        Assert.Equal(latest.Select(static record => (record.Key, record.Value)).Order(), shop.Store.Select(static one => (one.Key, one.Value)).Order());
+        Assert.Equal(
+            ["changed=recent/recent", "fixed=later/later", "removed=good/good", "same=good/good", "untouched=good/good"],
+            latest.Where(static record => !record.Key.StartsWith("order-", StringComparison.Ordinal))
+                .Select(static record => $"{record.Key}={record.Value}/{record.Headers.Single().Text}").Order(StringComparer.Ordinal));
+        Assert.Contains(shop.Acknowledged.Last().Key, shop.Store.Keys);
+
+        string copy = (await RunAsync(site, steps[3].Replace("orders", "prices"))).Succeeded().Out;
+        Assert.Contains("prices-before keeps the latest record of each key", copy);
+
+        // Not the partition that the key's hash would choose for all of them.
+        Task WriteAsync(string? value, params string[] keys) => Task.WhenAll(keys.Select(
+            key => producer.SendAsync(new ProducerRecord<string, string?>("prices", 1, null, key, value, new Headers().Add("by", value)))));
+    }
+
+    private static async Task<long> NextMillisecondAsync()
+    {
+        long now = NowMs;
+        await Poll.UntilAsync("the clock", LostCluster.Bound, () => NowMs > now);
+        return now + 1;
+    }
+
+    /// <summary>Follows "Finish a restore", and compares the topic and the consumer's store with all that was acknowledged.</summary>
+    private static async Task FinishAsync(LostCluster site, RunningShop shop)
+    {
+        (await RunAsync(site, StepsOf("Finish a restore", count: 1)[0])).Succeeded();
+        shop.Start();
+        await shop.WorkAsync();
+        await shop.StopAsync();
+        await AwaitRetentionAsync(site);
+
+        var records = await ReadAsync(site, "orders");
+        Assert.Equal(shop.Acknowledged.Order(), records.Select(static record => (record.Partition, record.Offset, record.Key)));
+        Assert.Equal(shop.Acknowledged.Select(static one => (one.Key, one.Key)).Order(), shop.Store.Select(static one => (one.Key, one.Value)).Order());
+        Assert.All(shop.Deliveries, static delivery => Assert.Equal(1, delivery.Value));
+    }
+
+    /// <summary>Returns once a check of retention has run.</summary>
+    internal static async Task AwaitRetentionAsync(LostCluster site)
+    {
+        var canary = new TopicPartition("canary", 0);
+        await site.Kafka.CreateTopicAsync(canary.Topic, 1, ("retention.ms", "1"));
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, canary, "a0");
+        Dictionary<TopicPartition, OffsetSpec> start = new() { [canary] = OffsetSpec.Earliest };
+        await Poll.UntilAsync("retention", LostCluster.Bound, async () => (await site.Kafka.Admin.ListOffsetsAsync(start))[canary].Value.Offset > 0);
+    }
+
+    private static async Task<List<Client.Consuming.ConsumerRecord<string, string>>> ReadAsync(LostCluster site, string topic) =>
+    [
+        .. await site.ReadAsync(new TopicPartition(topic, 0), static record => record),
+        .. await site.ReadAsync(new TopicPartition(topic, 1), static record => record),
+    ];
+
+    private static string[] StepsOf(string heading, int count)
+    {
+        string section = Page.Split("\n## ").Single(part => part.StartsWith(heading, StringComparison.Ordinal));
+        string[] steps = [.. Regex.Matches(section, @"^(?: {4,}|\$ )barnabas (.*?)\r?$", RegexOptions.Multiline).Select(static line => line.Groups[1].Value)];
+        Assert.Equal(count, steps.Length);
+        return steps;
+    }
+
+    private static Task<ToolResult> RunAsync(LostCluster site, string command)
+    {
+        string[] words = [.. command.Split(' ').Select(word => word == "config/server.properties" ? site.WriteConfiguration(1) : word)];
+        return OurTool.RunAsync(words[0], [.. words[1..], "--bootstrap-server", site.Kafka.BootstrapServers]);
+    }
+}
