@@ -2,7 +2,6 @@ using System.Net;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Operations.Records;
-using Barnabas.Protocol.Records;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
 using Barnabas.Schemas.Wire;
@@ -15,20 +14,24 @@ namespace Barnabas.WebConsole.Records;
 /// <summary>The calls that write a record, as given bytes or encoded with a registered schema. Stateless.</summary>
 internal static class ProduceApi
 {
-    /// <summary>Sends once, with acks=all. A key chooses the same partition as in Kafka's Java client.</summary>
+    private static readonly TimeSpan SampleTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Sends once, with acks=all. A key is hashed like the topic's newest keys.</summary>
     public static async Task<object> ProduceAsync(ApiCall call, TimeProvider time)
     {
         var record = await call.ReadAsync<NewRecord>();
         var all = await call.Session.Brokers.PartitionsAsync(call["topic"]);
-        ExportRecord exact = await ExactAsync(call, record);
         var options = new ImportOptions(call["topic"])
         {
             Partition = record.Partition is { } index ? RecordApi.Pick(all, index).Index : null,
             IsRaw = !record.CheckSchemas,
             ChecksBytes = true,
+            Sample = await SampleAsync(call, record, all),
+            BeforeParsing = schema => schema.ParseWithin(call.SchemaMemory),
             RawAdvice = "Select \"Send without checking\" to send the record as it is.",
+            HashChoice = "the field \"Partition\"",
+            TypeChoice = static part => $"the field for the {part}'s message",
         };
-        RequireLeader(all, options.Partition, exact.Key.Bytes);
         List<string> warnings = [];
         var import = new RecordImport(options, call.Registry is { } registry ? new RegistryClient(registry) : null, call.Aborted)
         {
@@ -39,9 +42,11 @@ internal static class ProduceApi
             Time = time,
             OnWarning = warnings.Add,
         };
-        await using var sender = new RecordSender(ProducerOptionsOf(call.Session), import, call.Aborted);
         try
         {
+            ExportRecord exact = await ExactAsync(call, record, record.CheckSchemas ? import : null);
+            RequireLeader(all, options.Partition ?? import.Placement.PartitionOf(exact.Key.Bytes));
+            await using var sender = new RecordSender(ProducerOptionsOf(call.Session), import, call.Aborted);
             var place = await sender.SendAsync(exact);
             call.Session.Surveys.Outdate();
             return new Fields { ["partition"] = place.Partition, ["offset"] = place.Offset, ["warnings"] = warnings };
@@ -69,10 +74,22 @@ internal static class ProduceApi
         };
     });
 
-    /// <summary>The producer would wait for a leader until its timeout, and would not name the cause.</summary>
-    private static void RequireLeader(PartitionFacts[] all, int? chosen, byte[]? key)
+    private static async Task<TopicSample> SampleAsync(ApiCall call, NewRecord record, PartitionFacts[] all)
     {
-        int? index = chosen ?? (key is null ? null : Murmur2.Partition(key, all.Length));
+        if (!record.CheckSchemas && (record.Key is null || record.Partition is not null || all.Length == 1))
+        {
+            return TopicSample.None;
+        }
+
+        await call.Memory.GrowAsync(TopicSample.MaxBytes, call.Aborted);
+        var leaders = all.Where(static one => one.Leader >= 0).ToDictionary(static one => one.Id, static one => one.Leader);
+        var target = new TopicSample.Target(leaders, all.Length, NeedsKeys: record.Key is not null, SampleTimeout);
+        return await TopicSample.ReadAsync(call.Admin, target, call.Session.Options.Time, call.Aborted);
+    }
+
+    /// <summary>The producer would wait for a leader until its timeout, and would not name the cause.</summary>
+    private static void RequireLeader(PartitionFacts[] all, int? index)
+    {
         PartitionFacts[] targets = index is { } one ? [all[one]] : all;
         if (targets.All(static target => target.Leader < 0))
         {
@@ -95,13 +112,13 @@ internal static class ProduceApi
         };
     }
 
-    /// <summary>The user has chosen the format, so the bytes are exact.</summary>
-    private static async Task<ExportRecord> ExactAsync(ApiCall call, NewRecord record)
+    /// <summary>The user has chosen the format, so the bytes are exact. The import supplies a missing Protobuf message.</summary>
+    private static async Task<ExportRecord> ExactAsync(ApiCall call, NewRecord record, RecordImport? import)
     {
         var headers = new Headers((record.Headers ?? []).Select(static header =>
             header is null ? throw new Refusal("A header must not be null.") : new Header(header.Key, header.Value)));
-        var key = new ExportPart(null, await EncodeAsync(call, record.Key, record.KeySchema, headers, isKey: true));
-        var value = new ExportPart(null, await EncodeAsync(call, record.Value, record.ValueSchema, headers, isKey: false));
+        var key = new ExportPart(null, await EncodeAsync(call, record.Key, record.KeySchema, headers, import, isKey: true));
+        var value = new ExportPart(null, await EncodeAsync(call, record.Value, record.ValueSchema, headers, import, isKey: false));
         return new ExportRecord(key, value, [.. headers.Select(static header => (header.Key, new ExportPart(header.Value)))]);
     }
 
@@ -118,7 +135,8 @@ internal static class ProduceApi
         }
     }
 
-    private static async Task<byte[]?> EncodeAsync(ApiCall call, byte[]? json, SchemaChoice? choice, Headers headers, bool isKey)
+    private static async Task<byte[]?> EncodeAsync(
+        ApiCall call, byte[]? json, SchemaChoice? choice, Headers headers, RecordImport? import, bool isKey)
     {
         if (json is null || choice is null)
         {
@@ -128,7 +146,15 @@ internal static class ProduceApi
         return await AskAsync(call, async registry =>
         {
             var version = await registry.GetVersionAsync(choice.Subject, choice.Version ?? RegistryClient.Latest, call.Aborted);
-            var codec = new SchemaCodec(await ParseAsync(call, registry, version), new SchemaId(version.Id), choice.Message)
+            ParsedSchema schema = await ParseAsync(call, registry, version);
+            string? message = choice.Message;
+            if (message is null && import is not null && schema.Type == SchemaType.Protobuf)
+            {
+                message = await Task.Factory.StartNew(
+                    () => import.MessageFor(schema, isKey), call.Aborted, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            }
+
+            var codec = new SchemaCodec(schema, new SchemaId(version.Id), message)
             {
                 Name = $"version {version.Version} of {version.Subject}",
             };

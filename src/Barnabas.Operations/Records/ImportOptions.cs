@@ -1,3 +1,5 @@
+using Barnabas.Schemas.Remote;
+
 namespace Barnabas.Operations.Records;
 
 /// <summary>The user's choices for a <see cref="RecordImport"/>. Null leaves a decision to its checks. Immutable.</summary>
@@ -19,11 +21,16 @@ internal sealed record ImportOptions(string Topic)
     /// <summary>Whether text is encoded even for a topic of plain records, and refused if the registry cannot check it.</summary>
     public bool RequiresRegistry { get; init; }
 
-    /// <summary>
-    /// Whether the topic's newest keys (for true) or values name schemas; null if that is unknown. Called only if their
-    /// subject exists or the registry fails, and before the first key or value is sent.
-    /// </summary>
-    public Func<bool, bool?>? NamesSchemas { get; init; }
+    /// <summary>The records are written like these, unless the user has chosen otherwise.</summary>
+    public TopicSample Sample { get; init; } = TopicSample.None;
+
+    public KeyHashing? Hashing { get; init; }
+
+    /// <summary>A record's name, a Protobuf message, a subject or an id, with which the keys are encoded.</summary>
+    public string? KeyType { get; init; }
+
+    /// <summary>The same for the values.</summary>
+    public string? ValueType { get; init; }
 
     /// <summary>
     /// Whether exact bytes are refused unless they name a schema of the topic. Otherwise they only cause a warning,
@@ -33,6 +40,15 @@ internal sealed record ImportOptions(string Topic)
 
     /// <summary>How the front end's user sets <see cref="IsRaw"/>.</summary>
     public string RawAdvice { get; init; } = "Add --raw to send the text as it is.";
+
+    /// <summary>How the front end's user chooses a key's partition.</summary>
+    public string HashChoice { get; init; } = "--partitioner or --partition";
+
+    /// <summary>How the front end's user chooses the type of the "key" or the "value".</summary>
+    public Func<string, string> TypeChoice { get; init; } = static part => $"--{part}-schema";
+
+    /// <summary>Lets a server reserve the memory of a schema. Called once for each.</summary>
+    public Action<RemoteSchema>? BeforeParsing { get; init; }
 
     /// <summary>Whether newly encoded records name their schema in a header instead of a prefix.</summary>
     public bool SchemaIdInHeader { get; init; }

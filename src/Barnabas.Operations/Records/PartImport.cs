@@ -13,55 +13,145 @@ namespace Barnabas.Operations.Records;
 internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchemas? schemas, Action<string> warn)
 {
     private readonly string _name = isKey ? "key" : "value";
+    private readonly string? _chosenType = isKey ? options.KeyType : options.ValueType;
     private readonly ArrayBufferWriter<byte> _decoded = new();
-    private readonly Lazy<bool?> _namesSchemas = new(() => options.NamesSchemas?.Invoke(isKey));
+    private readonly SampledPart[] _sample = options.Sample.PartsOf(isKey);
+    private readonly bool _seemsEncoded = options.Sample.PartsOf(isKey).Any(static part => part.TryFrame(out _));
+    private SchemaCodec? _forPrefix, _forHeader;
+    private bool _isPlain;
 
     /// <summary>Receives the name of the schema each time that text is encoded.</summary>
     public Action<string>? OnEncoded { get; init; }
 
     private string RawAdvice => options.RawAdvice;
 
+    private TopicFormat Format => field ??= new TopicFormat(_sample, schemas);
+
+    private TypeChoice Choice => field ??= new TypeChoice(_name, options, schemas!, Format, warn);
+
+    /// <summary>Whether the topic's newest parts name schemas; null if that is unknown.</summary>
+    private bool? NamesSchemas
+    {
+        get
+        {
+            if (options.Sample.Gap is not null)
+            {
+                warn(Unsampled);
+            }
+
+            return _sample is [] ? null : _seemsEncoded;
+        }
+    }
+
+    private string Unsampled =>
+        field ??= $"The topic's records cannot be read, so it is unknown whether their {_name}s use schemas. {options.Sample.Gap}";
+
     /// <summary>A subject may only document a topic, whose readers could not parse a schema's prefix.</summary>
-    private bool IsSubjectUnused => !options.RequiresRegistry && schemas?.Latest is not null && _namesSchemas.Value == false;
+    private bool IsSubjectUnused => !options.RequiresRegistry && _chosenType is null && schemas?.Latest is not null && NamesSchemas == false;
 
     private string UnusedSubject => field ??= $"{schemas!.Subject} is not used, because the topic's newest {_name}s name no schema. "
         + "Text is sent as it is. To encode it, as release 0.6.0 did, add --schema-registry.";
 
-    /// <summary>False once it is known that such text is sent as it is.</summary>
-    public bool Encodes(byte[]? text) => text is not null && !options.IsRaw && schemas is { LacksSubject: false };
+    /// <summary>Whether there is a schema for text that names none.</summary>
+    private bool HasSchema => _chosenType is not null || schemas?.Latest is not null || Format.Types is not [];
 
+    /// <summary>False once it is known that such text is sent as it is.</summary>
+    public bool Encodes(byte[]? text) => text is not null && !options.IsRaw && !_isPlain;
+
+    /// <summary>Whether text has to be JSON, so that it cannot be blank.</summary>
+    /// <exception cref="FormatException">The schema is unknown.</exception>
+    public bool NeedsJson() => Explaining(() => !options.IsRaw && schemas is { Outage: null } && !IsSubjectUnused && HasSchema
+        && CodecFor(label: null, options.SchemaIdInHeader) is { } codec && !TakesStrings(codec));
+
+    /// <inheritdoc cref="TypeChoice.MessageFor"/>
+    public string? MessageFor(ParsedSchema schema) => schemas is null ? null : Explaining(() => Choice.MessageFor(schema));
+
+    /// <summary><c>isExported</c> says that the part comes from a topic, where its text was all of its bytes.</summary>
     /// <exception cref="FormatException">The part is refused.</exception>
-    public byte[]? BytesOf(in ExportPart part, Headers headers)
+    public byte[]? BytesOf(in ExportPart part, Headers headers, bool isExported = false)
     {
         try
         {
             return part switch
             {
                 { Bytes: { } bytes } => Exact(part, bytes, headers),
-                { Text: { } text } when !options.IsRaw && schemas?.Outage is not null => Unchecked(part, text, headers),
-                { Text: { } text } when !options.IsRaw && IsSubjectUnused => Plain(text),
-                { Text: { } text } when !options.IsRaw && (part.Schema is not null || schemas?.Latest is not null) =>
-                    BySchema(part, text, headers),
+                { Text: { } text } when !options.IsRaw => FromText(part, text, headers, isExported),
                 _ => part.Text,
             };
         }
         catch (Exception e) when (e is RegistryException or InvalidSchemaException)
         {
-            throw new FormatException($"the schema of its {_name} is unknown. {e.Message.TrimEnd('.')}. {RawAdvice}", e);
+            throw UnknownSchema(e);
         }
     }
 
-    private byte[] Plain(byte[] text)
+    private static bool TakesStrings(SchemaCodec codec) => codec.Schema.Example(null)?.GetValueKind() == JsonValueKind.String;
+
+    private T Explaining<T>(Func<T> lookUp)
     {
-        warn(UnusedSubject);
-        return text;
+        try
+        {
+            return lookUp();
+        }
+        catch (Exception e) when (e is RegistryException or InvalidSchemaException)
+        {
+            throw UnknownSchema(e);
+        }
+    }
+
+    private FormatException UnknownSchema(Exception cause) =>
+        new($"the schema of its {_name} is unknown. {cause.Message.TrimEnd('.')}. {RawAdvice}", cause);
+
+    private byte[] FromText(in ExportPart part, byte[] text, Headers headers, bool isExported)
+    {
+        if (schemas?.Outage is not null)
+        {
+            return Unchecked(part, text, headers);
+        }
+
+        if (IsSubjectUnused)
+        {
+            warn(UnusedSubject);
+            return text;
+        }
+
+        if (part.Schema is null && !HasSchema)
+        {
+            NotePlain();
+            return text;
+        }
+
+        // A topic with both kinds of records, such as one of dead letters, takes copies of both.
+        bool isPlainCopy = isExported && part.Schema is null && _chosenType is null && schemas?.Latest is null && Format.HasPlain;
+        return isPlainCopy ? text : BySchema(part, text, headers);
+    }
+
+    /// <summary>Without a registry's confirmation, the look of the newest records justifies only a warning.</summary>
+    private void NotePlain()
+    {
+        if (_isPlain)
+        {
+            return;
+        }
+
+        _isPlain = true;
+        if (Format.AreLongs)
+        {
+            warn($"The newest {_name}s of {options.Topic} look like 64-bit numbers, but text is sent as it is. "
+                + $"To send other bytes, use --input json with {_name}Base64.");
+        }
+        else if (_seemsEncoded && Array.TrueForAll(_sample, static part => part.TryFrame(out _)))
+        {
+            warn($"The newest {_name}s of {options.Topic} seem to have a schema, but it was not found, so text is sent as it is. "
+                + "Name their registry with --schema-registry, or add --raw.");
+        }
     }
 
     /// <summary>A topic without schemas does not depend on the registry.</summary>
     private byte[] Unchecked(in ExportPart part, byte[] text, Headers headers)
     {
-        bool mayNeedSchema = part.Schema is not null || options.RequiresRegistry
-            || (!TryFrame(text, headers, out _) && _namesSchemas.Value == true);
+        bool mayNeedSchema = part.Schema is not null || options.RequiresRegistry || _chosenType is not null
+            || (!TryFrame(text, headers, out _) && NamesSchemas == true);
         return mayNeedSchema ? throw RegistryIsDown() : text;
     }
 
@@ -83,6 +173,11 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
         else if (!options.IsRaw && options.ChecksBytes && schemas?.Outage is not null)
         {
             throw RegistryIsDown();
+        }
+        else if (!options.IsRaw && schemas is { LacksSubject: true } && Format is { Types: [_, ..], HasPlain: false }
+            && !TryFrame(bytes, headers, out _))
+        {
+            RefuseOrWarn($"{_name} names no schema, unlike the topic's newest {_name}s, so consumers may fail to decode it.");
         }
 
         return bytes;
@@ -122,6 +217,11 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
         // Encoded bytes can be valid UTF-8, and are then exported as text.
         if (part is { Schema: null, IsJson: false } && TryFrame(text, headers, out _))
         {
+            if (schemas?.Latest is null)
+            {
+                return text;
+            }
+
             CheckSubject(text, headers);
             return Decodes(text, headers) != false
                 ? text
@@ -136,15 +236,22 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
             return text;
         }
 
-        SchemaCodec codec = schemas?.CodecFor(part.Schema, usesHeader) ?? throw new FormatException(
-            $"its {_name} needs the schema {part.Schema?.Id}, which was not found. Name a registry with --schema-registry, "
-            + $"and register the schema there as {options.Topic}-{_name}. {RawAdvice}");
-        codec = codec with { UsesHeader = usesHeader };
+        SchemaCodec codec = CodecFor(part.Schema, usesHeader) ?? throw new FormatException(
+            $"its {_name} needs the schema {_chosenType ?? $"{part.Schema?.Id}"}, which was not found. Name a registry with "
+            + $"--schema-registry, and register the schema there as {options.Topic}-{_name}. {RawAdvice}");
+        codec = codec with { UsesHeader = usesHeader || codec.UsesHeader };
         try
         {
             byte[] encoded = codec.Encode(part.Schema is null && !part.IsJson ? Quoted(text, codec) : text, headers, isKey);
             OnEncoded?.Invoke(codec.Name);
             return encoded;
+        }
+        catch (FormatException e) when (e.InnerException is InvalidPayloadException)
+        {
+            // Text would not help the topic's readers with a wrong field.
+            bool mayHaveOtherType = codec.Schema.Type == SchemaType.Protobuf || schemas!.Latest is null;
+            string advice = mayHaveOtherType ? $" If the record has another type, name that with {options.TypeChoice(_name)}." : "";
+            throw new FormatException($"its {_name} {e.Message}{advice}", e);
         }
         catch (FormatException e)
         {
@@ -152,10 +259,26 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
         }
     }
 
+    private SchemaCodec? CodecFor(SchemaLabel? label, bool usesHeader)
+    {
+        if (schemas is null)
+        {
+            return null;
+        }
+
+        if (label is not null && _chosenType is null)
+        {
+            return schemas.CodecFor(label, usesHeader, Format.Borrows(label.Id));
+        }
+
+        ref SchemaCodec? codec = ref usesHeader ? ref _forHeader : ref _forPrefix;
+        return codec ??= _chosenType is null ? Choice.Follow(usesHeader) : Choice.Find(_chosenType, usesHeader);
+    }
+
     /// <summary>A schema for strings takes text without quotes, as in <c>-k alice</c>.</summary>
     private static byte[] Quoted(byte[] text, SchemaCodec codec) =>
         text is not [(byte)'"' or (byte)'{', ..] && Utf8.IsValid(text)
-        && codec.Schema.Example(null)?.GetValueKind() == JsonValueKind.String && !FitsAnotherBranch(text, codec)
+        && TakesStrings(codec) && !FitsAnotherBranch(text, codec)
             ? [(byte)'"', .. JsonEncodedText.Encode(text).EncodedUtf8Bytes, (byte)'"']
             : text;
 
@@ -183,16 +306,20 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     {
         if (!TryFrame(bytes, headers, out FramedData framed)
             || schemas!.Find(framed.Id) is not { } schema
-            || !schemas.IsInSubject(framed.Id, schema))
+            || !(schemas.IsInSubject(framed.Id, schema) || Format.Borrows(framed.Id)))
         {
-            string problem = $"{_name} names no schema of {schemas!.Subject}, so consumers may fail to decode it.";
-            if (options.ChecksBytes)
-            {
-                throw new FormatException($"its {problem} {RawAdvice}");
-            }
-
-            warn($"A {problem} Its bytes are sent unchanged. To convert such records, export them with 'consume --decode'.");
+            RefuseOrWarn($"{_name} names no schema of {schemas!.Subject}, so consumers may fail to decode it.");
         }
+    }
+
+    private void RefuseOrWarn(string problem)
+    {
+        if (options.ChecksBytes)
+        {
+            throw new FormatException($"its {problem} {RawAdvice}");
+        }
+
+        warn($"A {problem} Its bytes are sent unchanged. To convert such records, export them with 'consume --decode'.");
     }
 
     /// <summary>Null if the bytes name no known schema.</summary>

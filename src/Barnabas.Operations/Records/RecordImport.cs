@@ -1,7 +1,7 @@
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Records;
 using Barnabas.Operations.Settings;
-using Barnabas.Protocol.Records;
+using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
 
 namespace Barnabas.Operations.Records;
@@ -26,10 +26,11 @@ internal sealed class RecordImport
         _hasRegistry = registry is not null;
         _keys = new PartImport(isKey: true, options, SchemasOf("key"), Warn) { OnEncoded = NoteSchema };
         _values = new PartImport(isKey: false, options, SchemasOf("value"), Warn) { OnEncoded = NoteSchema };
-        _headers = new PartImport(isKey: false, options, schemas: null, Warn);
+        _headers = new PartImport(isKey: false, options with { Sample = TopicSample.None, ValueType = null }, schemas: null, Warn);
 
-        TargetSchemas? SchemasOf(string part) =>
-            registry is null ? null : new TargetSchemas(registry, $"{options.Topic}-{part}", Warn, cancellation);
+        TargetSchemas? SchemasOf(string part) => registry is null
+            ? null
+            : new TargetSchemas(registry, $"{options.Topic}-{part}", Warn, cancellation) { BeforeParsing = options.BeforeParsing };
     }
 
     public required int PartitionCount { get; init; }
@@ -48,19 +49,32 @@ internal sealed class RecordImport
     /// <summary>Whether the checks may ask the registry.</summary>
     public bool MayBlock => _hasRegistry && !_options.IsRaw;
 
+    public KeyPlacement Placement => field ??= new KeyPlacement(_options, PartitionCount, Warn);
+
     private string Topic => _options.Topic;
 
     private Retention? Retention => field ??= Retention.Of(Settings);
+
+    /// <inheritdoc cref="PartImport.NeedsJson"/>
+    public bool NeedsJson() => _values.NeedsJson();
+
+    /// <inheritdoc cref="TypeChoice.MessageFor"/>
+    public string? MessageFor(ParsedSchema schema, bool isKey) => (isKey ? _keys : _values).MessageFor(schema);
 
     /// <summary>For plain input, which has no timestamp or partition of its own. Does not change the headers.</summary>
     /// <exception cref="FormatException">The record is refused. The message says why, and how to override the check.</exception>
     public ProducerRecord<byte[]?, byte[]?> Prepare(byte[]? key, byte[]? value, Headers? headers)
     {
-        if (_hasRegistry && (_keys.Encodes(key) || _values.Encodes(value)))
+        if (_keys.Encodes(key) || _values.Encodes(value))
         {
             headers = new Headers(headers ?? []);
             key = _keys.BytesOf(new ExportPart(key), headers);
             value = _values.BytesOf(new ExportPart(value), headers);
+        }
+
+        if (key is not null && _options.Partition is null)
+        {
+            Placement.Decide(key);
         }
 
         return new ProducerRecord<byte[]?, byte[]?>(Topic, _options.Partition, null, key, value, headers);
@@ -75,12 +89,13 @@ internal sealed class RecordImport
             headers.Add(name, _headers.BytesOf(part, headers));
         }
 
-        byte[]? key = _keys.BytesOf(record.Key, headers);
-        byte[]? value = _values.BytesOf(record.Value, headers);
+        byte[]? key = _keys.BytesOf(record.Key, headers, isExported: record.Offset is not null);
+        byte[]? value = _values.BytesOf(record.Value, headers, isExported: record.Offset is not null);
         long? timestamp = TimestampOf(record.Timestamp);
         int? partition = _options.Partition ?? PartitionOf(record, key);
+        int? target = partition ?? Placement.PartitionOf(key);
         CheckOrder(record);
-        CheckSize(partition ?? PartitionOf(key) ?? -1, (key?.Length ?? 0) + (value?.Length ?? 0));
+        CheckSize(target ?? -1, (key?.Length ?? 0) + (value?.Length ?? 0));
         return new ProducerRecord<byte[]?, byte[]?>(Topic, partition, timestamp, key, value, headers);
     }
 
@@ -120,8 +135,6 @@ internal sealed class RecordImport
         return timestamp;
     }
 
-    private int? PartitionOf(byte[]? key) => key is null ? null : Murmur2.Partition(key, PartitionCount);
-
     private int? PartitionOf(in ExportRecord record, byte[]? key)
     {
         string? reasonToMove = record switch
@@ -139,10 +152,10 @@ internal sealed class RecordImport
                 : throw new FormatException($"{Topic} has no partition {partition}. Use --by-key to choose one by the key.");
         }
 
-        if (_options.KeepsPartitions is null && PartitionCount > 1 && record.Partition is { } own && own != PartitionOf(key))
+        if (_options.KeepsPartitions is null && PartitionCount > 1 && record.Partition is { } own && own != Placement.PartitionOf(key))
         {
             Warn($"Records move to other partitions, because {reasonToMove}. "
-                + "Keys are hashed with murmur2, as in Kafka's Java client; --keep-partitions prevents that.");
+                + "Their keys choose the new ones; --keep-partitions prevents that.");
         }
 
         return null;

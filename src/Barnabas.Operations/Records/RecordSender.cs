@@ -9,7 +9,11 @@ namespace Barnabas.Operations.Records;
 /// </summary>
 internal sealed class RecordSender(ProducerOptions options, RecordImport import, CancellationToken cancellation) : IAsyncDisposable
 {
-    private readonly KafkaProducer<byte[]?, byte[]?> _producer = new(options);
+    private readonly KafkaProducer<byte[]?, byte[]?> _producer =
+        new(options is { Partitioner: null, PartitionerIgnoreKeys: false } ? options with { Partitioner = import.Placement } : options);
+
+    /// <inheritdoc cref="PartImport.NeedsJson"/>
+    public bool NeedsJson() => import.NeedsJson();
 
     /// <summary>For plain input, which has no timestamp or partition of its own.</summary>
     /// <exception cref="FormatException">The record is refused. The message says why, and how to override the check.</exception>

@@ -1,4 +1,5 @@
 using Barnabas.Client;
+using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
 using Barnabas.Schemas.Wire;
 
@@ -12,10 +13,14 @@ internal sealed class TargetSchemas(RegistryClient registry, string subject, Act
 
     private readonly Dictionary<SchemaId, RemoteSchema?> _byId = [];
     private readonly Dictionary<SchemaId, RemoteVersion?> _versions = [];
+    private readonly HashSet<RemoteSchema> _parsed = [];
     private Lazy<RemoteVersion?>? _latest;
     private RegistryException? _outage;
 
     public string Subject => subject;
+
+    /// <inheritdoc cref="ImportOptions.BeforeParsing"/>
+    public Action<RemoteSchema>? BeforeParsing { get; init; }
 
     /// <summary>Null if the topic has no subject, or after an <see cref="Outage"/>.</summary>
     public RemoteVersion? Latest => (_latest ??= new Lazy<RemoteVersion?>(FindLatest)).Value;
@@ -37,13 +42,24 @@ internal sealed class TargetSchemas(RegistryClient registry, string subject, Act
         return schema;
     }
 
+    /// <exception cref="InvalidSchemaException">The registry holds a schema that we cannot parse.</exception>
+    public ParsedSchema Parse(RemoteSchema schema)
+    {
+        if (_parsed.Add(schema))
+        {
+            BeforeParsing?.Invoke(schema);
+        }
+
+        return schema.Parsed;
+    }
+
     /// <summary>
     /// The record's own schema, unless the topic's subject lacks that schema: the id may come from another registry.
-    /// Then it is the subject's latest version. Null if there is neither.
+    /// Then it is the subject's latest version. Null if there is neither. <c>isInUse</c> says that the topic has such records.
     /// </summary>
-    public SchemaCodec? CodecFor(SchemaLabel? label, bool prefersGuid)
+    public SchemaCodec? CodecFor(SchemaLabel? label, bool prefersGuid, bool isInUse = false)
     {
-        if (label is not null && Find(label.Id) is { } own && (Latest is null || IsInSubject(label.Id, own)))
+        if (label is not null && Find(label.Id) is { } own && (Latest is null || isInUse || IsInSubject(label.Id, own)))
         {
             string name = _versions.GetValueOrDefault(label.Id) is { } known ? $"version {known.Version} of {subject}" : $"schema {label.Id}";
             return new SchemaCodec(own.Parsed, label.Id, label.Message) { Name = name };
@@ -54,9 +70,21 @@ internal sealed class TargetSchemas(RegistryClient registry, string subject, Act
             return null;
         }
 
-        SchemaId id = prefersGuid && latest.Guid is { } guid ? new SchemaId(guid) : new SchemaId(latest.Id);
-        return new SchemaCodec(schema.Parsed, id, label?.Message) { Name = $"version {latest.Version} of {subject}" };
+        return CodecOf(latest, schema, prefersGuid) with { Message = label?.Message };
     }
+
+    /// <summary>The latest version of another subject. Null if there is none.</summary>
+    public SchemaCodec? CodecOf(string other, bool prefersGuid) =>
+        Ask(() => registry.GetVersionAsync(other, RegistryClient.Latest, cancellation)) is { } version
+        && Ask(() => registry.GetAsync(version, cancellation).AsTask()) is { } schema
+            ? CodecOf(version, schema, prefersGuid)
+            : null;
+
+    /// <summary>Whether the subject has this schema, or a record of the same name.</summary>
+    public bool HasType(SchemaId id, RemoteSchema schema) => Latest is { } latest
+        && (id == new SchemaId(latest.Id)
+            || (Parse(schema).Name is { } name && Find(new SchemaId(latest.Id)) is { } newest && Parse(newest).Name == name)
+            || IsInSubject(id, schema));
 
     public bool IsInSubject(SchemaId id, RemoteSchema schema)
     {
@@ -67,6 +95,12 @@ internal sealed class TargetSchemas(RegistryClient registry, string subject, Act
         }
 
         return version is not null;
+    }
+
+    private SchemaCodec CodecOf(RemoteVersion version, RemoteSchema schema, bool prefersGuid)
+    {
+        SchemaId id = prefersGuid && version.Guid is { } guid ? new SchemaId(guid) : new SchemaId(version.Id);
+        return new SchemaCodec(Parse(schema), id) { Name = $"version {version.Version} of {version.Subject}" };
     }
 
     private RemoteVersion? FindLatest()

@@ -18,7 +18,8 @@ internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeP
         where T : class, IResponse, IMessageType<T>, new() => AskAsync<T, T>(broker, request.ApiKey, _ => request, static response => response);
 
     /// <summary><paramref name="read"/> runs while the response's bytes are still valid.</summary>
-    public Task<Attempt<T>> AskAsync<TResponse, T>(int broker, ApiKey key, Func<short, IRequest<TResponse>> request, Func<TResponse, T?> read)
+    public Task<Attempt<T>> AskAsync<TResponse, T>(
+        int broker, ApiKey key, Func<short, IRequest<TResponse>> request, Func<TResponse, T?> read, short highestVersion = short.MaxValue)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
         where T : class => TryAsync(timeout, async limit =>
         {
@@ -29,7 +30,7 @@ internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeP
 
             // A broker holds these while there is no controller, and with them all later requests on their connection.
             bool mayBeHeld = key is ApiKey.DescribeQuorum or ApiKey.ListPartitionReassignments;
-            using var answer = await cluster.AskAsync(broker, key, request, limit, isCoordination: mayBeHeld).ConfigureAwait(false);
+            using var answer = await cluster.AskAsync(broker, key, request, limit, highestVersion, isCoordination: mayBeHeld).ConfigureAwait(false);
             return read(answer.Response);
         });
 

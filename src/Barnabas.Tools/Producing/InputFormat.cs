@@ -25,6 +25,8 @@ internal sealed class InputFormat(string form, TextWriter error)
 
     public bool KeepsBlankEnd { get; init; }
 
+    public bool MayHaveKeys => IsJson || Key is not null || KeySeparator is not null;
+
     /// <summary>A whole file keeps every byte, also what looks like a byte order mark.</summary>
     public RecordInput Open(Stream stream) => _isWhole ? new RecordInput(stream) : RecordInput.Open(stream);
 
@@ -47,6 +49,11 @@ internal sealed class InputFormat(string form, TextWriter error)
         {
             error.WriteLine("The blank last line is not sent; --raw sends it as an empty record.");
             return false;
+        }
+
+        if (!_isWhole && !isBlankTombstone && !line.AsSpan().ContainsAnyExcept(" \t"u8) && OrNull(line) is not null && sender.NeedsJson())
+        {
+            return true;
         }
 
         if (KeySeparator is null)

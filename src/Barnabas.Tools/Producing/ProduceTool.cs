@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Text;
-using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
+using Barnabas.Client.Producing.Partitioning;
 using Barnabas.Client.Records;
 using Barnabas.Operations.Records;
 using Barnabas.Tools.CommandLine;
@@ -15,8 +17,14 @@ namespace Barnabas.Tools.Producing;
 /// <summary><c>barnabas produce</c>: sends the records of standard input. Kafka has no such tool.</summary>
 internal sealed class ProduceTool : Tool
 {
+    private const string Murmur2 = "murmur2", Crc32 = "crc32";
+
+    private static readonly TimeSpan SampleTimeout = TimeSpan.FromSeconds(10);
+    private static readonly string[] PartitionerKeys = ["partitioner", "partitioner.class", "partitioner.ignore.keys"];
+
     public ProduceTool()
     {
+        Partitioner.CompletionSources.Add(Murmur2, Crc32);
         Input.CompletionSources.Add(InputFormat.Lines, InputFormat.Json, InputFormat.Whole);
         Connection = new Connection { HasDefaults = true, ReportsResult = true, Registry = Registry };
     }
@@ -24,14 +32,15 @@ internal sealed class ProduceTool : Tool
     internal override string Name => "produce";
 
     internal override string Summary =>
-        "Sends each line of standard input as a record, and says where it went.\nIf the topic has a schema, write the records as JSON.";
+        "Sends each line of standard input as a record, and says where it went.\n"
+        + "It encodes and hashes like the topic's newest records. If they have a schema, write the records as JSON.";
 
     internal override string[] Examples =>
         ["orders -k alice -H source:web", "prices --key-separator : --null-marker NULL", "copy --input json < orders.json"];
 
     internal override IEnumerable<Option> Options =>
     [
-        Key, KeySeparator, NullMarker, Header, Partition, Input, Registry, Raw,
+        Key, KeySeparator, NullMarker, Header, Partition, Partitioner, Input, Registry, ValueSchema, KeySchema, Raw,
         KeepPartitions, ByKey, NewTimestamps, KeepTimestamps, PreferBase64, .. Connection.All,
     ];
 
@@ -46,6 +55,14 @@ internal sealed class ProduceTool : Tool
     private Option<string[]> Header { get; } = Flags.Texts("--header", "name:value", "A header of every record; may be repeated.").Or("-H");
 
     private Option<int?> Partition { get; } = Flags.Number("--partition", "n", "The partition of every record (default: by its key).").Or("-p");
+
+    private Option<string?> Partitioner { get; } = Flags.Text(
+        "--partitioner", "hash", "murmur2 as in Kafka's Java client, or crc32 as in librdkafka (default: that of the topic's newest keys).");
+
+    private Option<string?> ValueSchema { get; } = Flags.Text(
+        "--value-schema", "name", "Encodes values as this record, Protobuf message, subject or id (default: like the topic's newest values).");
+
+    private Option<string?> KeySchema { get; } = Flags.Text("--key-schema", "name", "The same for keys.");
 
     private Option<string?> Input { get; } = Flags.Text("--input", "form", "lines (default), whole for one value, or json for the records of 'consume --output json'.");
 
@@ -85,25 +102,26 @@ internal sealed class ProduceTool : Tool
             IsRaw = run.Has(Raw),
             PrefersBytes = run.Has(PreferBase64),
             RequiresRegistry = run.Has(Registry),
+            Hashing = HashingOf(run),
+            KeyType = run.Get(KeySchema),
+            ValueType = run.Get(ValueSchema),
         };
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         var topic = await KnownTopic.DescribeAsync(run, admin, choices.Topic).ConfigureAwait(false);
-        TopicPartition[] partitions = KnownTopic.PartitionsOf(topic, choices.Partition);
-
-        // The chosen partition may be empty, and one without a leader would delay the records of the others.
-        var online = topic.Partitions.Where(static one => one.Leader is not null).Select(one => new TopicPartition(topic.Name, one.Partition));
-        partitions = online.Any() ? [.. online] : partitions;
-        var settings = format.IsJson ? await KnownTopic.SettingsAsync(run, admin, topic.Name).ConfigureAwait(false) : null;
+        KnownTopic.PartitionsOf(topic, choices.Partition);
         ProducerOptions options = await OptionsAsync(run).ConfigureAwait(false);
+        if (choices.Hashing is null && PartitionerKeys.Any(Connection.PropertiesOf(run.Parsed).ContainsKey))
+        {
+            choices = choices with { Hashing = options.Partitioner is Crc32Partitioner ? KeyHashing.Crc32 : KeyHashing.Murmur2 };
+        }
+
+        var sampling = SampleAsync(run, admin, topic, choices, format);
+        var settings = format.IsJson ? await KnownTopic.SettingsAsync(run, admin, topic.Name).ConfigureAwait(false) : null;
         using ToolRegistry? registry = choices.IsRaw
             ? null
             : ToolRegistry.Named(run, Connection, options.SchemaRegistry)
                 ?? await LocalRegistry.FindUsedAsync(run, admin).ConfigureAwait(false);
-        choices = choices with
-        {
-            SchemaIdInHeader = options.SchemaRegistry.SchemaIdInHeader,
-            NamesSchemas = isKey => Blocking.Wait(() => EncodedParts.FindAsync(run, Connection, admin, partitions, isKey)),
-        };
+        choices = choices with { SchemaIdInHeader = options.SchemaRegistry.SchemaIdInHeader, Sample = await sampling.ConfigureAwait(false) };
         var sent = new SentRecords(topic.Name);
         var import = new RecordImport(choices, registry?.Client, run.Cancellation)
         {
@@ -146,6 +164,25 @@ internal sealed class ProduceTool : Tool
         return run.Has(no) ? false : null;
     }
 
+    /// <summary>Reads all partitions, because a chosen one may be empty.</summary>
+    private static Task<TopicSample> SampleAsync(
+        Invocation run, AdminClient admin, TopicDescription topic, ImportOptions choices, InputFormat format)
+    {
+        bool needsHash = format.MayHaveKeys && choices is { Hashing: null, Partition: null } && topic.Partitions.Length > 1;
+        var target = new TopicSample.Target(TopicDescriptionCalls.LeadersOf(topic), topic.Partitions.Length, format.MayHaveKeys, SampleTimeout);
+        return needsHash || !choices.IsRaw
+            ? TopicSample.ReadAsync(admin, target, run.Context.Time, run.Cancellation)
+            : Task.FromResult(TopicSample.None);
+    }
+
+    private KeyHashing? HashingOf(Invocation run) => run.Get(Partitioner) switch
+    {
+        null => null,
+        Murmur2 => KeyHashing.Murmur2,
+        Crc32 => KeyHashing.Crc32,
+        var other => throw new UsageException($"{Partitioner.Name} is '{other}'; it is {Murmur2} or {Crc32}."),
+    };
+
     private InputFormat FormatOf(Invocation run)
     {
         string form = run.Get(Input) ?? InputFormat.Lines;
@@ -158,7 +195,12 @@ internal sealed class ProduceTool : Tool
         run.Refuse($"{Input.Name} {form}", meaningless);
         if (run.Has(Partition))
         {
-            run.Refuse(Partition.Name, KeepPartitions, ByKey);
+            run.Refuse(Partition.Name, KeepPartitions, ByKey, Partitioner);
+        }
+
+        if (run.Has(Raw))
+        {
+            run.Refuse(Raw.Name, ValueSchema, KeySchema);
         }
 
         if (run.Has(Key))
@@ -186,7 +228,7 @@ internal sealed class ProduceTool : Tool
         byte[]? BytesOf(Option<string?> flag) => run.Get(flag) is { } text ? Encoding.UTF8.GetBytes(text) : null;
     }
 
-    private Task<ProducerOptions> OptionsAsync(Invocation run)
+    private async Task<ProducerOptions> OptionsAsync(Invocation run)
     {
         var properties = Connection.PropertiesOf(run.Parsed);
         properties.Remove("key.serializer");
@@ -197,7 +239,13 @@ internal sealed class ProduceTool : Tool
 
         // The topic's limit decides, so that a large record can be copied.
         properties.TryAdd("max.request.size", $"{32 << 20}");
-        return Connection.ProducerOptionsAsync(properties, run.Parsed, run.Context, run.Cancellation);
+        if (run.Has(Partitioner))
+        {
+            properties = properties.Where(static pair => !PartitionerKeys.Contains(pair.Key)).ToDictionary();
+        }
+
+        var options = await Connection.ProducerOptionsAsync(properties, run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
+        return options with { Logging = new UnloggedFailures(options.Logging) };
     }
 
     private static void SendAll(Invocation run, RecordSender sender, InputFormat format, SentRecords sent)

@@ -12,6 +12,8 @@ public sealed class LastReleaseTests
         ["json-interface"] = "[JsonDerivedType]",
         ["json-nested-interface"] = "[JsonDerivedType]",
         ["documented"] = "--schema-registry",
+        ["hashed"] = "--partitioner",
+        ["typed"] = "--value-schema",
         ["drill"] = "--accept records",
     };
 

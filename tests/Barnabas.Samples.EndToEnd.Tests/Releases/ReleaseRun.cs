@@ -91,6 +91,20 @@ internal sealed class ReleaseRun(string executable, BrokerProcess broker, AdminC
             ("schemas register --subject documented-value --file ~", ""),
             ("produce documented", Item),
         ],
+
+        // CRC-32 puts ann into partition 3 of 6, and murmur2 into 2.
+        ["hashed"] =
+        [
+            ("topics create hashed --partitions 6", ""),
+            ("produce hashed --key ann --partition 3", "a"),
+            ("produce hashed --key ann", "b"),
+        ],
+        ["typed"] =
+        [
+            ("topics create typed", ""),
+            ("produce typed --raw", $"\0\0\0\0\u0001{Item}"),
+            ("produce typed", Item),
+        ],
     };
 
     private readonly Dictionary<string, Outcome> _outcomes = [];

@@ -80,7 +80,8 @@ public sealed class RoundTripTests : Workstation
         byte[] key = [.. await RegisterAsync("orders-key", "\"string\""), 6, .. "ann"u8];
 
         string error = await ErrorAsync("produce orders -k ann", Line + "\n{\"item\":7}");
-        Assert.Matches("Line 2 .* does not fit version 1 of orders-value.*--raw", error);
+        Assert.Matches("Line 2 .* does not fit version 1 of orders-value", error);
+        Assert.DoesNotContain("--raw", error);
 
         // In this registry, the id of the other one stands for the keys' schema.
         await LinesAsync("produce orders --input json", """{"key":"ann","valueSchema":{"id":2},"value":{"item":"pen"}}""");

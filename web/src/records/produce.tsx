@@ -10,6 +10,7 @@ import { resendTarget } from "./deadletters";
 import { draftOf, isEdited, recordOf } from "./draft";
 import { languageOf } from "./reading";
 import type { KafkaRecord, Part, SchemaType } from "./search";
+import { useWritten, type Written } from "./written";
 
 /** The detail of the event "produced". */
 export interface Produced {
@@ -55,8 +56,11 @@ export function Produce({ topic, original }: { topic: string; original?: KafkaRe
     const bySchema: Values = session().hasRegistry ? { schema: "By schema" } : {};
     const keyFormats = { text: "Text", hex: "Hex", ...bySchema },
         valueFormats = { text: "Text", json: "JSON", hex: "Hex", ...bySchema, null: "Tombstone" };
-    const useFormat = (part: Part) =>
-        useVersion(original || !session().hasRegistry ? undefined : `${topic}-${part}`, "", "", 0).data ? "schema" : draft[`${part}Format`];
+    const written = useWritten(original || !session().hasRegistry ? undefined : topic);
+    function useFormat(part: Part) {
+        const hasSubject = useVersion(original || !session().hasRegistry ? undefined : `${topic}-${part}`, "", "", 0).data;
+        return written?.[part].types.length || (hasSubject && written && !written[part].isPlain) ? "schema" : draft[`${part}Format`];
+    }
     const keyFormat = useFormat("key"),
         valueFormat = useFormat("value");
     const [wasRefused, setRefused] = useState(false);
@@ -106,8 +110,8 @@ export function Produce({ topic, original }: { topic: string; original?: KafkaRe
                     {!original && valueFormat === "schema" && ["text", "json"].includes(values.valueFormat) && (
                         <Notice tone="warn">This topic has a schema. Its deserializers cannot read a value that is sent as plain text.</Notice>
                     )}
-                    {values.keyFormat === "schema" && <SchemaFields title="Key" part="key" topic={topic} draft={draft} values={values} />}
-                    {values.valueFormat === "schema" && <SchemaFields title="Value" part="value" topic={topic} draft={draft} values={values} />}
+                    {values.keyFormat === "schema" && <SchemaFields title="Key" part="key" topic={topic} draft={draft} values={values} written={written?.key} />}
+                    {values.valueFormat === "schema" && <SchemaFields title="Value" part="value" topic={topic} draft={draft} values={values} written={written?.value} />}
                     {values.valueFormat !== "null" && <Field label="Value" name="value" rows={6} initial={draft.value} />}
                     <Field
                         label="Headers"
@@ -135,7 +139,19 @@ function summaryOf(draft: Values, values: Values) {
         : "The copy has the exact key, value and headers, and a new timestamp.";
 }
 
-function SchemaFields({ title, part, topic, draft, values }: { title: string; part: Part; topic: string; draft: Values; values: Values }) {
+interface SchemaProps {
+    title: string;
+    part: Part;
+    topic: string;
+    draft: Values;
+    values: Values;
+    written?: Written;
+}
+
+function SchemaFields({ title, part, topic, draft, values, written }: SchemaProps) {
+    const types = written?.types ?? [];
+    // With several types in the topic, the user has to choose.
+    const shared = (field: "subject" | "message") => (types.every((type) => type[field] === types[0][field]) ? types[0]?.[field] : "");
     const [subject, version, message] = ["Subject", "Version", "Message"].map((name) => part + name);
     const { data, error } = useVersion(values[subject], values[version], values[message]);
     const fields = useRef<HTMLDivElement>(null),
@@ -150,12 +166,16 @@ function SchemaFields({ title, part, topic, draft, values }: { title: string; pa
     return (
         <>
             <div class="fields" ref={fields}>
-                <Field label={`${title} subject`} name={subject} initial={draft[subject] ?? `${topic}-${part}`} required />
+                <Field label={`${title} subject`} name={subject} initial={draft[subject] ?? shared("subject") ?? `${topic}-${part}`} required />
                 <Field label={`${title} version`} name={version} type="number" min={1} placeholder="Latest" initial={draft[version]} />
                 {(data ? data.type === "Protobuf" : !!draft[message]) && (
-                    <Field label={`${title} message`} name={message} placeholder="The first" initial={draft[message]} />
+                    <Field label={`${title} message`} name={message} placeholder={types.length ? "" : "The first"} initial={draft[message] ?? shared("message")} />
                 )}
             </div>
+            <Notice>
+                {types.length > 1 &&
+                    visible(`The newest ${part}s have several types: ${types.map((type) => [type.subject, type.message].filter(Boolean).join(" ")).join(", ")}.`)}
+            </Notice>
             <Notice tone="warn">{error}</Notice>
             {data && (
                 <details class="schema">

@@ -1,0 +1,11 @@
+namespace Barnabas.Operations.Records;
+
+/// <summary>The hash that chooses a key's partition.</summary>
+internal enum KeyHashing
+{
+    /// <summary>The default of Kafka's Java client, and ours.</summary>
+    Murmur2,
+
+    /// <summary>The default of librdkafka, and so of Confluent.Kafka.</summary>
+    Crc32,
+}

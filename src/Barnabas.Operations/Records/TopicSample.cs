@@ -1,0 +1,132 @@
+using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Offsets;
+using Barnabas.Client.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
+
+namespace Barnabas.Operations.Records;
+
+/// <summary>The newest keys and values of a topic, which show how its producers write. Immutable once it has been read.</summary>
+internal sealed class TopicSample(int partitionCount)
+{
+    /// <summary>Of each leader's response.</summary>
+    public const int MaxBytes = 1 << 20;
+
+    private const int SampleSize = 10, MaxKeys = 30, MaxPartitions = 32, PartitionBytes = 128 << 10;
+    private const int MaxBatchBytes = 8 << 20, MaxOpenedBytes = 64 << 20;
+
+    /// <summary>How far the search goes back past tombstones and records without a key.</summary>
+    private const int MaxRecords = 1000;
+
+    private readonly List<SampledPart> _keys = [], _values = [];
+    private long _openedBytes;
+
+    /// <summary>For records that need no sample.</summary>
+    public static TopicSample None { get; } = new(0);
+
+    /// <summary>Why no record could be read; null if some could, or if there are none.</summary>
+    public string? Gap { get; private set; }
+
+    /// <summary>Each key once. They are more than <see cref="PartsOf"/> returns, because a key may fit a hash by chance.</summary>
+    public IEnumerable<SampledPart> Keys =>
+        NewestFirst(_keys).DistinctBy(static key => (Crc32.Compute(key.Bytes), key.FitsMurmur2, key.FitsCrc32)).Take(MaxKeys);
+
+    /// <summary>A producer needs no right to read, so a failure only leaves a <see cref="Gap"/>.</summary>
+    public static async Task<TopicSample> ReadAsync(AdminClient admin, Target topic, TimeProvider time, CancellationToken cancellation)
+    {
+        var sample = new TopicSample(topic.PartitionCount);
+        var options = new ListOffsetsOptions { Timeout = topic.Timeout, Leaders = topic.Leaders };
+        var bounds = await Task.WhenAll(ListAsync(OffsetSpec.Earliest), ListAsync(OffsetSpec.Latest)).ConfigureAwait(false);
+        KafkaException? error = bounds.SelectMany(static offsets => offsets.Failures).FirstOrDefault().Value;
+        var logs = topic.Leaders.Keys
+            .Where(id => bounds[0][id].IsSuccess && bounds[1][id].IsSuccess)
+            .Select(id => (Id: id, Start: bounds[0][id].Value.Offset, End: bounds[1][id].Value.Offset))
+            .Where(static log => log.Start < log.End)
+            .Take(MaxPartitions)
+            .ToList();
+        var reader = new BatchReader(admin.Cluster, topic.Timeout, time, cancellation);
+        await SampleAsync(SampleSize).ConfigureAwait(false);
+        bool lacksParts = sample._values.Count == 0 || (topic.NeedsKeys && sample._keys.Count == 0);
+        if (lacksParts && error is null && logs.Exists(static log => log.End - log.Start > SampleSize))
+        {
+            await SampleAsync(MaxRecords).ConfigureAwait(false);
+        }
+
+        sample.Gap = sample._keys.Count + sample._values.Count == 0 ? error?.Message ?? sample.Gap : null;
+        return sample;
+
+        Task<Outcomes<TopicPartition, ListedOffset>> ListAsync(OffsetSpec spec) =>
+            admin.ListOffsetsAsync(topic.Leaders.Keys.ToDictionary(static id => id, _ => spec), options, cancellation);
+
+        async Task SampleAsync(int count)
+        {
+            bool takesKeys = sample._keys.Count == 0;
+            bool takesValues = sample._values.Count == 0;
+            var places = logs.Select(
+                log => new BatchReader.Place(log.Id, topic.Leaders[log.Id], Math.Max(log.Start, log.End - count), PartitionBytes));
+            var errors = await reader.ReadAsync(places, MaxBytes, (place, data) => sample.Add(place, data, takesKeys, takesValues))
+                .ConfigureAwait(false);
+            error ??= errors.Values.FirstOrDefault();
+        }
+    }
+
+    /// <summary>The newest keys or values that are neither null nor empty, newest first.</summary>
+    public SampledPart[] PartsOf(bool isKey) => [.. NewestFirst(isKey ? _keys : _values).Take(SampleSize)];
+
+    private static IEnumerable<SampledPart> NewestFirst(IEnumerable<SampledPart> parts) =>
+        parts.Reverse().OrderByDescending(static part => part.Timestamp);
+
+    private void Add(BatchReader.Place place, FetchResponse.PartitionData data, bool takesKeys, bool takesValues)
+    {
+        List<SampledPart> keys = [], values = [];
+        var batches = new RecordBatchEnumerator(data.Records.Memory.Span);
+        while (_openedBytes < MaxOpenedBytes && batches.MoveNext())
+        {
+            if (!batches.Current.Attributes.IsControl)
+            {
+                ReadBatch(data.Records.Memory.Slice(batches.Position, batches.Current.SizeInBytes), place, keys, values);
+            }
+        }
+
+        _keys.AddRange(keys.TakeLast(takesKeys ? SampleSize : 0));
+        _values.AddRange(values.TakeLast(takesValues ? SampleSize : 0));
+    }
+
+    private void ReadBatch(ReadOnlyMemory<byte> batch, BatchReader.Place place, List<SampledPart> keys, List<SampledPart> values)
+    {
+        try
+        {
+            using var records = BatchRecords.Open(batch, MaxBatchBytes);
+            _openedBytes += records.Size;
+            foreach (ref readonly Record record in records)
+            {
+                if (record.Offset >= place.Offset && !record.KeySpan.IsEmpty)
+                {
+                    keys.Add(SampledPart.Of(record, isKey: true) with
+                    {
+                        FitsMurmur2 = KeyPlacement.PartitionOf(record.KeySpan, KeyHashing.Murmur2, partitionCount) == place.Partition.Partition,
+                        FitsCrc32 = KeyPlacement.PartitionOf(record.KeySpan, KeyHashing.Crc32, partitionCount) == place.Partition.Partition,
+                    });
+                }
+
+                if (record.Offset >= place.Offset && !record.ValueSpan.IsEmpty)
+                {
+                    values.Add(SampledPart.Of(record, isKey: false));
+                }
+            }
+        }
+        catch (InvalidRecordsException e)
+        {
+            _openedBytes += MaxBatchBytes;
+            Gap = e.Message;
+        }
+    }
+
+    /// <summary>The topic to sample.</summary>
+    /// <param name="Leaders">Of the partitions that have one.</param>
+    /// <param name="PartitionCount">Includes those without a leader.</param>
+    /// <param name="NeedsKeys">Whether the records to send may have keys.</param>
+    /// <param name="Timeout">For each request.</param>
+    internal sealed record Target(IReadOnlyDictionary<TopicPartition, int> Leaders, int PartitionCount, bool NeedsKeys, TimeSpan Timeout);
+}

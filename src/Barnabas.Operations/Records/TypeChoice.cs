@@ -1,0 +1,124 @@
+using System.Globalization;
+using Barnabas.Schemas.Languages;
+using Barnabas.Schemas.Wire;
+
+namespace Barnabas.Operations.Records;
+
+/// <summary>
+/// Chooses the schema and the Protobuf message for text that names none: the type that the user has named, or else that of
+/// the topic's newest records. Blocks; owned by one thread.
+/// </summary>
+internal sealed class TypeChoice(string part, ImportOptions options, TargetSchemas schemas, TopicFormat format, Action<string> warn)
+{
+    private string Flag => options.TypeChoice(part);
+
+    /// <summary>Null if the topic has neither a subject nor records with a schema.</summary>
+    /// <exception cref="FormatException">The newest records disagree.</exception>
+    public SchemaCodec? Follow(bool prefersGuid)
+    {
+        if (format.Types.Length > 1)
+        {
+            throw Disagreement(format.Types);
+        }
+
+        if (format is { Types: [var lone], HasPlain: true } && schemas.Latest is null)
+        {
+            throw new FormatException($"some of the newest {part}s of {options.Topic} have the type {lone.Name}, and others have no schema. "
+                + $"Name the type with {Flag}. {options.RawAdvice}");
+        }
+
+        if (format.Types is [{ IsOwn: false } borrowed])
+        {
+            NoteFollowing(borrowed.Codec.Name);
+            return borrowed.Codec;
+        }
+
+        return schemas.CodecFor(null, prefersGuid) is { } latest ? WithMessage(latest, MessageFor(latest.Schema)) : null;
+    }
+
+    /// <param name="name">A type of the newest records, a Protobuf message, a subject or a schema's id.</param>
+    /// <param name="prefersGuid">Whether the id goes into a header.</param>
+    /// <exception cref="FormatException">There is no such type.</exception>
+    public SchemaCodec Find(string name, bool prefersGuid)
+    {
+        RecordType[] called = Array.FindAll(format.Types, type => type.IsCalled(name));
+        if (called.Length > 1)
+        {
+            throw Disagreement(called);
+        }
+
+        if (called is [{ IsOwn: false } borrowed])
+        {
+            return borrowed.Codec;
+        }
+
+        if (schemas.CodecFor(null, prefersGuid) is { } latest && (latest.Schema.Name == name || called is [_] || HasMessage(latest.Schema, name)))
+        {
+            return WithMessage(latest, latest.Schema.Type == SchemaType.Protobuf ? called.FirstOrDefault()?.Message ?? name : null);
+        }
+
+        if ((schemas.CodecOf($"{options.Topic}-{name}", prefersGuid) ?? schemas.CodecOf(name, prefersGuid) ?? ById(name)) is { } named)
+        {
+            // Serializers that name a subject after its record put the message's full name last.
+            string message = name[(name.LastIndexOf('-') + 1)..];
+            return WithMessage(named, HasMessage(named.Schema, message) ? message : MessageFor(named.Schema));
+        }
+
+        if (Array.Find(format.Types, type => HasMessage(type.Schema, name)) is { } sibling)
+        {
+            return (sibling with { Message = name }).Codec;
+        }
+
+        string known = format.Types is [] ? "" : $" The newest {part}s have {NamesOf(format.Types)}.";
+        throw new FormatException($"{Flag} is '{name}', which is neither a subject nor a type of {options.Topic}.{known}");
+    }
+
+    /// <summary>The schema's message that the newest records have. Null stands for the first one.</summary>
+    /// <exception cref="FormatException">The newest records have several of its messages.</exception>
+    public string? MessageFor(ParsedSchema schema)
+    {
+        RecordType[] types = Array.FindAll(format.Types, type => type.Message is { } message && HasMessage(schema, message));
+        if (types.Length > 1)
+        {
+            throw Disagreement(types);
+        }
+
+        if (types is not [var only] || only.Message == schema.Name)
+        {
+            return null;
+        }
+
+        NoteFollowing(only.Name);
+        return only.Message;
+    }
+
+    private static SchemaCodec WithMessage(SchemaCodec codec, string? message) =>
+        message is null ? codec : codec with { Message = message, Name = $"{message} in {codec.Name}" };
+
+    private static bool HasMessage(ParsedSchema schema, string name)
+    {
+        try
+        {
+            return schema.Type == SchemaType.Protobuf && schema.Example(name) is not null;
+        }
+        catch (InvalidPayloadException)
+        {
+            return false;
+        }
+    }
+
+    private static string NamesOf(RecordType[] types) => string.Join(", ", types.Select(static type => type.Name).Order(StringComparer.Ordinal));
+
+    private SchemaCodec? ById(string name)
+    {
+        bool isNumber = int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out int number);
+        var id = new SchemaId(number);
+        return isNumber && schemas.Find(id) is { } schema ? new SchemaCodec(schemas.Parse(schema), id) { Name = $"schema {id}" } : null;
+    }
+
+    private FormatException Disagreement(RecordType[] types) =>
+        new($"the newest {part}s of {options.Topic} have several types: {NamesOf(types)}. Name one with {Flag}.");
+
+    private void NoteFollowing(string type) =>
+        warn($"The {part}s are encoded as {type}, like the newest ones of {options.Topic}. To choose otherwise, use {Flag}.");
+}

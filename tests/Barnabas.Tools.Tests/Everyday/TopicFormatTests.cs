@@ -1,0 +1,224 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json.Nodes;
+using Barnabas.Cli.Server;
+using Barnabas.Client.Producing;
+using Barnabas.Client.Producing.Partitioning;
+using Barnabas.Client.Records;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Testing.Fakes;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Barnabas.Tools.Tests.Everyday;
+
+/// <summary><c>produce</c> and the console write into other producers' topics as those do.</summary>
+public sealed class TopicFormatTests : Workstation
+{
+    private const string Proto = "syntax = \"proto3\"; package shop; message Item { string id = 1; } message Order { string id = 1; }";
+    private const string Tombstones = "produce orders --key-separator : --null-marker NULL";
+    private const string Line = """{"id":"b"}""";
+
+    private static readonly string[] Keys = [.. Enumerable.Range(0, 12).Select(static number => $"user-{number}")];
+    private static readonly string Erasure = string.Join('\n', Keys.Select(static key => $"{key}:NULL"));
+
+    private readonly string _address = $"127.0.0.1:{Ports.Next()}";
+
+    protected override Dictionary<string, string> BrokerSettings => new() { ["barnabas.http.listener"] = _address };
+
+    [Theory]
+    [InlineData(true, Tombstones)]
+    [InlineData(true, Tombstones + " --raw")]
+    [InlineData(true, "produce orders --input json")]
+    [InlineData(false, Tombstones)]
+    public async Task Tombstones_reach_the_partition_of_their_key(bool isCrc32, string command)
+    {
+        await FillKeysAsync(isCrc32 ? new Crc32Partitioner() : new DefaultPartitioner());
+        string input = command.Contains("json") ? string.Concat(Keys.Select(static key => $$"""{"key":"{{key}}","value":null}""")) : Erasure;
+
+        string notes = await NotesAsync(command, input);
+
+        Assert.Equal(0, await MissedAsync());
+        Assert.Equal(isCrc32, notes.Contains("hashed with CRC-32"));
+    }
+
+    [Theory]
+    [InlineData("--partitioner murmur2", "partitioner=consistent_random")]
+    [InlineData("", "partitioner=murmur2_random")]
+    public async Task A_chosen_hash_wins_and_is_needed_once_the_topic_has_two(string flag, string setting)
+    {
+        await FillKeysAsync(new Crc32Partitioner());
+        await File.WriteAllTextAsync(Path.Combine(Home, "client"), setting);
+
+        await LinesAsync($"{Tombstones} {flag} --command-config ~/client", Erasure);
+        Assert.NotEqual(0, await MissedAsync());
+
+        Assert.Matches("two ways.*--partitioner(.|\n)*Sent 0 records", await ErrorAsync(Tombstones, Erasure));
+        await LinesAsync($"{Tombstones} --partitioner crc32", Erasure);
+        Assert.Equal(0, await MissedAsync());
+    }
+
+    [Fact]
+    public async Task Keys_that_fit_no_hash_or_cannot_be_read_get_murmur2_and_a_warning()
+    {
+        await LinesAsync("produce orders -p 1 --key-separator :", Erasure);
+        Assert.Contains("not where murmur2 or CRC-32 would put them", await NotesAsync("produce orders -k alice", "a"));
+
+        Kafka.Replies.On(ApiKey.Fetch, FakeReply.Change<FetchResponse>(static response => response.Responses.ForEach(
+            static topic => topic.Partitions.ForEach(static partition => partition.ErrorCode = ErrorCode.TopicAuthorizationFailed))));
+        var result = (await RunAsync("produce orders -k alice", [.. "a"u8])).Succeeded();
+        Assert.Contains("need the permission Read", result.Error);
+        Assert.Contains("partition 0", result.Out);
+        Assert.DoesNotContain("Read", await NotesAsync("produce orders", "a"));
+    }
+
+    [Fact]
+    public async Task Text_gets_the_type_of_the_newest_records_whatever_its_subject()
+    {
+        await using var http = await ServeAsync();
+        byte[] placed = await RegisterAsync("orders-shop.Placed", RecordOf("Placed"));
+        byte[] paid = await RegisterAsync("orders-shop.Paid", RecordOf("Paid"));
+        await FillAsync([.. placed, 2, .. "a"u8]);
+
+        Assert.Contains("encoded as shop.Placed", await NotesAsync("produce orders -p 0", $"{Line}\n \n{Line}"));
+        Assert.DoesNotContain("--raw", await ErrorAsync("produce orders -p 0", """{"id":7}"""));
+        await LinesAsync("produce orders -p 0 --value-schema shop.Paid", Line);
+        Assert.Contains("several types: shop.Paid, shop.Placed. Name one with --value-schema", await ErrorAsync("produce orders", Line));
+        Assert.Contains("neither a subject nor a type", await ErrorAsync("produce orders --value-schema Lost", Line));
+        foreach (string name in new[] { "Placed", "orders-shop.Paid", $"{paid[4]}" })
+        {
+            await LinesAsync($"produce orders -p 0 --value-schema {name}", Line);
+        }
+
+        Assert.Equal(
+            new[] { placed, placed, paid, placed, paid, paid }.Select(static id => (byte[]?)[.. id, 2, .. "b"u8]),
+            (await ReadAsync("orders")).Skip(1).Select(static one => one.Value));
+    }
+
+    [Fact]
+    public async Task A_topic_of_plain_and_encoded_records_takes_an_export_but_other_text_needs_a_flag()
+    {
+        await using var http = await ServeAsync();
+        byte[] encoded = [.. await RegisterAsync("shop.Placed", RecordOf("Placed")), 2, .. "b"u8];
+        await FillAsync(encoded, [.. "plain"u8]);
+
+        Assert.Matches("others have no schema.*--value-schema.*--raw", await ErrorAsync("produce orders", Line));
+        await LinesAsync("produce orders --input json", string.Join('\n', await LinesAsync("consume orders --until end --output json")));
+
+        Assert.Equal([encoded, [.. "plain"u8], encoded, [.. "plain"u8]], (await ReadAsync("orders")).Select(static one => one.Value));
+    }
+
+    [Fact]
+    public async Task An_id_in_a_header_stays_there()
+    {
+        await using var http = await ServeAsync();
+        byte[] id = await RegisterAsync("shop.Placed", RecordOf("Placed"));
+        await using var producer = Kafka.CreateProducer<byte[]?, byte[]?>();
+        await producer.SendAsync(new("orders", 0, null, null, [2, .. "a"u8], new Headers().Add("__value_schema_id", id)));
+
+        await LinesAsync("produce orders -p 0", Line);
+
+        var added = (await ReadAsync("orders"))[^1];
+        Assert.Equal([2, .. "b"u8], added.Value);
+        Assert.Equal(id, Assert.Single(added.Headers).Value);
+    }
+
+    [Fact]
+    public async Task Protobuf_gets_the_message_of_the_newest_records()
+    {
+        await using var http = await ServeAsync();
+        byte[] id = await RegisterAsync("orders-value", Proto);
+        byte[] order = [.. id, 2, 2, 0x0a, 1, .. "b"u8], item = [.. id, 0, 0x0a, 1, .. "b"u8];
+        object form = new { value = Encoding.UTF8.GetBytes(Line), valueSchema = new { subject = "orders-value" }, partition = 0, checkSchemas = true };
+        await FillAsync(order);
+
+        Assert.Contains("encoded as shop.Order", await NotesAsync("produce orders -p 0", Line));
+        Assert.Contains("encoded as shop.Order", await PostAsync(form, HttpStatusCode.OK));
+        await LinesAsync("produce orders -p 0 --value-schema Item", Line);
+        Assert.Contains("several types: shop.Item, shop.Order", await ErrorAsync("produce orders", Line));
+        Assert.Contains("several types", await PostAsync(form, HttpStatusCode.Conflict));
+        await LinesAsync("produce orders -p 0 --value-schema Order", Line);
+
+        Assert.Equal([order, order, order, item, order], (await ReadAsync("orders")).Select(static one => one.Value));
+    }
+
+    [Theory]
+    [InlineData("000000000102FFFF", "look like 64-bit numbers")]
+    [InlineData("00000000630261", "seem to have a schema")]
+    public async Task Bytes_that_the_registry_does_not_confirm_cause_only_a_warning(string hex, string warning)
+    {
+        await using var http = await ServeAsync();
+        await RegisterAsync("other-value", RecordOf("Placed"));
+        await FillAsync(Convert.FromHexString(hex));
+
+        Assert.Contains(warning, await NotesAsync("produce orders -p 0", "text"));
+        Assert.Equal([.. "text"u8], (await ReadAsync("orders"))[^1].Value);
+    }
+
+    [Fact]
+    public async Task The_console_follows_the_hash_and_stops_at_text_among_encoded_records()
+    {
+        await using var http = await ServeAsync();
+        await FillKeysAsync(new Crc32Partitioner(), [.. await RegisterAsync("orders-shop.Placed", RecordOf("Placed")), 2, .. "a"u8]);
+
+        string refusal = await PostAsync(new { value = Encoding.UTF8.GetBytes(Line), checkSchemas = true }, HttpStatusCode.Conflict);
+        Assert.Matches("names no schema.*Send without checking", refusal);
+        foreach (string key in Keys)
+        {
+            Assert.Contains("CRC-32", await PostAsync(new { key = Encoding.UTF8.GetBytes(key), value = (byte[]?)null }, HttpStatusCode.OK));
+        }
+
+        Assert.Equal(0, await MissedAsync());
+    }
+
+    [Fact]
+    public async Task A_record_that_the_broker_refuses_is_reported_once()
+    {
+        await LinesAsync("topics set orders cleanup.policy=compact --yes");
+
+        string error = await ErrorAsync("produce orders -p 0", "no key");
+
+        Assert.StartsWith("Line 1 cannot be sent", error);
+        Assert.Equal(2, error.TrimEnd().Split('\n').Length);
+    }
+
+    private static string RecordOf(string name) =>
+        $$"""{"type":"record","name":"{{name}}","namespace":"shop","fields":[{"name":"id","type":"string"}]}""";
+
+    private async Task FillKeysAsync(IPartitioner partitioner, byte[]? value = null)
+    {
+        await using var producer = Kafka.CreateProducer<string, byte[]>(new ProducerOptions { Partitioner = partitioner });
+        await Task.WhenAll(Keys.Select(key => producer.SendAsync(new("orders", key, value ?? [.. "an address"u8]))));
+    }
+
+    private async Task FillAsync(params byte[][] values)
+    {
+        await using var producer = Kafka.CreateProducer<byte[]?, byte[]?>();
+        await Task.WhenAll(values.Select(value => producer.SendAsync(new("orders", 0, null, null, value))));
+    }
+
+    /// <summary>The keys that still have a value in some partition.</summary>
+    private async Task<int> MissedAsync() => (await ReadAsync("orders"))
+        .GroupBy(static one => (one.Partition, Convert.ToHexString(one.Key!)))
+        .Count(static versions => versions.Last().Value is not null);
+
+    private async Task<HttpService> ServeAsync()
+    {
+        var http = HttpService.Begin(Kafka.Broker.Monitor.Configuration, NullLoggerFactory.Instance)!;
+        await http.AttachAsync(Kafka.Broker);
+        return http;
+    }
+
+    /// <summary>Returns the error or the warnings.</summary>
+    private async Task<string> PostAsync(object record, HttpStatusCode expected)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var response = await http.PostAsJsonAsync($"http://{_address}/api/records?topic=orders", record);
+        string text = await response.Content.ReadAsStringAsync();
+        Assert.True(response.StatusCode == expected, $"{response.StatusCode}: {text}");
+        JsonNode body = JsonNode.Parse(text)!;
+        return (string?)body["error"] ?? string.Join(' ', body["warnings"]!.AsArray());
+    }
+}
