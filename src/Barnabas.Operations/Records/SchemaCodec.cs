@@ -24,8 +24,8 @@ internal sealed record SchemaCodec(ParsedSchema Schema, SchemaId Id, string? Mes
     /// <summary>Whether the id goes into a header instead of a prefix.</summary>
     public bool UsesHeader { get; init; }
 
-    /// <summary>Whether the JSON may have a member twice, which Confluent's console producers accept.</summary>
-    public bool AllowsDuplicates { get; init; }
+    /// <summary>Whether the JSON may have a member twice, or text for a decimal, which Confluent's console producers accept.</summary>
+    public bool IsLenient { get; init; }
 
     /// <summary>The value of the header that names the schema; null if there is none.</summary>
     public static byte[]? IdHeader(IReadOnlyList<Header> headers, bool isKey)
@@ -44,13 +44,20 @@ internal sealed record SchemaCodec(ParsedSchema Schema, SchemaId Id, string? Mes
     /// <summary>Ids begin with 1. Every small big-endian long would name the id 0.</summary>
     public static bool CanExist(SchemaId id) => id.IsGuid || id.Id > 0;
 
-    /// <summary>Replaces the content of <paramref name="json"/>.</summary>
+    /// <summary>Replaces the content of <paramref name="json"/>. For <paramref name="isForEditing"/>, see <see cref="ParsedSchema.DecodeForEditing"/>.</summary>
     /// <exception cref="InvalidPayloadException">The bytes do not fit the schema.</exception>
-    public static void Decode(ParsedSchema schema, FramedData framed, ArrayBufferWriter<byte> json)
+    public static void Decode(ParsedSchema schema, FramedData framed, ArrayBufferWriter<byte> json, bool isForEditing = false)
     {
         json.ResetWrittenCount();
         using var writer = new Utf8JsonWriter(json, Readable);
-        schema.Decode(framed.Payload(), writer);
+        if (isForEditing)
+        {
+            schema.DecodeForEditing(framed.Payload(), writer);
+        }
+        else
+        {
+            schema.Decode(framed.Payload(), writer);
+        }
     }
 
     /// <summary>Returns the key or the value, and makes the headers agree with it.</summary>
@@ -60,8 +67,15 @@ internal sealed record SchemaCodec(ParsedSchema Schema, SchemaId Id, string? Mes
         var payload = new ArrayBufferWriter<byte>();
         try
         {
-            using var document = JsonDocument.Parse(json, Parsing with { AllowDuplicateProperties = AllowsDuplicates });
-            Schema.Encode(document.RootElement, Message, payload);
+            using var document = JsonDocument.Parse(json, Parsing with { AllowDuplicateProperties = IsLenient });
+            if (IsLenient)
+            {
+                Schema.EncodeLeniently(document.RootElement, Message, payload);
+            }
+            else
+            {
+                Schema.Encode(document.RootElement, Message, payload);
+            }
         }
         catch (Exception e) when (e is JsonException or InvalidPayloadException or InvalidOperationException)
         {

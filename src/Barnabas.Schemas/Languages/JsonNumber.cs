@@ -10,7 +10,11 @@ namespace Barnabas.Schemas.Languages;
 /// <param name="Exponent">The power of ten.</param>
 internal readonly record struct JsonNumber(bool IsNegative, string Digits, long Exponent) : IComparable<JsonNumber>
 {
+    /// <summary>A double holds every integer up to this one.</summary>
+    public const long MaxExactInteger = 1L << 53;
+
     private const long MaxExponent = 1_000_000_000_000;
+    private const int DoubleDigits = 15, DoubleExponent = 300;
 
     public bool IsInteger => Exponent >= 0;
 
@@ -18,6 +22,11 @@ internal readonly record struct JsonNumber(bool IsNegative, string Digits, long 
 
     /// <summary>The number of digits before the decimal point.</summary>
     public long Magnitude => Digits.Length + Exponent;
+
+    /// <summary>Whether the number survives a tool that holds numbers as doubles, such as jq 1.6 or JavaScript.</summary>
+    public bool FitsDouble => IsInteger
+        ? ToInteger(0, DoubleDigits + 1) is { } integer && BigInteger.Abs(integer) <= MaxExactInteger
+        : Digits.Length <= DoubleDigits && Magnitude > -DoubleExponent;
 
     public static JsonNumber Of(JsonElement number) => Parse(number.GetRawText());
 

@@ -65,6 +65,9 @@ internal abstract class ParsedSchema
     /// <exception cref="InvalidPayloadException">The payload does not fit.</exception>
     public abstract void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json);
 
+    /// <summary>Like <see cref="Decode"/>, but quotes the numbers that a double cannot hold, if <see cref="Encode"/> can read them back.</summary>
+    public virtual void DecodeForEditing(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => Decode(payload, json);
+
     /// <summary>A record with placeholders for a user to edit, as <see cref="Encode"/> takes it.</summary>
     /// <exception cref="InvalidPayloadException">The schema has no such message.</exception>
     public abstract JsonNode? Example(string? messageName);
@@ -75,4 +78,7 @@ internal abstract class ParsedSchema
     /// <param name="payload">Holds a part of the payload if this throws.</param>
     /// <exception cref="InvalidPayloadException">The value does not fit.</exception>
     public abstract void Encode(JsonElement value, string? messageName, IBufferWriter<byte> payload);
+
+    /// <summary>Like <see cref="Encode"/>, but takes any text as the bytes of an Avro decimal, as Confluent's console producer does.</summary>
+    public virtual void EncodeLeniently(JsonElement value, string? messageName, IBufferWriter<byte> payload) => Encode(value, messageName, payload);
 }

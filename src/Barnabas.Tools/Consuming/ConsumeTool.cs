@@ -219,7 +219,11 @@ internal sealed class ConsumeTool : Tool
         };
         bool decodes = form == OutputForm.Json ? run.Has(Decode) || run.Has(Registry) : !run.Has(Raw);
         return decodes
-            ? new DecodingRecordFormatter(formatter, properties, requiresIds: false, registry, run) { NamesPlainValues = true }
+            ? new DecodingRecordFormatter(formatter, properties, requiresIds: false, registry, run)
+            {
+                NamesPlainValues = true,
+                IsForEditing = form == OutputForm.Json,
+            }
             : formatter;
     }
 

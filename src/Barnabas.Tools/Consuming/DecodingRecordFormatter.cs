@@ -53,6 +53,9 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter
     /// <summary>Whether to point out a value without a schema among decoded ones, which looks the same when printed.</summary>
     public bool NamesPlainValues { get; init; }
 
+    /// <summary>Whether numbers that an editor such as jq would round become strings.</summary>
+    public bool IsForEditing { get; init; }
+
     public void Write(ConsumerRecord<byte[]?, byte[]?> record, ArrayBufferWriter<byte> output)
     {
         // Most topics have no schema, and their records must cost next to nothing here. A prefix begins with 0 or 1.
@@ -145,7 +148,7 @@ internal sealed class DecodingRecordFormatter : IRecordFormatter
         {
             var fetching = registry.Client.GetAsync(id, record.Topic + (isKey ? "-key" : "-value"), _cancellation);
             RemoteSchema schema = fetching.IsCompletedSuccessfully ? fetching.Result : Blocking.Wait(fetching.AsTask);
-            SchemaCodec.Decode(schema.Parsed, framed, _json);
+            SchemaCodec.Decode(schema.Parsed, framed, _json, IsForEditing);
             return schema.Parsed;
         }
         catch (RegistryException e) when (e.IsNotFound && !_requiresIds)

@@ -64,7 +64,7 @@ internal sealed class LineEncoder
 
     private sealed record Part(bool IsKey, ParsedSchema Schema, string? MessageName, SchemaId Id)
     {
-        private readonly SchemaCodec _codec = new(Schema, Id, MessageName) { UsesHeader = Id.IsGuid, AllowsDuplicates = true };
+        private readonly SchemaCodec _codec = new(Schema, Id, MessageName) { UsesHeader = Id.IsGuid, IsLenient = true };
 
         public byte[]? Encode(byte[]? json, Headers headers, int line)
         {

@@ -26,12 +26,19 @@ internal static class SchemaSamples
     public static string Verdict(ParsedSchema reader, ParsedSchema writer) =>
         string.Join("; ", reader.CheckReading(writer).Select(static reason => $"{reason.Rule} {reason.Path}"));
 
-    public static string Decode(ParsedSchema schema, byte[] payload)
+    public static string Decode(ParsedSchema schema, byte[] payload, bool isForEditing = false)
     {
         ArrayBufferWriter<byte> text = new();
         using (Utf8JsonWriter json = new(text, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
         {
-            schema.Decode(payload, json);
+            if (isForEditing)
+            {
+                schema.DecodeForEditing(payload, json);
+            }
+            else
+            {
+                schema.Decode(payload, json);
+            }
         }
 
         return Encoding.UTF8.GetString(text.WrittenSpan).Replace('"', '\'');

@@ -116,6 +116,38 @@ public sealed class RoundTripTests : Workstation
         Assert.Equal(key, records[0].Key);
     }
 
+    [Theory]
+    [InlineData("""{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""", "-1234567890123456789")]
+    [InlineData("syntax = \"proto3\"; message Order { int64 id = 1; }", "-1234567890123456789")]
+    [InlineData("syntax = \"proto3\"; message Order { uint64 id = 1; }", "12345678901234567890")]
+    public async Task An_export_quotes_a_number_that_a_double_would_round(string schema, string id)
+    {
+        await using var http = await ServeAsync();
+        await RegisterAsync("orders-value", schema);
+        string line = $$"""{"id":{{id}}}""";
+        await LinesAsync("produce orders", line);
+
+        string export = Assert.Single(await LinesAsync("consume orders --until end --output json --decode"));
+        await LinesAsync("produce orders --input json", export);
+
+        Assert.Equal(id, (string?)JsonNode.Parse(export)!["value"]!["id"]);
+        Assert.DoesNotContain("valueBase64", export);
+        Assert.Equal([line, line], await LinesAsync("consume orders --until end"));
+    }
+
+    [Fact]
+    public async Task Only_the_console_producer_takes_text_for_the_bytes_of_a_decimal()
+    {
+        await using var http = await ServeAsync();
+        await RegisterAsync("orders-value", """{"type":"bytes","logicalType":"decimal","precision":9,"scale":2}""");
+        string script = $"console-producer --topic orders --bootstrap-server {Kafka.BootstrapServers}";
+
+        Assert.Contains("a number without quotes", await ErrorAsync("produce orders", "\"n/a\""));
+        await LinesAsync($"{script} --property schema.registry.url=http://{_address}", "\"n/a\"");
+
+        Assert.Equal(["72210.89"], await LinesAsync("consume orders --until end"));
+    }
+
     [Fact]
     public async Task A_union_takes_text_as_a_string_only_if_no_other_branch_fits()
     {

@@ -20,12 +20,14 @@ internal ref struct AvroDecoder
     private readonly Utf8JsonWriter _json;
     private readonly AvroUnions _unions;
     private readonly long _maxWritten;
+    private readonly bool _quotesLargeNumbers;
     private long _valuesLeft;
     private int _position;
     private string? _field;
 
-    private AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json, AvroUnions unions)
+    private AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json, AvroUnions unions, bool quotesLargeNumbers)
     {
+        _quotesLargeNumbers = quotesLargeNumbers;
         _payload = payload;
         _json = json;
         _unions = unions;
@@ -35,9 +37,9 @@ internal ref struct AvroDecoder
 
     private readonly int Remaining => _payload.Length - _position;
 
-    public static void Decode(AvroType root, AvroUnions unions, ReadOnlySpan<byte> payload, Utf8JsonWriter json)
+    public static void Decode(AvroType root, AvroUnions unions, ReadOnlySpan<byte> payload, Utf8JsonWriter json, bool quotesLargeNumbers = false)
     {
-        AvroDecoder decoder = new(payload, json, unions);
+        AvroDecoder decoder = new(payload, json, unions, quotesLargeNumbers);
         if (root.Kind == AvroKind.Bytes)
         {
             // Confluent's serializers write a schema of just bytes without the length.
@@ -52,6 +54,8 @@ internal ref struct AvroDecoder
                 $"The record ends after {decoder._position} of {payload.Length} bytes. It was probably written with another schema.");
         }
     }
+
+    private static bool IsLarge(long value) => value is > JsonNumber.MaxExactInteger or < -JsonNumber.MaxExactInteger;
 
     private void Read(AvroType type, int depth)
     {
@@ -112,7 +116,8 @@ internal ref struct AvroDecoder
     private void ReadUnion(AvroType union, int depth)
     {
         AvroType branch = union.Branches[ReadIndex(union, union.Branches.Count)];
-        if (_unions.NeedsName(union, branch) || (branch.Kind == AvroKind.Map && PeekOnlyKey() is { } key && union.Branches.Has(key)))
+        if (_unions.NeedsName(union, branch) || HasAmbiguousQuotes(union, branch)
+            || (branch.Kind == AvroKind.Map && PeekOnlyKey() is { } key && union.Branches.Has(key)))
         {
             _json.WriteStartObject();
             _json.WritePropertyName(branch.FullName);
@@ -123,6 +128,22 @@ internal ref struct AvroDecoder
         {
             Read(branch, depth);
         }
+    }
+
+    /// <summary>Whether a quoted number follows, which another branch might take.</summary>
+    private readonly bool HasAmbiguousQuotes(AvroType union, AvroType branch)
+    {
+        bool isDecimal = branch.Logical?.Meaning == AvroMeaning.Decimal;
+        if (!_quotesLargeNumbers || !(isDecimal || branch.Kind == AvroKind.Long)
+            || union.Branches.All(other => ReferenceEquals(other, branch) || other.Kind == AvroKind.Null))
+        {
+            return false;
+        }
+
+        AvroDecoder copy = this;
+        return isDecimal
+            ? !JsonNumber.Parse(copy.DecimalText(branch, copy.Take(branch.Kind == AvroKind.Fixed ? branch.Size : copy.ReadLong()))).FitsDouble
+            : IsLarge(copy.ReadLong());
     }
 
     /// <summary>The key of the map that follows, if its first block has one entry.</summary>
@@ -190,6 +211,10 @@ internal ref struct AvroDecoder
         {
             _json.WriteStringValue(text);
         }
+        else if (_quotesLargeNumbers && IsLarge(value))
+        {
+            _json.WriteStringValue(value.ToString(CultureInfo.InvariantCulture));
+        }
         else
         {
             _json.WriteNumberValue(value);
@@ -215,7 +240,7 @@ internal ref struct AvroDecoder
 
     private readonly void WriteBytes(AvroType type, ReadOnlySpan<byte> bytes)
     {
-        if (type.Logical is not { Meaning: AvroMeaning.Decimal, Scale: int scale })
+        if (type.Logical is not { Meaning: AvroMeaning.Decimal })
         {
             _json.WriteStringValue(type.Logical?.Meaning switch
             {
@@ -226,6 +251,20 @@ internal ref struct AvroDecoder
             return;
         }
 
+        string number = DecimalText(type, bytes);
+        if (_quotesLargeNumbers && !JsonNumber.Parse(number).FitsDouble)
+        {
+            _json.WriteStringValue(number);
+            return;
+        }
+
+        // Unlike a raw value, an element is indented like any other number.
+        JsonElement.Parse(number).WriteTo(_json);
+    }
+
+    private readonly string DecimalText(AvroType type, ReadOnlySpan<byte> bytes)
+    {
+        int scale = type.Logical!.Scale;
         BigInteger unscaled = new(bytes, isBigEndian: true);
         if (unscaled.GetByteCount() > MaxDecimalBytes)
         {
@@ -233,9 +272,7 @@ internal ref struct AvroDecoder
         }
 
         string digits = BigInteger.Abs(unscaled).ToString(CultureInfo.InvariantCulture).PadLeft(scale + 1, '0');
-
-        // Unlike a raw value, an element is indented like any other number.
-        JsonElement.Parse((unscaled.Sign < 0 ? "-" : "") + (scale > 0 ? digits.Insert(digits.Length - scale, ".") : digits)).WriteTo(_json);
+        return (unscaled.Sign < 0 ? "-" : "") + (scale > 0 ? digits.Insert(digits.Length - scale, ".") : digits);
     }
 
     private ReadOnlySpan<byte> ReadString()

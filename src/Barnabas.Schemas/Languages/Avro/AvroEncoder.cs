@@ -9,13 +9,17 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, WorkBudget budget
 {
     private long _written;
 
-    public static void Encode(AvroType root, JsonElement value, IBufferWriter<byte> payload)
+    /// <summary>Whether text may stand for the bytes of a decimal.</summary>
+    private bool IsLenient { get; init; }
+
+    public static void Encode(AvroType root, JsonElement value, IBufferWriter<byte> payload, bool isLenient = false)
     {
         JsonText.CheckValue(JsonMarshal.GetRawUtf8Value(value), JsonCommentHandling.Skip);
-        AvroEncoder encoder = new(payload, WorkBudget.ForValue(JsonText.SizeOf(value)));
+        AvroEncoder encoder = new(payload, WorkBudget.ForValue(JsonText.SizeOf(value))) { IsLenient = isLenient };
         if (root.Kind == AvroKind.Bytes)
         {
             // Confluent's serializers write a schema of just bytes without the length.
+            encoder.RefuseText(root, value, FieldPath.Root);
             encoder.Put(AvroScalars.ToBytes(root, value) ?? throw Mismatch(root, value, FieldPath.Root, isDefault: false));
         }
         else
@@ -86,8 +90,21 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, WorkBudget budget
                 break;
             default:
                 budget.Spend(JsonText.SizeOf(value) / 64);
+                if (!isDefault)
+                {
+                    RefuseText(type, value, path);
+                }
+
                 Put((isDefault ? AvroScalars.EncodeDefault(type, value) : AvroScalars.Encode(type, value)) ?? throw Mismatch(type, value, path, isDefault));
                 break;
+        }
+    }
+
+    private void RefuseText(AvroType type, JsonElement value, FieldPath path)
+    {
+        if (!IsLenient && AvroScalars.IsTextForDecimal(type, value))
+        {
+            throw Mismatch(type, value, path, isDefault: false);
         }
     }
 

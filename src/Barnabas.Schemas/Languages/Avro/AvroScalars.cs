@@ -3,11 +3,12 @@ using System.Globalization;
 using System.Numerics;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Barnabas.Schemas.Languages.Avro;
 
 /// <summary>Encodes the values that hold no others. A logical type takes its readable form, and that of its underlying type.</summary>
-internal static class AvroScalars
+internal static partial class AvroScalars
 {
     private const int MaxLongDigits = 19;
     private const int MaxPaddedSize = 256;
@@ -50,6 +51,8 @@ internal static class AvroScalars
         string text = value.GetString()!;
         return type.Logical?.Meaning switch
         {
+            AvroMeaning.Decimal when QuotedNumber(value) is { } number => Decimal(type, number),
+
             // "12" could be twelve, or the bytes 0x31 and 0x32 in Avro's JSON encoding. A guess would silently store a wrong amount.
             AvroMeaning.Decimal when double.TryParse(text, CultureInfo.InvariantCulture, out _) => null,
             AvroMeaning.Uuid when Guid.TryParseExact(text, "D", out Guid uuid) => uuid.ToByteArray(bigEndian: true),
@@ -57,6 +60,18 @@ internal static class AvroScalars
             _ => Latin1(text),
         };
     }
+
+    /// <summary>Whether text such as "n/a" would become an amount. Bytes in Avro's JSON encoding need a control character to differ from text.</summary>
+    public static bool IsTextForDecimal(AvroType type, JsonElement value) =>
+        type.Logical?.Meaning == AvroMeaning.Decimal && value.ValueKind == JsonValueKind.String && QuotedNumber(value) is null
+        && !value.GetString()!.Any(static character => char.IsControl(character) && !char.IsWhiteSpace(character));
+
+    /// <summary>The number in a string, if it needs the quotes because a double cannot hold it.</summary>
+    public static JsonNumber? QuotedNumber(JsonElement value) =>
+        value.ValueKind == JsonValueKind.String && value.GetString() is { } text && PlainNumber().IsMatch(text)
+        && JsonNumber.Parse(text) is { FitsDouble: false } number
+            ? number
+            : null;
 
     /// <summary>Whether the number is the shortest text of a float, so that it loses nothing as one.</summary>
     public static bool IsExactFloat(JsonElement number) =>
@@ -104,6 +119,7 @@ internal static class AvroScalars
     {
         JsonValueKind.Number when value.TryGetInt64(out long integer) => integer,
         JsonValueKind.Number when JsonNumber.Of(value).ToInteger(0, MaxLongDigits) is { } integer && integer.GetBitLength() < 64 => (long)integer,
+        JsonValueKind.String when QuotedNumber(value)?.ToInteger(0, MaxLongDigits) is { } integer && integer.GetBitLength() < 64 => (long)integer,
         JsonValueKind.String when type.Logical is { } logical => AvroTimes.Parse(logical, value.GetString()!),
         _ => null,
     };
@@ -140,4 +156,7 @@ internal static class AvroScalars
         shortest.CopyTo(bytes, bytes.Length - shortest.Length);
         return bytes;
     }
+
+    [GeneratedRegex(@"^-?[0-9]+(?:\.[0-9]+)?\z")]
+    private static partial Regex PlainNumber();
 }

@@ -71,6 +71,7 @@ internal sealed class AvroUnions
         (AvroKind.Float, true) => AvroScalars.IsExactFloat(value) ? 2 : 4,
         (AvroKind.Double, true) => 3,
         (_, true) => 1,
+        (AvroKind.Long, _) when AvroScalars.QuotedNumber(value) is not null => 5,
         (AvroKind.Enum, _) => 0,
         (AvroKind.String, _) => 1,
         (AvroKind.Bytes or AvroKind.Fixed, _) when type.Logical is null => 3,

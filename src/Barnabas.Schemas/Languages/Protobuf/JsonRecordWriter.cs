@@ -14,6 +14,9 @@ internal sealed class JsonRecordWriter(Utf8JsonWriter json)
     private readonly long _limit = json.BytesCommitted + json.BytesPending + SchemaLimits.MaxDecodedSize;
     private long _fields;
 
+    /// <summary>Whether integers that a double cannot hold become strings, as in Protobuf's JSON mapping.</summary>
+    public bool QuotesLargeNumbers { get; init; }
+
     public void Write(DynamicMessage message)
     {
         if (message.Unknown is null && TryWriteWellKnown(message))
@@ -144,6 +147,9 @@ internal sealed class JsonRecordWriter(Utf8JsonWriter json)
                 break;
             case long number when field.Enum?.Names.GetValueOrDefault(number) is { } name:
                 json.WriteStringValue(json.BytesCommitted + json.BytesPending <= _limit ? name : throw TooLarge());
+                break;
+            case (> JsonNumber.MaxExactInteger) or (< -JsonNumber.MaxExactInteger) or (> (ulong)JsonNumber.MaxExactInteger) when QuotesLargeNumbers:
+                json.WriteStringValue(((IFormattable)value).ToString(null, CultureInfo.InvariantCulture));
                 break;
             case long number:
                 json.WriteNumberValue(number);

@@ -58,11 +58,10 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     public override string MessageOf(ReadOnlySpan<byte> payload) => MessageIndexes.Read(_pool.Root, ref payload).FullName;
 
-    public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json)
-    {
-        var type = MessageIndexes.Read(_pool.Root, ref payload);
-        new JsonRecordWriter(json).Write(new MessageReader(_pool.FindExtension).Read(type, payload));
-    }
+    public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => new JsonRecordWriter(json).Write(Read(payload));
+
+    public override void DecodeForEditing(ReadOnlySpan<byte> payload, Utf8JsonWriter json) =>
+        new JsonRecordWriter(json) { QuotesLargeNumbers = true }.Write(Read(payload));
 
     public override void Encode(JsonElement value, string? messageName, IBufferWriter<byte> payload)
     {
@@ -80,5 +79,11 @@ internal sealed class ProtobufSchema : ParsedSchema
 
         MessageIndexes.Write(type, payload);
         MessageWriter.Write(message, payload);
+    }
+
+    private DynamicMessage Read(ReadOnlySpan<byte> payload)
+    {
+        var type = MessageIndexes.Read(_pool.Root, ref payload);
+        return new MessageReader(_pool.FindExtension).Read(type, payload);
     }
 }

@@ -6,6 +6,7 @@ namespace Barnabas.Schemas.Tests.Languages.Avro;
 public sealed class AvroPayloadTests
 {
     private const string Price = "{'type':'bytes','logicalType':'decimal','precision':6,'scale':2}";
+    private const string Fortune = "{'type':'bytes','logicalType':'decimal','precision':30,'scale':2}";
     private const string Millis = "{'type':'long','logicalType':'timestamp-millis'}";
     private const string Twins = "[{'type':'record','name':'a.Created','fields':[{'name':'id','type':'int'}]},"
         + "{'type':'record','name':'a.Deleted','fields':[{'name':'id','type':'int'}]}]";
@@ -48,6 +49,24 @@ public sealed class AvroPayloadTests
         Assert.Equal(hex, Convert.ToHexString(Encode(AvroOf(type), json)));
     }
 
+    [Theory]
+    [InlineData("'long'", "9007199254740992", "9007199254740992")]
+    [InlineData("'long'", "9007199254740993", "'9007199254740993'")]
+    [InlineData("['null','long']", "-9223372036854775808", "'-9223372036854775808'")]
+    [InlineData("['string','long']", "1234567890123456789", "{'long':'1234567890123456789'}")]
+    [InlineData("['string','long']", "7", "7")]
+    [InlineData("['long','bytes']", "{'bytes':'1234567890123456789'}", "'1234567890123456789'")]
+    [InlineData(Millis, "9223372036854775807", "'9223372036854775807'")]
+    [InlineData(Fortune, "19.99", "19.99")]
+    [InlineData(Fortune, "-1234567890123456.78", "'-1234567890123456.78'")]
+    [InlineData("['string'," + Fortune + "]", "1234567890123456.78", "{'bytes':'1234567890123456.78'}")]
+    public void JSON_for_editing_quotes_what_a_double_would_round(string type, string plain, string quoted)
+    {
+        byte[] payload = Encode(AvroOf(type), plain);
+        Assert.Equal(quoted, Decode(AvroOf(type), payload, isForEditing: true));
+        Assert.Equal(payload, Encode(AvroOf(type), quoted));
+    }
+
     [Fact]
     public void Decode_reads_several_blocks_with_and_without_sizes() =>
         Assert.Equal("[1,2,3]", Decode(AvroOf("{'type':'array','items':'int'}"), Convert.FromHexString("03040204" + "0206" + "00")));
@@ -88,6 +107,10 @@ public sealed class AvroPayloadTests
     [InlineData(Price, "{'a':1.234}", "4 digits before the point and 2 after it")]
     [InlineData(Price, "{'a':12345}", "4 digits before the point")]
     [InlineData(Price, "{'a':'12.50'}", "a number without quotes")]
+    [InlineData(Price, "{'a':'n/a'}", "a number without quotes")]
+    [InlineData(Price, "{'a':''}", "a number without quotes")]
+    [InlineData("['null'," + Price + "]", "{'a':'5\\tEUR'}", "a number without quotes")]
+    [InlineData("'long'", "{'a':'9223372036854775808'}", "is not of the type long")]
     [InlineData(Millis, "{'a':'2000-01-01T00:00:00'}", "such as \"1970-01-01T00:00:00.000Z\"")]
     [InlineData(Millis, "{'a':'2000-01-01T00:00:00.0001Z'}", "timestamp-millis")]
     [InlineData("{'type':'int','logicalType':'date'}", "{'a':'2023-02-29'}", "is not a date")]
