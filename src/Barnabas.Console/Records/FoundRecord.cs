@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json.Serialization;
+using Barnabas.Operations.Decoding;
 using Barnabas.Operations.Records;
 using Barnabas.Protocol.Records;
-using Barnabas.WebConsole.Records.Decoding;
 
 namespace Barnabas.WebConsole.Records;
 
@@ -94,8 +94,8 @@ internal sealed record FoundRecord(
     private string ExportWith(RecordView view, RecordQuery.ExportFormats formats)
     {
         var record = new ExportRecord(
-            view.Key.Export(KeyAsPasted, formats.Key),
-            view.Value.Export(ValueAsPasted, formats.Value),
+            view.Key.Export(KeyAsPasted, formats.Key?.Name, formats.Key?.Encoding),
+            view.Value.Export(ValueAsPasted, formats.Value?.Name, formats.Value?.Encoding),
             [.. Headers.Select(static header => (header.Key, ExportPart.Of(header.Value)))])
         {
             Partition = Partition,

@@ -1,4 +1,4 @@
-using Barnabas.WebConsole.Records.Decoding;
+using Barnabas.Operations.Decoding;
 using Barnabas.WebConsole.Serving;
 
 namespace Barnabas.WebConsole.Records;
@@ -21,7 +21,7 @@ internal sealed class LiveTail(ReadBudget budget)
         if (_schemas is null || budget.Now > _schemasExpire)
         {
             _schemas?.Release();
-            (_schemas, _schemasExpire) = (TopicSchemas.Of(call), budget.Now + SchemaLifetime);
+            (_schemas, _schemasExpire) = (RecordApi.SchemasOf(call), budget.Now + SchemaLifetime);
         }
 
         var page = await RecordApi.ReadPageAsync(call, _query, _schemas, budget, isTail: true);

@@ -1,11 +1,11 @@
 using Barnabas.Client.Administration.Calls;
 using Barnabas.Client.Consuming.Fetching;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Decoding;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Threading;
-using Barnabas.WebConsole.Records.Decoding;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;

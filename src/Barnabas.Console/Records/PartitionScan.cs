@@ -1,6 +1,6 @@
+using Barnabas.Operations.Decoding;
+using Barnabas.Operations.Filters;
 using Barnabas.Protocol.Records;
-using Barnabas.WebConsole.Records.Decoding;
-using Barnabas.WebConsole.Records.Filters;
 
 namespace Barnabas.WebConsole.Records;
 

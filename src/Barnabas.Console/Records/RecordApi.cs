@@ -1,5 +1,5 @@
-using Barnabas.WebConsole.Records.Decoding;
-using Barnabas.WebConsole.Records.Filters;
+using Barnabas.Operations.Decoding;
+using Barnabas.Operations.Filters;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Surveys;
 
@@ -9,7 +9,10 @@ namespace Barnabas.WebConsole.Records;
 internal static class RecordApi
 {
     public static async Task<object> SearchAsync(ApiCall call, ReadBudget budget) =>
-        await ReadPageAsync(call, await call.ReadAsync<RecordQuery>(), TopicSchemas.Of(call), budget);
+        await ReadPageAsync(call, await call.ReadAsync<RecordQuery>(), SchemasOf(call), budget);
+
+    public static TopicSchemas SchemasOf(ApiCall call) =>
+        new(call.Registry, call["topic"], call.Session.Options.Time, call.Aborted) { Memory = call.SchemaMemory };
 
     public static async Task<RecordPage> ReadPageAsync(ApiCall call, RecordQuery query, TopicSchemas schemas, ReadBudget budget, bool isTail = false)
     {

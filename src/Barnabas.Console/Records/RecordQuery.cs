@@ -1,4 +1,4 @@
-using Barnabas.WebConsole.Records.Decoding;
+using Barnabas.Operations.Decoding;
 
 namespace Barnabas.WebConsole.Records;
 
@@ -23,7 +23,7 @@ internal sealed record RecordQuery
 
     public int? Partition { get; init; }
 
-    /// <summary>See <see cref="Filters.RecordFilter"/>.</summary>
+    /// <summary>See <see cref="Operations.Filters.RecordFilter"/>.</summary>
     public string Filter { get; set; } = "";
 
     /// <summary>Whether the beginning of each key, value and header is enough.</summary>

@@ -1,11 +1,11 @@
 using System.Buffers;
 using System.CommandLine;
-using System.Text;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Serialization;
+using Barnabas.Operations.Filters;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Groups;
 using Barnabas.Tools.Presenting;
@@ -40,10 +40,15 @@ internal sealed class ConsumeTool : Tool
         "orders -p 2 --offset 40 -n 1",
         "orders --since 1h --until now",
         "orders --until end --key alice",
+        "orders --until end --filter '.total>100 header.source=web'",
+        "prices --latest",
     ];
 
     internal override IEnumerable<Option> Options =>
-        [Count, Last, Offset, Since, Until, Follow, Key, Partition, Group, Uncommitted, Registry, Decode, Raw, .. Connection.All];
+    [
+        Count, Last, Offset, Since, Until, Follow, Key, Filter, Latest, MaxMemory, Partition, Group, Uncommitted, Registry, Decode, Raw,
+        .. Connection.All,
+    ];
 
     internal override IEnumerable<Argument> Arguments => [Topic];
 
@@ -63,7 +68,15 @@ internal sealed class ConsumeTool : Tool
 
     private Option<bool> Follow { get; } = Flags.Switch("--follow", "Waits for more after --last.").Or("-f");
 
-    private Option<string?> Key { get; } = Flags.Text("--key", "text", "Only records with exactly this key.").Or("-k");
+    private Option<string?> Key { get; } = Flags.Text("--key", "text", "Only records with exactly this key, also after decoding.").Or("-k");
+
+    private Option<string?> Filter { get; } = Flags.Text(
+        "--filter", "conditions", "Only records that match, as in the console: any text, key=alice, header.source=web or .total>100.");
+
+    private Option<bool> Latest { get; } = Flags.Switch("--latest", "Prints only the current value of each key, without deleted keys, and ends.");
+
+    private Option<string?> MaxMemory { get; } =
+        Flags.Text("--max-memory", "size", $"The memory that --latest may use, such as 2GiB (default: {new ByteCount(LatestRecords.DefaultMaxBytes)}).");
 
     private Option<int?> Partition { get; } = Flags.Number("--partition", "n", "Only this partition.").Or("-p");
 
@@ -84,6 +97,7 @@ internal sealed class ConsumeTool : Tool
     internal override async Task<int> RunAsync(Invocation run)
     {
         Check(run);
+        RecordFilter? filter = run.Has(Filter) || run.Has(Key) ? new RecordFilter(run.Get(Filter) ?? "", run.Get(Key)) : null;
         long? since = run.Get(Since) is { } first and not "start" ? TimeArguments.Past(Since.Name, first, run.Context.NowMs) : null;
 
         // A search for now would stop at the first record of a producer whose clock is ahead.
@@ -116,9 +130,33 @@ internal sealed class ConsumeTool : Tool
         // Records without a schema need no registry.
         var registry = new Lazy<ToolRegistry?>(() => Blocking.Wait(() => OpenRegistryAsync(run, options)));
         IRecordFormatter formatter = FormatterOf(run, partitionCount, () => registry.Value);
+        RecordMatcher? matcher = filter is null
+            ? null
+            : new RecordMatcher(filter, () => run.Has(Raw) ? null : registry.Value?.Call, run.Context.Time, run.Cancellation)
+            {
+                OnWarning = run.Context.Error.WriteLine,
+            };
+        bool isLatest = run.Has(Latest);
+        var reader = new RangeReader(consumer, options, missed, run.Cancellation)
+        {
+            IsWanted = record => !range.IsTooOld(record) && (matcher is null || isLatest || matcher.Matches(record)),
+        };
         try
         {
-            await ReadAsync(run, consumer, options, missed, range, records => Print(run, formatter, records)).ConfigureAwait(false);
+            if (isLatest)
+            {
+                Print(run, formatter, await FindLatestAsync(run, reader, missed, range, matcher).ConfigureAwait(false));
+            }
+            else
+            {
+                await ReadAsync(run, consumer, reader, range, records => Print(run, formatter, records)).ConfigureAwait(false);
+                missed.RequireNone();
+            }
+
+            if (run.Has(Filter) && matcher is { HasMatched: false })
+            {
+                run.Context.Error.WriteLine($"No record matches. The filter was read as: {filter!.Meaning}");
+            }
         }
         catch (OperationCanceledException) when (run.Cancellation.IsCancellationRequested && Follows(run))
         {
@@ -135,7 +173,7 @@ internal sealed class ConsumeTool : Tool
         return 0;
     }
 
-    private bool Follows(Invocation run) => run.Has(Follow) || !(run.Has(Last) || run.Has(Until));
+    private bool Follows(Invocation run) => run.Has(Follow) || !(run.Has(Last) || run.Has(Until) || run.Has(Latest));
 
     private void Check(Invocation run)
     {
@@ -164,10 +202,19 @@ internal sealed class ConsumeTool : Tool
             run.Refuse(Until.Name, Follow);
         }
 
+        if (run.Has(Latest))
+        {
+            run.Refuse(Latest.Name, Last, Follow);
+        }
+        else if (run.Has(MaxMemory))
+        {
+            throw new UsageException($"{MaxMemory.Name} needs {Latest.Name}.");
+        }
+
         // The group would commit records that nobody has seen.
         if (run.Has(Group))
         {
-            run.Refuse(Group.Name, Last, Offset, Since, Key, Partition);
+            run.Refuse(Group.Name, Last, Offset, Since, Key, Filter, Latest, Partition);
         }
     }
 
@@ -227,21 +274,34 @@ internal sealed class ConsumeTool : Tool
             : formatter;
     }
 
+    /// <summary>A missed record may be a tombstone, so nothing is printed before the range is known to be complete.</summary>
+    private async Task<IEnumerable<ConsumerRecord<byte[]?, byte[]?>>> FindLatestAsync(
+        Invocation run, RangeReader reader, MissedRecords missed, ConsumeRange range, RecordMatcher? matcher)
+    {
+        long maxBytes = run.Get(MaxMemory) is not { } size
+            ? LatestRecords.DefaultMaxBytes
+            : Units.Bytes(size) ?? throw new UsageException($"{MaxMemory.Name} is '{size}': write a size such as 2GiB.");
+        var latest = new LatestRecords(record => matcher?.Matches(record) != false, maxBytes);
+        reader.Start(range.Starts);
+        await reader.ReadAsync(range.Ends, records => records.ForEach(latest.Add)).ConfigureAwait(false);
+        missed.RequireNone();
+        foreach (string note in latest.Notes())
+        {
+            run.Context.Error.WriteLine(note);
+        }
+
+        return latest.Values().Take(int.CreateSaturating(run.Get(Count) ?? long.MaxValue));
+    }
+
     private async Task ReadAsync(
         Invocation run,
         KafkaConsumer<byte[]?, byte[]?> consumer,
-        ConsumerOptions options,
-        MissedRecords missed,
+        RangeReader reader,
         ConsumeRange range,
         Action<List<ConsumerRecord<byte[]?, byte[]?>>> print)
     {
         string topic = run.Get(Topic);
-        byte[]? key = run.Get(Key) is { } given ? Encoding.UTF8.GetBytes(given) : null;
-        var reader = new RangeReader(consumer, options, missed, run.Cancellation)
-        {
-            Room = run.Get(Count) ?? long.MaxValue,
-            IsWanted = record => !range.IsTooOld(record) && (key is null || record.Key?.AsSpan().SequenceEqual(key) == true),
-        };
+        reader.Room = run.Get(Count) ?? long.MaxValue;
         if (run.Has(Group))
         {
             consumer.Subscribe([topic]);
@@ -271,11 +331,9 @@ internal sealed class ConsumeTool : Tool
         {
             await consumer.CommitAsync(run.Cancellation).ConfigureAwait(false);
         }
-
-        missed.RequireNone();
     }
 
-    private void Print(Invocation run, IRecordFormatter formatter, List<ConsumerRecord<byte[]?, byte[]?>> records)
+    private void Print(Invocation run, IRecordFormatter formatter, IEnumerable<ConsumerRecord<byte[]?, byte[]?>> records)
     {
         _buffer.ResetWrittenCount();
         foreach (var record in records)

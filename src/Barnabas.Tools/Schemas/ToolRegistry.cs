@@ -4,6 +4,7 @@ using Barnabas.Client.Serialization;
 using Barnabas.Network.Security;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
+using Barnabas.Schemas.Rest;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
@@ -23,6 +24,8 @@ internal sealed class ToolRegistry : IDisposable
     }
 
     public RegistryClient Client { get; }
+
+    public RegistryCall Call => _http.CallAsync;
 
     public string Address => _http.Address;
 

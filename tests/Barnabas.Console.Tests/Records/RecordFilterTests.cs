@@ -1,8 +1,8 @@
 using System.Text;
+using Barnabas.Operations;
+using Barnabas.Operations.Decoding;
+using Barnabas.Operations.Filters;
 using Barnabas.Protocol.Records;
-using Barnabas.WebConsole.Records.Decoding;
-using Barnabas.WebConsole.Records.Filters;
-using Barnabas.WebConsole.Serving;
 
 namespace Barnabas.WebConsole.Tests.Records;
 
@@ -118,7 +118,7 @@ public sealed class RecordFilterTests
     [InlineData("((((((((((((((((((.a=1))))))))))))))))))", 18, "at most 16 deep")]
     public void A_filter_that_is_not_understood_is_refused_with_the_place_and_the_reason(string filter, int character, string reason)
     {
-        string message = Assert.Throws<Refusal>(() => new RecordFilter(filter)).Message;
+        string message = Assert.Throws<OperationException>(() => new RecordFilter(filter)).Message;
         Assert.Contains($"at character {character},", message);
         Assert.Contains(reason, message);
     }
@@ -127,7 +127,7 @@ public sealed class RecordFilterTests
     [InlineData("a ", 17)]
     [InlineData("(", 1001)]
     public void A_filter_is_bounded(string piece, int times) =>
-        Assert.Contains("at most", Assert.Throws<Refusal>(() => new RecordFilter(string.Concat(Enumerable.Repeat(piece, times)))).Message);
+        Assert.Contains("at most", Assert.Throws<OperationException>(() => new RecordFilter(string.Concat(Enumerable.Repeat(piece, times)))).Message);
 
     [Theory]
     [InlineData(".name=John Doe", ".name is “John” and contains “Doe”")]
@@ -146,7 +146,7 @@ public sealed class RecordFilterTests
         {
             string filter = string.Concat(random.GetItems(pieces, random.Next(1, 12)));
             var failure = Xunit.Record.Exception(() => Judge(filter, "k", """{"a":[0]}""", "h"));
-            Assert.True(failure is null or Refusal, $"{filter}: {failure}");
+            Assert.True(failure is null or OperationException, $"{filter}: {failure}");
             understood += failure is null ? 1 : 0;
         }
 

@@ -1,10 +1,10 @@
 using System.Text;
 using Barnabas.Memory;
+using Barnabas.Operations.Decoding;
 using Barnabas.Protocol.Records;
 using Barnabas.Schemas.Rest;
 using Barnabas.Testing.Time;
 using Barnabas.Threading;
-using Barnabas.WebConsole.Records.Decoding;
 using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.Tests.Records;

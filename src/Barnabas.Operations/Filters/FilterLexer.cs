@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
-using Barnabas.WebConsole.Serving;
-using static Barnabas.WebConsole.Records.Filters.FilterToken;
+using static Barnabas.Operations.Filters.FilterToken;
 
-namespace Barnabas.WebConsole.Records.Filters;
+namespace Barnabas.Operations.Filters;
 
 /// <summary>
 /// Splits a filter into tokens. People paste pieces of records, such as <c>not found (404)</c> or <c>"id":77,</c>, so a character or a word is syntax only
@@ -48,7 +47,7 @@ internal sealed partial class FilterLexer
                 : tokens;
     }
 
-    public static Refusal Refuse(string text, int at, string reason)
+    public static OperationException Refuse(string text, int at, string reason)
     {
         string excerpt = text.Length - at > ExcerptLength ? $"{text.AsSpan(at, ExcerptLength)}…" : text[at..];
         return new($"The filter is not understood at character {at + 1}, “{excerpt}”. {reason}");

@@ -6,7 +6,7 @@ using Barnabas.Operations.Records;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Wire;
 
-namespace Barnabas.WebConsole.Records.Decoding;
+namespace Barnabas.Operations.Decoding;
 
 /// <summary>The key or the value of a <see cref="RecordView"/>. It is decoded only if somebody needs more than its bytes, and then only once.</summary>
 internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isKey)
@@ -35,12 +35,20 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
     /// <summary>Whether the bytes are taken for a big-endian long. No text begins with either of these bytes.</summary>
     private bool IsLong => Bytes is { Length: sizeof(long) } and [0 or 0xff, ..] && Read()._schema is null;
 
+    /// <summary>A big-endian long or int.</summary>
+    private long? Number => Bytes switch
+    {
+        [0 or 0xff, _, _, _] when Read()._schema is null => BinaryPrimitives.ReadInt32BigEndian(Bytes),
+        _ when IsLong => BinaryPrimitives.ReadInt64BigEndian(Bytes),
+        _ => null,
+    };
+
     public void Forget() => _isRead = false;
 
     /// <summary>The text as the page shows it, if that differs from the bytes. It is valid until the view's escapes are used again.</summary>
     public bool TryGetText(out ReadOnlySpan<byte> text)
     {
-        if (IsLong && Utf8Formatter.TryFormat(BinaryPrimitives.ReadInt64BigEndian(Bytes), _digits, out int length))
+        if (Number is { } number && Utf8Formatter.TryFormat(number, _digits, out int length))
         {
             text = _digits.AsSpan(0, length);
             return true;
@@ -101,7 +109,7 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
     }
 
     /// <summary>For a download. A pasted schema or a chosen format goes before the registered schema.</summary>
-    public ExportPart Export(SchemaReading? pasted, RecordQuery.Format? chosen)
+    public ExportPart Export(SchemaReading? pasted, string? chosen, string? encoding)
     {
         if (IsNull)
         {
@@ -119,8 +127,8 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
             return part with { Schema = label, Format = label.Type == SchemaType.Json ? "JSON Schema" : $"{label.Type}" };
         }
 
-        string? format = chosen?.Name ?? (IsLong ? "Long" : null);
-        if ((pasted?.Json ?? TextForms.Show(bytes, format, chosen?.Encoding)) is { } text)
+        string? format = chosen ?? (IsLong ? "Long" : null);
+        if ((pasted?.Json ?? TextForms.Show(bytes, format, encoding)) is { } text)
         {
             return new ExportPart(Encoding.UTF8.GetBytes(text), bytes) { Format = format }.WithChecksum();
         }

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Barnabas.WebConsole.Records.Filters;
+namespace Barnabas.Operations.Filters;
 
 /// <summary>Compares UTF-8 text with an operand: as numbers if the operand is one, and byte by byte otherwise. A colon means "contains". Immutable.</summary>
 internal sealed class Comparison(string sign, string operand)

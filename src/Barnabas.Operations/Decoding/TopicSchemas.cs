@@ -5,10 +5,9 @@ using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
 using Barnabas.Schemas.Rest;
 using Barnabas.Schemas.Wire;
-using Barnabas.WebConsole.Serving;
 using static Barnabas.Schemas.Remote.SchemaSource;
 
-namespace Barnabas.WebConsole.Records.Decoding;
+namespace Barnabas.Operations.Decoding;
 
 /// <summary>
 /// Looks up the schemas that a topic's records name, each once, with the user's rights. Any bytes that begin with a zero seem to name one, so after a few
@@ -19,7 +18,7 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
     public const int MaxMisses = 8;
 
     private const int MaxSchemas = 256;
-    private const string NoRegistry = "The bytes seem to name a schema, but this console has no schema registry.";
+    private const string NoRegistry = "The bytes seem to name a schema, but no schema registry is known.";
 
     private static readonly string[] WordsOfCopies = ["dead-letter", "redrive", "retry", "dlq", "dlt"];
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
@@ -42,8 +41,11 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
 
     public TimeProvider Time => time;
 
-    public static TopicSchemas Of(ApiCall call) =>
-        new(call.Registry, call["topic"], call.Session.Options.Time, call.Aborted) { Memory = call.SchemaMemory };
+    /// <summary>Why the registry is not asked again; null while it responds.</summary>
+    public string? Outage { get; private set; }
+
+    /// <summary>Whether the limits of schemas or of waiting are near, although the registry works.</summary>
+    public bool IsExhausted => Outage is null && _client is not null && (_halt is not null || Waited > MaxWait / 2);
 
     public KnownSchema Find(SchemaId id, bool isKey)
     {
@@ -223,11 +225,13 @@ internal sealed class TopicSchemas(RegistryCall? registry, string topic, TimePro
         catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
         {
             _halt = $"The schema registry has not responded within {MaxWait.TotalSeconds} s.";
+            Outage = _halt;
             throw new RegistryException((int)HttpStatusCode.GatewayTimeout, 0, _halt, e);
         }
         catch (RegistryException e) when (e.IsRetriable)
         {
             _halt = $"The schema registry is unavailable. {e.Message}";
+            Outage = _halt;
             throw;
         }
         finally

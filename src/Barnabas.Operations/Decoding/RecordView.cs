@@ -1,6 +1,6 @@
 using Barnabas.Protocol.Records;
 
-namespace Barnabas.WebConsole.Records.Decoding;
+namespace Barnabas.Operations.Decoding;
 
 /// <summary>The record that a search is looking at. It borrows the record's bytes, and is reused for the next one. Owned by one search.</summary>
 internal sealed class RecordView
@@ -25,6 +25,9 @@ internal sealed class RecordView
     /// <summary>Of the topic, for exports.</summary>
     public int PartitionCount { get; init; }
 
+    /// <summary>Whether the records together may take any time to decode, because no server waits for them.</summary>
+    public bool IsUnlimited { get; init; }
+
     public JsonEscapes Escapes { get; } = new();
 
     /// <summary>Set by a condition that cannot read the record's fields.</summary>
@@ -35,7 +38,7 @@ internal sealed class RecordView
     public void ChargeDecoding(TimeSpan spent)
     {
         _decoding += spent;
-        if (_decoding > MaxDecoding)
+        if (_decoding > MaxDecoding && !IsUnlimited)
         {
             throw new InvalidRecordsException(
                 $"Decoding the records up to offset {_record.Offset} has taken more than {MaxDecoding.TotalSeconds} s. Search from another offset.");

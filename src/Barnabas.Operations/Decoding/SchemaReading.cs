@@ -1,6 +1,6 @@
 using Barnabas.Schemas.Languages;
 
-namespace Barnabas.WebConsole.Records.Decoding;
+namespace Barnabas.Operations.Decoding;
 
 /// <summary>The schema that a key or a value names, as far as the registry tells, and either the decoded JSON or the reason why there is none.</summary>
 internal sealed record SchemaReading(int? Id, Guid? Guid, SchemaType? Type, string? Subject, int? Version)

@@ -1,8 +1,10 @@
-using Barnabas.WebConsole.Records.Decoding;
-using Barnabas.WebConsole.Serving;
-using static Barnabas.WebConsole.Records.Filters.FilterToken;
+using System.Buffers;
+using System.Text.Json;
+using Barnabas.Operations.Decoding;
+using Barnabas.Operations.Records;
+using static Barnabas.Operations.Filters.FilterToken;
 
-namespace Barnabas.WebConsole.Records.Filters;
+namespace Barnabas.Operations.Filters;
 
 /// <summary>
 /// Conditions joined by AND, OR, NOT and parentheses, such as <c>timeout key:eu- (.total>100 OR header.source=web)</c>. A space means AND. There are no scripts
@@ -16,8 +18,10 @@ internal sealed class RecordFilter
     private readonly Queue<FilterToken> _tokens;
     private readonly Condition? _root;
 
-    /// <exception cref="Refusal">The filter is not understood. The message says where and why.</exception>
-    public RecordFilter(string text)
+    /// <param name="text">The conditions; may be empty.</param>
+    /// <param name="key">Adds the condition <c>key="…"</c>, for a key with any characters.</param>
+    /// <exception cref="OperationException">The filter is not understood. The message says where and why.</exception>
+    public RecordFilter(string text, string? key = null)
     {
         _text = text;
         _tokens = new(text.Length > MaxText ? throw TooLarge() : FilterLexer.Read(text));
@@ -31,14 +35,40 @@ internal sealed class RecordFilter
         {
             throw Refuse(stray, "This parenthesis closes nothing.");
         }
+
+        ReadsOnlyKeys = _root is null;
+        if (key is not null)
+        {
+            _root = _root is null ? HasKey(key) : Condition.All([HasKey(key), _root]);
+        }
     }
+
+    public bool ReadsOnlyKeys { get; }
 
     /// <summary>The filter in words, so that the user can see how it was understood. Null if it is empty.</summary>
     public string? Meaning => _root?.Meaning;
 
     public Verdict Judge(RecordView record) => _root?.Judge(record) ?? Verdict.Yes;
 
-    private static Refusal TooLarge() => new($"A filter may have at most {MaxConditions} conditions and {MaxText} characters.");
+    private static OperationException TooLarge() => new($"A filter may have at most {MaxConditions} conditions and {MaxText} characters.");
+
+    /// <summary>A decoded key also matches as JSON, whatever the spaces and escapes, and with the quotes of a string.</summary>
+    private static Condition HasKey(string key)
+    {
+        Condition exact = new FilterTarget("key", isKey: true, header: null, field: null).Compare("=", key, isQuoted: true);
+        var json = new ArrayBufferWriter<byte>();
+        try
+        {
+            using var writer = new Utf8JsonWriter(json, SchemaCodec.Readable);
+            JsonElement.Parse(key, SchemaCodec.Parsing).WriteTo(writer);
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            return exact;
+        }
+
+        return exact with { Judge = record => record.Key.IsDecoded && record.Key.Json.SequenceEqual(json.WrittenSpan) ? Verdict.Yes : exact.Judge(record) };
+    }
 
     private Condition ReadOr(FilterToken? after, int depth)
     {
@@ -88,5 +118,5 @@ internal sealed class RecordFilter
 
     private FilterToken? Take(Kinds kind) => _tokens.TryPeek(out var next) && next.Kind == kind ? _tokens.Dequeue() : null;
 
-    private Refusal Refuse(FilterToken token, string reason) => FilterLexer.Refuse(_text, token.At, reason);
+    private OperationException Refuse(FilterToken token, string reason) => FilterLexer.Refuse(_text, token.At, reason);
 }

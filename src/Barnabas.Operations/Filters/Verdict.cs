@@ -1,4 +1,4 @@
-namespace Barnabas.WebConsole.Records.Filters;
+namespace Barnabas.Operations.Filters;
 
 /// <summary>Whether a record matches. As in SQL, AND is the least of its verdicts, OR the greatest, and NOT leaves <see cref="Unknown"/> as it is.</summary>
 internal enum Verdict

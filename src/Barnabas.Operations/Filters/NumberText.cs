@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Barnabas.WebConsole.Records.Filters;
+namespace Barnabas.Operations.Filters;
 
 /// <summary>A number in decimal notation, compared digit by digit: a double would round long identifiers, and a decimal would take 1e-30 for 0.</summary>
 internal readonly ref struct NumberText

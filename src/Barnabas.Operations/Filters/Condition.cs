@@ -1,6 +1,6 @@
-using Barnabas.WebConsole.Records.Decoding;
+using Barnabas.Operations.Decoding;
 
-namespace Barnabas.WebConsole.Records.Filters;
+namespace Barnabas.Operations.Filters;
 
 /// <summary>A filter or a part of it: how it judges a record, and what that means in words. Immutable.</summary>
 internal sealed record Condition(Func<RecordView, Verdict> Judge, string Meaning, bool IsCompound = false)

@@ -4,9 +4,8 @@ using Barnabas.Operations.Records;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Languages.Protobuf;
 using Barnabas.Schemas.Wire;
-using Barnabas.WebConsole.Serving;
 
-namespace Barnabas.WebConsole.Records.Decoding;
+namespace Barnabas.Operations.Decoding;
 
 /// <summary>A schema that comes with a query. It decodes records whichever id they name, or none. Owned by one request.</summary>
 /// <remarks><c>message</c> is the Protobuf message of records that name none.</remarks>
@@ -27,7 +26,7 @@ internal sealed class PastedSchema(SchemaType type, string text, string? message
     public long EstimateBytes() => SchemaFootprint.OfParsing(text, []);
 
     /// <summary>Must come before <see cref="Decode"/>. A large schema takes seconds.</summary>
-    /// <exception cref="Refusal">The schema is invalid.</exception>
+    /// <exception cref="OperationException">The schema is invalid.</exception>
     public PastedSchema Parse(string part)
     {
         try
@@ -45,7 +44,7 @@ internal sealed class PastedSchema(SchemaType type, string text, string? message
         }
         catch (Exception e) when (e is InvalidSchemaException or InvalidPayloadException)
         {
-            throw new Refusal($"The pasted {part} schema cannot be used. {e.Message}");
+            throw new OperationException($"The pasted {part} schema cannot be used. {e.Message}");
         }
     }
 

@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Barnabas.Operations.Decoding;
 using Barnabas.Schemas.Languages;
-using Barnabas.WebConsole.Records.Decoding;
 
-namespace Barnabas.WebConsole.Records.Filters;
+namespace Barnabas.Operations.Filters;
 
 /// <summary>A path such as <c>.items[0].sku</c> into JSON. An array without an index stands for any of its elements. Immutable.</summary>
 internal sealed partial class JsonField

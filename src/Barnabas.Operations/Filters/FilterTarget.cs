@@ -1,7 +1,7 @@
 using System.Text;
-using Barnabas.WebConsole.Records.Decoding;
+using Barnabas.Operations.Decoding;
 
-namespace Barnabas.WebConsole.Records.Filters;
+namespace Barnabas.Operations.Filters;
 
 /// <summary>The left side of a comparison: the key, the value, a field of either, or a header. It makes the conditions on it. Immutable.</summary>
 internal sealed class FilterTarget(string name, bool isKey, string? header, JsonField? field)

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Barnabas.WebConsole.Records.Decoding;
+namespace Barnabas.Operations.Decoding;
 
 /// <summary>Undoes the escapes in JSON text, which many writers use for everything beyond ASCII. Reuses one buffer, so it is owned by one search.</summary>
 internal sealed class JsonEscapes
